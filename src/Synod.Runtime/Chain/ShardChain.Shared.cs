@@ -51,6 +51,13 @@ internal sealed partial class ShardChain
         try
         {
             await second.ReplayAsync(_state.Height, cancellationToken);
+
+            // While an acceptor is away, the newest block may show no majority. No successor names it, but the state does.
+            if (second._state.Height + 1 == _state.Height && await FindHeadAsync(_state, cancellationToken) is { } head)
+            {
+                await second.ApplyAsync(head.Value, cancellationToken);
+                await second.Index.DrainAsync();
+            }
         }
         finally
         {

@@ -92,7 +92,9 @@ internal sealed partial class ShardChain(
         await Index.HoldAsync();
         _shared?.SetRole(shard, IsStandby);
         _indexHeight = await Index.HeightAsync(shard, cancellationToken);
-        _newestRow = (await Index.BlockAtAsync(shard, Timestamp.Max, cancellationToken))?.Height ?? 0;
+
+        // A shared index has no rows beyond its height, and answers no query while it lacks blocks.
+        _newestRow = Index.IsShared ? _indexHeight : (await Index.BlockAtAsync(shard, Timestamp.Max, cancellationToken))?.Height ?? 0;
         await using var snapshot = await Index.SnapshotAsync(shard, cancellationToken);
         if (snapshot is null)
         {
@@ -376,13 +378,14 @@ internal sealed partial class ShardChain(
         }
     }
 
+    private ValueTask<Vote?> FindHeadAsync(ShardState state, CancellationToken cancellationToken) => acceptors.FindBlockAsync(
+        new Slot(state.Height), v => BlockCodec.TryReadHash(v.Value, out var hash) && hash == state.HeadHash, cancellationToken);
+
     // A state from an earlier life of the store must not stand in for lost votes, for example after an acceptor's file was restored or
     // swapped. So its newest block must be among the votes.
     private async ValueTask RequireHeadAsync(ShardState state, CancellationToken cancellationToken)
     {
-        if (await acceptors.FindBlockAsync(
-            new Slot(state.Height), v => BlockCodec.TryReadHash(v.Value, out var hash) && hash == state.HeadHash,
-            cancellationToken) is null)
+        if (await FindHeadAsync(state, cancellationToken) is null)
         {
             throw new CorruptRecordException(
                 $"The snapshot of {shard} is at block {state.Height} ({state.HeadHash}), and no acceptor has that block. " +

@@ -68,14 +68,7 @@ internal static class ChainBugs
 
                     public void CheckIndexIsNotAhead()
                     """),
-                new(
-                    Chain,
-                    """
-                    if (await acceptors.FindBlockAsync(
-                        new Slot(state.Height), v => BlockCodec.TryReadHash(v.Value, out var hash) && hash == state.HeadHash,
-                        cancellationToken) is null)
-                    """,
-                    "if (state.Height == 0)"),
+                new(Chain, "if (await FindHeadAsync(state, cancellationToken) is null)", "if (state.Height == 0)"),
             ],
         },
         new()

@@ -15,6 +15,7 @@ public sealed class BlobShardTests : IDisposable
     private readonly SimSigner _signer = new(new SimRandom(1), () => FaultMix.None);
     private readonly HashSet<ulong> _readVotes = [];
     private readonly List<BlobShardIndex> _opened = [];
+    private IAcceptor[]? _acceptors;
     private ulong _starts;
     private int _paid;
 
@@ -130,6 +131,66 @@ public sealed class BlobShardTests : IDisposable
     }
 
     [SimulatedFact]
+    public async Task Lost_blobs_are_written_anew_although_the_votes_show_no_majority_for_the_newest_block()
+    {
+        WatchedAcceptor[] three = [.. Enumerable.Range(0, 3).Select(_ => Watch(new MemorySlotStore()))];
+        _acceptors = three;
+        var server = await StartColdAsync();
+        three[2].IsAway = true;
+        await PayAsync(server, 1);
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(1));
+        (three[0].IsAway, three[2].IsAway, _blobs.Stored.All) = (true, false, _blobs.Stored.All.Clear());
+
+        Assert.IsType<CommandResult.Failed>(await server.SubmitAsync(Pay(1)));
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(70));
+
+        Assert.True(Assert.IsType<CommandResult.Done>(await server.SubmitAsync(Pay(_paid))).IsRepeat);
+    }
+
+    [SimulatedFact]
+    public async Task An_index_that_has_lost_blocks_does_not_name_a_newest_one()
+    {
+        var (shop, index) = (new ShopChain(1), _blobs.Open());
+        await shop.GrowAsync(index, 20);
+        await shop.SaveAsync(index);
+        _blobs.Stored.All = _blobs.Stored.All.Clear();
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(62));
+
+        await Assert.ThrowsAsync<StoreException>(() => index.BlockAtAsync(Key, Timestamp.Max, default).AsTask());
+    }
+
+    [SimulatedFact]
+    public async Task A_full_disk_makes_the_cache_evict_pages_below_its_limit()
+    {
+        _blobs.Options = _blobs.Options with { PageBytes = 4096, PieceBytes = 8192 };
+        MemoryPages disk = null!;
+        var (shop, index) = (new ShopChain(10), _blobs.Open(disk = new MemoryPages(() => disk.Bytes >= 256 << 10)));
+
+        for (var round = 0; round < 20; round++)
+        {
+            await shop.GrowAsync(index, 10, payments: 10);
+            await shop.SaveAsync(index);
+        }
+
+        Assert.InRange(disk.MostBytes, 256 << 10, 260 << 10);
+        Assert.Single(await index.FindTransactionsAsync(Key, [ShopChain.IdOf(17)], default));
+    }
+
+    [SimulatedFact]
+    public async Task A_page_read_gives_up_in_time_while_many_uploads_hang()
+    {
+        var blobs = _blobs.Open().BlobsOf(Key);
+        _blobs.HangsWhileAway = true;
+        var uploads = Task.WhenAll(Enumerable.Range(0, 100).Select(number => blobs.WriteAsync($"piece-{number}", [1])));
+        var start = Simulated.Time.GetTimestamp();
+
+        await Assert.ThrowsAsync<StoreException>(() => blobs.ReadAsync(new PageRange("piece", 0, 1)));
+
+        Assert.InRange(Simulated.Time.GetElapsedTime(start).TotalSeconds, 2, 3);
+        await Assert.ThrowsAsync<StoreException>(() => uploads);
+    }
+
+    [SimulatedFact]
     public async Task Damage_is_reported_and_a_rebuild_repairs_it_while_the_shard_runs()
     {
         var server = await StartColdAsync();
@@ -236,10 +297,10 @@ public sealed class BlobShardTests : IDisposable
     private ShardPorts PortsOf(IShardIndex index)
     {
         _opened.Add((BlobShardIndex)index);
-        return new(
-            [new WatchedAcceptor(new StoredAcceptor(Key, _votes), _readVotes)], index, _signer, new SimEntropy(new SimRandom(++_starts)),
-            Simulated.Time);
+        return new(_acceptors ?? [Watch(_votes)], index, _signer, new SimEntropy(new SimRandom(++_starts)), Simulated.Time);
     }
+
+    private WatchedAcceptor Watch(MemorySlotStore votes) => new(new StoredAcceptor(Key, votes), _readVotes);
 
     private Task<ulong> RebuildAsync(bool force) => new IndexRebuild(draft => _blobs.Open(draft: draft), _blobs.OfProcess()).RunAsync(
         Key, (index, height) => ChainReplay.RunAsync(Key, PortsOf(index), height, NullLogger.Instance, default), force);
@@ -287,12 +348,16 @@ public sealed class BlobShardTests : IDisposable
     /// <summary>Notes the slots whose votes are read. Each read takes 5 ms for each slot.</summary>
     private sealed class WatchedAcceptor(IAcceptor acceptor, HashSet<ulong> read) : IAcceptor
     {
-        public ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken) =>
-            acceptor.AskAsync(request, cancellationToken);
+        public bool IsAway { get; set; }
+
+        private IAcceptor Reached => IsAway ? throw new StoreException("The acceptor is away.") : acceptor;
+
+        public async ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken) =>
+            await Reached.AskAsync(request, cancellationToken);
 
         public async ValueTask<IReadOnlyList<SlotState>> ReadAsync(Slot first, int limit, CancellationToken cancellationToken)
         {
-            var states = await acceptor.ReadAsync(first, limit, cancellationToken);
+            var states = await Reached.ReadAsync(first, limit, cancellationToken);
             read.UnionWith(Enumerable.Range(0, states.Count).Select(at => first.Number + (ulong)at));
             await Simulated.PassAsync(TimeSpan.FromMilliseconds(5) * states.Count);
             return states;

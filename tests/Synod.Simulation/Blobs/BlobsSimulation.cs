@@ -89,7 +89,9 @@ internal sealed partial class BlobsSimulation
 
     private Holder NewHolder(SimProcess process, MadeChain chain, string? draft = null, MemoryBlobs? blobs = null)
     {
-        var disk = new MemoryPages(() => _random.Chance(_diskFailures));
+        // The cache evicts pages and tries again at once, so a failure lasts for its moment.
+        TimeSpan? failedAt = null;
+        var disk = new MemoryPages(() => (failedAt = _random.Chance(_diskFailures) ? _world.Now : failedAt) == _world.Now);
         var index = new BlobShardIndex(new BlobLink(_world, process, blobs ?? _blobs, _weather), disk, OptionsOf(process), draft);
         return new Holder(process, index, chain) { Disk = disk };
     }

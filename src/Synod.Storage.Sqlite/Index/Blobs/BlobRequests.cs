@@ -14,7 +14,8 @@ internal sealed class BlobRequests : IDisposable
     private readonly string _probe;
     private readonly TimeProvider _time;
     private readonly Counter<long> _sent;
-    private readonly SemaphoreSlim _slots = new(MostAtOnce);
+    private readonly SemaphoreSlim _pageSlots = new(MostAtOnce);
+    private readonly SemaphoreSlim _transferSlots = new(MostAtOnce);
     private readonly CancellationTokenSource _ending = new();
     private volatile string? _readFailure;
     private volatile string? _writeFailure;
@@ -86,14 +87,16 @@ internal sealed class BlobRequests : IDisposable
 
     private async Task<T> SendAsync<T>(string operation, TimeSpan limit, Func<CancellationToken, Task<T>> send, bool isProbe = false)
     {
-        await _slots.WaitAsync();
+        // Payments wait for pages, so a page must not wait behind uploads that hang.
+        var slots = limit == Timeouts.IndexPage ? _pageSlots : _transferSlots;
+        await slots.WaitAsync();
         try
         {
             return _readFailure is { } failure && !isProbe ? throw Away(failure) : await SendNowAsync(operation, limit, send);
         }
         finally
         {
-            _slots.Release();
+            slots.Release();
         }
     }
 

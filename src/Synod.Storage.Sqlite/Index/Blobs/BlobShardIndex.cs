@@ -188,10 +188,8 @@ public sealed partial class BlobShardIndex : ISharedIndex, IAsyncDisposable
         && index - row.FirstIndex < (ulong)row.EntryCount ? row : null;
 
     /// <inheritdoc/>
-    public async ValueTask<BlockRow?> BlockAtAsync(ShardKey shard, Timestamp time, CancellationToken cancellationToken) =>
-        time == Timestamp.Max
-            ? (await OpenAsync(shard, cancellationToken)).NewestBlock
-            : await LastAsync(shard, row => row.Timestamp <= time, cancellationToken);
+    public ValueTask<BlockRow?> BlockAtAsync(ShardKey shard, Timestamp time, CancellationToken cancellationToken) =>
+        LastAsync(shard, row => row.Timestamp <= time, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<IReadOnlyList<Hash256>?> TileAsync(ShardKey shard, TileId tile, CancellationToken cancellationToken) =>

@@ -8,7 +8,7 @@ internal interface IPageDisk : IDisposable
     /// <summary>The disk; null for none.</summary>
     DiskSpace? Space { get; }
 
-    /// <summary>Stores a page under a number that was never used.</summary>
+    /// <summary>Stores a page under a number that no page has had.</summary>
     void Write(long number, ReadOnlySpan<byte> page);
 
     /// <summary>Fills a buffer from a page.</summary>
@@ -50,7 +50,7 @@ internal sealed class PageCache(IPageDisk disk, long limit)
         var added = new CachedPage(file, page, Interlocked.Increment(ref _number), size);
         if (MakeRoom(size) || !isPublished)
         {
-            disk.Write(added.Number, bytes);
+            Write(added.Number, bytes, mayEvict: !isPublished);
             lock (_lock)
             {
                 (file[page], _bytes, _unpublishedBytes) = (added, _bytes + size, _unpublishedBytes + size);
@@ -133,6 +133,23 @@ internal sealed class PageCache(IPageDisk disk, long limit)
         }
 
         return true;
+    }
+
+    // The disk may be full before the limit is reached. Pages that have a copy in blobs must not stop appends then.
+    private void Write(long number, ReadOnlySpan<byte> bytes, bool mayEvict)
+    {
+        while (true)
+        {
+            try
+            {
+                disk.Write(number, bytes);
+                return;
+            }
+            catch (StoreException) when (mayEvict && Oldest() is { } oldest)
+            {
+                Remove(oldest);
+            }
+        }
     }
 
     private CachedPage? Oldest()
