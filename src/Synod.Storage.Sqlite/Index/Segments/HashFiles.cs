@@ -35,7 +35,7 @@ internal sealed class HashFiles(IndexFiles directory, long shard, uint epoch) : 
     public void Open(uint of, uint level, long count)
     {
         var (name, length) = (Name(shard, of, level), count * RecordBytes);
-        var file = epoch == 0 ? directory.OpenToRead(name, length, mayBeLonger: true) : directory.OpenToAppend(name, length);
+        var file = epoch == 0 ? directory.OpenToRead(name, length, mayBeLonger: true) : directory.OpenToAppend(name, length).Buffered();
         _levels[level] = new Level(file) { Count = count, Staged = count };
     }
 
@@ -53,7 +53,7 @@ internal sealed class HashFiles(IndexFiles directory, long shard, uint epoch) : 
 
         foreach (var run in runs)
         {
-            var level = _levels[run.Tile.Level] ??= new Level(directory.Create(Name(shard, epoch, (uint)run.Tile.Level)));
+            var level = _levels[run.Tile.Level] ??= new Level(directory.Create(Name(shard, epoch, (uint)run.Tile.Level)).Buffered());
             if (run.Tile.Number != (ulong)(level.Staged / TileId.Width) || run.Offset != level.Staged % TileId.Width)
             {
                 throw new FormatException(string.Create(
