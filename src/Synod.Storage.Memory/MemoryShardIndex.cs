@@ -6,7 +6,7 @@ using Synod.Runtime;
 namespace Synod.Storage.Memory;
 
 /// <summary>A shard index in memory. It never fails and never waits: faults are added around it.</summary>
-public sealed class MemoryShardIndex : IShardIndex
+public sealed class MemoryShardIndex : IShardIndex, ILateCheckpoints
 {
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<ShardKey, Rows> _shards = [];
@@ -36,6 +36,21 @@ public sealed class MemoryShardIndex : IShardIndex
             else if (block.Row.Height > (ulong)rows.Blocks.Count)
             {
                 throw new InvalidOperationException("A block was appended across a gap.");
+            }
+        }
+
+        return default;
+    }
+
+    /// <inheritdoc/>
+    public ValueTask KeepCheckpointAsync(ShardKey shard, ulong height, string checkpoint, CancellationToken cancellationToken)
+    {
+        lock (_lock)
+        {
+            var blocks = Of(shard, cancellationToken).Blocks;
+            if (blocks.ElementAtOrDefault((int)height - 1) is { Checkpoint: "" } row)
+            {
+                blocks[(int)height - 1] = row with { Checkpoint = checkpoint };
             }
         }
 

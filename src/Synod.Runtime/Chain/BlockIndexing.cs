@@ -15,6 +15,12 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
     // Cached, since validating a key costs as much as signing with it.
     private volatile VerifierKey? _key;
 
+    // The checkpoints that were last signed on demand, by height. Readers of a new block then share a signature, and get equal receipts.
+    private Signed?[]? _recent;
+
+    /// <summary>True if the index takes late checkpoints. Read replicas and members cannot sign a block again.</summary>
+    public bool MayDefer => decisionOf is null && index is ILateCheckpoints;
+
     /// <summary>Appends a chosen block atomically. It may have been appended before.</summary>
     /// <param name="draft">The block.</param>
     /// <param name="lookUp">The index's answer about the block's transactions; null if it was not asked.</param>
@@ -29,12 +35,27 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
     {
         // Read replicas and members cannot sign again, so they keep every checkpoint.
         var (header, isOptional) = (draft.Block.Header, decisionOf is null && KeptCheckpoints.IsOptional(draft));
+        var isDeferred = isOptional && next is null && KeptCheckpoints.MayWait(draft) && CanSignLater(draft.Signers.Newest!);
         var checkpoint = isOptional && next is { } bytes && KeptCheckpoints.KeepsSigner(bytes) ? ""
             : hasRow && await FindCheckpointAsync(header, cancellationToken) is { Length: > 0 } kept ? kept
+            : isDeferred ? ""
             : await SignAsync(draft, cancellationToken);
         var row = new BlockRow(header.Height, header.Hash(), draft.FirstIndex, draft.EntryCount, header.Timestamp, checkpoint);
-        await index.AppendAsync(shard, IndexEntries.Of(row, draft, lookUp) with { IsCheckpointOptional = isOptional }, cancellationToken);
+        var block = IndexEntries.Of(row, draft, lookUp) with { IsCheckpointOptional = isOptional, IsCheckpointDeferred = isDeferred };
+        await index.AppendAsync(shard, block, cancellationToken);
         return row.Checkpoint;
+    }
+
+    /// <summary>Signs an appended block and stores its checkpoint, if that was deferred.</summary>
+    /// <exception cref="StoreException">Whether it is stored is unknown.</exception>
+    public async ValueTask KeepCheckpointAsync(BlockHeader header, ShardSigner named, CancellationToken cancellationToken)
+    {
+        if (CanSignLater(named)
+            && await FindCheckpointAsync(header, cancellationToken) is ""
+            && await SignAsync(header, named, cancellationToken) is { Length: > 0 } checkpoint)
+        {
+            await ((ILateCheckpoints)index).KeepCheckpointAsync(shard, header.Height, checkpoint, cancellationToken);
+        }
     }
 
     /// <summary>Signs a chosen block with the key that the chain names for it; empty without that key. Any thread may call it.</summary>
@@ -46,9 +67,14 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
             return "";
         }
 
-        var (text, key) = Describe(header, named);
-        var signature = await itsSigner.SignAsync(System.Text.Encoding.UTF8.GetBytes(text), cancellationToken);
-        return SignedNote.Compose(text, key, signature).ToString();
+        var recent = LazyInitializer.EnsureInitialized(ref _recent, static () => new Signed?[ILateCheckpoints.SignedEvery]);
+        var at = header.Height % (ulong)recent.Length;
+        if (recent[at] is not { } signed || signed.Height != header.Height)
+        {
+            recent[at] = signed = new Signed(header.Height, await SignAsync(header, named, itsSigner, cancellationToken));
+        }
+
+        return signed.Checkpoint;
     }
 
     /// <summary>Checks that the signer knows the chain's key, since receipts are verified with the keys that the chain names.</summary>
@@ -67,6 +93,9 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
     public CorruptRecordException HasAnotherBlock(ulong height) => new(
         $"The index of {shard} has another block {height} than the acceptors. It is derived data: move it away, and it will be rebuilt.");
 
+    // With a key in a vault every new block is signed, so that its receipts do not depend on the vault.
+    private bool CanSignLater(ShardSigner named) => MayDefer && signer.Keys.Find(named.Key)?.Signer is { IsRemote: false };
+
     private async ValueTask<string?> FindCheckpointAsync(BlockHeader header, CancellationToken cancellationToken)
     {
         var row = await index.BlockAsync(shard, header.Height, cancellationToken);
@@ -78,14 +107,26 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
     {
         CheckSigner(draft.SignerKey);
         var (header, named) = (draft.Block.Header, draft.Signers.Newest!);
-        var signed = await SignAsync(header, named, cancellationToken);
-        if (signed.Length > 0 || decisionOf?.Invoke(draft.Height) is not { } decision)
+        if (signer.Keys.Find(named.Key)?.Signer is { } itsSigner)
         {
-            return signed;
+            return await SignAsync(header, named, itsSigner, cancellationToken);
+        }
+
+        if (decisionOf?.Invoke(draft.Height) is not { } decision)
+        {
+            return "";
         }
 
         var (text, key) = Describe(header, named);
         return new SignedNote(text, [new NoteSignature(key.Name, key.KeyId, decision)]).ToString();
+    }
+
+    private async ValueTask<string> SignAsync(
+        BlockHeader header, ShardSigner named, ICheckpointSigner itsSigner, CancellationToken cancellationToken)
+    {
+        var (text, key) = Describe(header, named);
+        var signature = await itsSigner.SignAsync(System.Text.Encoding.UTF8.GetBytes(text), cancellationToken);
+        return SignedNote.Compose(text, key, signature).ToString();
     }
 
     private (string Text, VerifierKey Key) Describe(BlockHeader header, ShardSigner named)
@@ -98,4 +139,6 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
 
         return (new Checkpoint(key.Name, header.TreeSize, header.TreeRoot, header.Height, header.Hash()).ToText(), key);
     }
+
+    private sealed record Signed(ulong Height, string Checkpoint);
 }

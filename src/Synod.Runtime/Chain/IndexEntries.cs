@@ -66,7 +66,7 @@ internal static class IndexEntries
             LookUp = lookUp,
             Terms = terms,
             Corrections = past.Corrections,
-            BeginsSigner = draft.Signers.Newest?.Position >= draft.FirstIndex,
+            BeginsSigner = KeptCheckpoints.BeginsSigner(draft),
         };
     }
 

@@ -4,7 +4,9 @@ namespace Synod.Runtime;
 /// Says which checkpoints an index always has. A checkpoint is larger than all else that the index has of a block of one payment, and can
 /// be signed again from the block's header. The kept ones prove the other blocks when that is not possible.
 /// </summary>
-/// <remarks>A block's checkpoint is left out only if it is optional, and the next block is chosen and has the same signer.</remarks>
+/// <remarks>
+/// A block's checkpoint is left out only if it is optional. If the next block then has another signer, or the shard stops, it is added.
+/// </remarks>
 internal static class KeptCheckpoints
 {
     private const ulong Interval = 128;
@@ -18,7 +20,13 @@ internal static class KeptCheckpoints
 
     /// <summary>False at each interval, for a large block, and for the first block of a key or a timeline.</summary>
     public static bool IsOptional(BlockDraft draft) =>
-        draft.Height % Interval != 0 && draft.EntryCount < LargeEntries && draft.Signers.Newest!.Position < draft.FirstIndex;
+        draft.Height % Interval != 0 && draft.EntryCount < LargeEntries && !BeginsSigner(draft);
+
+    /// <summary>True for the first block of a key or a timeline.</summary>
+    public static bool BeginsSigner(BlockDraft draft) => draft.Signers.Newest?.Position >= draft.FirstIndex;
+
+    /// <summary>True if the newest block's optional checkpoint may be deferred. That of a shard's last block may not.</summary>
+    public static bool MayWait(BlockDraft draft) => draft.Height % ILateCheckpoints.SignedEvery != 0 && !draft.Stage.HasEnded;
 
     /// <summary>True if a block that is not executed yet is small, and changes neither key nor timeline.</summary>
     public static bool KeepsSigner(ReadOnlyMemory<byte> block)

@@ -239,8 +239,12 @@ internal sealed partial class ShardChain(
 
     /// <summary>Executes a chosen block from its bytes, and applies it.</summary>
     /// <exception cref="BlockRefusedException">This replica computes another result, and must stop serving.</exception>
-    public async ValueTask ApplyAsync(ReadOnlyMemory<byte> value, CancellationToken cancellationToken) =>
-        await CommitAsync(_state.Replay(BlockCodec.Decode(value)), null, cancellationToken);
+    public ValueTask ApplyAsync(ReadOnlyMemory<byte> value, CancellationToken cancellationToken) =>
+        ApplyAsync(value, next: null, cancellationToken);
+
+    /// <summary>The same, with the next block if that is known to be chosen.</summary>
+    public async ValueTask ApplyAsync(ReadOnlyMemory<byte> value, ReadOnlyMemory<byte>? next, CancellationToken cancellationToken) =>
+        await CommitAsync(_state.Replay(BlockCodec.Decode(value)), null, next, cancellationToken);
 
     /// <summary>
     /// Applies a chosen block to the state, and appends it to the index in the background. The append is queued first, so reads find every
@@ -265,6 +269,7 @@ internal sealed partial class ShardChain(
             _indexing.CheckSigner(draft.SignerKey);
             var erasures = Index.Recent.Erasures;
             var (hasRow, isNewestRow) = (header.Height <= _newestRow, header.Height == _newestRow);
+            var (previous, itsSigner) = (_state.Head, _state.Signers.Newest);
             if (next is not null && draft.EntryCount <= MostEntriesInline)
             {
                 await Index.DrainAsync();
@@ -277,9 +282,18 @@ internal sealed partial class ShardChain(
 
             _indexHeight = header.Height;
 
-            // The newest row is always read, since its hash shows whether all rows belong to this chain.
-            async Task AppendAsync() => Index.Recent.Add(
-                draft.Block, await _indexing.AppendAsync(draft, lookUp, isNewestRow ? null : next, hasRow, cancellationToken), erasures);
+            async Task AppendAsync()
+            {
+                // The old key may be forgotten later. Its last checkpoint then proves its blocks.
+                if (previous is not null && KeptCheckpoints.BeginsSigner(draft))
+                {
+                    await _indexing.KeepCheckpointAsync(previous, itsSigner!, cancellationToken);
+                }
+
+                // The newest row is always read, since its hash shows whether all rows belong to this chain.
+                var checkpoint = await _indexing.AppendAsync(draft, lookUp, isNewestRow ? null : next, hasRow, cancellationToken);
+                Index.Recent.Add(draft.Block, checkpoint, erasures);
+            }
         }
         else if (header.Height == _indexHeight)
         {
@@ -318,19 +332,21 @@ internal sealed partial class ShardChain(
 
     /// <summary>Signs a block of the state again; empty without its key. The caller has checked its hash against the index.</summary>
     /// <exception cref="StoreException">The key cannot sign now.</exception>
-    public ValueTask<string> SignAsync(ReadOnlyMemory<byte> block, CancellationToken cancellationToken)
-    {
-        var header = BlockCodec.FindHeader(block.Span)!;
-        return _indexing.SignAsync(header, Read(state => state.Signers).Of(header.TreeSize)!, cancellationToken);
-    }
+    public ValueTask<string> SignAsync(ReadOnlyMemory<byte> block, CancellationToken cancellationToken) =>
+        SignAsync(BlockCodec.FindHeader(block.Span)!, cancellationToken);
 
-    /// <summary>Saves a snapshot before the shard stops, so that the next start need not replay the blocks before it.</summary>
+    /// <inheritdoc cref="SignAsync(ReadOnlyMemory{byte}, CancellationToken)"/>
+    public ValueTask<string> SignAsync(BlockHeader header, CancellationToken cancellationToken) =>
+        _indexing.SignAsync(header, Read(state => state.Signers).Of(header.TreeSize)!, cancellationToken);
+
+    /// <summary>Saves the newest checkpoint before the shard stops, and a snapshot, so that the next start replays no blocks.</summary>
     /// <remarks>
     /// Where ledgers sleep or snapshots are costly, a few new blocks are left to be replayed, so small ledgers have no files.
     /// </remarks>
     public async ValueTask SnapshotAsync(CancellationToken cancellationToken)
     {
         await _snapshots.DrainAsync();
+        await KeepNewestCheckpointAsync(cancellationToken);
         var (blocks, entries) = (_state.Height - _snapshot.Height, _state.TreeSize - _snapshot.TreeSize);
         var isDue = options.SleepAfter is null && !index.HasCostlySnapshots
             ? entries > 0
@@ -390,6 +406,25 @@ internal sealed partial class ShardChain(
             throw new CorruptRecordException(
                 $"The snapshot of {shard} is at block {state.Height} ({state.HeadHash}), and no acceptor has that block. " +
                 "Votes were lost, or the index belongs to another chain.");
+        }
+    }
+
+    // An audit of the stopped store then finds all blocks signed, and so does a start after the loss of the key.
+    private async ValueTask KeepNewestCheckpointAsync(CancellationToken cancellationToken)
+    {
+        if (!_indexing.MayDefer || _state.Head is not { } head || _state.Stage.HasEnded)
+        {
+            return;
+        }
+
+        try
+        {
+            await Index.DrainAsync();
+            await _indexing.KeepCheckpointAsync(head, _state.Signers.Newest!, cancellationToken);
+        }
+        catch (StoreException e)
+        {
+            log.LogWarning("The checkpoint of block {Height} of {Shard} was not saved: {Reason}", head.Height, shard, e.Message);
         }
     }
 

@@ -206,6 +206,9 @@ public sealed record IndexedBlock(
     /// <summary>True if the index may drop the block's checkpoint, provided that the next block's is optional too.</summary>
     public bool IsCheckpointOptional { get; init; }
 
+    /// <summary>True if the block has no checkpoint although it is the newest: see <see cref="ILateCheckpoints"/>.</summary>
+    public bool IsCheckpointDeferred { get; init; }
+
     /// <summary>True for the first block of a signing key, or of a timeline.</summary>
     public bool BeginsSigner { get; init; }
 

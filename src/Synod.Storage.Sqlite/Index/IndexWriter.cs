@@ -21,6 +21,7 @@ internal static class IndexWriter
         ON CONFLICT (shard, height) DO NOTHING
         """;
 
+    private const string UpdateCheckpoint = "UPDATE block SET checkpoint = ?3 WHERE shard = ?1 AND height = ?2 AND checkpoint = ''";
     private const string SelectHash = "SELECT hash FROM block WHERE shard = ?1 AND height = ?2";
 
     private const string UpsertAborted = """
@@ -82,6 +83,10 @@ internal static class IndexWriter
             }
         }
     }
+
+    /// <summary>Adds a checkpoint to a block's row that has none.</summary>
+    public static void KeepCheckpoint(SqliteSession session, long shard, ulong height, string checkpoint) =>
+        session.Run(UpdateCheckpoint, shard, Integer(height), checkpoint);
 
     /// <summary>Saves an aborted attempt at a transaction, if it is the newest.</summary>
     public static void AppendAbort(SqliteSession session, long shard, TransactionId id, ulong entry) =>

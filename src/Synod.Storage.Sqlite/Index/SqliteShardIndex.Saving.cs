@@ -39,6 +39,25 @@ public sealed partial class SqliteShardIndex
     }
 
     /// <inheritdoc/>
+    public async ValueTask KeepCheckpointAsync(ShardKey shard, ulong height, string checkpoint, CancellationToken cancellationToken)
+    {
+        var segments = await SegmentsAsync(shard, cancellationToken);
+        using var writing = await segments.BeginWriteAsync(cancellationToken);
+        await BeforeSave();
+        await WriteAsync(
+            session =>
+            {
+                session.InTransaction(() =>
+                {
+                    segments.WriteRows(session);
+                    IndexWriter.KeepCheckpoint(session, segments.Shard, height, checkpoint);
+                });
+                segments.ForgetRows();
+            },
+            cancellationToken);
+    }
+
+    /// <inheritdoc/>
     public async ValueTask EraseTermsAsync(ShardKey shard, IReadOnlyList<TermFact> terms, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(terms);

@@ -19,7 +19,7 @@ namespace Synod.Storage.Sqlite;
 /// and can no longer save snapshots.
 /// </para>
 /// </remarks>
-public sealed partial class SqliteShardIndex : IShardIndex, IAsyncDisposable
+public sealed partial class SqliteShardIndex : IShardIndex, ILateCheckpoints, IAsyncDisposable
 {
     private const string DeleteIt =
         "The index is derived from the chain: stop the service, delete index.db with its -wal and -shm, and start again.";

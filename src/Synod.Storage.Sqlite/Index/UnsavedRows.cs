@@ -10,7 +10,6 @@ namespace Synod.Storage.Sqlite;
 /// <param name="filter">The aborts in the table, to which new ones are added; null in a process that only reads.</param>
 internal sealed class UnsavedRows(AbortFilter? filter)
 {
-    private const int MaxBlocks = 64;
     private const int MaxBlocksOfCatchUp = 512;
     private const int MaxAborts = 1 << 15;
 
@@ -18,11 +17,13 @@ internal sealed class UnsavedRows(AbortFilter? filter)
     private readonly HashSet<ulong> _optionalCheckpoints = [];
     private readonly Dictionary<TransactionId, ulong> _aborts = [];
 
-    // Only a catch-up has unsigned blocks. No client waits for its writes, and each costs a read replica a flush of its votes.
+    // No client waits for the writes of a catch-up, and each costs a read replica a flush of its votes.
     private bool _isCatchUp;
 
-    /// <summary>True if the rows should be written to the tables.</summary>
-    public bool IsFull => _blocks.Count >= (_isCatchUp ? MaxBlocksOfCatchUp : MaxBlocks) || _aborts.Count >= MaxAborts;
+    /// <summary>True if the rows should be written to the tables. A leader's rows end at a signed block.</summary>
+    public bool IsFull => _aborts.Count >= MaxAborts
+        || _blocks.Count >= MaxBlocksOfCatchUp
+        || (!_isCatchUp && _blocks is [.., var last] && last.Height % ILateCheckpoints.SignedEvery == 0);
 
     /// <summary>Checks that a block's rows can be stored.</summary>
     /// <exception cref="ArgumentOutOfRangeException">A height or a position is too high.</exception>
@@ -40,7 +41,7 @@ internal sealed class UnsavedRows(AbortFilter? filter)
     public void Add(IndexedBlock block)
     {
         _blocks.Add(block.Row);
-        _isCatchUp |= block.Row.Checkpoint.Length == 0;
+        _isCatchUp |= block.Row.Checkpoint.Length == 0 && !block.IsCheckpointDeferred;
         if (block.IsCheckpointOptional)
         {
             _optionalCheckpoints.Add(block.Row.Height);

@@ -5,7 +5,7 @@ using static Synod.Runtime.Tests.Machine;
 
 namespace Synod.Runtime.Tests;
 
-/// <summary>An index that is written anew has few checkpoints. The payment "t7" is alone in block 7.</summary>
+/// <summary>An index has few checkpoints. The payment "t7" is alone in block 7.</summary>
 public class KeptCheckpointTests
 {
     [Fact]
@@ -39,9 +39,7 @@ public class KeptCheckpointTests
 
         server = await RebuildAsync(machine, server);
 
-        var rows = await Task.WhenAll(
-            Enumerable.Range(1, 150).Select(i => machine.Index.BlockAsync(BankShard, (ulong)i, default).AsTask()));
-        Assert.Equal([1, 128, 140, 141, 150], rows.Where(row => row!.Checkpoint.Length > 0).Select(row => (int)row!.Height));
+        Assert.Equal([1, 128, 140, 141], await StoredAsync(machine, 150));
         Assert.Equal(7, await ProvedAtAsync(server, "t7", first));
         Assert.Equal(145, await ProvedAtAsync(server, "t145", await KeysAsync(server)));
         var proof = await server.AskAsync(Bank, new ProveCheckpoint(0, 0, Height: 7), default);
@@ -70,8 +68,68 @@ public class KeptCheckpointTests
         Assert.Equal(7, await ProvedAtAsync(server, "t7", keys));
 
         machine.Signer.BeforeSign = () => throw new StoreException("The vault is away.");
-        Assert.Equal(128, await ProvedAtAsync(server, "t7", keys));
+        Assert.Equal(128, await ProvedAtAsync(server, "t8", keys));
         Assert.Equal([128, 256], await SignedInPageAsync(server, 10));
+    }
+
+    [Fact]
+    public async Task A_leader_signs_every_64th_block_the_ones_that_readers_ask_for_once_and_its_last()
+    {
+        await using var machine = new Machine();
+        var server = await machine.StartWithBankAsync();
+        var (keys, signatures) = (await KeysAsync(server), 0);
+        machine.Signer.BeforeSign = () => Interlocked.Increment(ref signatures);
+
+        await PayAsync(server, 3, 140);
+        Assert.Equal(2, signatures);
+        var checkpoint = await server.AskAsync(Bank, new FindCheckpoint(0), default);
+        Assert.Equal(checkpoint, await server.AskAsync(Bank, new FindCheckpoint(0), default));
+        Assert.Equal((140, 100), (await ProvedAtAsync(server, "t140", keys), await ProvedAtAsync(server, "t100", keys)));
+        Assert.Equal(4, signatures);
+
+        await server.DrainAsync();
+        Assert.Equal([1, 64, 128, 140], await StoredAsync(machine, 140));
+        Assert.Equal(checkpoint, (await machine.Index.BlockAsync(BankShard, 140, default))!.Checkpoint);
+    }
+
+    [Fact]
+    public async Task After_a_crash_and_a_change_of_key_the_forgotten_key_still_proves_all_of_its_blocks()
+    {
+        using var next = new TestSigner();
+        await using var machine = new Machine();
+        var server = await machine.StartWithBankAsync();
+        var first = await KeysAsync(server);
+        await PayAsync(server, 3, 10);
+        await server.DisposeAsync();
+        machine.Signer.Keys = new(next, [new(machine.Signer.PublicKey, machine.Signer)]);
+        server = await machine.StartAsync();
+        await PayAsync(server, 12, 13);
+
+        machine.Signer.Keys = new(next, [new(machine.Signer.PublicKey, null)]);
+
+        Assert.Equal((10, 10), (await ProvedAtAsync(server, "t3", first), await ProvedAtAsync(server, "t10", first)));
+        Assert.Equal(12, await ProvedAtAsync(server, "t12", await KeysAsync(server)));
+    }
+
+    [Fact]
+    public async Task A_remote_key_signs_each_new_block_so_that_its_receipt_needs_no_vault()
+    {
+        await using var machine = new Machine();
+        machine.Signer.IsRemote = true;
+        var server = await machine.StartWithBankAsync();
+        await PayAsync(server, 3, 5);
+        await server.AskAsync(Bank, new FindCheckpoint(0), default);
+
+        machine.Signer.BeforeSign = () => throw new StoreException("The vault is away.");
+
+        Assert.Equal(4, await ProvedAtAsync(server, "t4", await KeysAsync(server)));
+    }
+
+    private static async Task<IEnumerable<int>> StoredAsync(Machine machine, int blocks)
+    {
+        var rows = await Task.WhenAll(
+            Enumerable.Range(1, blocks).Select(i => machine.Index.BlockAsync(BankShard, (ulong)i, default).AsTask()));
+        return rows.Where(row => row!.Checkpoint.Length > 0).Select(row => (int)row!.Height);
     }
 
     private static async Task PayAsync(EmbeddedLedgers server, int first, int last)

@@ -33,6 +33,9 @@ internal static class SetbackBugs
         OfSetbacks(
             "timeline-begins-with-a-newer-key", ReceiptsVerify, "Lost receipts of a key that is newer than the backup still verify.",
             [new("Synod.Runtime.PaxosRole", "IsTimelineDue && signer is not null ?", "!IsSignerDue ?")]),
+        OfSetbacks(
+            "key-changes-after-an-unsigned-block", ReceiptsVerify, "The last blocks of a forgotten key have no receipt of that key.",
+            [new("Synod.Runtime.ShardChain", "previous is not null &&", "previous is { Height: 0 } &&")]),
     ];
 
     private static SeededBug OfSetbacks(string name, string checker, string harm, SourceEdit[] edits) =>

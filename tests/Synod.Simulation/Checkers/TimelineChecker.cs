@@ -71,20 +71,38 @@ internal sealed class TimelineChecker
         {
             var isKept = kept.Any(entry => (entry as TransactionPosted)?.Id == id);
             Require(
-                Verifies(file, keys) == isKept, Checkers.ReceiptsVerify, $"The receipt of {id} {(isKept ? "is refused" : "verifies")}.");
+                KeyOf(file, keys) is not null == isKept, Checkers.ReceiptsVerify,
+                $"The receipt of {id} {(isKept ? "is refused" : "verifies")}.");
         }
     }
 
-    private static bool Verifies(string receipt, IReadOnlyList<VerifierKey> keys)
+    /// <summary>
+    /// Every payment must have a receipt. If it had one in the same timeline before, a verifier that has only that one's key must take it.
+    /// </summary>
+    public async Task CheckReceiptsAsync(SlotDisk disk, IEnumerable<ShardKey> shards, ILedgerService ledgers)
+    {
+        var keys = TrustedKeys.Parse(await ledgers.AskAsync(Topology.Ledger, new ReadKeyHistory(), default));
+        foreach (var id in shards.SelectMany(shard => EntriesIn(disk, shard)).OfType<TransactionPosted>().Select(one => one.Id).ToArray())
+        {
+            var now = KeyOf(await ledgers.AskAsync(Topology.Ledger, new FindReceipt(id), default), keys);
+            var before = KeyOf(_receipts.Find(issued => issued.Id == id).File, keys);
+            Require(now is not null, Checkers.ReceiptsVerify, $"{id} has no receipt that verifies.");
+            Require(
+                before?.Name != now!.Name || before.KeyId == now.KeyId, Checkers.ReceiptsVerify,
+                $"{id} has no receipt of the key that has signed its block.");
+        }
+    }
+
+    // Null for a receipt that is missing or does not verify.
+    private static VerifierKey? KeyOf(string? receipt, IReadOnlyList<VerifierKey> keys)
     {
         try
         {
-            LedgerReceipt.Verify(Encoding.UTF8.GetBytes(receipt), keys);
-            return true;
+            return receipt is null ? null : LedgerReceipt.Verify(Encoding.UTF8.GetBytes(receipt), keys).Subject.Proof.Key;
         }
         catch (ProofException)
         {
-            return false;
+            return null;
         }
     }
 

@@ -13,7 +13,7 @@ namespace Synod.Simulation;
 /// <param name="appending">Called with every block before it is appended.</param>
 public sealed class SimShardIndex(
     World world, MemoryShardIndex rows, SimProcess client, Func<FaultMix> faults, Action<ShardKey, IndexedBlock> appending)
-    : IShardIndex
+    : IShardIndex, ILateCheckpoints
 {
     private readonly SimRandom _random = world.Random.Fork();
 
@@ -28,6 +28,14 @@ public sealed class SimShardIndex(
             appending(shard, block);
             await rows.AppendAsync(shard, block, CancellationToken.None);
             world.Log($"{client} index durable: {shard} block {block.Row.Height}");
+            return true;
+        }, cancellationToken);
+
+    /// <inheritdoc/>
+    public async ValueTask KeepCheckpointAsync(ShardKey shard, ulong height, string checkpoint, CancellationToken cancellationToken) =>
+        await AskAsync(async () =>
+        {
+            await rows.KeepCheckpointAsync(shard, height, checkpoint, CancellationToken.None);
             return true;
         }, cancellationToken);
 

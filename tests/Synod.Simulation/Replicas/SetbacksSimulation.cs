@@ -124,6 +124,27 @@ internal sealed class SetbacksSimulation
             isChecked = true;
         });
         Require(() => isChecked, "The service does not answer.");
+        RequireReceiptsWithoutOldKeys();
+    }
+
+    // The service crashes, and forgets its former keys once every shard has changed to the newest.
+    private void RequireReceiptsWithoutOldKeys()
+    {
+        _service.RestartAfter(TimeSpan.Zero);
+        Require(() => _service.Acknowledged > 0, "The service does not start again.");
+        var isChecked = false;
+        _service.Process!.Run(async () =>
+        {
+            for (var shard = 0; shard < Shards; shard++)
+            {
+                await _service.Ledgers!.AskAsync(Topology.Ledger, new FindCheckpoint(shard), default);
+            }
+
+            _service.Keys!.HasForgotten = true;
+            await Checker.CheckReceiptsAsync(_service.Disk, _shards[1..], _service.Ledgers!);
+            isChecked = true;
+        });
+        Require(() => isChecked, "The service gives no receipts.");
     }
 
     private void Work()

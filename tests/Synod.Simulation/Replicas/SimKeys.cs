@@ -26,10 +26,14 @@ internal sealed class SimKeys(int number) : ICheckpointSigner
 
     public int Number { get; set; } = number;
 
+    /// <summary>True once only the public halves of the lower keys are left.</summary>
+    public bool HasForgotten { get; set; }
+
     public ReadOnlyMemory<byte> PublicKey => PublicKeyOf(Number);
 
-    public SigningKeys Keys =>
-        new(new SimKeys(Number), [.. Enumerable.Range(0, Number).Select(older => new SigningKey(PublicKeyOf(older), new SimKeys(older)))]);
+    public SigningKeys Keys => new(
+        new SimKeys(Number),
+        [.. Enumerable.Range(0, Number).Select(older => new SigningKey(PublicKeyOf(older), HasForgotten ? null : new SimKeys(older)))]);
 
     public ValueTask<byte[]> SignAsync(ReadOnlyMemory<byte> message, CancellationToken cancellationToken)
     {

@@ -5,7 +5,7 @@ using Synod.Runtime;
 namespace Synod.Storage.Memory;
 
 /// <summary>A shard index in memory that can be told to fail.</summary>
-internal sealed class FaultyShardIndex : IShardIndex
+internal sealed class FaultyShardIndex : IShardIndex, ILateCheckpoints
 {
     private readonly MemoryShardIndex _rows = new();
 
@@ -41,6 +41,9 @@ internal sealed class FaultyShardIndex : IShardIndex
         await _rows.AppendAsync(shard, block, cancellationToken);
         AfterAppend();
     }
+
+    public ValueTask KeepCheckpointAsync(ShardKey shard, ulong height, string checkpoint, CancellationToken cancellationToken) =>
+        _rows.KeepCheckpointAsync(shard, height, checkpoint, cancellationToken);
 
     public async ValueTask<IReadOnlyDictionary<TransactionId, TransactionPlace>> FindTransactionsAsync(
         ShardKey shard, IReadOnlyCollection<TransactionId> ids, CancellationToken cancellationToken)

@@ -43,6 +43,31 @@ public sealed class SqliteShardIndexTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_leaders_rows_are_saved_up_to_a_signed_block_and_a_late_checkpoint_at_once()
+    {
+        await using var index = SqliteShardIndex.Open(Path, StoreId);
+        await using var auditor = SqliteShardIndex.OpenToRead(Path, StoreId);
+        await AppendAsync(1, 10);
+        await index.KeepCheckpointAsync(Shard, 10, "late", default);
+        await index.KeepCheckpointAsync(Shard, 10, "later", default);
+        Assert.Equal("late", (await auditor.BlockAsync(Shard, 10, default))!.Checkpoint);
+
+        await AppendAsync(11, 70);
+
+        Assert.Equal(64UL, await auditor.HeightAsync(Shard, default));
+        Assert.Equal(Sample.Row(64), await auditor.BlockAsync(Shard, 64, default));
+
+        async Task AppendAsync(ulong first, ulong last)
+        {
+            for (var height = first; height <= last; height++)
+            {
+                var block = Sample.Empty(height) with { IsCheckpointOptional = true, IsCheckpointDeferred = height != 64 };
+                await index.AppendAsync(Shard, height == 64 ? block : block with { Row = block.Row with { Checkpoint = "" } }, default);
+            }
+        }
+    }
+
+    [Fact]
     public async Task A_full_disk_stops_appends_and_leaves_whole_blocks()
     {
         ulong height = 0;

@@ -76,12 +76,19 @@ internal sealed partial class ShardReads
     }
 
     /// <summary>A row with its checkpoint; null if none is stored and this process lacks the key.</summary>
-    private async ValueTask<BlockRow?> SignAsync(BlockRow row, CancellationToken cancellationToken) =>
-        row.Checkpoint.Length > 0 ? row
-        : KeyOf(row) is null ? null
-        : await _chain.SignAsync((await _blocks.WholeAsync(row, cancellationToken)).Bytes, cancellationToken) is { Length: > 0 } note
-            ? row with { Checkpoint = note }
-            : null;
+    private async ValueTask<BlockRow?> SignAsync(BlockRow row, CancellationToken cancellationToken)
+    {
+        if (row.Checkpoint.Length > 0 || KeyOf(row) is null)
+        {
+            return row.Checkpoint.Length > 0 ? row : null;
+        }
+
+        // The newest checkpoint needs no acceptor.
+        var note = _chain.Read(s => s.HeadHash == row.Hash ? s.Head : null) is { } head
+            ? await _chain.SignAsync(head, cancellationToken)
+            : await _chain.SignAsync((await _blocks.WholeAsync(row, cancellationToken)).Bytes, cancellationToken);
+        return note.Length > 0 ? row with { Checkpoint = note } : null;
+    }
 
     /// <summary>
     /// The next kept checkpoint of a block's key, or else the present key's first, or else the newest. A setback is more likely to lose a
