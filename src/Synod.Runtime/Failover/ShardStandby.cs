@@ -13,7 +13,8 @@ namespace Synod.Runtime;
 /// </para>
 /// <para>
 /// A leader may push the blocks that it proposes, which saves reading them from the acceptors. A pushed block counts as chosen once the
-/// next one names it, since no leader proposes a block before its predecessor is chosen.
+/// next one names it, since no leader proposes a block before its predecessor is chosen. Small blocks are applied in bunches, since
+/// waking the loop costs more than executing one.
 /// </para>
 /// <para>
 /// The standby may be behind. So the next leader still runs leader recovery, and first checks that the standby's newest block is among
@@ -30,7 +31,11 @@ public sealed class ShardStandby
     private static readonly TimeSpan Rest = TimeSpan.FromMinutes(1);
 
     /// <summary>The most blocks that wait to be executed. Missing ones are read from the acceptors.</summary>
-    private const int MaxHeard = 16;
+    private const int MaxHeard = 3 * BunchBlocks;
+
+    // A bunch has this many blocks or bytes. That bounds the work that a failover finds left.
+    private const int BunchBlocks = 8;
+    private const int BunchBytes = 64 << 10;
 
     private readonly TimeProvider _time;
     private readonly ProcessClock _clock;
@@ -40,6 +45,7 @@ public sealed class ShardStandby
     // Guarded by _lock: the pushed blocks by height, the height that the loop waits for, and the signal that wakes it.
     private readonly SortedDictionary<ulong, ReadOnlyMemory<byte>> _heard = [];
     private ulong _awaited;
+    private ulong? _newestHeard;
     private volatile bool _isResting;
     private TaskCompletionSource _news = new();
     private bool _isLoaded;
@@ -101,10 +107,10 @@ public sealed class ShardStandby
             // Repairs and erasures write the votes of old blocks.
             if (_heard.Count < MaxHeard && height >= _awaited)
             {
-                _heard[height] = block;
+                (_heard[height], _newestHeard) = (block, height);
             }
 
-            if (HasHeard(_awaited) || (_isResting && height >= _awaited))
+            if (HasBunch(_awaited) || (_isResting && height >= _awaited))
             {
                 _news.TrySetResult();
             }
@@ -159,7 +165,7 @@ public sealed class ShardStandby
         {
             try
             {
-                pause = await CatchUpAsync(stop) ? ShortestPause : Longer(pause);
+                pause = !await CatchUpAsync(stop) ? Longer(pause) : HasAllHeard() ? LongestPause : ShortestPause;
                 if (_caughtUp is null || pause > ShortestPause)
                 {
                     // Appends trail: only later blocks would show that one has failed, and the standby would seem current until then.
@@ -209,17 +215,17 @@ public sealed class ShardStandby
     private async Task<bool> ApplyHeardAsync(CancellationToken stop)
     {
         var hasApplied = false;
-        while (!stop.IsCancellationRequested && TakeChosen() is { } block)
+        while (!stop.IsCancellationRequested && TakeChosen() is var (block, next))
         {
-            await Chain.ApplyAsync(block, CancellationToken.None);
+            await Chain.ApplyAsync(block, next, CancellationToken.None);
             hasApplied = true;
         }
 
         return hasApplied;
     }
 
-    /// <summary>Takes the block after the newest one, if it was pushed and its successor names it.</summary>
-    private ReadOnlyMemory<byte>? TakeChosen()
+    /// <summary>Takes the block after the newest one if it is chosen, and returns its successor too if that is.</summary>
+    private (ReadOnlyMemory<byte> Block, ReadOnlyMemory<byte>? Next)? TakeChosen()
     {
         var next = Height + 1;
         lock (_lock)
@@ -229,17 +235,23 @@ public sealed class ShardStandby
                 _heard.Remove(old);
             }
 
-            if (!_heard.TryGetValue(next, out var block) || !_heard.TryGetValue(next + 1, out var above))
+            if (!HasHeard(next))
             {
                 return null;
             }
 
+            var chosen = FindChosen(next);
             _heard.Remove(next);
-            return BlockCodec.TryReadHash(block, out var hash) && BlockCodec.TryReadPrevious(above, out var named) && named == hash
-                ? block
-                : default(ReadOnlyMemory<byte>?);
+            return chosen is { } block ? (block, FindChosen(next + 1)) : null;
         }
     }
+
+    // A pushed block that its pushed successor names.
+    private ReadOnlyMemory<byte>? FindChosen(ulong height) =>
+        _heard.TryGetValue(height, out var block) && _heard.TryGetValue(height + 1, out var above)
+        && BlockCodec.TryReadHash(block, out var hash) && BlockCodec.TryReadPrevious(above, out var named) && named == hash
+            ? block
+            : default(ReadOnlyMemory<byte>?);
 
     // Drops the pushed blocks after a failure, so that they do not wake the loop before its pause is over.
     private void Forget()
@@ -253,18 +265,32 @@ public sealed class ShardStandby
     // A pushed block can be applied only together with its successor.
     private bool HasHeard(ulong height) => _heard.ContainsKey(height) && _heard.ContainsKey(height + 1);
 
+    // The silo's list of ledgers must not lag.
+    private bool HasBunch(ulong first) => HasHeard(first)
+        && (Key == ShardKey.Directory || _heard.Count > BunchBlocks || _heard.Values.Sum(block => block.Length) >= BunchBytes);
+
+    // True if the chain ends with the last pushed block. Pushes arrive then, and polls before the next one would find nothing.
+    private bool HasAllHeard()
+    {
+        var height = Height;
+        lock (_lock)
+        {
+            return Key != ShardKey.Directory && _newestHeard == height;
+        }
+    }
+
     private static bool IsPassing(Exception e) => e is NoQuorumException or (StoreException and not CorruptRecordException);
 
     private static TimeSpan Longer(TimeSpan pause) => pause * 2 > LongestPause ? LongestPause : pause * 2;
 
-    /// <summary>Waits until the leader has pushed the next block and its successor, or the pause is over.</summary>
+    /// <summary>Waits until the leader has pushed a bunch of blocks, or the pause is over.</summary>
     private async Task PauseAsync(TimeSpan pause, CancellationToken stop)
     {
         var next = Height + 1;
         Task news;
         lock (_lock)
         {
-            if (HasHeard(next))
+            if (HasBunch(next))
             {
                 return;
             }
@@ -293,6 +319,11 @@ public sealed class ShardStandby
         {
             _caughtUp = new(_time.GetTimestamp());
             _isResting = false;
+            if (news.IsCompleted)
+            {
+                // The block that has ended the rest is not chosen yet, and may begin a bunch.
+                await PauseAsync(ShortestPause, stop);
+            }
         }
     }
 }

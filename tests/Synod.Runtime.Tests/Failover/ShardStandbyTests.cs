@@ -187,6 +187,36 @@ public class ShardStandbyTests
     }
 
     [Fact]
+    public async Task Pushed_blocks_are_applied_in_bunches_and_one_read_finds_the_last()
+    {
+        await using var machine = new Machine();
+        var leader = await machine.StartWithBankAsync();
+        var votes = machine.Stores[0];
+        var follower = Follow(machine, [votes], Simulated.Time);
+        using var stop = new CancellationTokenSource();
+        var running = follower.RunAsync(stop.Token);
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(10));
+        var (first, reads) = (follower.Height, votes.Reads);
+        await follower.CatchUpAsync(default);
+        var readsOfPoll = votes.Reads - reads;
+
+        for (var blocks = 1UL; blocks <= 12; blocks++)
+        {
+            await leader.SubmitOneAsync(Pay($"t{blocks}", "world", "a", 1));
+            reads = votes.Reads;
+            follower.Hear(first + blocks, votes.Peek(BankShard, first + blocks)!.Vote!.Value);
+            await Simulated.RunUntilIdleAsync();
+            Assert.Equal((blocks <= 8 ? first : first + 8, reads), (follower.Height, votes.Reads));
+        }
+
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(30));
+        Assert.Equal((first + 12, false), (follower.Height, follower.IsBehind));
+        Assert.InRange(votes.Reads - reads, 1, 2 * readsOfPoll);
+        stop.Cancel();
+        await running;
+    }
+
+    [Fact]
     public async Task An_idle_follower_asks_once_a_minute_stays_current_and_wakes_for_a_new_block()
     {
         await using var machine = new Machine();

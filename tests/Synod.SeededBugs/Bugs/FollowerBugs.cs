@@ -62,16 +62,9 @@ internal static class FollowerBugs
             Harm = "A follower applies a block as soon as it hears of it, and the next leader goes on from there though the block lost.",
             Edits =
             [
-                new(
-                    Follower,
-                    "if (!_heard.TryGetValue(next, out var block) || !_heard.TryGetValue(next + 1, out var above))",
-                    "if (!_heard.TryGetValue(next, out var block))"),
-                new(
-                    Follower,
-                    """
-                    return BlockCodec.TryReadHash(block, out var hash) && BlockCodec.TryReadPrevious(above, out var named) && named == hash
-                    """,
-                    "return block.Length > 0"),
+                new(Follower, "_heard.ContainsKey(height) && _heard.ContainsKey(height + 1)", "_heard.ContainsKey(height)"),
+                new(Follower, "_heard.Count > BunchBlocks", "_heard.Count > 0"),
+                new(Follower, "var chosen = FindChosen(next);", "ReadOnlyMemory<byte>? chosen = _heard[next];"),
                 new(
                     Chain,
                     """
