@@ -14,6 +14,11 @@ public static class SiloCommand
     {
         ArgumentNullException.ThrowIfNull(output);
         ArgumentNullException.ThrowIfNull(options);
+
+        // A silo's threads wait for other silos, much longer than they would spin: without spinning, a payment on three nodes takes a fifth
+        // less CPU time. "synod serve" shares its runtime settings with a single server, which gains from spinning. The thread pool reads
+        // this value when it starts its first thread.
+        AppContext.SetData("System.Threading.ThreadPool.UnfairSemaphoreSpinLimit", "0");
         var stopping = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var serving = ServeToEndAsync(options, output, stopping.SetResult, stop);
         await Task.WhenAny(serving, stopping.Task);

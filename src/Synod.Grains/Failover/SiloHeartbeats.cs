@@ -5,6 +5,9 @@ namespace Synod.Grains;
 /// <summary>Sends heartbeats, runs the <see cref="FailoverRule"/>, and gives its result to <see cref="ShardLocations"/>.</summary>
 internal sealed partial class SiloHeartbeats : SiloLoop
 {
+    // A client may pay through the leader alone. The other silos then see only its blocks.
+    private const int TicksUntilIdle = 50;
+
     private static readonly TimeProvider Time = ClusterPorts.SiloTime;
 
     private readonly IGrainFactory _grains;
@@ -23,6 +26,7 @@ internal sealed partial class SiloHeartbeats : SiloLoop
     private Demotions _applied;
     private string[] _others = [];
     private QuorumProbe? _quorum;
+    private (Timestamp Time, long Ticks) _newestBlock;
 
     public SiloHeartbeats(
         IGrainFactory grains, LedgerSilos silos, ShardLocations places, SiloShards shards, SiloReadiness readiness, ClusterPorts ports,
@@ -101,7 +105,10 @@ internal sealed partial class SiloHeartbeats : SiloLoop
         lock (_lock)
         {
             _others = others;
-            health = health with { QuorumWait = _quorum?.Wait ?? TimeSpan.Zero };
+            var newest = _ports.Clock.NewestBlock;
+            _newestBlock = (newest, newest == _newestBlock.Time ? _newestBlock.Ticks + 1 : 0);
+            var isIdle = !_places.ForgetCalls() && _newestBlock.Ticks >= TicksUntilIdle;
+            health = health with { QuorumWait = _quorum?.Wait ?? TimeSpan.Zero, IsIdle = isIdle };
 
             // Slots are grains only on tables, which all silos share.
             _rule.Tick(others, _ports.SlotStorages.Count > 0 ? health.Excuse(_acceptorTimeout) : health, sinceLast);

@@ -19,6 +19,7 @@ internal sealed class ShardLocations(LedgerSilos silos)
     private volatile View _view = new([], new());
     private volatile SiloAddress[] _demoted = [];
     private volatile SiloAddress[] _unreachable = [];
+    private bool _hasCalled;
     private TaskCompletionSource _moved = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>The silos that lead no shard for now.</summary>
@@ -75,12 +76,16 @@ internal sealed class ShardLocations(LedgerSilos silos)
     {
         // The token first: a change of the lists that this call misses then cancels it.
         var leader = LeaderOf(shard);
+        Volatile.Write(ref _hasCalled, true);
         abandoned = leader is null ? default : _calls.GetOrAdd(leader, _ => new()).Token;
 
         // No silo is active when the last one stops. Orleans would log each attempt to place the grain as an error.
         return leader is null ? new UnavailableException(UnavailableReason.Draining, $"No active silo can lead shard {shard}.")
             : _unreachable.Contains(leader) ? NotReached(leader) : null;
     }
+
+    /// <summary>True if a call has begun since this was last asked.</summary>
+    public bool ForgetCalls() => Interlocked.Exchange(ref _hasCalled, false);
 
     /// <summary>Makes the callers of some silos stop waiting.</summary>
     public void AbandonCalls(Func<SiloAddress, bool> isLost)

@@ -18,6 +18,7 @@ public sealed class FailoverRule(string self, TimeSpan tick)
     /// <summary>For so many ticks after it has joined, a silo still compiles its code, and has four limits.</summary>
     public const int ColdTicks = 100;
 
+    private const int IdleBeatPeriod = 5;
     private const int LongestLimit = 50;
     private const int LongestRest = 32 * ShortestRest;
     private const int PaceTicks = 10;
@@ -86,6 +87,9 @@ public sealed class FailoverRule(string self, TimeSpan tick)
     private bool IsFull => Demoted.Length >= MostDemoted;
 
     private bool HearsHalf => 2 * (1 + _peers.Values.Count(IsHeard)) >= _peers.Count + 1;
+
+    private bool IsAllWell => _isWell && Limit == ShortestLimit && Demoted.Length == 0
+        && _peers.Values.All(peer => peer is { CanTakeOver: true, Missed: 0, Failures: 0 });
 
     // With one other silo, either clock may be the wrong one.
     private bool HasWrongClock => _peers.Count > 1 && _peers.Values.All(peer => peer.Skew > ShardClock.Tolerance);
@@ -159,7 +163,7 @@ public sealed class FailoverRule(string self, TimeSpan tick)
     public void Tick(IReadOnlyCollection<string> others, ShardsHealth shards, TimeSpan sinceLast)
     {
         ArgumentNullException.ThrowIfNull(others);
-        Count(others, sinceLast / tick);
+        Count(others, sinceLast / tick, shards.IsIdle);
         var longestTurn = Limits(IsFull || _ticks < ColdTicks ? 4 : 2) * tick;
         var stuck = shards.Failure ?? (shards.LongestTurn > longestTurn ? "One of its shards was stuck in a block." : null);
         var unfit = IsSlow ? "It stood still most of the time." : HasWrongClock ? "Its clock was far from those of the others." : null;
@@ -198,7 +202,7 @@ public sealed class FailoverRule(string self, TimeSpan tick)
     private bool IsSilent(Peer peer, int limits) =>
         peer.Failures >= 2 || peer.Missed > Limits(_ticks - peer.Since < ColdTicks || !peer.CanTakeOver ? 4 : limits);
 
-    private void Count(IReadOnlyCollection<string> others, double gap)
+    private void Count(IReadOnlyCollection<string> others, double gap, bool isIdle)
     {
         (_ticks, _lateness) = (_ticks + 1, Peak(Decay * _lateness, gap - 1));
         _gaps.Enqueue(gap);
@@ -211,11 +215,21 @@ public sealed class FailoverRule(string self, TimeSpan tick)
         foreach (var silo in others)
         {
             var peer = _peers.GetValueOrDefault(silo) ?? (_peers[silo] = new Peer { Since = _ticks });
-            peer.Missed += 1;
             peer.RoundTrip *= Decay;
         }
 
+        // No client waits while the silo is idle, so it leaves out heartbeats. A silo that is not asked is not silent.
         _sinceBeat += Math.Max(1, gap);
+        if (isIdle && _sinceBeat < IdleBeatPeriod && IsAllWell)
+        {
+            return;
+        }
+
+        foreach (var peer in _peers.Values)
+        {
+            peer.Missed += 1;
+        }
+
         if (_sinceBeat >= BeatPeriod || _peers.Values.Any(peer => peer.Failures == 1))
         {
             _sinceBeat = 0;

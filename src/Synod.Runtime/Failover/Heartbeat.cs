@@ -42,6 +42,9 @@ public readonly record struct ShardsHealth(string? Failure, TimeSpan LongestTurn
     /// <summary>For how long the read that <see cref="FailoverRule.NeedsQuorumProbe"/> asks for has lacked a majority.</summary>
     public TimeSpan QuorumWait { get; init; }
 
+    /// <summary>True if the silo has called no shard since the last tick, and has long heard of no new block.</summary>
+    public bool IsIdle { get; init; }
+
     /// <summary>Leaves out the time that a request to shared storage may take. It would be as slow on the next leader.</summary>
     public ShardsHealth Excuse(TimeSpan request) => this with { LongestTurn = LongestTurn - request, QuorumWait = QuorumWait - request };
 }

@@ -5,6 +5,7 @@ public class FailoverRuleTests
 {
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
     private static readonly ShardsHealth Sound = new(null, default, FollowsAll: true);
+    private static readonly ShardsHealth Idle = Sound with { IsIdle = true };
     private static readonly ShardsHealth Failing = Sound with { Failure = "The disk is full." };
 
     private readonly FailoverRule _rule = new("a", Tick);
@@ -21,6 +22,36 @@ public class FailoverRuleTests
 
         Pass(1, "b");
         Assert.Equal(new Demotion("c", "It did not answer a."), Assert.Single(_rule.Demoted));
+    }
+
+    [Fact]
+    public void An_idle_silo_asks_at_every_fifth_tick_and_then_waits_five_ticks_for_the_answer()
+    {
+        var beats = new List<bool>();
+        for (var i = 0; i < 10; i++)
+        {
+            Pass(1, i < 9 ? "bc" : "b", Idle);
+            beats.Add(_rule.IsBeatDue);
+        }
+
+        Assert.Equal([false, false, false, false, true, false, false, false, false, true], beats);
+        Pass(4, "b", Idle);
+        Assert.Equal(("", true), (Demoted, _rule.IsBeatDue));
+
+        Pass(1, "b", Idle);
+        Assert.Equal("c", Demoted);
+    }
+
+    [Fact]
+    public void A_call_of_an_idle_silo_waits_no_longer_than_that_of_a_busy_one()
+    {
+        Pass(2, "", Idle);
+        Pass(1, "b");
+        Pass(4, "b", Idle);
+        Assert.Equal("", Demoted);
+
+        Pass(1, "b", Idle);
+        Assert.Equal("c", Demoted);
     }
 
     [Fact]

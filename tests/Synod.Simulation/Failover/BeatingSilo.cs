@@ -34,6 +34,9 @@ internal sealed class BeatingSilo
 
     public bool HasFullDisk { get; set; }
 
+    /// <summary>True while it has no client.</summary>
+    public bool IsIdle { get; init; }
+
     /// <summary>Since when it reaches no acceptor; null while it does.</summary>
     public TimeSpan? VotesCutAt { get; set; }
 
@@ -60,7 +63,7 @@ internal sealed class BeatingSilo
             var turn = Rule.IsDemoted ? default : (_world.Now - VotesCutAt) ?? 5 * Delay();
             var failure = HasFullDisk && !Rule.IsDemoted ? "The disk is full." : null;
             var health = new ShardsHealth(failure, turn, FollowsAll: !Rule.IsDemoted || (!HasFullDisk && VotesCutAt is null));
-            Rule.Tick([.. Others.Select(silo => silo.Name)], health, _world.Now - _lastTick);
+            Rule.Tick([.. Others.Select(silo => silo.Name)], health with { IsIdle = IsIdle }, _world.Now - _lastTick);
             if (Rule.IsBeatDue || !ReferenceEquals(_sent, Rule.Newest))
             {
                 Beat();

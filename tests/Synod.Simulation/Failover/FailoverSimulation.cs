@@ -20,9 +20,10 @@ internal sealed class FailoverSimulation
     {
         _world = new World(options.Seed, options.KeepTranscript);
         _random = _world.Random.Fork();
+        var idleShare = _random.Pick([0, 0, 0.5, 1]);
         foreach (var number in Enumerable.Range(1, _random.Pick([3, 5])))
         {
-            _silos.Add(new BeatingSilo(_world, $"silo-{number}", _silos));
+            _silos.Add(new BeatingSilo(_world, $"silo-{number}", _silos) { IsIdle = _random.Chance(idleShare) });
         }
     }
 
