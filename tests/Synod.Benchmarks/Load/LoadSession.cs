@@ -8,6 +8,7 @@ namespace Synod.Benchmarks;
 internal sealed class LoadSession(ILoadTarget target, LoadPlan plan) : IDisposable
 {
     private readonly ILoadConnection[] _connections = [.. Enumerable.Range(0, plan.Connections).Select(_ => target.Connect())];
+    private TotalsSum _before;
 
     /// <summary>One past the last transaction that was sent.</summary>
     public long Next { get; set; }
@@ -41,6 +42,10 @@ internal sealed class LoadSession(ILoadTarget target, LoadPlan plan) : IDisposab
         };
     }
 
+    /// <summary>Leaves the parts so far out of the check. Cold processes may fail over under a load.</summary>
+    public async Task ForgetAsync(CancellationToken cancellationToken) =>
+        (Tally, _before) = (default, await target.SumTotalsAsync(cancellationToken));
+
     /// <summary>Checks that the target did the work that it acknowledged.</summary>
     /// <exception cref="BenchmarkException">
     /// A transaction was refused, or the accounts' totals do not match the accepted transactions.
@@ -52,7 +57,8 @@ internal sealed class LoadSession(ILoadTarget target, LoadPlan plan) : IDisposab
             throw new BenchmarkException($"{Tally.Refused} transactions were not created. The first: {Tally.Example}");
         }
 
-        var (amount, sums) = (Tally.Amount, await target.SumTotalsAsync(cancellationToken));
+        var (amount, after) = (Tally.Amount, await target.SumTotalsAsync(cancellationToken));
+        var sums = new TotalsSum(after.Debits - _before.Debits, after.Credits - _before.Credits);
         if (sums.Debits != amount || sums.Credits != amount)
         {
             throw new BenchmarkException(

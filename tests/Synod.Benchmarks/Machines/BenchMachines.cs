@@ -68,8 +68,7 @@ internal sealed class BenchMachines : IAsyncDisposable
         program => program.Item.Lines.Any(line => line.Contains($"Leads {ledger}/0 ", StringComparison.Ordinal))).Index;
 
     /// <summary>The usage of all machines together.</summary>
-    public ResourceUsage Usage() => Programs.Select(program => program.Usage()).Aggregate(
-        (sum, one) => new ResourceUsage(sum.Cpu + one.Cpu, sum.Memory + one.Memory, sum.PeakMemory + one.PeakMemory));
+    public ResourceUsage Usage() => Benchmarks.Usage.Of(Programs);
 
     public IPEndPoint GatewayOf(int machine) => new(_plan.Addresses[machine], GatewayPort);
 

@@ -11,6 +11,10 @@ internal static class Usage
         return Of(self);
     }
 
+    /// <summary>The sum over several programs.</summary>
+    public static ResourceUsage Of(IEnumerable<ChildProgram> programs) => programs.Select(program => program.Usage()).Aggregate(
+        (sum, one) => new ResourceUsage(sum.Cpu + one.Cpu, sum.Memory + one.Memory, sum.PeakMemory + one.PeakMemory));
+
     public static ResourceUsage Of(Process process)
     {
         process.Refresh();

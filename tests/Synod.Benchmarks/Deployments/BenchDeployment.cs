@@ -1,0 +1,115 @@
+using System.Globalization;
+
+namespace Synod.Benchmarks;
+
+/// <summary>The deployments that are measured side by side.</summary>
+internal enum DeploymentKind
+{
+    /// <summary>One server.</summary>
+    Server,
+
+    /// <summary>Three nodes with local disks.</summary>
+    Nodes,
+
+    /// <summary>Three silos with slot grains, and one acceptor on Azurite.</summary>
+    Silos,
+
+    /// <summary>The same behind the proxy that answers as late as Azure.</summary>
+    LateSilos,
+}
+
+/// <summary>The processes of one build in one deployment.</summary>
+internal sealed class BenchDeployment : IAsyncDisposable
+{
+    private const string CompilerMetric = "dotnet_jit_compilation_time_seconds_total";
+
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
+    private readonly Func<ValueTask> _end;
+
+    private BenchDeployment(IReadOnlyList<ChildProgram> programs, Func<ValueTask> end) => (Programs, _end) = (programs, end);
+
+    public IReadOnlyList<ChildProgram> Programs { get; }
+
+    /// <summary>How many requests of loads it has got.</summary>
+    public long Requests { get; set; }
+
+    /// <summary>Starts a deployment with fresh stores.</summary>
+    /// <param name="kind">The deployment.</param>
+    /// <param name="build">Its programs.</param>
+    /// <param name="parent">The directory for its stores; null for the system's temporary directory.</param>
+    /// <param name="stop">Stops the waiting.</param>
+    public static async Task<BenchDeployment> StartAsync(DeploymentKind kind, BenchBuild build, string? parent, CancellationToken stop)
+    {
+        if (kind == DeploymentKind.Nodes)
+        {
+            var nodes = await BenchMachines.StartAsync(new MachinesPlan(parent, build.Cli, MachinesPlan.Loopback(3)), stop);
+            return new(nodes.Programs, nodes.DisposeAsync);
+        }
+
+        if (kind != DeploymentKind.Server)
+        {
+            var plan = new ClusterPlan(parent, Acceptors: 1, build.Silo) { IsLate = kind == DeploymentKind.LateSilos };
+            var cluster = await BenchCluster.StartAsync(plan, silos: 3, stop);
+            return new([.. cluster.Silos.Select(silo => silo.Program)], cluster.DisposeAsync);
+        }
+
+        var data = BenchDirectory.Create(parent);
+        try
+        {
+            var server = await ChildProgram.StartServerAsync(
+                build.Cli, ["serve", "--data", Path.Combine(data.Root, "data"), "--urls", "http://127.0.0.1:0"], stop);
+            return new([server], async () =>
+            {
+                await server.DisposeAsync();
+                data.Dispose();
+            });
+        }
+        catch
+        {
+            data.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Reads the time that a process has spent in the JIT compiler from its metrics.</summary>
+    /// <exception cref="BenchmarkException">The metric is missing.</exception>
+    public static TimeSpan CompilerTimeIn(string metrics) =>
+        metrics.Split('\n').FirstOrDefault(line => line.StartsWith(CompilerMetric, StringComparison.Ordinal)) is { } sample
+            ? TimeSpan.FromSeconds(double.Parse(
+                sample[Math.Max(sample.LastIndexOf('}'), 0)..].Split(' ')[1], CultureInfo.InvariantCulture))
+            : throw new BenchmarkException($"A process does not report {CompilerMetric}, so its warm-up has no end.");
+
+    /// <summary>The resources that its processes have used, without those of an emulator.</summary>
+    public ResourceUsage Usage() => Benchmarks.Usage.Of(Programs);
+
+    /// <summary>The time that each process has spent in the JIT compiler.</summary>
+    public Task<TimeSpan[]> ReadCompilerTimesAsync(CancellationToken stop) => Task.WhenAll(Programs.Select(
+        async program => CompilerTimeIn(await _http.GetStringAsync(new Uri(program.Address.Url, "metrics"), stop))));
+
+    public ValueTask DisposeAsync()
+    {
+        _http.Dispose();
+        return _end();
+    }
+}
+
+/// <summary>The programs of a build.</summary>
+/// <param name="Cli">The path of <c>synod.dll</c>.</param>
+/// <param name="Silo">The path of <c>Synod.Silo.dll</c>.</param>
+internal sealed record BenchBuild(string Cli, string Silo)
+{
+    /// <summary>The build that this program belongs to.</summary>
+    public static BenchBuild Own => new(BenchMachines.Synod, BenchSilo.BuiltProgram);
+
+    /// <summary>The Release build in another clone.</summary>
+    /// <exception cref="BenchmarkException">It is not built.</exception>
+    public static BenchBuild In(string clone)
+    {
+        return new(PathOf("Synod.Cli", "synod.dll"), PathOf("Synod.Silo", "Synod.Silo.dll"));
+
+        string PathOf(string project, string file) =>
+            Path.GetFullPath(Path.Combine(clone, "src", project, "bin/Release/net10.0", file)) is var path && File.Exists(path)
+                ? path
+                : throw new BenchmarkException($"{path} is missing. Run 'dotnet build -c Release' in {clone}.", ExitCode.Usage);
+    }
+}

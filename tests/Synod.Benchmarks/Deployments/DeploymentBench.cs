@@ -1,0 +1,146 @@
+using System.Diagnostics;
+
+namespace Synod.Benchmarks;
+
+/// <summary>What is measured in each deployment.</summary>
+/// <param name="Builds">The builds. All of them run throughout, and get short rounds in turn.</param>
+/// <param name="Loads">The loads.</param>
+/// <param name="Rounds">How often each build is measured with each load.</param>
+/// <param name="Duration">The time of one round.</param>
+/// <param name="LongestWarmUp">The time after which a build is measured with a load, even if its compiler still works.</param>
+/// <param name="Directory">The directory for the stores; null for the system's temporary directory.</param>
+internal sealed record DeploymentPlan(
+    IReadOnlyList<BenchBuild> Builds, IReadOnlyList<LoadKind> Loads, int Rounds, TimeSpan Duration, TimeSpan LongestWarmUp,
+    string? Directory);
+
+/// <summary>Measures the loads in one deployment, each after its warm-up, and then the idle processes.</summary>
+/// <param name="kind">The deployment.</param>
+/// <param name="plan">The builds and the loads.</param>
+/// <param name="progress">Gets each warm-up and result.</param>
+internal sealed class DeploymentBench(DeploymentKind kind, DeploymentPlan plan, TextWriter progress) : IAsyncDisposable
+{
+    // The programs optimize a method after 1,024 calls. Before each of three processes has had these, a quiet compiler means nothing.
+    private const int LeastRequests = 4_096;
+
+    // The share of a round that a resting compiler takes at most in each process. Rare code keeps it from ever reaching zero.
+    private const double RestingShare = 0.02;
+
+    // Work that trails a load, such as that of standbys, must not count against the next build.
+    private static readonly TimeSpan BetweenRounds = TimeSpan.FromSeconds(0.1);
+    private static readonly TimeSpan BeforeIdle = TimeSpan.FromSeconds(6);
+    private static readonly TimeSpan IdleRound = TimeSpan.FromSeconds(3);
+
+    private readonly List<BenchDeployment> _deployments = [];
+
+    /// <summary>Starts the builds, and measures them.</summary>
+    /// <exception cref="BenchmarkException">A program does not start, or did not do the work that it acknowledged.</exception>
+    public async Task<DeploymentResult> RunAsync(CancellationToken stop)
+    {
+        foreach (var build in plan.Builds)
+        {
+            _deployments.Add(await BenchDeployment.StartAsync(kind, build, plan.Directory, stop));
+        }
+
+        // Many ledgers come first: every process leads some, and makes many blocks, which warms it soonest.
+        var loads = new Dictionary<LoadKind, IReadOnlyList<IReadOnlyList<LoadMeasurement>>>();
+        foreach (var load in plan.Loads.Distinct().OrderBy(load => load != LoadKind.Ledgers)
+            .Where(load => load != LoadKind.Forwarded || kind != DeploymentKind.Server))
+        {
+            loads[load] = await MeasureAsync(load, stop);
+        }
+
+        return new DeploymentResult(kind, loads, await MeasureIdleAsync(stop));
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var deployment in _deployments)
+        {
+            await deployment.DisposeAsync();
+        }
+    }
+
+    private static async Task<HttpTarget> PrepareAsync(BenchDeployment deployment, LoadKind kind, CancellationToken stop)
+    {
+        var (load, programs, ledger) = (PaymentLoad.Of(kind), deployment.Programs, $"bench{(int)kind}");
+        await using (var first = HttpTarget.At(load.Plan.Mix(), load.Body, programs[0].Address, ledger))
+        {
+            await first.PrepareAsync(stop);
+        }
+
+        var asked = (BenchMachines.LeaderOf(ledger, programs) + (kind == LoadKind.Forwarded ? 1 : 0)) % programs.Count;
+        return HttpTarget.At(load.Plan.Mix(), load.Body, programs[asked].Address, ledger, deployment.Usage);
+    }
+
+    private async Task<IReadOnlyList<IReadOnlyList<LoadMeasurement>>> MeasureAsync(LoadKind loadKind, CancellationToken stop)
+    {
+        var (load, open) = (PaymentLoad.Of(loadKind), new List<(HttpTarget Target, LoadSession Session)>());
+        try
+        {
+            foreach (var deployment in _deployments)
+            {
+                var target = await PrepareAsync(deployment, loadKind, stop);
+                open.Add((target, new LoadSession(target, load.Plan)));
+                await WarmUpAsync(deployment, open[^1].Session, load, stop);
+            }
+
+            var builds = await Rounds.RunAsync(plan.Rounds, open, async one =>
+            {
+                await Pause.ForAsync(BetweenRounds, stop);
+                return await one.Session.SendAsync(long.MaxValue, plan.Duration, stop);
+            });
+            foreach (var ((_, session), rounds) in open.Zip(builds))
+            {
+                await session.CheckAsync(stop);
+                await progress.WriteLineAsync(ClusterSpeed.Of($"{kind}, {load.Name}", LoadMeasurement.Of(rounds)).ToString());
+            }
+
+            return builds;
+        }
+        finally
+        {
+            foreach (var (target, session) in open)
+            {
+                session.Dispose();
+                await target.DisposeAsync();
+            }
+        }
+    }
+
+    private async Task WarmUpAsync(BenchDeployment deployment, LoadSession session, PaymentLoad load, CancellationToken stop)
+    {
+        var (start, before) = (Stopwatch.GetTimestamp(), await deployment.ReadCompilerTimesAsync(stop));
+        double share;
+        do
+        {
+            var round = await session.SendAsync(long.MaxValue, plan.Duration, stop);
+            var after = await deployment.ReadCompilerTimesAsync(stop);
+            (share, before) = (after.Zip(before, (now, then) => (now - then) / round.Took).Max(), after);
+            deployment.Requests += round.Transactions / load.Plan.Batch;
+        }
+        while ((share > RestingShare || deployment.Requests < LeastRequests) && Stopwatch.GetElapsedTime(start) < plan.LongestWarmUp);
+
+        await session.ForgetAsync(stop);
+        await progress.WriteLineAsync(
+            $"{kind}, {load.Name}: {(share > RestingShare ? "NOT WARM" : "warm")} after {Stopwatch.GetElapsedTime(start).TotalSeconds:0} s,"
+            + $" with the compiler at {share:P1}");
+    }
+
+    // Idle builds do not compete, so they share their rounds.
+    private async Task<IReadOnlyList<IReadOnlyList<double>>> MeasureIdleAsync(CancellationToken stop)
+    {
+        var builds = _deployments.ConvertAll(_ => new List<double>());
+        await Pause.ForAsync(BeforeIdle, stop);
+        for (var round = 0; round < plan.Rounds; round++)
+        {
+            var (start, before) = (Stopwatch.GetTimestamp(), _deployments.ConvertAll(one => one.Usage().Cpu));
+            await Pause.ForAsync(IdleRound, stop);
+            foreach (var (i, deployment) in _deployments.Index())
+            {
+                builds[i].Add((deployment.Usage().Cpu - before[i]) / Stopwatch.GetElapsedTime(start));
+            }
+        }
+
+        return builds;
+    }
+}

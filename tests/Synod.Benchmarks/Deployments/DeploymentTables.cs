@@ -1,0 +1,64 @@
+using System.Globalization;
+
+namespace Synod.Benchmarks;
+
+/// <summary>The measurements of one deployment, by build and then by round.</summary>
+/// <param name="Kind">The deployment.</param>
+/// <param name="Loads">Those of each load.</param>
+/// <param name="Idle">The CPUs that its processes have used together after the loads.</param>
+internal sealed record DeploymentResult(
+    DeploymentKind Kind, IReadOnlyDictionary<LoadKind, IReadOnlyList<IReadOnlyList<LoadMeasurement>>> Loads,
+    IReadOnlyList<IReadOnlyList<double>> Idle);
+
+/// <summary>Prints Markdown tables with a column for each deployment, and a row for each load.</summary>
+internal sealed class DeploymentTables(IReadOnlyList<DeploymentResult> results, TextWriter output)
+{
+    /// <summary>The tables of the benchmarks page, from all rounds of the only build.</summary>
+    public void WriteFigures()
+    {
+        Write("Per second", builds => Number(LoadMeasurement.Of(builds[0]).PerSecond));
+        Write("Latency in ms, median and p99", builds => LoadMeasurement.Of(builds[0]).Latencies is var all
+            ? $"{Number(all.At(0.5).TotalMilliseconds)} / {Number(all.At(0.99).TotalMilliseconds)}"
+            : "");
+        Write("CPU µs per payment", builds => Number(CpuOf(LoadMeasurement.Of(builds[0]))));
+        WriteRow("Idle afterwards, in % of one CPU", result => Number(100 * result.Idle[0].Average()));
+    }
+
+    /// <summary>The second build's figures divided by the first one's in each round: their median and range.</summary>
+    public void WriteRatios()
+    {
+        Write("Per second, times the other build's", builds => Ratio(builds, round => round.PerSecond));
+        Write("CPU time, times the other build's", builds => Ratio(builds, CpuOf));
+        WriteRow("Idle afterwards", result => $"{Ratio(result.Idle, cpus => cpus)}: "
+            + $"{Number(100 * result.Idle[1].Average())} % of a CPU against {Number(100 * result.Idle[0].Average())} %");
+    }
+
+    private static double CpuOf(LoadMeasurement round) => round.Cpu!.Value.TotalMicroseconds / round.Transactions;
+
+    private static string Number(double value) => value.ToString(value < 100 ? "N1" : "N0", CultureInfo.InvariantCulture);
+
+    private static string Ratio<T>(IReadOnlyList<IReadOnlyList<T>> builds, Func<T, double> figure) =>
+        Spread.Of(builds[1].Zip(builds[0], (own, other) => figure(own) / figure(other))).ToString("0.00");
+
+    private static string NameOf(DeploymentKind kind) => kind switch
+    {
+        DeploymentKind.Server => "One server",
+        DeploymentKind.Nodes => "Three nodes",
+        DeploymentKind.Silos => "Three silos on Azurite",
+        _ => "The same with Azure's latency",
+    };
+
+    private void Write(string title, Func<IReadOnlyList<IReadOnlyList<LoadMeasurement>>, string> cell)
+    {
+        output.WriteLine();
+        WriteRow(title, result => NameOf(result.Kind));
+        output.WriteLine(string.Concat(Enumerable.Repeat("|---", results.Count + 1)) + "|");
+        foreach (var load in results.SelectMany(result => result.Loads.Keys).Distinct().Order())
+        {
+            WriteRow(PaymentLoad.Of(load).Name, result => result.Loads.TryGetValue(load, out var builds) ? cell(builds) : "");
+        }
+    }
+
+    private void WriteRow(string name, Func<DeploymentResult, string> cell) =>
+        output.WriteLine($"| {name} | {string.Join(" | ", results.Select(cell))} |");
+}

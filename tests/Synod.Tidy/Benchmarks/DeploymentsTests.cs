@@ -1,0 +1,40 @@
+namespace Synod.Benchmarks.Tests;
+
+public class DeploymentsTests
+{
+    [Theory]
+    [InlineData("dotnet_jit_compilation_time_seconds_total 1.5\n")]
+    [InlineData("# TYPE dotnet_jit_compilation_time_seconds_total counter\ndotnet_jit_compilation_time_seconds_total{a=\"b c\"} 1.5 17\n")]
+    public void The_compilers_time_is_read_from_the_metrics(string metrics) =>
+        Assert.Equal(TimeSpan.FromSeconds(1.5), BenchDeployment.CompilerTimeIn(metrics));
+
+    [Fact]
+    public void A_process_without_that_metric_is_not_taken_for_warm() =>
+        Assert.Throws<BenchmarkException>(() => BenchDeployment.CompilerTimeIn("dotnet_gc_collections_total 3\n"));
+
+    [Fact]
+    public void A_ratio_is_that_of_each_pair_and_a_load_that_a_deployment_lacks_has_an_empty_cell()
+    {
+        using var output = new StringWriter();
+        DeploymentResult[] results =
+        [
+            Result(DeploymentKind.Server, LoadKind.One, other: [100, 200, 400], own: [300, 200, 800]),
+            Result(DeploymentKind.Nodes, LoadKind.Forwarded, other: [100], own: [50]),
+        ];
+
+        new DeploymentTables(results, output).WriteRatios();
+
+        var lines = output.ToString().Split(Environment.NewLine);
+        Assert.Equal("| 1 connection | 2.00 (1.00..3.00) |  |", lines[3]);
+        Assert.Equal("| 64 connections, through another process |  | 0.50 (0.50..0.50) |", lines[4]);
+        Assert.Equal("| 1 connection | 0.50 (0.33..1.00) |  |", lines[8]);
+        Assert.StartsWith("| Idle afterwards | 0.25 (0.25..0.25): 10.0 % of a CPU against 40.0 % |", lines[10], StringComparison.Ordinal);
+    }
+
+    private static DeploymentResult Result(DeploymentKind kind, LoadKind load, long[] other, long[] own) => new(
+        kind, new Dictionary<LoadKind, IReadOnlyList<IReadOnlyList<LoadMeasurement>>> { [load] = [RoundsOf(other), RoundsOf(own)] },
+        [[0.4], [0.1]]);
+
+    private static LoadMeasurement[] RoundsOf(long[] payments) =>
+        [.. payments.Select(count => new LoadMeasurement(count, TimeSpan.FromSeconds(1), new()) { Cpu = TimeSpan.FromSeconds(1) })];
+}
