@@ -141,7 +141,7 @@ public enum RefusalCode
     /// <summary>The items of an atomic batch, or of a preview, are not all for one shard.</summary>
     BatchApart,
 
-    /// <summary>The entries of an atomic batch, or of a preview, do not fit in one block.</summary>
+    /// <summary>The entries of a transaction, an atomic batch or a preview do not fit in one block.</summary>
     TooLarge,
 
     /// <summary>The books are not closed for the date, so its balances may still change.</summary>

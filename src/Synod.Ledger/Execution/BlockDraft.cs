@@ -235,7 +235,9 @@ public sealed partial class BlockDraft
         if ((missing is not [] && !TryOpenFor(entry, decision.Metadata, missing))
             || !TryAppend(entry, decision.Metadata, salt, out var index))
         {
-            return false;
+            // No later block has more room than an empty one.
+            outcome = IsEmpty ? new Outcome.Refused(Refusals.TooLarge()) : null;
+            return outcome is not null;
         }
 
         NoteSkippedSource();

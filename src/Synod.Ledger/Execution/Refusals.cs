@@ -71,6 +71,10 @@ internal static class Refusals
     public static Refusal ShardFull(AccountId id, ShardKey shard, int accounts) =>
         new(RefusalCode.ShardFull, $"The account '{id}' belongs on shard {shard}, which has the most accounts possible, {accounts}.");
 
+    public static Refusal TooLarge() => new(
+        RefusalCode.TooLarge,
+        $"The transaction and the accounts that it opens do not fit in one block of {Block.MaxBytes >> 10} KiB. Split it.");
+
     public static Refusal TooManyPendingRefunds(TransactionId id) => new(
         RefusalCode.LimitReached, $"The transaction '{id}' has {Refund.MaxPending} reserved refunds: post or void one of them first.");
 

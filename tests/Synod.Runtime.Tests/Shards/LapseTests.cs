@@ -33,6 +33,29 @@ public class LapseTests
         Assert.Equal(lapse, (await server.AskAsync(Bank, new FindTransaction(lapse.Id), default))?.Creation);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_lapses_of_a_refused_batch_or_of_a_preview_are_posted_once(bool isPreview)
+    {
+        const int Count = 30;
+        await using var machine = new Machine { Options = new ShardOptions { ExpiriesPerBlock = 2 } };
+        var server = await machine.StartWithBankAsync();
+        var expiry = Timestamp.From(machine.Time.GetUtcNow().AddMinutes(1));
+        await server.SubmitAsync(Bank, [.. Enumerable.Range(0, Count).Select(i => Give($"g{i}", "a", expiry))], default);
+        machine.Time.Advance(TimeSpan.FromMinutes(2));
+
+        Command[] batch = [Give("new", "a", Timestamp.Max), Pay("spend", "a", "c", 2)];
+        var results = await server.SubmitBatchAsync(Bank, batch, atomic: true, isPreview, default);
+        await Simulated.RunUntilIdleAsync();
+
+        var why = Assert.IsType<CommandResult.Refused>(results[0]).Why;
+        Assert.Equal((RefusalCode.InsufficientFunds, 1), (why.Code, why.Item));
+        var view = (await server.AskAsync(Bank, new FindAccount(AccountId.Parse("a")), default))!;
+        Assert.Equal((new Amount(Count), new Amount(Count)), (view.Account.Totals.CreditsPosted, view.Account.Totals.DebitsPosted));
+        Assert.Empty(view.Grants);
+    }
+
     [Fact]
     public async Task A_total_skips_a_closed_source_once_no_older_process_runs()
     {

@@ -105,6 +105,32 @@ public sealed class GrantRefusalTests : IDisposable
     }
 
     [Fact]
+    public void Grants_open_accounts_by_the_chart_unless_no_block_has_room_for_them()
+    {
+        var rule = new ChartRule("*")
+        {
+            Asset = Asset.Parse("ABCDEFGHIJKL/38"),
+            NormalSide = NormalSide.Credit,
+            Overdraft = new Overdraft(Make.Units(UInt128.MaxValue)),
+        };
+        _shard.Have(new SetChart(Chart.Create(1, [rule])!)).Commit();
+
+        Assert.Equal(RefusalCode.TooLarge, _shard.Refusal(GiveEach(Transfer.MaxPerTransaction)));
+        Assert.True(_shard.Draft.IsEmpty);
+        Assert.EndsWith($"/0, = {UInt128.MaxValue}", _shard.Have(GiveEach(2)).Wallet(Longest("holder1")), StringComparison.Ordinal);
+
+        static string Longest(string id) => id.PadRight(AccountId.MaxLength, '-');
+
+        static SubmitTransaction GiveEach(int count) => Make.Post(
+            Longest("all"),
+            [.. Enumerable.Range(0, count).Select(i => Make.Move(Longest($"giver{i}"), Longest($"holder{i}"), UInt128.MaxValue))]) with
+        {
+            Expiries = [.. Enumerable.Range(0, count).Select(i => new TransferExpiry(i, Make.At(100)))],
+            Metadata = Make.MetadataOf(("note", new string('n', 4_000))),
+        };
+    }
+
+    [Fact]
     public void Neither_the_holder_nor_the_giver_of_a_grant_is_closed_and_a_closed_giver_takes_no_return()
     {
         _shard.Have(Make.Open("max", "10"), Make.Open("packs"), TopUp("fund", 10, "packs"), Pay("debt", 10, "max"));
