@@ -226,6 +226,22 @@ public sealed class BlobShardTests : IDisposable
     }
 
     [SimulatedFact]
+    public async Task Two_rebuilds_of_a_damaged_manifest_leave_all_pieces_of_the_one_that_wins()
+    {
+        await (await StartAsync(payments: 3)).StopAsync();
+        for (var lag = 0; lag < 12; lag++)
+        {
+            _blobs.Stored.Put(Contents.Root + "manifest", new byte[100]);
+            var first = RebuildAsync(force: false);
+            await Simulated.PassAsync(TimeSpan.FromMilliseconds(lag));
+
+            await Task.WhenAll(first, RebuildAsync(force: false));
+
+            Contents.RequireNamedPieces();
+        }
+    }
+
+    [SimulatedFact]
     public async Task After_an_erasure_no_blob_and_no_cache_has_the_term_and_after_a_purge_none_has_the_ledger()
     {
         _blobs.Options = _blobs.Options with { PageBytes = 4096, PieceBytes = 8192 };

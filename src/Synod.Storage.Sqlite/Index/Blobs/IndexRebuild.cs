@@ -80,8 +80,9 @@ internal sealed class IndexRebuild(Func<string, BlobShardIndex> open, BlobIndexO
         }
     }
 
-    private static bool IsSameLineage(BlobManifest? start, BlobManifest? current) =>
-        (start?.Erasures ?? 0) == (current?.Erasures ?? 0) && (start is null || start.Generation == current?.Generation);
+    // Holders may publish the first generation meanwhile. Any other is that of a rebuild, which has deleted this one's.
+    private static bool IsSameLineage(BlobManifest? start, BlobManifest? current) => (start?.Erasures ?? 0) == (current?.Erasures ?? 0)
+        && (start?.Generation == current?.Generation || (start is null && current?.Generation == BlobShard.FirstGeneration));
 
     private static async Task<BlobManifest> BuildAsync(Draft draft, Func<IShardIndex, Task> replay)
     {
