@@ -13,6 +13,9 @@ namespace Synod.Runtime;
 public sealed record ReadEvents(EventFilter Filter, IReadOnlyList<ulong>? From, int Limit, TimeSpan Wait = default)
     : ILedgerQuestion<EventPage>
 {
+    // Timers count whole milliseconds: a shorter wait would end at once, again and again.
+    private static readonly TimeSpan ShortestWait = TimeSpan.FromMilliseconds(1);
+
     /// <inheritdoc/>
     public string Kind => "read-events";
 
@@ -29,7 +32,7 @@ public sealed record ReadEvents(EventFilter Filter, IReadOnlyList<ulong>? From, 
                 return page;
             }
 
-            positions = await ledger.Watch.WaitAsync(ledger, Filter, page, left, cancellationToken);
+            positions = await ledger.Watch.WaitAsync(ledger, Filter, page, left < ShortestWait ? ShortestWait : left, cancellationToken);
         }
     }
 }

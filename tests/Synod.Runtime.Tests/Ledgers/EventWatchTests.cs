@@ -8,6 +8,22 @@ public class EventWatchTests
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("b")]
+    public async Task A_wait_does_not_spin_for_its_last_fraction_of_a_millisecond(string prefix)
+    {
+        await using var machine = new Machine { Clock = Simulated.Time };
+        var server = await machine.StartWithBankAsync();
+        var start = Simulated.Time.GetTimestamp();
+
+        // Virtual time stands still during a spin.
+        var read = new ReadEvents(new(prefix, EventKinds.All), null, 1, TimeSpan.FromMicroseconds(2_500));
+        await server.AskAsync(Machine.Bank, read, default);
+
+        Assert.InRange(Simulated.Time.GetElapsedTime(start).TotalMilliseconds, 2.5, 4);
+    }
+
     [Fact]
     public async Task A_block_is_read_once_for_all_unconcerned_readers_and_not_after_they_left()
     {
