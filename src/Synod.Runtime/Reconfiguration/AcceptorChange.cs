@@ -105,6 +105,9 @@ public sealed class AcceptorChange(
 
             if (_mayHaveNote && store.Plan.Stage == ChangeStage.None)
             {
+                _settlers.Clear();
+                _settlers.TrimExcess();
+                (_change, _progress) = (default, null);
                 Notes?.Delete();
                 _mayHaveNote = false;
             }

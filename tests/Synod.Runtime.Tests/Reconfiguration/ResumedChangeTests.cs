@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Consensus;
 using Synod.Ledger;
@@ -60,10 +61,38 @@ public sealed class ResumedChangeTests
         Assert.Null(_notes.Change);
     }
 
+    [Fact]
+    public async Task A_change_that_has_ended_keeps_nothing_of_its_chains_in_memory()
+    {
+        await using var store = new ChangingStore(1);
+        using var stop = new CancellationTokenSource();
+        var names = new List<WeakReference>();
+        await store.RequestChangeAsync([1], 1);
+        var loop = new AcceptorChange(store.Open(), _ => List(), TimeSpan.FromMinutes(1), new SeededEntropy(1), Simulated.Time)
+            .RunAsync(() => true, NullLogger.Instance, stop.Token);
+        await Simulated.UntilAsync(() => store.Plan.Stage == ChangeStage.None);
+        await Simulated.AdvanceAsync(TimeSpan.FromMinutes(1));
+
+        GC.Collect();
+
+        Assert.NotEmpty(names);
+        Assert.DoesNotContain(names, name => name.IsAlive);
+        stop.Cancel();
+        await loop;
+
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        IAsyncEnumerable<IMovingChain> List()
+        {
+            var name = LedgerName.Parse($"tenant-{names.Count}");
+            names.Add(new WeakReference(name.Value));
+            return new IMovingChain[] { new Chain(new ShardKey(name, 0), 0) }.ToAsyncEnumerable();
+        }
+    }
+
     private async Task ChangeUntilAsync(ChangingStore store, Func<bool> condition)
     {
         using var stop = new CancellationTokenSource();
-        IMovingChain[] chains = [new Chain()];
+        IMovingChain[] chains = [new Chain(BankShard, Slots)];
         var change = new AcceptorChange(
             store.Open(), _ => chains.ToAsyncEnumerable(), TimeSpan.FromMinutes(1), new SeededEntropy(store[2].Writes), Simulated.Time)
         {
@@ -75,12 +104,12 @@ public sealed class ResumedChangeTests
         await loop;
     }
 
-    private sealed class Chain : IMovingChain
+    private sealed class Chain(ShardKey key, ulong slots) : IMovingChain
     {
-        public ShardKey Key => BankShard;
+        public ShardKey Key => key;
 
         public ValueTask<(ulong Slot, Hash256? Hash)> MoveAsync(AcceptorPlan plan, CancellationToken cancellationToken) =>
-            new((Slots, null));
+            new((slots, null));
     }
 
     private sealed class Notes : ICopyNotes
