@@ -74,15 +74,15 @@ public sealed class LedgerDeletions
         return result is not CommandResult.Refused { Why.Code: RefusalCode.Undecided } && IsDone(result);
     }
 
+    internal static bool IsTombstone(Exception e) =>
+        e is LedgerNotFoundException { IsDeleted: true } or UnavailableException { Reason: UnavailableReason.Deleted };
+
     private static bool IsDone(CommandResult result) => result switch
     {
         CommandResult.Refused refused => throw new RefusedException(refused.Why),
         CommandResult.Failed failed => throw failed.Why,
         _ => true,
     };
-
-    private static bool IsTombstone(Exception e) =>
-        e is LedgerNotFoundException { IsDeleted: true } or UnavailableException { Reason: UnavailableReason.Deleted };
 
     private static RefusedException Conflict(string why) => new(new Refusal(RefusalCode.LedgerConflict, why));
 

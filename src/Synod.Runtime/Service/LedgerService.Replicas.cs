@@ -46,15 +46,18 @@ public abstract partial class LedgerService
             ? [.. (await ListFollowersAsync(noting.Name, new ListFollowers(), cancellationToken)).Select(follower => follower.Address)]
             : [];
 
-    /// <summary>Before a ledger's purge: copies its notes for all ledgers to the oldest other one.</summary>
+    /// <summary>Before a ledger's purge: copies the notes for all ledgers to the next one, if that may become the oldest.</summary>
     internal async Task PassOnNotesAsync(LedgerInfo ledger, CancellationToken cancellationToken)
     {
-        if (NotesOfAll(await ReadSettingsAsync(ledger, cancellationToken)) is not [_, ..] notes
-            || await Directory.AskAsync(new FindOldest(ledger.Name), cancellationToken) is not { } next)
+        if ((NotingLedger is null && NotesOfAll(await ReadSettingsAsync(ledger, cancellationToken)) is [])
+            || await Directory.AskAsync(new FindHeir(ledger.Name), cancellationToken) is not { } next)
         {
             return;
         }
 
+        // The purge of an older ledger may copy its notes here too late. So they are read there first.
+        var ofOldest = await ReadNotesOfOldestAsync(ledger.Name, cancellationToken);
+        Setting[] notes = [.. NotesOfAll(await ReadSettingsAsync(ledger, cancellationToken)), .. ofOldest];
         var there = await ReadSettingsAsync(next, cancellationToken);
         Command[] copies = [.. notes.ExceptBy(there.Select(one => one.Name), one => one.Name).Select(CopyOf)];
         var results = copies is [] ? [] : await (await FirstShardOfAsync(next)).SubmitAsync(copies, cancellationToken);
@@ -96,6 +99,25 @@ public abstract partial class LedgerService
     private static Setting[] NotesOfAll(IEnumerable<Setting> settings) =>
         [.. KnownFollower.In(settings).Where(known => known.Follower.IsOfAll).Select(known => known.Setting)];
 
+    private async Task<Setting[]> ReadNotesOfOldestAsync(LedgerName without, CancellationToken cancellationToken)
+    {
+        LedgerName? ended = null;
+        while (await Directory.AskAsync(new FindOldest(without), cancellationToken) is { } oldest && oldest.Name != ended)
+        {
+            try
+            {
+                return NotesOfAll(await ReadSettingsAsync(oldest, cancellationToken));
+            }
+            catch (Exception e) when (LedgerDeletions.IsTombstone(e) || e is UnavailableException { Reason: UnavailableReason.Stopped })
+            {
+                // A purge has passed its notes on. A ledger that needs an operator must not hold up the others.
+                ended = oldest.Name;
+            }
+        }
+
+        return [];
+    }
+
     private async Task<IShard> FirstShardOfAsync(LedgerInfo ledger) => (FindOpen(ledger.Name) ?? await OpenAsync(ledger)).Shards[0];
 }
 
@@ -106,5 +128,16 @@ internal sealed record FindOldest(LedgerName Without) : ShardQuestion<LedgerInfo
     {
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
         return shard.Read(state => LedgerCensus.OpenByAge(state).FirstOrDefault(ledger => ledger.Name != Without));
+    }
+}
+
+/// <summary>The ledger after a sealed one by age, by a strong read; null if none follows, or an older one is not sealed.</summary>
+internal sealed record FindHeir(LedgerName Ledger) : ShardQuestion<LedgerInfo?>
+{
+    internal override async ValueTask<LedgerInfo?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    {
+        await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
+        return shard.Read(state => LedgerCensus.OpenByAge(state).Zip(LedgerCensus.OpenByAge(state).Skip(1))
+            .TakeWhile(pair => pair.First.State == LedgerState.Sealed).FirstOrDefault(pair => pair.First.Name == Ledger).Second);
     }
 }

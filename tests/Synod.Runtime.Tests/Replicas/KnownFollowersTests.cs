@@ -125,6 +125,47 @@ public class KnownFollowersTests
         }
     }
 
+    [Theory]
+    [InlineData("a b")]
+    [InlineData("b a")]
+    [InlineData("c b a")]
+    public async Task The_notes_for_all_outlive_purges_of_the_oldest_ledgers_at_once(string order)
+    {
+        for (var lag = 0; lag < 16; lag++)
+        {
+            Assert.Equal(["http://silent"], await ListAfterPurgesAsync(order, lag));
+        }
+    }
+
+    /// <summary>Purges ledgers at once, each some steps after the last, and returns the read replicas that are still known.</summary>
+    private static async Task<IReadOnlyList<string>> ListAfterPurgesAsync(string order, int lag)
+    {
+        await using var machine = new Machine { Clock = Simulated.Time, KeepsAlarms = true };
+        machine.Options = new() { SleepAfter = TimeSpan.FromSeconds(5), DeletionGrace = TimeSpan.Zero };
+        var server = await machine.StartAsync();
+        foreach (var name in "a b c bank".Split(' '))
+        {
+            await server.CreateLedgerAsync(LedgerName.Parse(name), 1, default);
+        }
+
+        Assert.True(await server.NoteFollowerAsync(Bank, new NoteFollower("http://silent"), readsAll: true, default));
+        var purged = Array.ConvertAll(order.Split(' '), name => LedgerName.Parse(name));
+        await Task.WhenAll(purged.Select(ledger => server.Deletions.DeleteAsync(ledger, default).AsTask()));
+
+        // A write takes time, so that the other purges go on meanwhile.
+        machine.Stores[0].BeforeWrite = async (_, _, _) => await Task.Yield();
+        await Task.WhenAll(purged.Select(async (ledger, place) =>
+        {
+            for (var step = 0; step < place * lag; step++)
+            {
+                await Task.Yield();
+            }
+
+            await server.Deletions.PurgeAsync(ledger, default);
+        }));
+        return (await server.Deletions.FindAsync(Bank, default)).Followers;
+    }
+
     private static async Task<bool> NoteAsync(EmbeddedLedgers server, string address, uint caller = 0)
     {
         Authorship.Current = new AuthorId(caller);
