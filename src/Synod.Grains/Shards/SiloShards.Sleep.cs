@@ -38,6 +38,15 @@ internal sealed partial class SiloShards
         }
     }
 
+    /// <summary>The led shards and the <see cref="AlarmWatch.Remembered"/> ones. The time is 0 unless ledgers sleep here.</summary>
+    public (LedShard[] Heads, Timestamp CompleteAfter) ListRecent()
+    {
+        // In this order: a shard is remembered before it falls asleep.
+        var led = LedStatus;
+        var (asleep, completeAfter) = LedgersSleep ? Alarms!.Remembered : ([], default);
+        return ([.. led, .. asleep], completeAfter);
+    }
+
     private LedgerInfo? FindListed(LedgerName ledger) =>
         FindFollowed(ShardKey.Directory)?.Standby.FindListed(ledger) ?? FindLed(ShardKey.Directory)?.FindListed(ledger);
 

@@ -98,7 +98,7 @@ internal interface ISiloGrain : IGrainWithStringKey
     [Alias("led")]
     Task<LedShard[]> LedAsync();
 
-    /// <summary>Those, and its <see cref="AlarmWatch.Remembered"/> ones. Only called while ledgers sleep, so no older silo is.</summary>
+    /// <summary>Its <see cref="SiloShards.ListRecent"/>. A silo before 1.5 lacks this call.</summary>
     [Alias("recent")]
     Task<(LedShard[] Heads, Timestamp CompleteAfter)> RecentAsync();
 
@@ -117,13 +117,7 @@ internal sealed class SiloGrain(SiloReport report, SiloShards shards, SiloHeartb
 
     public Task<LedShard[]> LedAsync() => Task.FromResult(shards.LedStatus);
 
-    public Task<(LedShard[] Heads, Timestamp CompleteAfter)> RecentAsync()
-    {
-        // In this order: a shard is remembered before it falls asleep.
-        var led = shards.LedStatus;
-        var (asleep, completeAfter) = shards.Alarms?.Remembered ?? ([], default);
-        return Task.FromResult<(LedShard[], Timestamp)>(([.. led, .. asleep], completeAfter));
-    }
+    public Task<(LedShard[] Heads, Timestamp CompleteAfter)> RecentAsync() => Task.FromResult(shards.ListRecent());
 
     public Task<Heartbeat> BeatAsync(Heartbeat beat, CancellationToken cancellationToken) => Task.FromResult(heartbeats.Answer(beat));
 }

@@ -30,13 +30,20 @@ internal sealed class ClusterWrites
     }
 
     /// <summary>The awake shards of all silos, and those that have fallen asleep there: see <see cref="AlarmWatch.Remembered"/>.</summary>
-    public async Task<(LedShard[] Heads, Timestamp CompleteAfter)> ListRecentAsync()
+    /// <returns>The time is null if no silo lets ledgers sleep. This one need not have the option.</returns>
+    public async Task<(LedShard[] Heads, Timestamp? CompleteAfter)> ListRecentAsync()
     {
-        var all = await Task.WhenAll(_silos.Active.Except(_places.Demoted).Union([_places.Here]).Select(async silo =>
+        if (_silos.HasOlder)
+        {
+            return (await ListLedAsync(), null);
+        }
+
+        var timeout = _shards.Alarms is { IsOn: true } ? Timeouts.Acceptor : Timeouts.SiloReport;
+        var others = await Task.WhenAll(_silos.Active.Except([_places.Here, .. _places.Demoted]).Select(async silo =>
         {
             try
             {
-                return await _grains.GetGrain<ISiloGrain>(silo.ToParsableString()).RecentAsync().WaitAsync(Timeouts.Acceptor, _time);
+                return await _grains.GetGrain<ISiloGrain>(silo.ToParsableString()).RecentAsync().WaitAsync(timeout, _time);
             }
             catch (Exception)
             {
@@ -44,7 +51,9 @@ internal sealed class ClusterWrites
                 return (Heads: [], CompleteAfter: Timestamp.Max);
             }
         }));
-        return ([.. all.SelectMany(one => one.Heads)], all.Max(one => one.CompleteAfter));
+        var all = others.Append(_shards.ListRecent()).ToArray();
+        var sleeps = all.Any(one => one.CompleteAfter != default && one.CompleteAfter != Timestamp.Max);
+        return ([.. all.SelectMany(one => one.Heads)], sleeps ? all.Max(one => one.CompleteAfter) : null);
     }
 
     private static bool IsOfLedger(LedShard shard) => shard.Key != ShardKey.Directory;

@@ -21,6 +21,10 @@ public abstract partial class LedgerService
     /// <summary>The census in this process's state of the directory; null while it has none.</summary>
     protected virtual LedgerCensus? Census => null;
 
+    // A silo without the option reads them too, while other silos let ledgers sleep.
+    private StoreAlarms StoredHeads =>
+        Alarms?.Rows ?? new StoreAlarms(DeletionPorts!.Acceptors, DeletionPorts.Options.AcceptorTimeout, DeletionPorts.Time);
+
     /// <summary>The advice to let ledgers sleep, for a store that could, and has many; otherwise nothing.</summary>
     public static IEnumerable<string> AdviseSleep(IStoreAcceptors store, ShardOptions options, LedgerCensus? census) =>
         store is { KeepsAlarms: true } && options is { SleepAfter: null } && census is { Count: > MostAwakeWithoutAdvice and var count }
@@ -32,12 +36,12 @@ public abstract partial class LedgerService
     public ValueTask<ShardHeads> ReadRecentHeadsAsync(CancellationToken cancellationToken) => AnswerAsync(async () =>
     {
         var now = Timestamp.From(DirectoryShards.Time.GetUtcNow());
-        if (Alarms is not { IsOn: true })
+        var (heads, completeAfter) = await ListRecentAsync();
+        if (completeAfter is null)
         {
-            return new ShardHeads(now, await ListLedAsync());
+            return new ShardHeads(now, heads);
         }
 
-        var (heads, completeAfter) = await ListRecentAsync();
         return new ShardHeads(now, [.. heads.Where(head => !_deleted.ContainsKey(head.Key.Ledger))])
         {
             CompleteAfter = completeAfter,
@@ -57,7 +61,7 @@ public abstract partial class LedgerService
         var recent = await ReadRecentHeadsAsync(cancellationToken);
         var all = new List<LedShard>(recent.Led);
         while (recent.Sleeps && all.Count - recent.Led.Count < ledgers
-            && await Alarms!.Rows.ReadHeadsAsync(after, cancellationToken) is [.., var last] page)
+            && await StoredHeads.ReadHeadsAsync(after, cancellationToken) is [.., var last] page)
         {
             after = last.Ledger;
             all.AddRange(page.Where(head => !_deleted.ContainsKey(head.Ledger))
@@ -87,10 +91,16 @@ public abstract partial class LedgerService
     protected virtual Shard? FindLed(ShardKey shard) => null;
 
     /// <summary>The awake shards of all processes, then their <see cref="AlarmWatch.Remembered"/> ones.</summary>
-    protected virtual async Task<(LedShard[] Heads, Timestamp CompleteAfter)> ListRecentAsync()
+    /// <returns>The time is null if no process lets ledgers sleep.</returns>
+    protected virtual async Task<(LedShard[] Heads, Timestamp? CompleteAfter)> ListRecentAsync()
     {
         var led = await ListLedAsync();
-        var (heads, completeAfter) = Alarms!.Remembered;
+        if (Alarms is not { IsOn: true } watch)
+        {
+            return (led, null);
+        }
+
+        var (heads, completeAfter) = watch.Remembered;
         return ([.. led, .. heads], completeAfter);
     }
 

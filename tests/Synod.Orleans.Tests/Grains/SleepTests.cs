@@ -45,9 +45,40 @@ public class SleepTests
         Assert.Equal(3, await Bank.TillAsync(left.ServiceProvider.GetRequiredService<IGrainFactory>()));
     }
 
+    [Fact]
+    public async Task A_silo_without_the_option_lists_the_heads_of_ledgers_that_sleep_on_another()
+    {
+        var (builder, configured) = (new InProcessTestClusterBuilder(2).AddSynodLedger(), 0);
+        builder.ConfigureSilo((_, silo) =>
+        {
+            TimeSpan? after = Interlocked.Increment(ref configured) == 1 ? TimeSpan.FromMilliseconds(20) : null;
+            silo.AddSynodLedger(options => options.SleepAfter = after);
+        });
+        await using var cluster = builder.Build();
+        await cluster.DeployAsync();
+        var with = cluster.Silos.Single(silo => ShardsOf(silo).Alarms is not null);
+        var without = cluster.Silos.Single(silo => silo != with);
+        var places = with.ServiceProvider.GetRequiredService<ShardLocations>();
+        await Eventually.TrueAsync(() => places.Leaders.Length == 2);
+        var shard = Enumerable.Range(0, 1_000).Select(number => new ShardKey(LedgerName.Parse($"tenant-{number}"), 0))
+            .First(key => with.SiloAddress.Equals(places.LeaderOf(key.ToString())));
+        await cluster.Client.GetGrain<ILedgerGrain>("oldest").CreateAsync(1, default);
+        await cluster.Client.GetGrain<ILedgerGrain>(shard.Ledger.Value).CreateAsync(1, default);
+        await LedgersOf(with).FindLedgerAsync(shard.Ledger, default);
+
+        await Eventually.TrueAsync(() => ShardsOf(with).FindLed(shard) is null);
+
+        // The head is stored a moment after the shard has closed.
+        var heads = await Eventually.ReadAsync(
+            () => LedgersOf(without).ReadHeadsAsync(default).AsTask(), read => read.Since(null).Heights.ContainsKey(shard));
+        Assert.Equal((1ul, true), (heads.Since(null).Heights[shard], heads.Sleeps));
+    }
+
+    private static SiloShards ShardsOf(InProcessSiloHandle silo) => silo.ServiceProvider.GetRequiredService<SiloShards>();
+
     private static ILedgerService LedgersOf(InProcessSiloHandle silo) => silo.ServiceProvider.GetRequiredService<ILedgerService>();
 
-    private static bool Leads(InProcessSiloHandle silo) => silo.ServiceProvider.GetRequiredService<SiloShards>().FindLed(Shard) is not null;
+    private static bool Leads(InProcessSiloHandle silo) => ShardsOf(silo).FindLed(Shard) is not null;
 
     private static async Task<ulong> HeightAsync(InProcessSiloHandle silo) =>
         (await LedgersOf(silo).ReadHeadsAsync(default)).Since(null).Heights.GetValueOrDefault(Shard);
