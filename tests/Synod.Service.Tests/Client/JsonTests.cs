@@ -76,6 +76,8 @@ public class JsonTests
         [typeof(FinalCheckpoint)] = Final,
         [typeof(SeenBlock)] = Seen,
         [typeof(StatedBalanceDetails)] = $$"""{"index":9,"height":4,"timestamp":"{{Time}}","balance":"-{{Most}}"}""",
+        [typeof(GrantDetails)] = $$"""{"transaction":"t-1","expiresAt":"{{Time}}","left":"{{Most}}","reserved":"7"}""",
+        [typeof(GrantChangeDetails)] = $$"""{"transfer":1,"kind":"lapsed","transaction":"t-1","expiresAt":"{{Time}}","amount":"7"}""",
         [typeof(AccountDetails)] = $$"""
             {"id":"customers:42","asset":"USD/2","normalSide":"debit","overdraft":"unlimited","metadata":{"name":"Ada"},
             "metadataSalt":"AAECAw==","openedAt":"{{Time}}","debitsPosted":"{{Most}}","creditsPosted":"0","debitsPending":"1",
