@@ -70,14 +70,14 @@ internal static class Explanations
     public static string AmountCount(TransactionId id, int transfers, int amounts) =>
         $"Give one amount for each transfer: transaction '{id}' has {transfers}, and this request gives {amounts}.";
 
+    /// <summary>An amount with its code. The asset is unknown if both accounts of a transfer are on other shards.</summary>
+    public static string Money(BigInteger minor, Asset? asset) => asset is { } known
+        ? $"{known.ToMajor(minor)} {known.Value.Split('/')[0]}"
+        : minor.ToString(CultureInfo.InvariantCulture) + " minor units";
+
     private static int? FirstExcess(Amount[] limits, Amount[] amounts) =>
         limits.Zip(amounts, (limit, amount) => amount > limit).ToList().IndexOf(true) is >= 0 and var i ? i : null;
 
     private static string Subject(TransactionId id, int transfer, int transfers) =>
         transfers == 1 ? $"Transaction '{id}'" : $"Transfer {transfer} of transaction '{id}', counted from 0,";
-
-    // The asset is unknown if both accounts of a transfer are on other shards.
-    private static string Money(BigInteger minor, Asset? asset) => asset is { } known
-        ? $"{known.ToMajor(minor)} {known.Value.Split('/')[0]}"
-        : minor.ToString(CultureInfo.InvariantCulture) + " minor units";
 }

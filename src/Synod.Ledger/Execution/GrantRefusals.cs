@@ -16,9 +16,9 @@ internal static class GrantRefusals
     public static Refusal GivesAndDraws() => Against(
         "A transaction that gives a grant cannot also debit an account that has grants. Use an atomic batch for unrelated steps.");
 
-    public static Refusal MoreThanLeft(Transfer reversal, Grant grant) => Against(
-        $"The grant '{grant.Transaction}' of '{reversal.Debit}' has {grant.Left} minor units left, and the reversal takes "
-        + $"{reversal.Amount}. Pass at most that in amounts, and charge the spent part with a new payment.");
+    public static Refusal MoreThanLeft(Transfer reversal, Grant grant, Asset? asset) => Against(
+        $"The grant '{grant.Transaction}' of '{reversal.Debit}' has {Explanations.Money(grant.Left.Value, asset)} left, and the reversal "
+        + $"takes {Explanations.Money(reversal.Amount.Value, asset)}. Reverse at most that, and charge the spent part with a new payment.");
 
     public static Refusal Irreversible(TransactionId original, int transfer) => Against(
         $"Transfer {transfer} of '{original}' is a lapse, or a refund that changed a grant. It cannot be reversed: make a new payment or "

@@ -159,7 +159,7 @@ internal sealed partial class BlockOverlay
     {
         if (grant.Left < transfer.Amount || grant.Giver != transfer.Credit)
         {
-            return GrantRefusals.MoreThanLeft(transfer, grant);
+            return GrantRefusals.MoreThanLeft(transfer, grant, AssetOf(transfer));
         }
 
         var after = grant with { Left = new Amount(grant.Left.Value - transfer.Amount.Value) };

@@ -82,6 +82,14 @@ public sealed class GrantRefusalTests : IDisposable
     }
 
     [Fact]
+    public void A_reversal_of_more_than_is_left_is_told_both_amounts()
+    {
+        _shard.Have(Give("A", 3_000, until: 100), Pay("order", 2_550));
+
+        Assert.Contains("has 4.50 USD left, and the reversal takes 30.00 USD", Against(Refund("r", "A")), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void An_account_gets_a_hundred_grants_and_more_by_returns()
     {
         _shard.Have(Give("first", 1, until: 100), Pay("order", 1));
