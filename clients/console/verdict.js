@@ -73,8 +73,8 @@ export const witnessedBy = witnesses => witnesses.length > 0
 export const chain = ({ ledger, signal }) => verifying(async () => {
   const keys = await keysOf(ledger.name);
 
-  // The keys say how many shards there are, so that the service cannot leave one out.
-  const named = [...keys.text.matchAll(/^\S+\/(\d{1,3})\+/gm)].map(([, shard]) => Number(shard) + 1);
+  // The keys say how many shards there are, so that the service cannot leave one out. A key's name ends at its first plus.
+  const named = [...keys.text.matchAll(/^[^\s+]+\/(\d{1,3})\+/gm)].map(([, shard]) => Number(shard) + 1);
   const shards = [];
   while (shards.length < Math.max(ledger.shards, ...named)) {
     signal.throwIfAborted();

@@ -1,7 +1,8 @@
 // The browser checks what the service says.
 
 import assert from 'node:assert/strict';
-import { readFile } from 'node:fs/promises';
+import { generateKeyPairSync } from 'node:crypto';
+import { readFile, writeFile } from 'node:fs/promises';
 import { fill, startWitness } from '../../conformance/witnesses.js';
 import { alarms, has, promise } from './harness.js';
 import { relay, scratch, serve, synod } from './synod.js';
@@ -115,6 +116,20 @@ promise('a service that lies about a balance, or leaves a posting out, is named'
     await read(page, '/ledgers/books/accounts/ada/statement');
     await alarms(page, named);
   }
+});
+
+promise('a key whose Base64 looks like the end of a shard’s name adds no shard', async ({ visit }) => {
+  const verifierOf = ({ publicKey }) => Buffer.from([2, ...publicKey.export({ type: 'spki', format: 'der' })]);
+  let pair;
+  do {
+    pair = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  } while (!/\/[1-9]\+[^/]*$/.test(verifierOf(pair).toString('base64')));
+  await writeFile(scratch('odd.key'), pair.privateKey.export({ type: 'pkcs8', format: 'pem' }), { mode: 0o600 });
+  const server = await serve('odd', '--key', scratch('odd.key'));
+  await server.send('PUT', '/ledgers/shop', {});
+
+  has(await read(await visit(server), '/ledgers/shop'), 'First visit');
+  await server.stop();
 });
 
 promise('a restored server, a rewritten chain and a second history are named; one can begin anew', async ({ visit, frontOf }) => {
