@@ -179,7 +179,7 @@ public sealed class PlainBooks(ShardKey shard)
         _lapsed.Clear();
     }
 
-    /// <summary>What an account owes, with all that is reserved and held; less than 0 if it has money.</summary>
+    /// <summary>An account's debt, including its reserved and held amounts. It is negative if the account has money.</summary>
     public BigInteger OwedBy(AccountId id)
     {
         var account = _accounts[id];
