@@ -4,11 +4,13 @@ namespace Synod.Runtime;
 internal sealed class RoutedBatch
 {
     private readonly byte[] _shards;
+    private readonly int _shardCount;
 
     // Null if each transaction concerns its home only.
     private bool[]? _isAcross;
 
-    private RoutedBatch(TransactionBatch transactions, byte[] shards) => (Transactions, _shards) = (transactions, shards);
+    private RoutedBatch(TransactionBatch transactions, int shardCount) =>
+        (Transactions, _shards, _shardCount) = (transactions, new byte[transactions.Count], shardCount);
 
     /// <summary>The transactions.</summary>
     public TransactionBatch Transactions { get; }
@@ -24,7 +26,7 @@ internal sealed class RoutedBatch
     /// <param name="layout">Where the ledger's accounts are.</param>
     public static RoutedBatch? TryRoute(TransactionBatch transactions, ShardLayout layout)
     {
-        var routed = new RoutedBatch(transactions, new byte[transactions.Count]);
+        var routed = new RoutedBatch(transactions, layout.Shards);
         for (var i = 0; i < transactions.Count; i++)
         {
             var (home, isWhole) = transactions.ShardOf(i, layout);
@@ -86,7 +88,7 @@ internal sealed class RoutedBatch
     /// <summary>The numbers of the transactions that concern one shard only, for each shard that has any, in order.</summary>
     public IEnumerable<(int Shard, int[] Numbers)> Parts()
     {
-        var counts = new int[byte.MaxValue + 1];
+        var counts = new int[_shardCount];
         for (var i = 0; i < _shards.Length; i++)
         {
             counts[_shards[i]] += IsAcross(i) ? 0 : 1;

@@ -32,6 +32,7 @@ internal sealed class BlockAnswers(int shard, BlockDraft draft, AccountsOf accou
 {
     // Made once for all answers of a block. A race is harmless, since both threads compute the same value.
     private HashSet<TransactionId>? _changed;
+    private Dictionary<int, Attachment>? _attachments;
 
     /// <summary>The block.</summary>
     public Block Block { get; } = draft.Block;
@@ -49,6 +50,11 @@ internal sealed class BlockAnswers(int shard, BlockDraft draft, AccountsOf accou
 
     /// <summary>True if a later entry of the block has changed the status of a transaction.</summary>
     public bool Changes(TransactionId id) => (_changed ??= FindChanged()).Contains(id);
+
+    /// <summary>The metadata of the entry at a position in the block; null for none.</summary>
+    public Attachment? AttachmentOf(int position) => Block.Attachments is [var first, ..] && first.Position == position
+        ? first
+        : (_attachments ??= Block.Attachments.ToDictionary(attachment => attachment.Position)).GetValueOrDefault(position);
 
     /// <inheritdoc/>
     public override CommandResult.Done Done(ulong index) => base.Done(index) with { NewIn = this };
@@ -104,7 +110,7 @@ public static class FreshTransaction
             return null;
         }
 
-        var attachment = creation.MetadataCommitment is null ? null : block.Attachments.FirstOrDefault(a => a.Position == position);
+        var attachment = creation.MetadataCommitment is null ? null : answers.AttachmentOf(position);
         var accounts = answers.AccountsOf(creation.Transfers);
         return new TransactionView(
             creation, done.Place, null, null, null, creation.MetadataCommitment is null ? Metadata.None : attachment?.Metadata,
@@ -117,9 +123,10 @@ public static class FreshTransaction
 
     private static ValueList<Asset> AssetsOf(TransferList transfers, IReadOnlyList<ListedAccount> accounts)
     {
-        if (transfers.Count == 1)
+        var first = accounts[0].Account.Asset;
+        if (accounts.All(listed => listed.Account.Asset == first))
         {
-            return new([accounts[0].Account.Asset]);
+            return new([.. Enumerable.Repeat(first, transfers.Count)]);
         }
 
         var assets = accounts.ToDictionary(listed => listed.Account.Id, listed => listed.Account.Asset);
