@@ -19,6 +19,9 @@ internal sealed class CountedBlobs : IIndexBlobs
     /// <summary>Lets requests fail: at once if false, and by never answering if true. Null lets them succeed.</summary>
     public bool? HangsWhileAway { get; set; }
 
+    /// <summary>Gets the name of each blob that was read, and delays the answer.</summary>
+    public Func<string, Task> AfterRead { get; set; } = _ => Task.CompletedTask;
+
     public List<(string Operation, string Name, int Bytes)> Requests { get; } = [];
 
     /// <summary>The index of a new process.</summary>
@@ -46,6 +49,7 @@ internal sealed class CountedBlobs : IIndexBlobs
         await TravelAsync(cancellationToken);
         var blob = await Stored.ReadAsync(name, range, cancellationToken);
         Requests.Add(("read", name, blob?.Bytes.Length ?? 0));
+        await AfterRead(name);
         return blob;
     }
 

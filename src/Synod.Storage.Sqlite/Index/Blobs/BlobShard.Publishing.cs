@@ -97,8 +97,11 @@ internal sealed partial class BlobShard
             }
             catch (Exception e) when (e is MissingBlobException or CorruptRecordException)
             {
-                failed = !ReferenceEquals(failed, manifest) ? manifest
+                // It is damage only if the manifest is still the newest after the second failure.
+                await AdoptNewestAsync();
+                failed = !ReferenceEquals(failed, _manifest) ? manifest
                     : throw NoteDamage(e as CorruptRecordException ?? _blobs.Damaged(e.Message));
+                continue;
             }
 
             await AdoptNewestAsync();

@@ -71,6 +71,8 @@ internal sealed class PagedFile(ShardBlobs blobs, PageCache cache, ulong seed) :
                 }
             }
 
+            // Running requests may be for pieces that are deleted by now. A new reader would take their failure for damage.
+            _loading.Clear();
             (_publishedPages, _locate) = (pages, locate);
         }
 
