@@ -14,8 +14,11 @@ internal sealed class BlobRequests : IDisposable
     private readonly string _probe;
     private readonly TimeProvider _time;
     private readonly Counter<long> _sent;
-    private readonly SemaphoreSlim _pageSlots = new(MostAtOnce);
-    private readonly SemaphoreSlim _transferSlots = new(MostAtOnce);
+
+    // Payments wait for pages, so a page must not wait behind uploads that hang.
+    private readonly Pool _pages = new(new(MostAtOnce), Timeouts.IndexPage);
+    private readonly Pool _transfers = new(new(MostAtOnce), Timeouts.IndexTransfer);
+
     private readonly CancellationTokenSource _ending = new();
     private volatile string? _readFailure;
     private volatile string? _writeFailure;
@@ -39,15 +42,15 @@ internal sealed class BlobRequests : IDisposable
     /// <param name="range">The range; null for all.</param>
     /// <param name="isLarge">True for more than a page, which may take longer.</param>
     public Task<StoredBlob?> ReadAsync(string name, (int, int)? range, bool isLarge = false) =>
-        SendAsync("read", isLarge ? Timeouts.IndexTransfer : Timeouts.IndexPage, stop => _blobs.ReadAsync(name, range, stop));
+        SendAsync("read", isLarge ? _transfers : _pages, stop => _blobs.ReadAsync(name, range, stop));
 
     public Task WriteAsync(string name, byte[] bytes) => ChangeAsync("write", stop => _blobs.WriteAsync(name, bytes, stop));
 
     public Task<string?> WriteIfAsync(string name, byte[] bytes, string? version) =>
-        SendAsync("write", Timeouts.IndexTransfer, stop => _blobs.WriteIfAsync(name, bytes, version, stop));
+        SendAsync("write", _transfers, stop => _blobs.WriteIfAsync(name, bytes, version, stop));
 
     public Task<IReadOnlyList<string>> ListAsync(string folder) =>
-        SendAsync("list", Timeouts.IndexTransfer, stop => _blobs.ListAsync(folder, stop));
+        SendAsync("list", _transfers, stop => _blobs.ListAsync(folder, stop));
 
     public Task DeleteAsync(string name) => ChangeAsync("delete", stop => _blobs.DeleteAsync(name, stop));
 
@@ -55,7 +58,7 @@ internal sealed class BlobRequests : IDisposable
     /// <exception cref="StoreException">They do not.</exception>
     public async Task ProbeAsync()
     {
-        await SendAsync("read", Timeouts.IndexTransfer, stop => _blobs.ReadAsync(_probe, null, stop), isProbe: true);
+        await SendAsync("read", _transfers, stop => _blobs.ReadAsync(_probe, null, stop), isProbe: true);
         _readFailure = null;
         await RequireWritableAsync();
     }
@@ -79,16 +82,15 @@ internal sealed class BlobRequests : IDisposable
     private static StoreException Away(string message, Exception? inner = null) => new(message, inner) { IsOfBlobs = true };
 
     private Task<bool> ChangeAsync(string operation, Func<CancellationToken, Task> send) =>
-        SendAsync(operation, Timeouts.IndexTransfer, async stop =>
+        SendAsync(operation, _transfers, async stop =>
         {
             await send(stop);
             return true;
         });
 
-    private async Task<T> SendAsync<T>(string operation, TimeSpan limit, Func<CancellationToken, Task<T>> send, bool isProbe = false)
+    private async Task<T> SendAsync<T>(string operation, Pool pool, Func<CancellationToken, Task<T>> send, bool isProbe = false)
     {
-        // Payments wait for pages, so a page must not wait behind uploads that hang.
-        var slots = limit == Timeouts.IndexPage ? _pageSlots : _transferSlots;
+        var (slots, limit) = pool;
         await slots.WaitAsync();
         try
         {
@@ -131,4 +133,7 @@ internal sealed class BlobRequests : IDisposable
             _sent.Add(1, new KeyValuePair<string, object?>("operation", operation), new KeyValuePair<string, object?>("outcome", outcome));
         }
     }
+
+    /// <summary>The slots of one kind of request, and the time that each may take.</summary>
+    private sealed record Pool(SemaphoreSlim Slots, TimeSpan Limit);
 }
