@@ -52,8 +52,8 @@ internal sealed class IndexCommands
         {
             heights.Add(await index.RebuildAsync(
                 store, IndexDirectory.Scratch(store.StoreId, "-rebuild"), shard,
-                (draft, height) => ChainReplay.RunAsync(
-                    shard, PortsOf(draft) with { FirstSet = ledger?.FirstSet ?? default }, height, NullLogger.Instance, session.Cancel),
+                (draft, known) => ChainReplay.RunAsync(
+                    shard, PortsOf(draft) with { FirstSet = ledger?.FirstSet ?? default }, known, NullLogger.Instance, session.Cancel),
                 session.Get(_force)));
         }
 

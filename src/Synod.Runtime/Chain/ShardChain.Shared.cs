@@ -1,3 +1,5 @@
+using Synod.Proofs;
+
 namespace Synod.Runtime;
 
 /// <content>The chain's part in an <see cref="ISharedIndex"/>, which other processes advance, and whose home may lose blocks.</content>
@@ -25,14 +27,20 @@ internal sealed partial class ShardChain
     private bool HasManyNewBlocks => _shared is not null && _state.Height - _snapshot.Height
         >= (ulong)(SnapshotTrouble is null ? ISharedIndex.SnapshotEveryBlocks : RetrySnapshotAfterBlocks);
 
-    /// <summary>Loads the snapshot, and applies the chosen blocks up to a height at least, unless the votes end before it.</summary>
-    public async Task ReplayAsync(ulong height, CancellationToken cancellationToken)
+    /// <summary>Loads the snapshot, and applies the chosen blocks up to a known one at least, unless the votes end before it.</summary>
+    public async Task ReplayAsync(ulong height, Hash256 hash, CancellationToken cancellationToken)
     {
         await LoadAsync(cancellationToken);
         for (ulong? before = null; before is null || (_state.Height > before && _state.Height < height);)
         {
             before = _state.Height;
             await CatchUpAsync(toTheEnd: false, cancellationToken, cancellationToken);
+        }
+
+        // While an acceptor is away, the newest block may show no majority, and no successor names it.
+        if (_state.Height + 1 == height && await FindBlockAsync(height, hash, cancellationToken) is { } newest)
+        {
+            await ApplyAsync(newest.Value, cancellationToken);
         }
 
         await Index.DrainAsync();
@@ -50,14 +58,7 @@ internal sealed partial class ShardChain
         var second = new ShardChain(shard, acceptors, index, signer, options, clock, log, decisionOf) { IsStandby = IsStandby };
         try
         {
-            await second.ReplayAsync(_state.Height, cancellationToken);
-
-            // While an acceptor is away, the newest block may show no majority. No successor names it, but the state does.
-            if (second._state.Height + 1 == _state.Height && await FindHeadAsync(_state, cancellationToken) is { } head)
-            {
-                await second.ApplyAsync(head.Value, cancellationToken);
-                await second.Index.DrainAsync();
-            }
+            await second.ReplayAsync(_state.Height, _state.HeadHash, cancellationToken);
         }
         finally
         {

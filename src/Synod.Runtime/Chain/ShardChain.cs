@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Synod.Consensus;
+using Synod.Proofs;
 
 namespace Synod.Runtime;
 
@@ -394,14 +395,14 @@ internal sealed partial class ShardChain(
         }
     }
 
-    private ValueTask<Vote?> FindHeadAsync(ShardState state, CancellationToken cancellationToken) => acceptors.FindBlockAsync(
-        new Slot(state.Height), v => BlockCodec.TryReadHash(v.Value, out var hash) && hash == state.HeadHash, cancellationToken);
+    private ValueTask<Vote?> FindBlockAsync(ulong height, Hash256 wanted, CancellationToken cancellationToken) => acceptors.FindBlockAsync(
+        new Slot(height), v => BlockCodec.TryReadHash(v.Value, out var hash) && hash == wanted, cancellationToken);
 
     // A state from an earlier life of the store must not stand in for lost votes, for example after an acceptor's file was restored or
     // swapped. So its newest block must be among the votes.
     private async ValueTask RequireHeadAsync(ShardState state, CancellationToken cancellationToken)
     {
-        if (await FindHeadAsync(state, cancellationToken) is null)
+        if (await FindBlockAsync(state.Height, state.HeadHash, cancellationToken) is null)
         {
             throw new CorruptRecordException(
                 $"The snapshot of {shard} is at block {state.Height} ({state.HeadHash}), and no acceptor has that block. " +

@@ -44,7 +44,7 @@ public sealed class BlobIndexOpening
 
     /// <inheritdoc cref="IndexDirectory.RebuildAsync"/>
     public async Task<ulong> RebuildAsync(
-        AzureTablesStore store, string directory, ShardKey shard, Func<IShardIndex, ulong, Task> replay, bool force) =>
+        AzureTablesStore store, string directory, ShardKey shard, Func<IShardIndex, BlockRow?, Task> replay, bool force) =>
         await IndexDirectory.RebuildAsync(directory, _blobs, await OptionsOfAsync(store, CancellationToken.None), shard, replay, force);
 
     private async Task<BlobIndexOptions> OptionsOfAsync(AzureTablesStore store, CancellationToken cancellationToken)

@@ -69,7 +69,7 @@ public static class IndexDirectory
     /// <returns>The height of the new index.</returns>
     /// <exception cref="StoreException">The blobs or the votes fail, or the index is ahead of the votes and not forced.</exception>
     public static Task<ulong> RebuildAsync(
-        string path, IIndexBlobs blobs, BlobIndexOptions options, ShardKey shard, Func<IShardIndex, ulong, Task> replay, bool force) =>
+        string path, IIndexBlobs blobs, BlobIndexOptions options, ShardKey shard, Func<IShardIndex, BlockRow?, Task> replay, bool force) =>
         new IndexRebuild(draft => OpenCache(path, blobs, options, draft), options).RunAsync(shard, replay, force);
 
     /// <summary>The size of the files in a directory and below it; 0 if they cannot be listed.</summary>

@@ -68,7 +68,7 @@ internal static class ChainBugs
 
                     public void CheckIndexIsNotAhead()
                     """),
-                new(Chain, "if (await FindHeadAsync(state, cancellationToken) is null)", "if (state.Height == 0)"),
+                new(Chain, "if (await FindBlockAsync(state.Height, state.HeadHash, cancellationToken) is null)", "if (state.Height == 0)"),
             ],
         },
         new()

@@ -9,6 +9,7 @@ namespace Synod.Simulation.Tests;
 public sealed class BlobShardTests : IDisposable
 {
     private static readonly ShardKey Key = MadeChain.Shard;
+    private static readonly ShardIdentity Identity = new(1, "test.example/bank/0");
 
     private readonly CountedBlobs _blobs = new();
     private readonly MemorySlotStore _votes = new();
@@ -226,6 +227,19 @@ public sealed class BlobShardTests : IDisposable
     }
 
     [SimulatedFact]
+    public async Task A_rebuild_reaches_the_newest_block_while_one_of_its_two_acceptors_is_away()
+    {
+        WatchedAcceptor[] three = [.. Enumerable.Range(0, 3).Select(_ => Watch(new MemorySlotStore()))];
+        (_acceptors, three[2].IsAway) = (three, true);
+        await (await StartAsync(payments: 3)).StopAsync();
+        Assert.Equal(5UL, await RebuildAsync(force: false));
+
+        (three[0].IsAway, three[2].IsAway) = (true, false);
+
+        Assert.Equal(5UL, await RebuildAsync(force: false));
+    }
+
+    [SimulatedFact]
     public async Task Two_rebuilds_of_a_damaged_manifest_leave_all_pieces_of_the_one_that_wins()
     {
         await (await StartAsync(payments: 3)).StopAsync();
@@ -319,13 +333,13 @@ public sealed class BlobShardTests : IDisposable
     private WatchedAcceptor Watch(MemorySlotStore votes) => new(new StoredAcceptor(Key, votes), _readVotes);
 
     private Task<ulong> RebuildAsync(bool force) => new IndexRebuild(draft => _blobs.Open(draft: draft), _blobs.OfProcess()).RunAsync(
-        Key, (index, height) => ChainReplay.RunAsync(Key, PortsOf(index), height, NullLogger.Instance, default), force);
+        Key, (index, known) => ChainReplay.RunAsync(Key, PortsOf(index), known, NullLogger.Instance, default), force);
 
     private async Task<Server> StartAsync(int payments = 0)
     {
         var disk = new MemoryPages();
         var index = _blobs.Open(disk);
-        var shard = new Shard(Key, new ShardIdentity(1, "test.example/bank/0"), PortsOf(index), new ShardOptions(), NullLogger.Instance);
+        var shard = new Shard(Key, Identity, PortsOf(index), new ShardOptions(), NullLogger.Instance);
         var server = new Server(shard, index, disk, shard.RunAsync(CancellationToken.None));
         await shard.Recovered;
         await shard.SubmitAsync(payments == 0 ? [] : [Open("a"), Open("b")], default);
@@ -366,10 +380,15 @@ public sealed class BlobShardTests : IDisposable
     {
         public bool IsAway { get; set; }
 
+        public Func<Task> BeforeAsk { get; set; } = () => Task.CompletedTask;
+
         private IAcceptor Reached => IsAway ? throw new StoreException("The acceptor is away.") : acceptor;
 
-        public async ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken) =>
-            await Reached.AskAsync(request, cancellationToken);
+        public async ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken)
+        {
+            await BeforeAsk();
+            return await Reached.AskAsync(request, cancellationToken);
+        }
 
         public async ValueTask<IReadOnlyList<SlotState>> ReadAsync(Slot first, int limit, CancellationToken cancellationToken)
         {

@@ -14,11 +14,11 @@ internal sealed class IndexRebuild(Func<string, BlobShardIndex> open, BlobIndexO
 
     /// <summary>Rebuilds a shard's index.</summary>
     /// <param name="shard">The shard.</param>
-    /// <param name="replay">Appends the chosen blocks to an index: up to a height at least, unless the votes end before it.</param>
+    /// <param name="replay">Appends the chosen blocks to an index: up to a given one at least, unless the votes end before it.</param>
     /// <param name="force">True to replace a manifest that is ahead of the votes.</param>
     /// <returns>The height of the new index.</returns>
     /// <exception cref="StoreException">The blobs or the votes fail, or the index is ahead of the votes.</exception>
-    public async Task<ulong> RunAsync(ShardKey shard, Func<IShardIndex, ulong, Task> replay, bool force)
+    public async Task<ulong> RunAsync(ShardKey shard, Func<IShardIndex, BlockRow?, Task> replay, bool force)
     {
         for (var starts = 0; starts < MostStarts; starts++)
         {
@@ -36,7 +36,7 @@ internal sealed class IndexRebuild(Func<string, BlobShardIndex> open, BlobIndexO
     }
 
     // Null if the rebuild must start over: it may have read a term that was erased since.
-    private static async Task<ulong?> TryAsync(Draft draft, Func<IShardIndex, ulong, Task> replay, bool force)
+    private static async Task<ulong?> TryAsync(Draft draft, Func<IShardIndex, BlockRow?, Task> replay, bool force)
     {
         var start = (await draft.Blobs.ReadManifestAsync(ShardBlobs.Manifest)).Manifest;
         try
@@ -49,7 +49,7 @@ internal sealed class IndexRebuild(Func<string, BlobShardIndex> open, BlobIndexO
                     return null;
                 }
 
-                var built = await BuildAsync(draft, index => replay(index, current?.Height ?? 0));
+                var built = await BuildAsync(draft, index => replay(index, current?.Newest?.ToRow()));
                 if (built.Height < current?.Height && !force)
                 {
                     throw new StoreException(
