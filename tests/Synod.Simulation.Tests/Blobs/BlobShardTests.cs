@@ -92,6 +92,27 @@ public sealed class BlobShardTests : IDisposable
     }
 
     [SimulatedFact]
+    public async Task A_standby_that_is_behind_its_index_takes_over_during_an_outage()
+    {
+        _blobs.Options = _blobs.Options with { PageBytes = 4096, PieceBytes = 8192 };
+        var (server, ports) = (await StartAsync(payments: 3), PortsOf(_blobs.Open()));
+        var standby = new ShardStandby(Key, ports, new ShardOptions(), NullLogger.Instance);
+        await standby.CatchUpAsync(default);
+        await PayAsync(server, 260);
+        await server.StopAsync();
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(62));
+        _blobs.HangsWhileAway = true;
+
+        var shard = new Shard(Key, Identity, ports, new ShardOptions(), NullLogger.Instance, standby);
+        _ = shard.RunAsync(CancellationToken.None);
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(10));
+
+        Assert.Null(shard.Unavailable);
+        Assert.IsType<CommandResult.Done>(Assert.Single(await shard.SubmitAsync([Pay(9_001)], default)));
+        Assert.IsType<CommandResult.Failed>(Assert.Single(await shard.SubmitAsync([Pay(100)], default)));
+    }
+
+    [SimulatedFact]
     public async Task A_shard_that_opens_during_an_outage_replays_its_votes_and_knows_every_id()
     {
         await (await StartColdAsync()).StopAsync();

@@ -83,7 +83,7 @@ internal sealed partial class BlobShard : ShardContents
     public long FilterBytes => _manifest.Facts.Sum(run => FilterBytesOf(run.Records));
 
     /// <summary>Appends the next block, and reads no blob for that. A block that it has already is only compared.</summary>
-    /// <exception cref="StoreException">The disk failed, the index lacks earlier blocks, or a row cannot be read.</exception>
+    /// <exception cref="StoreException">The disk failed, or the index lacks earlier blocks.</exception>
     /// <exception cref="CorruptRecordException">The index is that of another chain.</exception>
     public async ValueTask AppendAsync(IndexedBlock block, CancellationToken cancellationToken)
     {
@@ -103,7 +103,14 @@ internal sealed partial class BlobShard : ShardContents
             }
         }
 
-        RequireSame(await BlockAsync(block.Row.Height, cancellationToken), block.Row);
+        try
+        {
+            RequireSame(await BlockAsync(block.Row.Height, cancellationToken), block.Row);
+        }
+        catch (StoreException e) when (e is { IsOfBlobs: true } and not CorruptRecordException && block.Row.Height < Height)
+        {
+            // An outage must not stop a standby's takeover. The newest row is in memory, and its hash covers this block too.
+        }
     }
 
     /// <summary>Ends its background work, and frees its memory and its pages. Unpublished blocks are lost.</summary>
