@@ -11,6 +11,9 @@ public sealed partial class Shard
     // One erasure at a time: two in the same block would only delay each other.
     private readonly SemaphoreSlim _erasing = new(1);
 
+    // Guarded by _erasing: by entry, the terms that a failed erasure may have left in a shared index. The votes may no longer have them.
+    private readonly Dictionary<ulong, TermFact[]> _termsLeft = [];
+
     /// <inheritdoc/>
     public async ValueTask<MetadataErasure?> EraseMetadataAsync(MetadataOwner owner, CancellationToken cancellationToken)
     {
@@ -104,6 +107,11 @@ public sealed partial class Shard
 
         // A rebuild of a shared index may have read the votes in between.
         await (_chain.Index.IsShared ? _chain.Index.EraseTermsAsync(Key, terms, CancellationToken.None) : default);
+        foreach (var entry in entries)
+        {
+            _termsLeft.Remove(entry);
+        }
+
         return unerased;
     }
 
@@ -192,7 +200,8 @@ public sealed partial class Shard
         foreach (var entry in entries)
         {
             var block = await _blocks.OfEntryAsync(entry, CancellationToken.None);
-            terms.AddRange(IndexEntries.TermsOf(block.MetadataOf(entry) ?? Metadata.None, block.Entry(entry), entry));
+            var found = IndexEntries.TermsOf(block.MetadataOf(entry) ?? Metadata.None, block.Entry(entry), entry);
+            terms.AddRange(_chain.Index.IsShared ? _termsLeft[entry] = [.. found.Union(_termsLeft.GetValueOrDefault(entry, []))] : found);
         }
 
         return [.. terms.Distinct()];

@@ -306,6 +306,32 @@ public sealed class BlobShardTests : IDisposable
     }
 
     [SimulatedFact]
+    public async Task A_repeated_erasure_removes_the_term_that_a_rebuild_has_brought_back_during_the_failed_one()
+    {
+        var acceptor = Watch(_votes);
+        _acceptors = [acceptor];
+        var (server, owner) = (await StartAsync(payments: 8), new MetadataOwner(Pay(7).Id));
+        var entry = (await server.Index.FindTransactionsAsync(Key, [Pay(7).Id], default)).Values.Single().Creation;
+        TermFact[] term = [new(SearchTerm.Of(Pay(7).Metadata.Pairs[0]), entry)];
+        acceptor.BeforeAsk = async () =>
+        {
+            if (Contents.Manifest is { Erasures: 1, Generation: BlobShard.FirstGeneration })
+            {
+                await RebuildAsync(force: false);
+                _blobs.HangsWhileAway = false;
+            }
+        };
+        await Assert.ThrowsAsync<OutcomeUnknownException>(() => server.Shard.EraseMetadataAsync(owner, default).AsTask());
+        Assert.NotEmpty(Contents.With(term));
+        _blobs.HangsWhileAway = null;
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(3));
+
+        await server.Shard.EraseMetadataAsync(owner, default);
+
+        Assert.Empty(Contents.With(term));
+    }
+
+    [SimulatedFact]
     public async Task An_erasure_during_an_outage_fails_before_it_erases_a_vote()
     {
         var server = await StartAsync(payments: 8);
