@@ -9,6 +9,7 @@ namespace Synod.Simulation.Tests;
 public sealed class BlobShardTests : IDisposable
 {
     private static readonly ShardKey Key = MadeChain.Shard;
+    private static readonly ShardIdentity Identity = new(1, "test.example/bank/0");
 
     private readonly CountedBlobs _blobs = new();
     private readonly MemorySlotStore _votes = new();
@@ -88,6 +89,27 @@ public sealed class BlobShardTests : IDisposable
 
         Assert.All(results, result => Assert.IsType<CommandResult.Failed>(result));
         Assert.Equal(height, (await server.Shard.HeadAsync(default)).Seen.Height);
+    }
+
+    [SimulatedFact]
+    public async Task A_standby_that_is_behind_its_index_takes_over_during_an_outage()
+    {
+        _blobs.Options = _blobs.Options with { PageBytes = 4096, PieceBytes = 8192 };
+        var (server, ports) = (await StartAsync(payments: 3), PortsOf(_blobs.Open()));
+        var standby = new ShardStandby(Key, ports, new ShardOptions(), NullLogger.Instance);
+        await standby.CatchUpAsync(default);
+        await PayAsync(server, 260);
+        await server.StopAsync();
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(62));
+        _blobs.HangsWhileAway = true;
+
+        var shard = new Shard(Key, Identity, ports, new ShardOptions(), NullLogger.Instance, standby);
+        _ = shard.RunAsync(CancellationToken.None);
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(10));
+
+        Assert.Null(shard.Unavailable);
+        Assert.IsType<CommandResult.Done>(Assert.Single(await shard.SubmitAsync([Pay(9_001)], default)));
+        Assert.IsType<CommandResult.Failed>(Assert.Single(await shard.SubmitAsync([Pay(100)], default)));
     }
 
     [SimulatedFact]
@@ -226,6 +248,19 @@ public sealed class BlobShardTests : IDisposable
     }
 
     [SimulatedFact]
+    public async Task A_rebuild_reaches_the_newest_block_while_one_of_its_two_acceptors_is_away()
+    {
+        WatchedAcceptor[] three = [.. Enumerable.Range(0, 3).Select(_ => Watch(new MemorySlotStore()))];
+        (_acceptors, three[2].IsAway) = (three, true);
+        await (await StartAsync(payments: 3)).StopAsync();
+        Assert.Equal(5UL, await RebuildAsync(force: false));
+
+        (three[0].IsAway, three[2].IsAway) = (true, false);
+
+        Assert.Equal(5UL, await RebuildAsync(force: false));
+    }
+
+    [SimulatedFact]
     public async Task Two_rebuilds_of_a_damaged_manifest_leave_all_pieces_of_the_one_that_wins()
     {
         await (await StartAsync(payments: 3)).StopAsync();
@@ -268,6 +303,32 @@ public sealed class BlobShardTests : IDisposable
         await _opened[^1].DropAsync(Key, default);
         Assert.Empty(_blobs.Stored.All);
         Assert.All([disk, server.Disk], cache => Assert.Empty(cache.Pages));
+    }
+
+    [SimulatedFact]
+    public async Task A_repeated_erasure_removes_the_term_that_a_rebuild_has_brought_back_during_the_failed_one()
+    {
+        var acceptor = Watch(_votes);
+        _acceptors = [acceptor];
+        var (server, owner) = (await StartAsync(payments: 8), new MetadataOwner(Pay(7).Id));
+        var entry = (await server.Index.FindTransactionsAsync(Key, [Pay(7).Id], default)).Values.Single().Creation;
+        TermFact[] term = [new(SearchTerm.Of(Pay(7).Metadata.Pairs[0]), entry)];
+        acceptor.BeforeAsk = async () =>
+        {
+            if (Contents.Manifest is { Erasures: 1, Generation: BlobShard.FirstGeneration })
+            {
+                await RebuildAsync(force: false);
+                _blobs.HangsWhileAway = false;
+            }
+        };
+        await Assert.ThrowsAsync<OutcomeUnknownException>(() => server.Shard.EraseMetadataAsync(owner, default).AsTask());
+        Assert.NotEmpty(Contents.With(term));
+        _blobs.HangsWhileAway = null;
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(3));
+
+        await server.Shard.EraseMetadataAsync(owner, default);
+
+        Assert.Empty(Contents.With(term));
     }
 
     [SimulatedFact]
@@ -319,13 +380,13 @@ public sealed class BlobShardTests : IDisposable
     private WatchedAcceptor Watch(MemorySlotStore votes) => new(new StoredAcceptor(Key, votes), _readVotes);
 
     private Task<ulong> RebuildAsync(bool force) => new IndexRebuild(draft => _blobs.Open(draft: draft), _blobs.OfProcess()).RunAsync(
-        Key, (index, height) => ChainReplay.RunAsync(Key, PortsOf(index), height, NullLogger.Instance, default), force);
+        Key, (index, known) => ChainReplay.RunAsync(Key, PortsOf(index), known, NullLogger.Instance, default), force);
 
     private async Task<Server> StartAsync(int payments = 0)
     {
         var disk = new MemoryPages();
         var index = _blobs.Open(disk);
-        var shard = new Shard(Key, new ShardIdentity(1, "test.example/bank/0"), PortsOf(index), new ShardOptions(), NullLogger.Instance);
+        var shard = new Shard(Key, Identity, PortsOf(index), new ShardOptions(), NullLogger.Instance);
         var server = new Server(shard, index, disk, shard.RunAsync(CancellationToken.None));
         await shard.Recovered;
         await shard.SubmitAsync(payments == 0 ? [] : [Open("a"), Open("b")], default);
@@ -366,10 +427,15 @@ public sealed class BlobShardTests : IDisposable
     {
         public bool IsAway { get; set; }
 
+        public Func<Task> BeforeAsk { get; set; } = () => Task.CompletedTask;
+
         private IAcceptor Reached => IsAway ? throw new StoreException("The acceptor is away.") : acceptor;
 
-        public async ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken) =>
-            await Reached.AskAsync(request, cancellationToken);
+        public async ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken)
+        {
+            await BeforeAsk();
+            return await Reached.AskAsync(request, cancellationToken);
+        }
 
         public async ValueTask<IReadOnlyList<SlotState>> ReadAsync(Slot first, int limit, CancellationToken cancellationToken)
         {
