@@ -76,11 +76,18 @@ public sealed partial class EmbeddedLedgers
             _alarms!.PollWithin(RetryPause);
         }
 
+        Forget(shard);
+    }
+
+    private void Forget(Shard shard)
+    {
         if (shard.Sleep!.IsClosed && _ledgers.GetValueOrDefault(shard.Key.Ledger) is { } open && open.Shards[0] == shard)
         {
-            _keepers.TryRemove(shard.Key, out _);
+            // Several callers may be here at once, and a successor's keeper must stay.
+            var keeper = _keepers.GetValueOrDefault(shard.Key);
             if (_ledgers.TryRemove(KeyValuePair.Create(shard.Key.Ledger, open)))
             {
+                _keepers.TryRemove(KeyValuePair.Create(shard.Key, keeper!));
                 using var end = open.End;
                 end.Cancel();
             }

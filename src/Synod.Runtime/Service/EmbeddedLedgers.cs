@@ -296,8 +296,10 @@ public sealed partial class EmbeddedLedgers : LedgerService, IAsyncDisposable
 
         if (ledger.IsClosed)
         {
-            // It is falling asleep, and is forgotten when its loop has ended.
+            // It is falling asleep, or is deposed. A loop that ended before the ledger was listed could not remove it.
             await Task.WhenAll(ledger.Loops);
+            Forget(ledger.Shards[0]);
+            await (ledger.Shards[0].IsDeposed ? _directory.ConfirmAsync(CancellationToken.None) : default);
             return await OpenAsync(info);
         }
 
