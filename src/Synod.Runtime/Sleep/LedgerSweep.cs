@@ -14,12 +14,16 @@ internal sealed class LedgerSweep(
     private const int LedgersPerSecond = 200;
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LongestStall = TimeSpan.FromMinutes(5);
 
     // After a restart, the clock is judged by a block that is at most this much older than the newest.
     private static readonly TimeSpan NotedEvery = TimeSpan.FromHours(1);
 
     // The note is written again after a change of the acceptors, since the new ones lack it.
     private (int Set, SweepNote Note)? _written;
+
+    // The position of another process's sweep, and when it was first seen here; null if none is due.
+    private (string? After, long Since)? _seen;
 
     /// <summary>Why the sweep does not end; null if nothing holds it up.</summary>
     public string? Trouble { get; private set; }
@@ -54,6 +58,18 @@ internal sealed class LedgerSweep(
             : note with { Left = left, IsDone = !isFull && left.Length == 0 };
         await WriteAsync(next, set, stop);
         return page.Length == LedgersPerSecond ? TimeSpan.FromSeconds(1) : page.Length == 0 && left.Length > 0 ? RetryPause : TimeSpan.Zero;
+    }
+
+    /// <summary>While this process takes no step: a warning if a sweep is due and does not advance; otherwise null.</summary>
+    public string? FindStall(ShardSigner? signer, TimeProvider time)
+    {
+        var note = watch.Sweep;
+        _seen = signer is null || (note is { IsDone: true } && note.IsOf(signer)) ? null
+            : _seen is { } seen && seen.After == note?.After ? seen
+            : (note?.After, time.GetTimestamp());
+        return _seen is { Since: var since } && time.GetElapsedTime(since) >= LongestStall
+            ? $"The sweep has not advanced for five minutes. Check that the silo that leads {ShardKey.Directory} has --sleep-after."
+            : null;
     }
 
     private async Task<string[]> ListAsync(string? after, CancellationToken stop)

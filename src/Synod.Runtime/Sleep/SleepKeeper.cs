@@ -208,9 +208,9 @@ internal sealed class SleepKeeper
             var (start, pause) = (time.GetTimestamp(), (TimeSpan?)RetryPause);
             await TryAsync("Timed work of ledgers that the sweep has not reached may be late.", async () =>
             {
-                var signer = _host.Leads(ShardKey.Directory) ? _host.ReadCensus()?.Signer : null;
-                pause = signer is null ? null : await _sweep.StepAsync(signer, stop);
-                return pause is null ? null : _sweep.Trouble;
+                var signer = _host.ReadCensus()?.Signer;
+                pause = signer is not null && _host.Leads(ShardKey.Directory) ? await _sweep.StepAsync(signer, stop) : null;
+                return pause is null ? _sweep.FindStall(signer, time) : _sweep.Trouble;
             });
             if (pause is null)
             {

@@ -133,6 +133,51 @@ public sealed class SleepTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_ledger_that_is_deposed_while_it_is_opened_is_opened_again()
+    {
+        var (server, isDeposed) = (await StartAsync(), false);
+        _machine.Stores[0].BeforeWrite = async (shard, slot, state) =>
+        {
+            if (shard == BankShard && state.Vote is not null && !isDeposed)
+            {
+                isDeposed = true;
+                foreach (var store in _machine.Stores)
+                {
+                    var version = (await store.ReadAsync(shard, slot, default))!.Version;
+                    await store.WriteAsync(shard, slot, new SlotState(new Ballot(9, new ProposerId(9)), null), version, default);
+                }
+            }
+        };
+
+        await CreateAsync(server, Bank);
+
+        Assert.Equal((true, "0"), (isDeposed, await server.BalanceAsync("a")));
+    }
+
+    [Fact]
+    public async Task A_silo_warns_while_the_leader_of_the_directory_does_not_sweep()
+    {
+        using var stop = new CancellationTokenSource();
+        var without = await _machine.StartAsync();
+        var (directory, time) = (without.Shards.First(), Simulated.Time);
+        var watch = new AlarmWatch(StoreAcceptors.Fixed(_machine.Stores), new() { SleepAfter = After }, new ProcessClock(time), time);
+        var keeper = new SleepKeeper(watch, new SleepHost(
+            directory, () => directory.Census, () => [], _ => false, without.FindAsync, _ => default, () => { }, 0, NullLogger.Instance));
+        var running = keeper.RunAsync(time, stop.Token);
+
+        await Simulated.AdvanceAsync(TimeSpan.FromMinutes(4));
+        Assert.Empty(keeper.Troubles);
+        await Simulated.AdvanceAsync(TimeSpan.FromMinutes(2));
+        Assert.Contains("--sleep-after", Assert.Single(keeper.Troubles).Text, StringComparison.Ordinal);
+        await StartAsync();
+        await Simulated.AdvanceAsync(TimeSpan.FromMinutes(7));
+        Assert.Empty(keeper.Troubles);
+
+        stop.Cancel();
+        await running;
+    }
+
+    [Fact]
     public async Task A_waiting_reader_keeps_its_ledger_awake()
     {
         var server = await StartWithBankAsync();
