@@ -171,6 +171,12 @@ groups:
         annotations:
           summary: "Sleeping ledgers are not woken for their timed work, or idle ledgers cannot sleep"
           action: "synod status says why."
+      - alert: SynodExpiryIsBehind
+        expr: synod_background_trouble{work="expiry"} > 0
+        for: 10m
+        annotations:
+          summary: "Grants lapse late, or pending transactions end late"
+          action: "Payments go on, and reads still count the expired amounts. synod status names the shard. Spread the expiry times."
       - alert: SynodIsNotWitnessed
         expr: synod_shard_unwitnessed_seconds > 300
         annotations:

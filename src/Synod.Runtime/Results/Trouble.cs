@@ -50,6 +50,9 @@ public enum BackgroundWork
 
     /// <summary>Waking the ledgers whose work is due, and the sweep over all ledgers.</summary>
     Sleep,
+
+    /// <summary>Posting lapses and scheduled transactions, and expiring pending ones.</summary>
+    Expiry,
 }
 
 /// <summary>Work in the background that fails now.</summary>

@@ -34,6 +34,44 @@ public class LapseTests
     }
 
     [Theory]
+    [InlineData(20, false)]
+    [InlineData(40, true)]
+    public async Task A_backlog_is_a_trouble_only_if_it_lasts_and_until_it_is_gone(int seconds, bool isTrouble)
+    {
+        await using var machine = new Machine { Options = Patient with { ExpiriesPerBlock = 1 } };
+        var server = await machine.StartWithBankAsync();
+        var expiry = Timestamp.From(machine.Time.GetUtcNow().AddMinutes(1));
+        await server.SubmitAsync(Bank, [.. Enumerable.Range(0, seconds).Select(i => Give($"g{i}", "a", expiry))], default);
+        var seen = new HashSet<BackgroundWork>();
+        machine.Stores[0].AfterWrite = (_, _) =>
+        {
+            machine.Time.Advance(TimeSpan.FromSeconds(1));
+            seen.UnionWith(server.Troubles.Select(trouble => trouble.Work));
+        };
+
+        machine.Time.Advance(TimeSpan.FromMinutes(5));
+        await Simulated.RunUntilIdleAsync();
+
+        Assert.Equal((isTrouble, "0"), (seen.Contains(BackgroundWork.Expiry), await server.BalanceAsync("a")));
+        Assert.Empty(server.Troubles);
+    }
+
+    [Theory]
+    [InlineData(false, StoreFormats.WithExpiringCredits)]
+    [InlineData(true, StoreFormats.First)]
+    public async Task A_refused_grant_raises_the_format_and_a_preview_does_not(bool isPreview, int declared)
+    {
+        var format = new OlderMachine { IsRunning = false };
+        await using var machine = new Machine { Format = format };
+        var server = await machine.StartWithBankAsync();
+
+        var results = await server.SubmitBatchAsync(Bank, [Give("g", "missing", Timestamp.Max)], atomic: true, isPreview, default);
+
+        Assert.IsType<CommandResult.Refused>(results[0]);
+        Assert.Equal(declared, format.Declared);
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task The_lapses_of_a_refused_batch_or_of_a_preview_are_posted_once(bool isPreview)

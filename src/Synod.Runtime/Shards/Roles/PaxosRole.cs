@@ -29,6 +29,7 @@ internal sealed partial class PaxosRole(Shard shard, ShardParts parts, ShardProp
     private readonly ShardProposer _proposer = proposer;
     private readonly ShardPauses _pauses = pauses;
     private readonly LeaderClock _clock = new(shard.Key, parts.Chain, parts.Ports.Clock, parts.Log);
+    private readonly ExpiryBacklog _backlog = new(shard);
 
     // Null if this machine does not know the ledger's time zone. It cannot tell the days apart then, and takes a refund of any date.
     private readonly LedgerCalendar? _calendar = LedgerCalendar.TryFind(parts.Identity.TimeZone, out var calendar) ? calendar : null;
@@ -291,8 +292,9 @@ internal sealed partial class PaxosRole(Shard shard, ShardParts parts, ShardProp
 
     private TimeSpan UntilNextExpiry()
     {
-        var now = Now();
-        if (_chain.State.NextExpiry is not { } expiry)
+        var (now, next) = (Now(), _chain.State.NextExpiry);
+        _backlog.Note(next, now.ToDateTimeOffset());
+        if (next is not { } expiry)
         {
             return LongestWait;
         }
