@@ -22,6 +22,7 @@ internal sealed class SiloFencing : SiloLoop
             ? new Fencing(ports.OriginPrefix, probe, () => shards.LedHere, () => shards.FollowedHere, ReachAsync, log)
             {
                 LedgersMaySleep = options.SleepAfter is not null,
+                Format = ports.Acceptors.KeepsAlarms ? new FormatGate(ports.Format, ClusterPorts.SiloTime) : null,
             }
             : null;
     }

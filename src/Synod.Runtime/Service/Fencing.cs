@@ -44,6 +44,9 @@ public sealed class Fencing(
     /// <summary>True if this process has the option that lets ledgers sleep.</summary>
     public bool LedgersMaySleep { get; init; }
 
+    /// <summary>The store's format, which shows that another process may let ledgers sleep; null if none can.</summary>
+    public FormatGate? Format { get; init; }
+
     /// <summary>Completes when a round has found the process free to take commands, or has fenced it.</summary>
     public Task Asked => _asked.Task;
 
@@ -91,7 +94,7 @@ public sealed class Fencing(
         var ledgers = ReadLedgers();
         Setting[] settings = [.. ledgers.SelectMany(ledger => ledger.Settings.Values)];
         _noted = AddressesIn(settings);
-        settings = [.. settings, .. ledgers.Length == 0 || LedgersMaySleep ? await ReadOldestAsync(ledgers, cancellationToken) : []];
+        settings = [.. settings, .. await ReadOldestAsync(ledgers, cancellationToken)];
         if (settings.Any(IsNoteOfThisTimeline))
         {
             SetFence("This store was replaced: its ledgers have saved a signed key change from a promoted read replica.");
@@ -201,7 +204,7 @@ public sealed class Fencing(
             .Where(chain => chain is { Shard.Number: 0, Signers.Members: null } && chain.Shard != ShardKey.Directory),
     ];
 
-    // The settings of the oldest ledger, unless this process holds it.
+    // The settings of the oldest ledger, unless this process holds it, or others that stand for it.
     private async Task<IReadOnlyList<Setting>> ReadOldestAsync(ChainSummary[] held, CancellationToken cancellationToken)
     {
         var oldest = Held.Select(chain => chain.Read(state => LedgerCensus.OpenByAge(state).FirstOrDefault()))
@@ -209,6 +212,7 @@ public sealed class Fencing(
         try
         {
             return oldest is not null && !Array.Exists(held, ledger => ledger.Shard.Ledger == oldest.Name)
+                && (held.Length == 0 || LedgersMaySleep || await (Format?.TryReadAsync() ?? default) >= StoreFormats.WithSleeping)
                 ? await (await reachAsync(cancellationToken)).ReadSettingsAsync(oldest, cancellationToken)
                 : [];
         }

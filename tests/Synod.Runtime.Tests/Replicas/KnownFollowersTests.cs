@@ -83,6 +83,28 @@ public class KnownFollowersTests
         Assert.Equal("http://a", Assert.Single(succession.Followers).Address);
     }
 
+    [Theory]
+    [InlineData(StoreFormats.WithDeletion, false)]
+    [InlineData(StoreFormats.WithSleeping, true)]
+    public async Task A_silo_without_the_option_reads_the_fence_in_the_oldest_ledger_once_ledgers_may_sleep(int format, bool reads)
+    {
+        await using var machine = new Machine();
+        var server = await machine.StartWithBankAsync();
+        await server.CreateLedgerAsync(LedgerName.Parse("younger"), 1, default);
+        var oldest = server.Shards.Single(shard => shard.Key == BankShard);
+        await oldest.SubmitAsync([new ChangeSetting(Fencing.SettingName, $"{new ShardOrigin("t", ShardKey.Directory)}\n", null)], default);
+        var fencing = new Fencing(
+            "t", new SilentFollowers(), () => server.Shards.Except([oldest]), () => [], _ => Task.FromResult<LedgerService>(server),
+            NullLogger.Instance)
+        {
+            Format = new FormatGate(new FixedFormat(format), Simulated.Time),
+        };
+
+        await fencing.AskAsync(default);
+
+        Assert.Equal(reads, fencing.Fence is not null);
+    }
+
     [Fact]
     public async Task Where_ledgers_sleep_the_oldest_one_has_the_notes_for_all_and_passes_them_on()
     {
@@ -174,6 +196,13 @@ public class KnownFollowersTests
 
     private static async Task<string[]> ListAsync(EmbeddedLedgers server, bool onlyRecent) =>
         [.. (await server.AskAsync(Bank, new ListFollowers(onlyRecent), default)).Select(follower => follower.Address)];
+
+    private sealed class FixedFormat(int declared) : IStoreFormat
+    {
+        public ValueTask<int> ReadAsync(CancellationToken cancellationToken) => new(declared);
+
+        public ValueTask RaiseAsync(int format, CancellationToken cancellationToken) => default;
+    }
 
     private sealed class SilentFollowers : IFollowerProbe
     {
