@@ -23,6 +23,9 @@ internal sealed class SourceWatch(IBlockSource source, TimeProvider time)
     private static readonly TimeSpan LongOverlap = TimeSpan.FromMinutes(30);
     private static readonly TimeSpan PeriodOfAllAsleep = TimeSpan.FromHours(1);
 
+    // A ledger that notices an outage is compared afterwards, which wakes it at such a source. Only the directory notices a shorter one.
+    private static readonly TimeSpan LongOutage = TimeSpan.FromMinutes(1);
+
     private readonly ConcurrentDictionary<ShardKey, (ulong Height, TaskCompletionSource Woken)> _sleeping = new();
     private readonly SemaphoreSlim _turns = new(MostAtOnce);
     private volatile bool _isOn;
@@ -134,7 +137,8 @@ internal sealed class SourceWatch(IBlockSource source, TimeProvider time)
             _problem = _isOn ? e.Message : null;
         }
 
-        Wake((_, _) => true);
+        var isBrief = _isOn && _wakesLedgers && time.GetElapsedTime(AnsweredAt) < LongOutage;
+        Wake((shard, _) => !isBrief || shard == ShardKey.Directory);
     }
 
     // In a fixed order, since that of the dictionary differs between processes, and a simulation must repeat.

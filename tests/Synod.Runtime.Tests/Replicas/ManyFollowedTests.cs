@@ -148,6 +148,27 @@ public sealed class ManyFollowedTests : IAsyncDisposable
         Assert.Empty(_follower.Warnings);
     }
 
+    [Theory]
+    [InlineData(30, false)]
+    [InlineData(70, true)]
+    public async Task Only_a_long_outage_wakes_the_ledgers_of_a_source_that_lets_them_sleep(int seconds, bool wakes)
+    {
+        var source = await StartAsync();
+        source.Shown = (heads, since) => heads.Since(since) with { Sleeps = true };
+        await FollowAsync(source);
+
+        source.IsDown = true;
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(seconds));
+        Assert.Equal((false, "first cannot be followed now. It is down."), (_follower.IsFollowing, Assert.Single(_follower.Warnings)));
+        source.IsDown = false;
+        await Simulated.AdvanceAsync(Moment);
+
+        Assert.Contains("prove synod/0", source.Requests);
+        Assert.Equal(wakes, source.Requests.Exists(request => request.Contains("bank", StringComparison.Ordinal)));
+        await PayAsync(Moment);
+        Assert.Empty(_follower.Warnings);
+    }
+
     [Fact]
     public async Task The_second_source_stands_in_only_while_the_first_is_down()
     {
