@@ -1,6 +1,6 @@
 namespace Synod.Runtime;
 
-/// <summary>The saved progress of one change of the acceptors. A restart repeats some <see cref="Interval"/> slots in all.</summary>
+/// <summary>The saved progress of one change of the acceptors. A restart repeats the slots since the last save.</summary>
 internal sealed class CopyProgress
 {
     /// <summary>After this many settled slots the note is saved: one flush beside the 64 or more that the slots took.</summary>
@@ -31,10 +31,13 @@ internal sealed class CopyProgress
     public async ValueTask NoteAsync(ShardKey chain, ulong settled)
     {
         // A mark that was not confirmed is withdrawn at once.
-        _unsaved += settled < Of(chain) ? Interval : settled - Of(chain);
+        var isWithdrawn = settled < Of(chain);
+        _unsaved += isWithdrawn ? 0 : settled - Of(chain);
         Settled = Settled - Of(chain) + settled;
         _settled[chain] = settled;
-        if (_unsaved >= Interval && _notes is not null)
+
+        // The note lists every chain, so with a fixed interval its cost would grow with the square of their number.
+        if ((isWithdrawn || _unsaved >= (ulong)Math.Max(Interval, _settled.Count)) && _notes is not null)
         {
             _unsaved = 0;
             try

@@ -62,6 +62,20 @@ public sealed class ResumedChangeTests
     }
 
     [Fact]
+    public async Task The_note_costs_at_most_a_line_for_each_slot_however_many_ledgers_there_are()
+    {
+        const int Ledgers = 3 * CopyProgress.Interval;
+        var progress = await CopyProgress.ReadAsync(_notes, 1, AcceptorPlan.First(1));
+
+        for (var i = 0; i < Ledgers; i++)
+        {
+            await progress.NoteAsync(new ShardKey(LedgerName.Parse($"t{i}"), 0), 3);
+        }
+
+        Assert.InRange(_notes.Lines, 1, 3 * Ledgers);
+    }
+
+    [Fact]
     public async Task A_change_that_has_ended_keeps_nothing_of_its_chains_in_memory()
     {
         await using var store = new ChangingStore(1);
@@ -118,11 +132,14 @@ public sealed class ResumedChangeTests
 
         public string? Change { get; private set; }
 
+        public int Lines { get; private set; }
+
         public ValueTask<IReadOnlyDictionary<ShardKey, ulong>> ReadAsync(string change) => new(change == Change ? _settled : []);
 
         public ValueTask WriteAsync(string change, IReadOnlyDictionary<ShardKey, ulong> settled)
         {
             (Change, _settled) = (change, new(settled));
+            Lines += settled.Count;
             return default;
         }
 
