@@ -181,12 +181,15 @@ public sealed partial class AccessControl
             added.UnionWith(outcome == ChangeOutcome.NeedsLog ? throw NeedsLog() : changes.Select(one => one.Author).Where(IsNew));
             revoked.AddRange(changes.Where(one => one.Step == KeyStep.Revoked && (before.IsValid(one.Author) || one.ImportedAt is null))
                 .Select(one => one.Name!));
-            foreach (var name in changes.Where(one => one.Step == KeyStep.Forgotten).Select(one => before.NameOf(one.Author)))
-            {
-                await (name is null ? Task.CompletedTask : EraseAsync(name, cancellationToken));
-            }
 
             bool IsNew(AuthorId author) => !before.Knows(author);
+        }
+
+        // Also the names that an earlier import has forgotten, so that a repeat completes an interrupted one.
+        var forgotten = records.Where(one => one.Step == KeyStep.Forgotten).Select(one => one.Author).ToHashSet();
+        foreach (var name in Keys!.FormerNamesOf(forgotten))
+        {
+            await EraseAsync(name, cancellationToken);
         }
 
         return new KeyImport(added, revoked);

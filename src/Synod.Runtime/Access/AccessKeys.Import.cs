@@ -6,6 +6,10 @@ public sealed partial class AccessKeys
     /// <summary>True for the author of a valid key.</summary>
     internal bool IsValid(AuthorId author) => NameOf(author) is { } name && Named(name)?.Author == author;
 
+    /// <summary>The names that the records of some keys had when they were read, even if they are forgotten now.</summary>
+    internal IEnumerable<string> FormerNamesOf(IReadOnlySet<AuthorId> authors) =>
+        _history.Where(record => authors.Contains(record.Author)).Select(record => record.Name).OfType<string>().Distinct();
+
     /// <summary>The records that add the keys of another store to these.</summary>
     /// <param name="others">All records of each key.</param>
     /// <param name="validThere">The hashes of the other store's valid keys.</param>

@@ -229,6 +229,22 @@ public sealed class KeyLogTests
         Assert.All(keys.History(0).GroupBy(record => record.Author), key => Assert.Distinct(key.Select(record => record.Step)));
     }
 
+    [Fact]
+    public async Task A_repeated_import_completes_the_erasure_of_a_name()
+    {
+        var rig = new Rig();
+        var (access, ann, works) = (await rig.OpenAsync(), Created("ann", "gone", 1), rig.Votes[2].BeforeWrite);
+        KeyRecord[] erased = [ann.Erased(), Next(ann.Erased()), Next(Next(ann.Erased()))];
+        await access.MergeAsync([ann], Passes, default);
+        rig.Votes[2].BeforeWrite = (_, _, _) => throw new StoreException("Away.");
+        await access.MergeAsync(erased, Passes, default);
+        rig.Votes[2].BeforeWrite = works;
+
+        await access.MergeAsync(erased, Passes, default);
+
+        Assert.DoesNotContain(await rig.VotesAsync(3), text => text.Contains("\"ann\"", StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData("with its hash", true)]
     [InlineData("without a hash", true)]
