@@ -48,8 +48,11 @@ internal sealed class ClusterLedgers(
         return _format.RequireAsync(format, () => silos.FindOlderAsync(format, cancellationToken), cancellationToken);
     }
 
+    // An older silo may have opened the store before the raise, and joined after it. It would post a grant without its expiry.
     public override ValueTask RequireFormatOnceAsync(int format, bool isPreview, CancellationToken cancellationToken) =>
-        _format.RequireOnceAsync(format, isPreview, () => silos.FindOlderAsync(format, cancellationToken), cancellationToken);
+        silos.Older is [_, ..] older && format >= StoreFormats.WithExpiringCredits
+            ? ValueTask.FromException(new UpgradeIncompleteException(format, [.. older.Order(StringComparer.Ordinal)]))
+            : _format.RequireOnceAsync(format, isPreview, () => silos.FindOlderAsync(format, cancellationToken), cancellationToken);
 
     protected override ICheckpointSigner Signer => ports.Signer;
 

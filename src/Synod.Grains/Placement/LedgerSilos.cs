@@ -22,7 +22,10 @@ internal sealed class LedgerSilos(IClusterMembershipService members, IClusterMan
     public bool KnowsAll => Current.KnowsAll;
 
     /// <summary>True if one of the <see cref="Active"/> silos is of a version before 1.5.</summary>
-    public bool HasOlder => Current.HasOlder;
+    public bool HasOlder => Older.Count > 0;
+
+    /// <summary>The names of those silos, for an operator.</summary>
+    public IReadOnlyList<string> Older => Current.Older;
 
     /// <summary>Why this silo cannot work beside one of the active silos, in words for an operator; null if no reason is known.</summary>
     public string? Objection => Current.Objection;
@@ -77,7 +80,7 @@ internal sealed class LedgerSilos(IClusterMembershipService members, IClusterMan
         // A silo that was started again may be listed together with its predecessor until that one is found to be dead.
         var active = snapshot.Members.Values.Where(member => member.Status == SiloStatus.Active).Select(member => member.SiloAddress)
             .GroupBy(silo => silo.Endpoint, (_, generations) => generations.MaxBy(silo => silo.Generation)!);
-        var (alike, knowsAll, hasOlder, objection) = (new List<SiloAddress>(), true, false, (string?)null);
+        var (alike, knowsAll, older, objection) = (new List<SiloAddress>(), true, new List<string>(), (string?)null);
         foreach (var silo in active)
         {
             if ((silo.Equals(Here) ? manifests.LocalGrainManifest : known.Silos.GetValueOrDefault(silo)) is not { } manifest)
@@ -91,15 +94,15 @@ internal sealed class LedgerSilos(IClusterMembershipService members, IClusterMan
                 if (why is null)
                 {
                     alike.Add(silo);
-                    hasOlder |= mark.Format < StoreFormats.WithSleeping;
+                    older.AddRange(mark.Format < StoreFormats.WithSleeping ? [$"silo {silo.Endpoint}"] : []);
                 }
             }
         }
 
-        return new View(snapshot, known, alike, knowsAll, hasOlder, objection);
+        return new View(snapshot, known, alike, knowsAll, older, objection);
     }
 
     private sealed record View(
-        ClusterMembershipSnapshot Members, ClusterManifest Manifests, IReadOnlyList<SiloAddress> Alike, bool KnowsAll, bool HasOlder,
-        string? Objection);
+        ClusterMembershipSnapshot Members, ClusterManifest Manifests, IReadOnlyList<SiloAddress> Alike, bool KnowsAll,
+        IReadOnlyList<string> Older, string? Objection);
 }
