@@ -24,7 +24,7 @@ internal interface ISubscriptionGrain : IGrainWithStringKey
 
 /// <summary>The state of a delivery.</summary>
 /// <param name="IsResting">True if it has delivered everything and has stopped reading, so that its ledger can sleep.</param>
-/// <param name="Problem">Why its last attempt has failed; null if it has not.</param>
+/// <param name="Problem">Why or where its last attempt has failed; null if it has not.</param>
 /// <param name="IsPassing">True if the problem is one that ends by itself.</param>
 [GenerateSerializer, Immutable, Alias("synod.SubscriptionStatus")]
 internal sealed record SubscriptionStatus(bool IsResting = false, string? Problem = null, bool IsPassing = false);

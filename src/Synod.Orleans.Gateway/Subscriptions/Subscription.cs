@@ -21,13 +21,16 @@ internal sealed class Subscription(
 
     public SubscriptionStatus Status { get => _status; set => _status = value; }
 
+    /// <summary>The cause of the status's problem, if this silo delivers; otherwise null.</summary>
+    public string? Cause { get; set; }
+
     public ISynodSubscriber FindGrain(IGrainFactory grains, string key) => findGrain(grains, key);
 
     public IEnumerable<string> KeysOf(LedgerEvent happened) => (options.Keys?.Invoke(happened) ?? AccountsOf(happened.Data)).Distinct();
 
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken) =>
         Task.FromResult(Status is { Problem: { } problem, IsPassing: var isPassing }
-            ? new HealthCheckResult(isPassing ? HealthStatus.Degraded : HealthStatus.Unhealthy, problem)
+            ? new HealthCheckResult(isPassing ? HealthStatus.Degraded : HealthStatus.Unhealthy, Cause ?? problem)
             : HealthCheckResult.Healthy());
 
     // A key for only some accounts gets sides in place of transfers.

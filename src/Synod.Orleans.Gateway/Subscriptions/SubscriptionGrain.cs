@@ -67,6 +67,7 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain
 
     public override async Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
     {
+        _subscription.Cause = null;
         await _stop.CancelAsync();
         await (_loop ?? Task.CompletedTask).WaitAsync(cancellationToken);
         _stop.Dispose();
@@ -85,7 +86,11 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain
             _loop = RunAsync(_stop.Token);
         }
 
-        return Task.FromResult(_status);
+        // The caller needs no key, and a cause may name accounts and transactions. So it stays on this silo.
+        _subscription.Cause = _status.Problem;
+        return Task.FromResult(_status.Problem is null
+            ? _status
+            : _status with { Problem = $"It fails on the silo {RuntimeIdentity}, whose log and health check say why." });
     }
 
     private async Task RunAsync(CancellationToken stop)

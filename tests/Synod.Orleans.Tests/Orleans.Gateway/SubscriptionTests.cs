@@ -81,6 +81,8 @@ public sealed class SubscriptionTests
         _app.Poison = "pay-7";
         await PayAsync(cluster, 0, 2 * Wallets);
         await WaitForHealthAsync(HealthStatus.Unhealthy, "The grain 'wallets:7' fails at the event");
+        var shown = await cluster.Client.GetGrain<ISubscriptionGrain>("shop:IWatcher").WakeAsync(hasGrown: false);
+        Assert.DoesNotMatch("wallets:7|pay-7", Assert.IsType<string>(shown.Problem));
         Assert.Empty(_app.SubjectsOf("wallets:7"));
         Assert.Equal((2 * Wallets) - 2, _app.Calls.Count);
 
