@@ -9,7 +9,7 @@ namespace Synod.Storage.AzureTables;
 /// <summary>
 /// The alarms of one acceptor in an Azure table, with a partition each for alarms, heads and notes (docs/reference/formats.md, "Alarms").
 /// </summary>
-/// <remarks>The first write creates the table. A table that is lost takes the note of the sweep with it, so a sweep follows.</remarks>
+/// <remarks>The first write creates the table. If all acceptors lose theirs, the note of the sweep is gone, so a sweep follows.</remarks>
 /// <param name="table">The table; acceptors may share one.</param>
 /// <param name="serviceId">The store's service id.</param>
 /// <param name="acceptor">The acceptor's number, from 1.</param>
