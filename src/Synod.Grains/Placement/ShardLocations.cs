@@ -53,7 +53,7 @@ internal sealed class ShardLocations(LedgerSilos silos)
 
     /// <summary>True if this silo leads a shard or follows it, or will as soon as it is active.</summary>
     /// <param name="shard">The key of its grain.</param>
-    public bool IsHeldHere(string shard) => IsHeldAmong(RanksOf(shard), shard) || Here.Equals(LeaderOf(shard));
+    public bool IsHeldHere(string shard) => RankingOf(shard).IsHeld || Here.Equals(LeaderOf(shard));
 
     /// <summary>True if this silo would hold a shard beside these silos, while none is demoted.</summary>
     /// <param name="others">The silos. One at this silo's address does not count.</param>
@@ -119,7 +119,10 @@ internal sealed class ShardLocations(LedgerSilos silos)
     /// <summary>True while this silo takes part in the cluster.</summary>
     public bool IsActive => silos.IsActive;
 
-    private SiloAddress[] RanksOf(string shard)
+    private SiloAddress[] RanksOf(string shard) => RankingOf(shard).Silos;
+
+    // Cached, since each score is a hash, and a silo looks at all its shards every second.
+    private Ranking RankingOf(string shard)
     {
         var (active, view) = (silos.Active, _view);
         if (!ReferenceEquals(view.Active, active))
@@ -127,13 +130,17 @@ internal sealed class ShardLocations(LedgerSilos silos)
             _view = view = new View(active, new());
         }
 
-        return view.Ranks.GetOrAdd(
-            shard, static (shard, active) => [.. active.OrderByDescending(silo => ScoreOf(silo, shard))], view.Active);
+        return view.Ranks.TryGetValue(shard, out var ranking) ? ranking : view.Ranks[shard] = Rank(view.Active, shard);
     }
+
+    private Ranking Rank(IReadOnlyList<SiloAddress> active, string shard) =>
+        new([.. active.OrderByDescending(silo => ScoreOf(silo, shard))], IsHeldAmong(active, shard));
 
     // Scored by endpoint, so that a restarted silo gets back the shards whose index is on its disk.
     private static ulong ScoreOf(SiloAddress silo, string shard) =>
         BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes($"{silo.Endpoint} {shard}")));
 
-    private sealed record View(IReadOnlyList<SiloAddress> Active, ConcurrentDictionary<string, SiloAddress[]> Ranks);
+    private sealed record View(IReadOnlyList<SiloAddress> Active, ConcurrentDictionary<string, Ranking> Ranks);
+
+    private sealed record Ranking(SiloAddress[] Silos, bool IsHeld);
 }

@@ -94,7 +94,8 @@ public sealed class FailoverRule(string self, TimeSpan tick)
     // With one other silo, either clock may be the wrong one.
     private bool HasWrongClock => _peers.Count > 1 && _peers.Values.All(peer => peer.Skew > ShardClock.Tolerance);
 
-    private IEnumerable<KeyValuePair<string, Peer>> OtherLeaders => _peers.ExceptBy(Demoted.Select(one => one.Silo), peer => peer.Key);
+    private IEnumerable<KeyValuePair<string, Peer>> OtherLeaders =>
+        Newest.Silos.Count == 0 ? _peers : _peers.ExceptBy(Demoted.Select(one => one.Silo), peer => peer.Key);
 
     /// <summary>This silo's heartbeat.</summary>
     /// <param name="now">Its time of day.</param>
