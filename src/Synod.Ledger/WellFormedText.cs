@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Synod.Ledger;
 
 /// <summary>Text without lone surrogates. UTF-8 would replace them, which could make two different texts equal.</summary>
@@ -5,6 +7,11 @@ internal static class WellFormedText
 {
     public static bool IsValid(string text)
     {
+        if (Ascii.IsValid(text))
+        {
+            return true;
+        }
+
         for (var i = 0; i < text.Length; i++)
         {
             if (!char.IsSurrogate(text[i]))

@@ -156,7 +156,7 @@ internal sealed class ShardFeed(ChainReader reader, ShardKey shard, MirroredShar
     private static LegVote[] VotesOf(Block block) =>
     [
         .. Enumerable.Range(0, block.Entries.Count)
-            .Where(i => !block.IsPosting(i))
+            .Where(i => !block.OnlyPosts(i))
             .SelectMany(i => (block.Entries[i] as TransactionEntry)?.Agreement?.Votes.AsEnumerable() ?? [])
             .GroupBy(vote => vote.Shard)
             .Select(votes => votes.MaxBy(vote => vote.Prepared.Position)),

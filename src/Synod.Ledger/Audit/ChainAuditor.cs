@@ -260,9 +260,12 @@ public sealed partial class ChainAuditor
 
         _state.Commit(draft);
         StoreFormat = Math.Max(StoreFormat, draft.StoreFormat);
+        var commitments = 0;
         for (var i = 0; i < block.Entries.Count; i++)
         {
-            if (_books.Add(block.Entries[i], draft.LeafHashes[i], block.EntryBytes[i]) is { } problem)
+            var entry = block.Entries[i];
+            commitments += MetadataCommitment.In(entry) is null ? 0 : 1;
+            if (_books.Add(entry, draft.LeafHashes[i], block.EntryBytes[i]) is { } problem)
             {
                 throw Fault(height, i, problem);
             }
@@ -270,7 +273,7 @@ public sealed partial class ChainAuditor
 
         CheckTouched(draft, height);
         _first = height == 1 ? block.Header.Timestamp : _first;
-        _erased += (ulong)(block.Entries.Count(entry => MetadataCommitment.In(entry) is not null) - block.Attachments.Count);
+        _erased += (ulong)(commitments - block.Attachments.Count);
         _blocks.Add(new AuditedBlock(_state.TreeSize, _state.TreeRoot, _state.HeadHash));
     }
 

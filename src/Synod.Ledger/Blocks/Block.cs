@@ -25,6 +25,10 @@ public sealed record Block(
     /// <summary>True if an entry does nothing but post a new transaction without metadata.</summary>
     /// <param name="position">The entry's position in the block, from 0.</param>
     public bool IsPosting(int position) => Entries is BlockEntries entries && entries.IsBarePosting(position);
+
+    /// <summary>True if an entry does nothing but post a new transaction, with or without metadata. The entry is not decoded.</summary>
+    /// <param name="position">The entry's position in the block, from 0.</param>
+    public bool OnlyPosts(int position) => Entries is BlockEntries entries && entries.IsPosting(position);
 }
 
 /// <summary>The metadata of an entry, beside it so that it can be erased.</summary>

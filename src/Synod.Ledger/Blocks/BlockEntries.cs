@@ -45,6 +45,9 @@ internal sealed class BlockEntries : IReadOnlyList<Entry>
     public bool IsMakingOf(int index, TransactionId id) =>
         (_entries[index] is TransactionEntry made ? made.Id : EntryCodec.IdOfPosting(_bytes[index])) == id;
 
+    /// <summary>True for a posting.</summary>
+    public bool IsPosting(int index) => _entries[index] is null && EntryCodec.KindOf(_bytes[index].Span) == EntryKind.TransactionPosted;
+
     /// <summary>The id of a posting; false for any other entry.</summary>
     public bool IsPosting(int index, out TransactionId id)
     {
@@ -72,7 +75,7 @@ internal sealed class BlockEntries : IReadOnlyList<Entry>
     /// <summary>The reference of a posting; empty for none.</summary>
     public Reference ReferenceOfPosting(int index) => EntryCodec.ReferenceOfPosting(_bytes[index].Span);
 
-    /// <summary>The postings without metadata as columns over the block's bytes, by their positions; null if there are none.</summary>
+    /// <summary>The postings as columns over the block's bytes, by their positions; null if there are none.</summary>
     public TransactionBatch? ToBatch()
     {
         var first = _entries.IndexOf(null);
@@ -84,7 +87,7 @@ internal sealed class BlockEntries : IReadOnlyList<Entry>
         var places = new BytesAt[Count];
         for (var i = first; i < places.Length; i++)
         {
-            places[i] = IsBarePosting(i) ? EntryCodec.PlaceOfPosting(_bytes[i], block.Array!) : default;
+            places[i] = IsPosting(i) ? EntryCodec.PlaceOfPosting(_bytes[i], block.Array!) : default;
         }
 
         return new TransactionBatch(block.Array!, places, places.Length);
@@ -100,6 +103,4 @@ internal sealed class BlockEntries : IReadOnlyList<Entry>
     }
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
-
-    private bool IsPosting(int index) => _entries[index] is null && EntryCodec.KindOf(_bytes[index].Span) == EntryKind.TransactionPosted;
 }

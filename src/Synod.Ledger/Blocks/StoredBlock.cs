@@ -94,7 +94,8 @@ public sealed class StoredBlock
 
     /// <summary>True if an entry does nothing but post a new transaction without metadata.</summary>
     /// <param name="position">The entry's position in the block, from 0.</param>
-    public bool IsPosting(int position) => EntryCodec.IsPosting(BytesAt(position).Span);
+    public bool IsPosting(int position) =>
+        BytesAt(position).Span is var entry && EntryCodec.IsPosting(entry) && !EntryCodec.HasMetadata(entry);
 
     /// <summary>Reads the metadata beside an entry; null if there is none, or if it was erased.</summary>
     /// <param name="position">The entry's position in the block, from 0.</param>

@@ -54,7 +54,7 @@ public static partial class EntryCodec
         }
     }
 
-    /// <summary>True if an entry is a well-formed posting without metadata. Use <see cref="Decode"/> for other entries.</summary>
+    /// <summary>True if an entry is a well-formed posting. Use <see cref="Decode"/> for other entries.</summary>
     /// <exception cref="FormatException">It begins as a posting does, and is malformed.</exception>
     internal static bool IsPosting(ReadOnlySpan<byte> entry)
     {
@@ -72,7 +72,8 @@ public static partial class EntryCodec
         }
 
         reader.PassReference();
-        return reader.Left == TailSizeOf(entry) && reader.U16() == 0
+        var tail = reader.Left;
+        return tail == TailSizeOf(entry) + (reader.Commitment() is null ? 0 : Hash256.Size) && reader.U8() == 0
             && (!HasAdditions(entry) || (reader.U8() == (byte)AdditionBits.Date && reader.Time() is var _));
     }
 
@@ -100,16 +101,15 @@ public static partial class EntryCodec
     }
 
     /// <summary>True if a posting has a commitment to metadata.</summary>
-    internal static bool HasMetadata(ReadOnlySpan<byte> posting)
-    {
-        var reference = FromReference(posting);
-        return reference[sizeof(ushort) + BinaryPrimitives.ReadUInt16BigEndian(reference)] != 0;
-    }
+    internal static bool HasMetadata(ReadOnlySpan<byte> posting) => TailOf(posting)[0] != 0;
 
-    /// <summary>Where the transaction of a posting without metadata is in this array; empty if the posting is in another one.</summary>
+    /// <summary>A posting's commitment to metadata; null for none.</summary>
+    internal static Hash256? CommitmentOfPosting(ReadOnlySpan<byte> entry) => new ByteReader(TailOf(entry), "an entry").Commitment();
+
+    /// <summary>Where the transaction of a posting is in this array; empty if the posting is in another one.</summary>
     internal static BytesAt PlaceOfPosting(ReadOnlyMemory<byte> entry, byte[] array) =>
         MemoryMarshal.TryGetArray(entry, out var bytes) && bytes.Array == array
-            ? new BytesAt(bytes.Offset + HeadSize, bytes.Offset + bytes.Count - TailSizeOf(entry.Span))
+            ? new BytesAt(bytes.Offset + HeadSize, bytes.Offset + bytes.Count - TailOf(entry.Span).Length)
             : default;
 
     private static ReadOnlySpan<byte> FromReference(ReadOnlySpan<byte> posting)
@@ -124,5 +124,12 @@ public static partial class EntryCodec
         return posting[at..];
     }
 
+    private static ReadOnlySpan<byte> TailOf(ReadOnlySpan<byte> posting)
+    {
+        var reference = FromReference(posting);
+        return reference[(sizeof(ushort) + BinaryPrimitives.ReadUInt16BigEndian(reference))..];
+    }
+
+    // Without a commitment.
     private static int TailSizeOf(ReadOnlySpan<byte> entry) => HasAdditions(entry) ? DatedTailSize : TailSize;
 }

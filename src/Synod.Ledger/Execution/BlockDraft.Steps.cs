@@ -81,7 +81,7 @@ public sealed partial class BlockDraft
             return false;
         }
 
-        Commit(Store(writer.Written), Overlay.Accounts.Post(fetched.Debit, after), Metadata.None);
+        Commit(Store(writer.Written), Overlay.Accounts.Post(fetched.Debit, after), attachment: null);
         return true;
     }
 

@@ -60,16 +60,17 @@ public sealed partial class BlockDraft
     /// <param name="postings">The postings of the block.</param>
     /// <param name="position">The entry's position in the block.</param>
     /// <param name="entry">Its bytes.</param>
-    internal bool TryReplay(TransactionBatch postings, int position, ReadOnlyMemory<byte> entry)
+    /// <param name="attachment">Its metadata, which the caller has checked; null for none.</param>
+    internal bool TryReplay(TransactionBatch postings, int position, ReadOnlyMemory<byte> entry, Attachment? attachment)
     {
-        if (!HasRoomFor(BlockFrame.EntryOverhead + entry.Length) || !IsNew(postings, position, History.Empty)
-            || DebitsGrants(postings, position)
+        if (!HasRoomFor(BlockFrame.EntryOverhead + entry.Length + SizeOfAttachment(attachment?.Metadata ?? Metadata.None))
+            || !IsNew(postings, position, History.Empty) || DebitsGrants(postings, position)
             || Post(postings, position, EntryCodec.DateOfPosting(entry.Span), out var accounts) is not null)
         {
             return false;
         }
 
-        Commit(entry, accounts, Metadata.None);
+        Commit(entry, accounts, attachment);
         return true;
     }
 
@@ -124,15 +125,9 @@ public sealed partial class BlockDraft
             return true;
         }
 
-        if (!metadata.IsEmpty)
-        {
-            _attachments.Add(new Attachment(EntryCount, salted.Salt, metadata));
-            Bytes += SizeOfAttachment(metadata);
-        }
-
         var entry = _arena.Take(size);
         EntryCodec.WritePosting(entry, Timestamp, bytes, effectiveAt, metadata.IsEmpty ? null : salted.Commitment);
-        Commit(entry, accounts, metadata);
+        Commit(entry, accounts, metadata.IsEmpty ? null : new Attachment(EntryCount, salted.Salt, metadata));
         return true;
     }
 
@@ -189,11 +184,17 @@ public sealed partial class BlockDraft
     private ref readonly FetchedTransaction Fetch(TransactionBatch transactions, int number) =>
         ref (_prefetch ??= new TransactionPrefetch(Overlay)).Of(transactions, number);
 
-    private void Commit(ReadOnlyMemory<byte> entry, ArraySegment<AccountTotals> accounts, Metadata metadata)
+    private void Commit(ReadOnlyMemory<byte> entry, ArraySegment<AccountTotals> accounts, Attachment? attachment)
     {
+        if (attachment is not null)
+        {
+            _attachments.Add(attachment);
+            Bytes += SizeOfAttachment(attachment.Metadata);
+        }
+
         var index = NextIndex;
         AddWithoutObject(entry, accounts);
-        Overlay.CommitNew(EntryCodec.IdOfPosting(entry), index, metadata);
+        Overlay.CommitNew(EntryCodec.IdOfPosting(entry), index, attachment?.Metadata ?? Metadata.None);
     }
 
     private void AddWithoutObject(ReadOnlyMemory<byte> entry, ArraySegment<AccountTotals> accounts)

@@ -9,6 +9,7 @@ internal sealed class BlockReplay
     private readonly Block _block;
     private readonly BlockDraft _draft;
     private readonly TransactionBatch? _postings;
+    private readonly Hash256[] _commitments;
     private int _nextAttachment;
 
     private BlockReplay(ShardState state, Block block)
@@ -16,6 +17,7 @@ internal sealed class BlockReplay
         _state = state;
         _block = block;
         _draft = new BlockDraft(state, block.Header.Timestamp, block.Header.Proposer);
+        _commitments = MetadataCommitment.OfEach(block.Attachments);
         _postings = Overlay is { IsOpen: true, IsDirectory: false }
             && block.Entries is BlockEntries entries && ReferenceEquals(entries.Bytes, block.EntryBytes)
                 ? entries.ToBatch()
@@ -80,11 +82,23 @@ internal sealed class BlockReplay
 
     // Nearly all entries are postings, which are executed from their bytes. A posting that a rule may refuse takes the general path, which
     // reports the refusal.
-    private bool TryPost(int position) =>
-        _postings?.Has(position) == true
-        && EntryCodec.TimeOfPosting(_block.EntryBytes[position].Span) == _block.Header.Timestamp
-        && !HasAttachment(position)
-        && _draft.TryReplay(_postings, position, _block.EntryBytes[position]);
+    private bool TryPost(int position)
+    {
+        var entry = _block.EntryBytes[position];
+        var attachment = HasAttachment(position) ? _block.Attachments[_nextAttachment] : null;
+        if (_postings?.Has(position) != true || EntryCodec.TimeOfPosting(entry.Span) != _block.Header.Timestamp
+            || (attachment is not null && !NextAttachmentHas(EntryCodec.CommitmentOfPosting(entry.Span)))
+            || !_draft.TryReplay(_postings, position, entry, attachment))
+        {
+            return false;
+        }
+
+        _nextAttachment += attachment is null ? 0 : 1;
+        return true;
+    }
+
+    private bool NextAttachmentHas(Hash256? commitment) =>
+        !_block.Attachments[_nextAttachment].Metadata.IsEmpty && _commitments[_nextAttachment] == commitment;
 
     private bool HasAttachment(int position) =>
         _nextAttachment < _block.Attachments.Count && _block.Attachments[_nextAttachment].Position == position;
@@ -275,13 +289,12 @@ internal sealed class BlockReplay
             return (Metadata.None, default);
         }
 
-        var attachment = _block.Attachments[_nextAttachment++];
-        var commitment = MetadataCommitment.In(entry);
-        if (attachment.Metadata.IsEmpty || commitment != MetadataCommitment.Of(attachment.Metadata, attachment.Salt))
+        if (!NextAttachmentHas(MetadataCommitment.In(entry)))
         {
             throw Refuse(position, "Its metadata is not what it commits to.");
         }
 
+        var attachment = _block.Attachments[_nextAttachment++];
         return (attachment.Metadata, attachment.Salt);
     }
 

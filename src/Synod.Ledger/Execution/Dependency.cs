@@ -29,7 +29,7 @@ public readonly record struct Dependency(int Entry, int Shard, ChainProgress Nee
         for (var i = 0; shards > 1 && i < block.Entries.Count; i++)
         {
             // Nearly all entries are plain postings, which need not be decoded.
-            switch (block.IsPosting(i) ? null : block.Entries[i])
+            switch (block.OnlyPosts(i) ? null : block.Entries[i])
             {
                 case TransactionEntry { Agreement.Votes: var votes }:
                     found.AddRange(votes.Select(vote => OnEntry(i, vote.Shard, vote.Prepared)));

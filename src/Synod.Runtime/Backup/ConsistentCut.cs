@@ -66,7 +66,7 @@ internal static class ConsistentCut
             var block = BlockCodec.Decode(bytes);
             for (var i = 0; i < block.Entries.Count; i++)
             {
-                if (!block.IsPosting(i) && block.Entries[i] is TransactionPrepared prepared)
+                if (!block.OnlyPosts(i) && block.Entries[i] is TransactionPrepared prepared)
                 {
                     homes.Add(end.Progress.TreeSize + (ulong)i, prepared.Home);
                 }

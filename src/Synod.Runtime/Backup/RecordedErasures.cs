@@ -16,7 +16,7 @@ internal sealed class RecordedErasures
     {
         for (var i = 0; i < block.Entries.Count; i++)
         {
-            if (!block.IsPosting(i) && MetadataErased.In(block.Entries[i]) is var (owner, positions))
+            if (!block.OnlyPosts(i) && MetadataErased.In(block.Entries[i]) is var (owner, positions))
             {
                 _erased.UnionWith(positions.Select(position => (position, (MetadataOwner?)owner)));
             }

@@ -267,7 +267,7 @@ internal sealed partial class FollowedChain
     }
 
     private static IEnumerable<Entry> OtherThanPostings(Block block) =>
-        Enumerable.Range(0, block.Entries.Count).Where(i => !block.IsPosting(i)).Select(i => block.Entries[i]);
+        Enumerable.Range(0, block.Entries.Count).Where(i => !block.OnlyPosts(i)).Select(i => block.Entries[i]);
 
     // An unreadable answer proves nothing against the source: a proxy may have sent it, or a newer version.
     private T Parse<T>(Func<T> parse)

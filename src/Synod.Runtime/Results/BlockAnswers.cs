@@ -64,7 +64,7 @@ internal sealed class BlockAnswers(int shard, BlockDraft draft, AccountsOf accou
         var changed = new HashSet<TransactionId>();
         for (var i = 0; i < Block.Entries.Count; i++)
         {
-            var id = Block.IsPosting(i) ? null : Block.Entries[i] switch
+            var id = Block.OnlyPosts(i) ? null : Block.Entries[i] switch
             {
                 ResolutionEntry resolution => resolution.Id,
                 MetadataChanged change => change.Id,

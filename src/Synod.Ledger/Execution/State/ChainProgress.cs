@@ -21,7 +21,7 @@ public readonly record struct ChainProgress(ulong TreeSize, Timestamp ClosedBefo
         var progress = this with { TreeSize = block.Header.TreeSize };
         for (var i = 0; i < block.Entries.Count; i++)
         {
-            if (!block.IsPosting(i) && block.Entries[i] is BooksClosed closed)
+            if (!block.OnlyPosts(i) && block.Entries[i] is BooksClosed closed)
             {
                 progress = progress.Join(new(0, closed.Before));
             }

@@ -113,5 +113,5 @@ internal sealed record Candidate(BlockDraft Draft, ReadOnlyMemory<byte> Bytes)
             : [];
 
     private IEnumerable<Entry> OtherThanPostings =>
-        Enumerable.Range(0, Draft.EntryCount).Where(i => !Draft.Block.IsPosting(i)).Select(i => Draft.Block.Entries[i]);
+        Enumerable.Range(0, Draft.EntryCount).Where(i => !Draft.Block.OnlyPosts(i)).Select(i => Draft.Block.Entries[i]);
 }

@@ -183,6 +183,34 @@ public class ReplayTests
         Assert.Null(Refuse(block with { Attachments = [block.Attachments[0], block.Attachments[0]] }).EntryPosition);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Postings_with_metadata_are_replayed_from_their_bytes_and_checked(bool isDated)
+    {
+        var (draft, pairs) = (State.Draft(Now, 9), Make.MetadataOf(("k", "v")));
+        for (byte i = 0; i < 20; i++)
+        {
+            var payment = Make.Post($"n{i}", Make.Move("world", "a", 1), Make.Move("a", "b", 1));
+            payment = payment with { Metadata = i == 0 ? Metadata.None : pairs, EffectiveAt = isDated ? Make.At(5) : null };
+            Assert.True(draft.TryExecute(payment, _shard.History, Make.Salt(i), out _));
+        }
+
+        var block = BlockCodec.Decode(BlockCodec.Encode(draft.Seal()));
+        var replayed = State.Replay(block);
+
+        Assert.Equal(draft.Block.Entries, block.Entries);
+        Assert.Equal((20, draft.Bytes), (replayed.Effects.Count(effect => effect.IsPosting(out _)), replayed.Bytes));
+        Assert.Equal((true, false, true), (block.IsPosting(0), block.IsPosting(1), block.OnlyPosts(1)));
+        Assert.Equal(draft.BlockHash, State.Replay(block with { Attachments = [.. block.Attachments.Skip(3)] }).BlockHash);
+        Attachment[] wrong =
+        [
+            new(7, Make.Salt(8), pairs), new(7, Make.Salt(7), Make.MetadataOf(("k", "w"))), new(7, Make.Salt(7), Metadata.None),
+            new(0, Make.Salt(0), pairs),
+        ];
+        Assert.All(wrong, one => Assert.Equal(one.Position, Refuse(block with { Attachments = [one] }).EntryPosition));
+    }
+
     [Fact]
     public void Bytes_and_entries_are_the_same()
     {
