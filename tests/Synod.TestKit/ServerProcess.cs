@@ -56,9 +56,8 @@ internal sealed partial class ServerProcess : IAsyncDisposable
         Environment.ProcessPath is { } host && Path.GetFileNameWithoutExtension(host) == "dotnet" ? host : "dotnet",
         [Path.Combine(AppContext.BaseDirectory, program), .. arguments])
     {
-        // It lives for seconds. The product's JIT settings suit long runs: they optimise code that is called once, and double the
-        // processor time of a start. The delay of 100 ms is in hexadecimal digits.
-        Environment = { ["DOTNET_TC_QuickJit"] = "1", ["DOTNET_TC_CallCountingDelayMs"] = "64" },
+        // It lives for seconds, so it counts no calls during its start. The delay of 100 ms is in hexadecimal digits.
+        Environment = { ["DOTNET_TC_CallCountingDelayMs"] = "64" },
         RedirectStandardInput = true,
         RedirectStandardOutput = true,
         RedirectStandardError = true,
