@@ -961,7 +961,7 @@ type Webhook struct {
 	// The prefix of the accounts' ids; empty for all.
 	Prefix string `json:"prefix"`
 
-	// The kinds of events, such as `posted`; none for all.
+	// The kinds of events, such as `posted`; none for all but `metadata-changed`.
 	Kinds []string `json:"kinds"`
 
 	// True if the events of transactions carry their receipts.
@@ -1179,7 +1179,7 @@ type WebhookRequest struct {
 	// Only events about an account whose id begins with this.
 	Prefix string `json:"prefix,omitzero"`
 
-	// Only events of these kinds; all if there are none.
+	// Only events of these kinds; all but `metadata-changed` if there are none.
 	Kinds []string `json:"kinds,omitzero"`
 
 	// True if the events of transactions carry their receipts.

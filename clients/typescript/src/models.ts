@@ -808,7 +808,7 @@ export interface Webhook {
   url: string;
   /** The prefix of the accounts' ids; empty for all. */
   prefix: string;
-  /** The kinds of events, such as `posted`; none for all. */
+  /** The kinds of events, such as `posted`; none for all but `metadata-changed`. */
   kinds: string[];
   /** True if the events of transactions carry their receipts. */
   receipts: boolean;
@@ -988,7 +988,7 @@ export interface WebhookRequest {
   url: string;
   /** Only events about an account whose id begins with this. */
   prefix?: string | null;
-  /** Only events of these kinds; all if there are none. */
+  /** Only events of these kinds; all but `metadata-changed` if there are none. */
   kinds?: readonly string[] | null;
   /** True if the events of transactions carry their receipts. */
   receipts?: boolean | null;

@@ -186,7 +186,7 @@ public sealed record NewWebhook(string Id, string Url)
 /// <param name="Id">Its name in the ledger.</param>
 /// <param name="Url">The address.</param>
 /// <param name="Prefix">The prefix of the accounts' ids; empty for all.</param>
-/// <param name="Kinds">The kinds of events, such as <c>posted</c>; none for all.</param>
+/// <param name="Kinds">The kinds of events, such as <c>posted</c>; none for all but <c>metadata-changed</c>.</param>
 /// <param name="Receipts">True if the events of transactions carry their receipts.</param>
 /// <param name="Status"><c>active</c>, <c>failing</c>, or <c>dead</c> once it was given up.</param>
 /// <param name="FailingSince">Since when it has accepted no event; null if it is not failing.</param>

@@ -940,7 +940,7 @@ class Webhook:
     prefix: str
     """The prefix of the accounts' ids; empty for all."""
     kinds: list[str]
-    """The kinds of events, such as `posted`; none for all."""
+    """The kinds of events, such as `posted`; none for all but `metadata-changed`."""
     receipts: bool
     """True if the events of transactions carry their receipts."""
     status: Literal["active", "failing", "dead"]
@@ -1254,7 +1254,7 @@ class WebhookRequest:
     prefix: str | None = None
     """Only events about an account whose id begins with this."""
     kinds: list[str] | None = None
-    """Only events of these kinds; all if there are none."""
+    """Only events of these kinds; all but `metadata-changed` if there are none."""
     receipts: bool | None = None
     """True if the events of transactions carry their receipts."""
     balances: bool | None = None
@@ -1269,7 +1269,7 @@ class WebhookOptions(TypedDict, total=False):
     prefix: str | None
     """Only events about an account whose id begins with this."""
     kinds: list[str] | None
-    """Only events of these kinds; all if there are none."""
+    """Only events of these kinds; all but `metadata-changed` if there are none."""
     receipts: bool | None
     """True if the events of transactions carry their receipts."""
     balances: bool | None
