@@ -70,7 +70,9 @@ internal sealed class SavedKeys(IAccessStore store, bool isAsked, TimeProvider c
     // After a restore or a start over, a scheduled run must not replace the only copy of the keys before they are imported.
     private static bool HasLost(AccessKeys keys, AccessKeys saved)
     {
-        if (saved.Revoked.Any(key => keys.IsValid(key.Author)))
+        // AccessKeys.Revoked omits the keys whose names were erased.
+        var revoked = saved.History(0).Where(record => record.Step == KeyStep.Revoked).ToArray();
+        if (revoked.Any(key => keys.IsValid(key.Author)))
         {
             return true;
         }
@@ -80,7 +82,7 @@ internal sealed class SavedKeys(IAccessStore store, bool isAsked, TimeProvider c
             && keys.History(0).Any(record => record.ImportedBy is null && saved.Knows(record.Author));
 
         // A revoked key counts too: only its record says who wrote its entries.
-        return !mayBeErased && (saved.Revoked.Any(key => !keys.Knows(key.Author))
+        return !mayBeErased && (revoked.Any(key => !keys.Knows(key.Author))
             || saved.Keys.Any(key => !keys.Knows(key.Author) && keys.Named(key.Name) is null && !keys.HasHash(key.Hash)));
     }
 

@@ -130,6 +130,39 @@ public sealed class IncompleteBackupTests : BackedUpBank
         await DoAsync(BackUp, ExitCode.Unavailable, "or revocations that the store lacks");
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_run_keeps_the_revocation_of_an_erased_key_until_it_is_imported(bool isRevived)
+    {
+        var (lost, older, restored) = (Files["lost"], Files["older"], Files["restored"]);
+        var admin = await CreateAsync("admin", lost);
+        await CreateAsync("leaked", lost);
+        await using (var original = await RunningServer.StartAsync(lost))
+        {
+            await Following.RunAsync(original.Url, "ledger create bank", admin);
+            await Following.RunAsync(original.Url, "key upgrade", admin);
+            await DoAsync($"backup --data {lost} -o {older} --with-access");
+            await Following.RunAsync(original.Url, "key revoke leaked", admin);
+            await Following.RunAsync(original.Url, "erase author leaked", admin);
+            await original.StopAsync();
+        }
+
+        await DoAsync($"backup --data {lost} -o {Folder} --with-access");
+        await DoAsync($"restore {Folder} --data {restored} --replace --nothing-lost --key {Path.Combine(lost, "signing.key")}");
+        admin = await CreateAsync("admin", restored);
+        await using var server = await RunningServer.StartCopyAsync(restored);
+        await Following.RunAsync(server.Url, isRevived ? $"key import {older} --accept-revocations-lost" : "key upgrade", admin);
+
+        await DoAsync($"backup --data {restored} -o {Folder}", ExitCode.Unavailable, "or revocations that the store lacks");
+
+        await Following.RunAsync(server.Url, $"key import {Folder} --accept-revocations-lost", admin);
+        await DoAsync($"backup --data {restored} -o {Folder}");
+
+        async Task<string> CreateAsync(string name, string data) =>
+            (await DoAsync($"key create {name} --may administer --data {data} --json")).Json.GetProperty("secret").GetString()!;
+    }
+
     /// <summary>Ends each pause of an hour at once, after the next of some actions.</summary>
     private sealed class Pauses(params Action[] actions) : TimeProvider
     {
