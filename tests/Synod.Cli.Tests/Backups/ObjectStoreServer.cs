@@ -100,13 +100,14 @@ internal sealed class ObjectStoreServer : IAsyncDisposable
     {
         _process = Start(new ProcessStartInfo(
             Path.Combine(Path.GetDirectoryName(AzuritePackage.ProgramPath)!, "azurite-blob"),
-            $"--silent --disableTelemetry --skipApiVersionCheck --inMemoryPersistence --blobHost 127.0.0.1 --blobPort {_port}")
+            $"--silent --disableTelemetry --inMemoryPersistence --blobHost 127.0.0.1 --blobPort {_port}")
         {
             Environment = { ["AZURITE_ACCOUNTS"] = "tests:" + Secret },
             WorkingDirectory = Directory.CreateDirectory(_files["server"]).FullName,
         });
         await Eventually.TrueAsync(() => IsRunning() && _process.Output.Contains("successfully listens", StringComparison.Ordinal));
-        await new BlobContainerClient(Variables()["SYNOD_BLOBS"], "books").CreateAsync();
+        var options = new BlobClientOptions(BlobClientOptions.ServiceVersion.V2024_08_04);
+        await new BlobContainerClient(Variables()["SYNOD_BLOBS"], "books", options).CreateAsync();
     }
 
     private async Task StartSeaweedAsync()

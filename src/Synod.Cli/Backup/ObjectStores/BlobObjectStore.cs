@@ -74,7 +74,8 @@ internal sealed class BlobObjectStore(BucketAddress address, string connection, 
             + "service. http is for an emulator on this machine.";
         try
         {
-            var options = new BlobClientOptions { Retry = { MaxRetries = 2 } };
+            // The SDK's default is newer than emulators accept.
+            var options = new BlobClientOptions(BlobClientOptions.ServiceVersion.V2024_08_04) { Retry = { MaxRetries = 2 } };
             var service = connection.Contains('=', StringComparison.Ordinal)
                 ? new BlobServiceClient(connection, options)
                 : new BlobServiceClient(new Uri(connection), new DefaultAzureCredential(), options);
