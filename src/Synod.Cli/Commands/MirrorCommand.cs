@@ -90,6 +90,7 @@ internal static class MirrorCommand
             progress.Report(report.Blocks);
         }
 
+        await database.ScrubAsync(cancellationToken);
         return report;
     }
 }

@@ -10,6 +10,9 @@ namespace Synod.Cli;
 /// </summary>
 internal abstract class MirrorDatabase(DbConnection connection) : IAsyncDisposable
 {
+    // True at the start, since an earlier run may have ended before its scrub.
+    private bool _needsScrub = true;
+
     /// <summary>The ledger's calendar.</summary>
     protected LedgerCalendar Calendar { get; private set; } = LedgerCalendar.OfUtc;
 
@@ -59,7 +62,14 @@ internal abstract class MirrorDatabase(DbConnection connection) : IAsyncDisposab
         await UpdateAsync(MirrorSchema.Marked, batch.Marks.Values, MirrorSchema.MarkTransactions, cancellationToken);
         await UpdateAsync(MirrorSchema.Ended, batch.Ended, MirrorSchema.EndReservations, cancellationToken);
         await transaction.CommitAsync(cancellationToken);
+        _needsScrub |= batch.Erasures.Count > 0;
+        await ScrubAsync(cancellationToken);
     }
+
+    /// <summary>Removes erased values from the database's files. If a reader prevents that, the next call tries again.</summary>
+    /// <exception cref="DbException">The database cannot be used.</exception>
+    public async Task ScrubAsync(CancellationToken cancellationToken) =>
+        _needsScrub = _needsScrub && !await TryScrubAsync(cancellationToken);
 
     /// <summary>Adds the authors to rows that an older version wrote, in one transaction.</summary>
     /// <param name="shard">The number of their shard.</param>
@@ -99,6 +109,9 @@ internal abstract class MirrorDatabase(DbConnection connection) : IAsyncDisposab
 
     /// <summary>Adds rows to a table.</summary>
     protected abstract Task InsertAsync<T>(MirrorTable<T> table, IEnumerable<T> rows, CancellationToken cancellationToken);
+
+    /// <summary>One attempt of <see cref="ScrubAsync"/>; false if another is needed.</summary>
+    protected virtual Task<bool> TryScrubAsync(CancellationToken cancellationToken) => Task.FromResult(true);
 
     /// <summary>Creates a table.</summary>
     protected virtual Task CreateAsync<T>(MirrorTable<T> table, CancellationToken cancellationToken) =>

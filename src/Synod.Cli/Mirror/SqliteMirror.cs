@@ -24,6 +24,10 @@ internal sealed class SqliteMirror : MirrorDatabase
         await ExecuteAsync("pragma journal_mode = wal; pragma synchronous = normal; pragma secure_delete = on", cancellationToken);
     }
 
+    // The connection has no busy handler, so a checkpoint that a reader blocks returns 1 at once.
+    protected override async Task<bool> TryScrubAsync(CancellationToken cancellationToken) =>
+        await ReadAsync("pragma wal_checkpoint(truncate)", cancellationToken) is 0L;
+
     // Amounts have no column type: a numeric column would round values over 64 bits.
     protected override string TypeName(ColumnType type) => type switch
     {

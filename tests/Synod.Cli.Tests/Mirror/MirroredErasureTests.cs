@@ -1,3 +1,4 @@
+using Microsoft.Data.Sqlite;
 using Synod.Ledger;
 
 namespace Synod.Cli.Tests;
@@ -46,6 +47,54 @@ public sealed class MirroredErasureTests : IDisposable
         System.IO.File.Delete(File);
         await RunAsync(server, $"mirror --once --to {File}");
         Assert.Equal(left, await MirroredTables.ReadAsync(File, Metadata));
+    }
+
+    [Fact]
+    public async Task Open_files_lose_it_as_soon_as_no_reader_needs_it()
+    {
+        await using var server = await RunningServer.StartAsync(_directory.Data);
+        await server.OpenBankAsync();
+        await RunAsync(
+            server, "account open ada --asset USD/2 --metadata name=Lovelace", "account open bob --asset USD/2 --metadata name=Babbage",
+            $"mirror --once --to {File}");
+        await using var reader = new SqliteConnection($"Data Source={File};Pooling=False");
+        await reader.OpenAsync();
+        await MirroredTables.ReadAsync(reader, "begin; " + Metadata);
+        await RunAsync(server, "erase account ada", $"mirror --once --to {File}");
+        await MirroredTables.ReadAsync(reader, "commit");
+        Assert.True(Holds([.. "Lovelace"u8]));
+
+        await RunAsync(server, $"mirror --once --to {File}");
+        Assert.False(Holds([.. "Lovelace"u8]));
+
+        using var stop = new CancellationTokenSource();
+        var mirror = SynodCli.RunAsync(
+            CliRun.Split($"mirror --to {File} --ledger bank --server {server.Url}"),
+            new CliHost { Out = TextWriter.Null, Error = TextWriter.Null }, stop.Token);
+        try
+        {
+            await MirrorAsync("account open eve --asset USD/2 --metadata name=Eve", rows: 3);
+            await MirrorAsync("account open joe --asset USD/2 --metadata name=Joe", rows: 4);
+            await MirroredTables.ReadAsync(reader, "begin; " + Metadata);
+            await MirrorAsync("erase account bob", rows: 3);
+            await MirroredTables.ReadAsync(reader, "commit");
+            await Eventually.TrueAsync(() => !Holds([.. "Babbage"u8]));
+        }
+        finally
+        {
+            await stop.CancelAsync();
+        }
+
+        Assert.Equal((int)ExitCode.Interrupted, await mirror);
+
+        bool Holds(byte[] word) => LiveFile.Read(File).AsSpan().IndexOf(word) >= 0
+            || LiveFile.Read(File + "-wal").AsSpan().IndexOf(word) >= 0;
+
+        async Task MirrorAsync(string line, int rows)
+        {
+            await RunAsync(server, line);
+            await Eventually.TrueAsync(async () => (await MirroredTables.ReadAsync(File, Metadata)).Count == rows);
+        }
     }
 
     [FactIf(Has.Postgres)]
