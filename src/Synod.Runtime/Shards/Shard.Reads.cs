@@ -158,6 +158,9 @@ public sealed partial class Shard
         var before = Role.ReadClock();
         Role.ReadClock(accepts: true);
 
+        // The loop has timed its wait for the next expiry by the old time.
+        _mailbox.Wake();
+
         // Not the difference of the two readings, which would count a pause of this thread as a step.
         return new(before.State is ClockState.Waits or ClockState.WaitsForPerson ? -before.Ahead : TimeSpan.Zero);
     }

@@ -41,6 +41,23 @@ public class ClockTests
         Assert.IsType<PendingExpired>(await EndOfDepositAsync(server));
     }
 
+    [Fact]
+    public async Task Accepting_the_clock_lapses_a_due_grant_without_another_call()
+    {
+        await using var machine = new Machine();
+        var server = await machine.StartWithBankAsync();
+        var expiry = Timestamp.From(machine.Time.GetUtcNow().AddDays(7));
+        await server.SubmitOneAsync(Pay("grant", "world", "a", 5) with { Expiries = [new(0, expiry)] });
+        await Simulated.RunUntilIdleAsync();
+        machine.Time.Ahead = TimeSpan.FromDays(30);
+
+        await server.AcceptClockAsync(default);
+        await Simulated.RunUntilIdleAsync();
+
+        Assert.True(server.Shards.Single(shard => shard.Key == BankShard).Status.Timestamp > expiry);
+        Assert.Equal("0", await server.BalanceAsync("a"));
+    }
+
     [Theory]
     [InlineData(0.9, 1.5)]
     [InlineData(30, 31)] // The reservation lasts longer.
