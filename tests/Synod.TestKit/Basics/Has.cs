@@ -30,6 +30,9 @@ internal enum Has
     /// <summary>An S3 server.</summary>
     SeaweedFs = 1 << 14,
 
+    /// <summary>The library that gives a child process another time of day.</summary>
+    FakeTime = 1 << 15,
+
     /// <summary>The compiler of Azure's templates.</summary>
     Bicep = 1 << 20,
 

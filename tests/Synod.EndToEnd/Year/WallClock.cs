@@ -1,0 +1,27 @@
+using System.Globalization;
+
+namespace Synod.Scenarios.Year;
+
+/// <summary>The time of day of child processes, set through libfaketime. Their monotonic clocks, and so their timers, stay real.</summary>
+internal sealed class WallClock(string file)
+{
+    /// <summary>The variables that give a process this clock. All processes read the file again when a new second begins.</summary>
+    public Dictionary<string, string> Environment { get; } = new()
+    {
+        ["LD_PRELOAD"] = ThisMachine.FakeTimeLibrary!,
+        ["FAKETIME_TIMESTAMP_FILE"] = file,
+        ["FAKETIME_CACHE_DURATION"] = "0",
+        ["FAKETIME_DONT_FAKE_MONOTONIC"] = "1",
+        ["FAKETIME_FORCE_MONOTONIC_FIX"] = "0",
+        ["NO_FAKE_STAT"] = "1",
+    };
+
+    /// <summary>Sets the clock, which runs on from there.</summary>
+    public void Set(DateTimeOffset time)
+    {
+        // Renamed, so that the library never reads an empty file.
+        var ahead = Math.Ceiling((time - DateTimeOffset.UtcNow).TotalSeconds);
+        File.WriteAllText(file + ".new", ahead.ToString("+0;-0", CultureInfo.InvariantCulture));
+        File.Move(file + ".new", file, overwrite: true);
+    }
+}
