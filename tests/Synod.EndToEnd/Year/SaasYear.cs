@@ -135,10 +135,12 @@ internal sealed partial class SaasYear : IAsyncDisposable
     /// <summary>All tenants fall asleep. Their grants must then lapse without a call, as the webhooks and the replica show.</summary>
     private async Task RestAsync(DateTimeOffset today)
     {
-        // A ledger stays awake until its webhook has saved its position, which happens when the clock's minute changes.
         string[] names = [.. _open.Select(tenant => tenant.Name)];
         _log("The replica agrees.");
-        await _deployment.AdvanceAsync(today + TimeSpan.FromDays(1));
+
+        // A ledger stays awake until its webhook has saved its position, which happens when the clock's minute changes. The seconds
+        // shorten the wait for a webhook that has just moved to another silo.
+        await _deployment.AdvanceAsync(today + TimeSpan.FromDays(1, seconds: 52));
         await _deployment.UntilAsleepAsync(names);
         _log($"All {names.Length} tenants sleep.");
 
