@@ -125,8 +125,18 @@ public abstract partial class LedgerService
         : _forDelivery.GetValue(shard, only => new LedgerShards(new LedgerInfo(name, 1, default), [only], watch.Options, watch.Time));
 
     /// <summary>The ledgers that have an awake shard.</summary>
-    private async Task<IEnumerable<LedgerInfo>> ListAwakeAsync(CancellationToken cancellationToken) => Alarms is { IsOn: true }
-        ? await Directory.AskAsync(
-            new ListLedgers(int.MaxValue, Among: [.. (await ListLedAsync()).Select(shard => shard.Key.Ledger)]), cancellationToken)
-        : await Directory.LedgersAsync(cancellationToken);
+    private async Task<IEnumerable<LedgerInfo>> ListAwakeAsync(CancellationToken cancellationToken)
+    {
+        if (Alarms is not { IsOn: true } watch)
+        {
+            return await Directory.LedgersAsync(cancellationToken);
+        }
+
+        // The led shards lack those of a slow silo, and those that are waking. Their alarms are due at once, unless they never sleep.
+        var armed = await watch.Rows.ReadDueAsync(default, cancellationToken);
+        var awake = (await ListLedAsync()).Select(shard => shard.Key.Ledger)
+            .Union(armed.Select(alarm => alarm.Ledger))
+            .Union(Census?.AlwaysAwake.Select(ledger => ledger.Name) ?? []);
+        return await Directory.AskAsync(new ListLedgers(int.MaxValue, Among: [.. awake]), cancellationToken);
+    }
 }

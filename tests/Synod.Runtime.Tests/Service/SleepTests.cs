@@ -27,6 +27,29 @@ public sealed class SleepTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [Fact]
+    public async Task Accepting_the_clock_skips_a_sleeping_ledger_and_includes_one_that_only_its_alarm_shows_to_be_awake()
+    {
+        var server = await StartWithBankAsync();
+        await Simulated.AdvanceAsync(Asleep);
+        await server.AcceptClockAsync(default);
+        Assert.Equal("synod/0 oldest/0", Awake(server));
+
+        var mayWake = new TaskCompletionSource();
+        Assert.All(_machine.Stores, store => store.BeforeWrite = (shard, _, _) => shard == BankShard ? mayWake.Task : Task.CompletedTask);
+        var waking = server.BalanceAsync("a");
+        await Simulated.RunUntilIdleAsync();
+
+        var accepting = server.AcceptClockAsync(default).AsTask();
+        await Simulated.RunUntilIdleAsync();
+        var hasSkippedIt = accepting.IsCompleted;
+        mayWake.SetResult();
+        await waking;
+        await accepting;
+
+        Assert.False(hasSkippedIt);
+    }
+
+    [Fact]
     public async Task Only_the_directory_the_oldest_ledger_and_those_of_several_shards_stay_awake()
     {
         var server = await StartWithBankAsync();
