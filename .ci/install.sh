@@ -12,7 +12,7 @@ conda() {
   fi
 }
 
-debian=(iproute2 procps postgresql golang-go golang-golang-x-mod-dev fonts-dejavu-core)
+debian=(iproute2 procps postgresql golang-go golang-golang-x-mod-dev fonts-dejavu-core libfaketime)
 [ -n "${CHROMIUM:-}" ] || debian+=(chromium)
 if [ "$(dpkg-query --show --showformat '${db:Status-Status}\n' "${debian[@]}" 2>&1 | sort -u)" != installed ]; then
   apt-get update -qq

@@ -12,7 +12,7 @@ internal static class DeploymentsCommand
         var against = LoadOptions.Of<string?>("--against", "A clone with a Release build, to be measured in pairs with this one.", null);
         var rounds = LoadOptions.Of("--rounds", "How often each build is measured with each load.", 5);
         var seconds = LoadOptions.Of("--duration", "Seconds of one round.", 1.0);
-        var warmUp = LoadOptions.Of("--longest-warm-up", "Seconds after which a load is measured although the compiler works.", 180.0);
+        var warmUp = LoadOptions.Of("--longest-warm-up", "Seconds after which a load is measured although the compiler works.", 90.0);
         var directory = LoadOptions.Of<string?>("--directory", "Where stores are made, on a disk. They are deleted afterwards.", null);
         var command = new Command("deployments", "Payments on a server, on three nodes and on three silos, each after its warm-up.")
         {
