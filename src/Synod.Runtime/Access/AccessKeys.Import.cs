@@ -1,6 +1,6 @@
 namespace Synod.Runtime;
 
-/// <content>The rules of an import. A revocation always wins, so the order of imports does not decide which secrets work.</content>
+/// <content>The rules of an import. A recorded revocation always wins, whatever the order of imports.</content>
 public sealed partial class AccessKeys
 {
     /// <summary>True for the author of a valid key.</summary>
