@@ -45,23 +45,6 @@ public static class MetadataCommitment
         _ => null,
     };
 
-    /// <summary>The commitments to a block's attachments, hashed together.</summary>
-    internal static Hash256[] OfEach(IReadOnlyList<Attachment> attachments)
-    {
-        var inputs = new ReadOnlyMemory<byte>[attachments.Count];
-        Span<byte> buffer = stackalloc byte[512];
-        Span<byte> salt = stackalloc byte[MetadataSalt.Size];
-        for (var i = 0; i < inputs.Length; i++)
-        {
-            var writer = new ByteWriter(buffer);
-            attachments[i].Salt.CopyTo(salt);
-            WriteInput(ref writer, attachments[i].Metadata, salt);
-            inputs[i] = writer.Written.ToArray();
-        }
-
-        return Hash256.OfEach(inputs);
-    }
-
     /// <summary>Writes the bytes that a commitment hashes.</summary>
     internal static void WriteInput(ref ByteWriter writer, Metadata metadata, scoped ReadOnlySpan<byte> salt)
     {

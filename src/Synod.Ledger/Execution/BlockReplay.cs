@@ -17,7 +17,7 @@ internal sealed class BlockReplay
         _state = state;
         _block = block;
         _draft = new BlockDraft(state, block.Header.Timestamp, block.Header.Proposer);
-        _commitments = MetadataCommitment.OfEach(block.Attachments);
+        _commitments = CommitmentsTo(block.Attachments);
         _postings = Overlay is { IsOpen: true, IsDirectory: false }
             && block.Entries is BlockEntries entries && ReferenceEquals(entries.Bytes, block.EntryBytes)
                 ? entries.ToBatch()
@@ -57,6 +57,23 @@ internal sealed class BlockReplay
         }
 
         return replay;
+    }
+
+    /// <summary>The commitments to a block's attachments, hashed together.</summary>
+    private static Hash256[] CommitmentsTo(IReadOnlyList<Attachment> attachments)
+    {
+        var inputs = new ReadOnlyMemory<byte>[attachments.Count];
+        Span<byte> buffer = stackalloc byte[512];
+        Span<byte> salt = stackalloc byte[MetadataSalt.Size];
+        for (var i = 0; i < inputs.Length; i++)
+        {
+            var writer = new ByteWriter(buffer);
+            attachments[i].Salt.CopyTo(salt);
+            MetadataCommitment.WriteInput(ref writer, attachments[i].Metadata, salt);
+            inputs[i] = writer.Written.ToArray();
+        }
+
+        return Hash256.OfEach(inputs);
     }
 
     /// <summary>Checks the fields of the header that do not depend on execution.</summary>
