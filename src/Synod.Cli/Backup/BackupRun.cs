@@ -35,6 +35,12 @@ internal sealed class BackupRun(AuditedStore store, IBackupTarget target, Cancel
 
     public async Task RunAsync()
     {
+        if (store.Acceptors.All(acceptor => acceptor.Votes is null))
+        {
+            _faults.Add($"No acceptor of '{store.Location}' can be read, so nothing was backed up.");
+            return;
+        }
+
         CheckAcceptors();
 
         // The list of ledgers is itself a chain, and is copied first. A ledger that is created meanwhile can wait for the next backup.

@@ -44,6 +44,24 @@ public sealed class BackupOfSurvivorsTests : IDisposable
         Assert.Equal(inDoubt, await RestoreAsync("t-1", "second", "third"));
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData(" --segments")]
+    public async Task Without_any_acceptor_nothing_is_promised_and_the_earlier_backup_stays(string layout)
+    {
+        var backup = $"backup --data {Data} -o {Folder}{layout}";
+        await MakeAsync(1);
+        Assert.Equal(ExitCode.Ok, (await CliRun.Of(backup)).Code);
+        DamagedStore.Lose(Data, 1);
+
+        var run = await CliRun.Of(backup);
+
+        Assert.Equal(ExitCode.VerificationFailed, run.Code);
+        Assert.DoesNotContain("can be restored", run.Error, StringComparison.Ordinal);
+        Assert.Contains("nothing was backed up", run.Error, StringComparison.Ordinal);
+        await RestoreAsync("t-1");
+    }
+
     [Fact]
     public async Task Segments_from_a_lone_survivor_replace_the_store_only_after_a_loss()
     {
