@@ -1,11 +1,12 @@
 using Synod.Server;
 
 const string Description = "The server of Synod, a verifiable double-entry ledger.";
-return await ServiceProgram.RunAsync(Description, ServerCommand.Options, args, async (parsed, stop) =>
+var command = new ServerCommand();
+return await ServiceProgram.RunAsync(Description, command.Options, args, async (parsed, stop) =>
 {
     try
     {
-        await ServerCommand.RunAsync(ServerCommand.Read(parsed), Console.Out, stop);
+        await ServerCommand.RunAsync(command.Read(parsed), Console.Out, stop);
         return 0;
     }
     catch (Exception e) when (e is ServerStartException or StoreDirectoryException)

@@ -3,86 +3,89 @@ using System.CommandLine;
 namespace Synod.Server;
 
 /// <summary>The server's command line: that of <c>synod-server</c>, and of <c>synod serve</c>.</summary>
-public static class ServerCommand
+/// <remarks>Make one for each command: an option keeps alive every command that it was added to.</remarks>
+public sealed class ServerCommand
 {
     // Requests, a shard's loop, sealing and indexing each need a thread. With fewer cores the pool adds a thread only after half a second,
     // and sealing would wait that long.
     private const int LeastThreads = 4;
 
     private static readonly OptionMaker Make = new(variables: null);
-    private static readonly ServiceArguments Service = new(Make);
+    private readonly ServiceArguments _service = new(Make);
 
-    private static readonly Option<string?> Data = Make.Path(
+    private readonly Option<string?> _data = Make.Path(
         "--data",
         "The data directory, created if it is missing. Default: ./data. "
         + "With --store it holds only the index, and defaults to a temporary directory.");
 
-    private static readonly Option<string?> Urls = Make.Text(
+    private readonly Option<string?> _urls = Make.Text(
         "--urls", "The URLs to listen on, separated by semicolons.", "http://127.0.0.1:5080");
 
-    private static readonly Option<int?> Acceptors = Make.Number(
+    private readonly Option<int?> _acceptors = Make.Number(
         "--acceptors", "The number of acceptors of a new store: 1, 3, 5 or 7. 'synod acceptors' changes it later. Default: 1.");
 
-    private static readonly Option<string?> Origin = Make.Text(
+    private readonly Option<string?> _origin = Make.Text(
         "--origin", "The prefix of all checkpoint names, such as example.com/ledgers. Fixed when the store is created.");
 
-    private static readonly Option<string[]> Stores = Make.Texts(
+    private readonly Option<string[]> _stores = Make.Texts(
         "--store",
         "Store the ledgers in Azure tables: a connection string, UseDevelopmentStorage=true, or an HTTPS URL. "
         + "Pass it once for all acceptors, or once for each.");
 
-    private static readonly Option<string?> Key = Make.Path(
+    private readonly Option<string?> _key = Make.Path(
         "--key", "The signing key, a PEM file. It is created for a new store. Default: signing.key in the data directory.");
 
-    private static readonly Option<string?> ServiceId = Make.Text(
+    private readonly Option<string?> _serviceId = Make.Text(
         "--service-id", "The Orleans service id of silos on the same tables. Fixed when the store is created. Default: synod.");
 
-    private static readonly Option<string?> MemberPort = Make.Text(
+    private readonly Option<string?> _memberPort = Make.Text(
         "--member-port", "The port, or IP address and port, on which to listen for other consortium members.");
 
-    private static readonly Option<string[]> Follow = Make.Texts(
+    private readonly Option<string[]> _follow = Make.Texts(
         "--follow",
         "Run as a verifying read replica of the service at this URL. Further URLs are compared with the first, and serve as fallbacks. "
         + "Their API keys are read from SYNOD_API_KEY, SYNOD_API_KEY_2 and so on.");
 
-    private static readonly Option<string?> Trust = Make.Path(
+    private readonly Option<string?> _trust = Make.Path(
         "--trust", "With --follow: a file of trusted verifier keys for the source service.");
 
-    private static readonly Option<string?> Cosign = Make.Text(
+    private readonly Option<string?> _cosign = Make.Text(
         "--cosign", "With --follow: cosign the read replica's checkpoints as a witness with this name, such as audit.example.");
 
-    private static readonly Option<bool> KeepDeleted = Make.Flag(
+    private readonly Option<bool> _keepDeleted = Make.Flag(
         "--keep-deleted", "With --follow: keep and serve the copies of ledgers that the source purges, also after later starts.");
 
     /// <summary>The options, in the order of the help text.</summary>
-    public static IReadOnlyList<Option> Options { get; } =
-        [Data, Urls, Acceptors, Origin, Stores, Key, ServiceId, MemberPort, Follow, Trust, Cosign, KeepDeleted, .. Service.All];
+    public IReadOnlyList<Option> Options =>
+    [
+        _data, _urls, _acceptors, _origin, _stores, _key, _serviceId, _memberPort, _follow, _trust, _cosign, _keepDeleted, .. _service.All,
+    ];
 
     /// <summary>Reads the options from a parsed command line.</summary>
     /// <param name="parsed">The command line.</param>
     /// <param name="environment">Reads an environment variable; null for those of this process.</param>
     /// <exception cref="ServerStartException">The address or the key of a service to follow is malformed.</exception>
-    public static ServerOptions Read(ParseResult parsed, Func<string, string?>? environment = null)
+    public ServerOptions Read(ParseResult parsed, Func<string, string?>? environment = null)
     {
         ArgumentNullException.ThrowIfNull(parsed);
         environment ??= Environment.GetEnvironmentVariable;
-        var own = new ServerOptions(parsed.GetValue(Data), parsed.GetValue(Urls)!, parsed.GetValue(Acceptors), parsed.GetValue(Origin))
+        var own = new ServerOptions(parsed.GetValue(_data), parsed.GetValue(_urls)!, parsed.GetValue(_acceptors), parsed.GetValue(_origin))
         {
-            Stores = parsed.GetValue(Stores)!,
-            Key = parsed.GetValue(Key),
-            ServiceId = parsed.GetValue(ServiceId),
-            MemberPort = parsed.GetValue(MemberPort),
-            Follows = [.. parsed.GetValue(Follow)!.Select((url, i) => ReadFollowed(url, i, environment))],
-            Trust = parsed.GetValue(Trust),
-            Cosign = parsed.GetValue(Cosign),
-            KeepsDeleted = parsed.GetValue(KeepDeleted),
+            Stores = parsed.GetValue(_stores)!,
+            Key = parsed.GetValue(_key),
+            ServiceId = parsed.GetValue(_serviceId),
+            MemberPort = parsed.GetValue(_memberPort),
+            Follows = [.. parsed.GetValue(_follow)!.Select((url, i) => ReadFollowed(url, i, environment))],
+            Trust = parsed.GetValue(_trust),
+            Cosign = parsed.GetValue(_cosign),
+            KeepsDeleted = parsed.GetValue(_keepDeleted),
         };
         return ReadService(parsed, own);
     }
 
     /// <summary>Adds the options of the HTTP service, from a parsed command line, to others.</summary>
-    public static T ReadService<T>(ParseResult parsed, T others)
-        where T : ServiceOptions => Service.Read(parsed, others);
+    public T ReadService<T>(ParseResult parsed, T others)
+        where T : ServiceOptions => _service.Read(parsed, others);
 
     /// <summary>Serves until SIGTERM, Ctrl+C or the token. It sets up the threads and sockets of the whole process.</summary>
     /// <exception cref="Storage.Sqlite.StoreDirectoryException">The data directory cannot be used.</exception>

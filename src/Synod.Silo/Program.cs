@@ -1,5 +1,6 @@
 using Synod.Silo;
 
+var settings = new SiloSettings();
 return await ServiceProgram.RunAsync(
-    "Run Synod as a silo of an Orleans cluster.", SiloSettings.All, args,
-    (parsed, stop) => SiloCommand.RunAsync(parsed, Console.Out, Console.Error, stop));
+    "Run Synod as a silo of an Orleans cluster.", settings.All, args,
+    (parsed, stop) => SiloCommand.RunAsync(settings, parsed, Console.Out, Console.Error, stop));

@@ -35,12 +35,14 @@ public static class SiloCommand
     }
 
     /// <summary>Serves with the options of <see cref="SiloSettings.All"/>, and returns the exit code.</summary>
-    public static async Task<int> RunAsync(ParseResult parsed, TextWriter output, TextWriter error, CancellationToken stop)
+    public static async Task<int> RunAsync(
+        SiloSettings settings, ParseResult parsed, TextWriter output, TextWriter error, CancellationToken stop)
     {
+        ArgumentNullException.ThrowIfNull(settings);
         ArgumentNullException.ThrowIfNull(error);
         try
         {
-            await ServeAsync(SiloSettings.Read(parsed), output, stop);
+            await ServeAsync(settings.Read(parsed), output, stop);
             return 0;
         }
         catch (SiloStartException e)

@@ -46,7 +46,8 @@ internal static class RestoreCommand
         };
         var scope = new RestoreScope();
         scope.AddTo(command);
-        SiloSettings.OfMachine.ToList().ForEach(command.Add);
+        var silo = new SiloSettings();
+        silo.OfMachine.ToList().ForEach(command.Add);
         var setback = new SetbackOptions();
         setback.AddTo(command);
         return command.Does(options, async session =>
@@ -63,7 +64,7 @@ internal static class RestoreCommand
                     $"{given} needs --replace. Without --replace, the restore makes an independent copy with its own origin.");
             }
 
-            var machine = MachineOf(session, session.Get(replace), path, keyFile, session.Has(acceptors));
+            var machine = MachineOf(session, silo, session.Get(replace), path, keyFile, session.Has(acceptors));
             if (machine is null
                 && FaultOf(session.Get(replace), path is not null, keyFile is not null, passphrase is not null) is { } fault)
             {
@@ -122,16 +123,17 @@ internal static class RestoreCommand
         return setback.Decide(session);
     }
 
-    private static NodeLocation? MachineOf(CommandSession session, bool isReplacement, string? path, string? key, bool hasAcceptors)
+    private static NodeLocation? MachineOf(
+        CommandSession session, SiloSettings silo, bool isReplacement, string? path, string? key, bool hasAcceptors)
     {
-        if (!SiloSettings.HasMachines(session.Line))
+        if (!silo.HasMachines(session.Line))
         {
-            session.Line.RefuseWithoutMachines(SiloSettings.OfMachine);
+            session.Line.RefuseWithoutMachines(silo.OfMachine);
             return null;
         }
 
         return isReplacement && path is not null && key is not null && !hasAcceptors
-            ? SynodSilo.LocationOf(SiloSettings.ReadMachine(session.Line, new SiloOptions([], key, "") { Data = path }))
+            ? SynodSilo.LocationOf(silo.ReadMachine(session.Line, new SiloOptions([], key, "") { Data = path }))
             : throw CliException.Usage(
                 "--machines needs --replace, --data, and --key with the original signing key. Omit --acceptors: each node has one.");
     }

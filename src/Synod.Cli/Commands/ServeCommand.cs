@@ -13,13 +13,21 @@ internal static class ServeCommand
     public const string Name = "serve";
     public const string SiloName = "silo";
 
-    public static Command Build(CommonOptions options) => Serving(
-        new Command(Name, "Serve ledgers over HTTP until stopped."), [.. ServerCommand.Options, .. SiloSettings.BeyondServer],
-        options, (parsed, log, stop) => ServeAsync(parsed, options.Host, log, stop));
+    public static Command Build(CommonOptions options)
+    {
+        var (command, settings) = (new ServerCommand(), new SiloSettings());
+        return Serving(
+            new Command(Name, "Serve ledgers over HTTP until stopped."), [.. command.Options, .. settings.BeyondServer],
+            options, (parsed, log, stop) => ServeAsync(command, settings, parsed, options.Host, log, stop));
+    }
 
-    public static Command BuildSilo(CommonOptions options) => Serving(
-        new Command(SiloName, "Run a silo of an Orleans cluster. Each option also has an environment variable."), [.. SiloSettings.All],
-        options, async (parsed, log, stop) => (ExitCode)await SiloCommand.RunAsync(parsed, log, options.Host.Error, stop));
+    public static Command BuildSilo(CommonOptions options)
+    {
+        var settings = new SiloSettings();
+        return Serving(
+            new Command(SiloName, "Run a silo of an Orleans cluster. Each option also has an environment variable."), [.. settings.All],
+            options, async (parsed, log, stop) => (ExitCode)await SiloCommand.RunAsync(settings, parsed, log, options.Host.Error, stop));
+    }
 
     private static Command Serving(
         Command command, List<Option> own, CommonOptions options, Func<ParseResult, TextWriter, CancellationToken, Task<ExitCode>> serve)
@@ -44,10 +52,11 @@ internal static class ServeCommand
         return command;
     }
 
-    private static async Task<ExitCode> ServeAsync(ParseResult parsed, CliHost host, TextWriter output, CancellationToken stop)
+    private static async Task<ExitCode> ServeAsync(
+        ServerCommand command, SiloSettings settings, ParseResult parsed, CliHost host, TextWriter output, CancellationToken stop)
     {
-        var server = ServerCommand.Read(parsed, host.Environment);
-        if (SiloSettings.HasMachines(parsed))
+        var server = command.Read(parsed, host.Environment);
+        if (settings.HasMachines(parsed))
         {
             if (server.MemberPort is not null)
             {
@@ -59,12 +68,12 @@ internal static class ServeCommand
                 throw CliException.Usage("--follow and --trust cannot be combined with --machines: a read replica is a single server.");
             }
 
-            var silo = ServerCommand.ReadService(parsed, SiloOptionsOf(server));
-            await SiloCommand.ServeAsync(SiloSettings.ReadBeyondServer(parsed, silo), output, stop);
+            var silo = command.ReadService(parsed, SiloOptionsOf(server));
+            await SiloCommand.ServeAsync(settings.ReadBeyondServer(parsed, silo), output, stop);
         }
         else
         {
-            parsed.RefuseWithoutMachines(SiloSettings.BeyondServer);
+            parsed.RefuseWithoutMachines(settings.BeyondServer);
             await ServerCommand.RunAsync(server, output, stop);
         }
 
