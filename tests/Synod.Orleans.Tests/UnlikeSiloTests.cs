@@ -30,6 +30,25 @@ public sealed class UnlikeSiloTests : IDisposable
     }
 
     [Fact]
+    public async Task A_silo_without_the_ledger_is_not_asked_for_its_status_while_it_stops()
+    {
+        await using var silo = await TheirSilo.WithLedgerAsync(_scratch.Data);
+        var manifests = silo.Services.GetRequiredService<IClusterManifestProvider>();
+        ServiceStatus? status = null;
+        var plain = await TheirSilo.StartAsync(silo, builder => builder.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(
+            new WhileStopping(async () =>
+            {
+                await manifests.Updates.FirstAsync(manifest => manifest.Silos.Count == 1);
+                status = await silo.Ledgers.StatusAsync(default);
+            })));
+        await KnowAsync(silo, plain);
+
+        await plain.DisposeAsync();
+
+        Assert.Single(status!.Processes);
+    }
+
+    [Fact]
     public async Task A_silo_on_another_store_is_refused_though_it_has_the_same_name()
     {
         await using var first = await TheirSilo.WithLedgerAsync(_scratch["one"], null, Name);
@@ -107,6 +126,13 @@ public sealed class UnlikeSiloTests : IDisposable
     private static async Task KnowAsync(TheirSilo asking, TheirSilo other) => await asking.Services
         .GetRequiredService<IClusterManifestProvider>().Updates
         .FirstAsync(manifest => manifest.Silos.ContainsKey(other.Details.SiloAddress));
+
+    /// <summary>Runs when a silo takes no more grain calls, and is not yet listed as dead.</summary>
+    private sealed class WhileStopping(Func<Task> run) : ILifecycleParticipant<ISiloLifecycle>
+    {
+        public void Participate(ISiloLifecycle lifecycle) => lifecycle.Subscribe(
+            nameof(WhileStopping), ServiceLifecycleStage.RuntimeServices - 1, _ => Task.CompletedTask, stop => Task.Run(run, stop));
+    }
 
     /// <summary>Makes a silo publish a grain type's properties as another version of Synod would.</summary>
     private sealed class Manifest(string grain, string[] told) : IGrainPropertiesProvider

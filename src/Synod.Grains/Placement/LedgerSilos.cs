@@ -31,13 +31,18 @@ internal sealed class LedgerSilos(IClusterMembershipService members, IClusterMan
     public string? Objection => Current.Objection;
 
     /// <summary>The silos that are not dead, without those that are known not to have this ledger.</summary>
+    /// <remarks>
+    /// A silo that is leaving has no manifest, and counts only if it was seen with the ledger. Any other lacks
+    /// <see cref="ComputedDirectory"/>, and Orleans would crash its process over a call to one of our grains.
+    /// </remarks>
     public IEnumerable<ClusterMember> Possible
     {
         get
         {
             var view = Current;
-            return view.Members.Members.Values.Where(member => member.Status != SiloStatus.Dead
-                && (view.Alike.Contains(member.SiloAddress) || !view.Manifests.Silos.ContainsKey(member.SiloAddress)));
+            return view.Members.Members.Values.Where(member => member.Status.IsTerminating()
+                ? view.Seen.Contains(member.SiloAddress)
+                : view.Alike.Contains(member.SiloAddress) || !view.Manifests.Silos.ContainsKey(member.SiloAddress));
         }
     }
 
@@ -71,11 +76,11 @@ internal sealed class LedgerSilos(IClusterMembershipService members, IClusterMan
             var (snapshot, known, view) = (members.CurrentSnapshot, manifests.Current, _view);
             return ReferenceEquals(view?.Members, snapshot) && ReferenceEquals(view.Manifests, known)
                 ? view
-                : _view = ViewOf(snapshot, known);
+                : _view = ViewOf(snapshot, known, view?.Seen ?? []);
         }
     }
 
-    private View ViewOf(ClusterMembershipSnapshot snapshot, ClusterManifest known)
+    private View ViewOf(ClusterMembershipSnapshot snapshot, ClusterManifest known, SiloAddress[] seenBefore)
     {
         // A silo that was started again may be listed together with its predecessor until that one is found to be dead.
         var active = snapshot.Members.Values.Where(member => member.Status == SiloStatus.Active).Select(member => member.SiloAddress)
@@ -99,10 +104,12 @@ internal sealed class LedgerSilos(IClusterMembershipService members, IClusterMan
             }
         }
 
-        return new View(snapshot, known, alike, knowsAll, older, objection);
+        SiloAddress[] seen = [.. alike.Union(seenBefore.Where(silo => snapshot.GetSiloStatus(silo) != SiloStatus.Dead))];
+        return new View(snapshot, known, alike, seen, knowsAll, older, objection);
     }
 
+    // Seen has the silos that are not dead, and were ever among Alike.
     private sealed record View(
-        ClusterMembershipSnapshot Members, ClusterManifest Manifests, IReadOnlyList<SiloAddress> Alike, bool KnowsAll,
+        ClusterMembershipSnapshot Members, ClusterManifest Manifests, IReadOnlyList<SiloAddress> Alike, SiloAddress[] Seen, bool KnowsAll,
         IReadOnlyList<string> Older, string? Objection);
 }
