@@ -12,6 +12,10 @@ permissions:
 jobs:
   # In the container of the workflow "test", for the same reasons.
   long:
+    strategy:
+      fail-fast: false
+      matrix:
+        parts: [simulation, processes, storage service orleans pods clients console]
     runs-on: ubuntu-latest
     container:
       image: node:22-bookworm
@@ -26,11 +30,11 @@ jobs:
         with:
           init-shell: none
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: bash .ci/run --long
+      - run: bash .ci/run --long ${{ matrix.parts }}
       - uses: actions/upload-artifact@v4
         if: always()
         with:
-          name: logs
+          name: logs-${{ strategy.job-index }}
           path: |
             artifacts/*.log
             artifacts/results

@@ -24,6 +24,7 @@ public class HistoryRecorderTests
         ReadT.Id, [new Transfer(AccountId.Parse("world"), AccountId.Parse("a"), new Amount(5))], null, Metadata.None, default));
 
     [FactIf(Has.Linux)]
+    [Trait("Tier", "Long")]
     public async Task A_disk_that_goes_back_is_seen()
     {
         using var scratch = new Scratch();

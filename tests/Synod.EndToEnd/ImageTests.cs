@@ -10,6 +10,7 @@ namespace Synod.EndToEnd;
 public class ImageTests
 {
     [FactIf(Has.Linux)]
+    [Trait("Tier", "Long")]
     public async Task The_image_has_a_server_that_serves()
     {
         using var scratch = new Scratch();

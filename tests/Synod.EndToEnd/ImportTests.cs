@@ -1,14 +1,13 @@
 namespace Synod.EndToEnd;
 
 /// <summary>The bank's transactions go through the terminal and HTTP into a real server, and come out as the file has them.</summary>
-[Trait("Tier", "Thorough")]
+[Trait("Tier", "Long")]
 public class ImportTests
 {
     [Fact]
     public async Task The_excerpt_goes_in_once_and_adds_up() => await ImportTwiceAsync(BankFile.Excerpt(), acceptors: "3");
 
     [FactIf(Has.WholeBankFile)]
-    [Trait("Tier", "Long")]
     public async Task The_whole_file_goes_in_once_and_adds_up_where_it_is_at_hand()
     {
         var file = BankFile.Whole();
@@ -17,7 +16,6 @@ public class ImportTests
     }
 
     [Fact]
-    [Trait("Tier", "Long")]
     public async Task A_server_killed_three_times_during_an_import_loses_nothing_and_posts_nothing_twice()
     {
         const int Kills = 3;

@@ -6,11 +6,10 @@ using Synod.Ledger;
 namespace Synod.EndToEnd;
 
 /// <summary>A server that is short of open files or memory, or whose output is not read.</summary>
-[Trait("Tier", "Thorough")]
+[Trait("Tier", "Long")]
 public sealed class LimitsTests
 {
     [FactIf(Has.Linux)]
-    [Trait("Tier", "Long")]
     public async Task More_ledgers_and_connections_than_open_files_are_served_and_served_again_after_a_restart()
     {
         // .NET itself has 270 open.

@@ -27,6 +27,7 @@ public class OperationTests
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_second_process_on_the_same_data_leads_until_it_ends_and_the_first_stands_by()
     {
         using var scratch = new Scratch();

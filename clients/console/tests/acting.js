@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
-import { alarms, has, promise } from './harness.js';
+import { alarms, has, longPromise, promise } from './harness.js';
 import { failingWebhook, move, newShop, NOVEMBER } from './shop.js';
 import { scratch, synod } from './synod.js';
 import { byKeyboard, plain, unlucky } from './users.js';
@@ -51,7 +51,7 @@ for (const [name, userOf, shards] of [['keyboard', byKeyboard, 1], ['unlucky', u
     assert.equal((await shop.send('GET', '/accounts/customers:17')).available, '5981');
   });
 
-  promise(`an import with a category is undone as by the terminal, and goes in again: ${name}`, async ({ visit, frontOf }) => {
+  longPromise(`an import with a category is undone as by the terminal, and goes in again: ${name}`, async ({ visit, frontOf }) => {
     const [ledger, front] = [`undo-${name}`, await frontOf(open)];
     await open.send('PUT', `/ledgers/${ledger}`, { shards });
     const page = await visit(front);

@@ -22,6 +22,9 @@ export const promise = (name, check) => promises.push([name, async () => {
   }
 }]);
 
+/** A test that runs only with SYNOD_LONG_TESTS=1, as in `.ci/run --long`. */
+export const longPromise = (name, check) => process.env.SYNOD_LONG_TESTS === '1' && promise(name, check);
+
 /** Asserts that a text has these parts. */
 export const has = (text, ...parts) => parts.forEach(part => assert.ok(text.includes(part), `'${part}' is not in: ${text}`));
 

@@ -1,7 +1,7 @@
 // The work of a month, without the terminal.
 
 import assert from 'node:assert/strict';
-import { has, promise } from './harness.js';
+import { has, longPromise, promise } from './harness.js';
 import { CHART, move, newShop, NOVEMBER } from './shop.js';
 import { relay, synod } from './synod.js';
 import { byKeyboard, plain, unlucky } from './users.js';
@@ -9,7 +9,7 @@ import { drop, newLedger, open, read } from './world.js';
 
 const WAYS = [['by keyboard alone', byKeyboard, 1], ['across shards, with double clicks, lost answers and reloads', unlucky, 7]];
 for (const [how, userOf, shards] of WAYS) {
-  promise(`a month of a shop, ${how}`, async ({ visit, frontOf }) => {
+  longPromise(`a month of a shop, ${how}`, async ({ visit, frontOf }) => {
     const [shop, front] = [await newShop(`month-${shards}`, { shards }), await frontOf(open)];
     const page = await visit(front);
     const user = userOf(page, front);

@@ -1,14 +1,14 @@
 // The rules that hold on every screen.
 
 import assert from 'node:assert/strict';
-import { has, promise } from './harness.js';
+import { has, longPromise, promise } from './harness.js';
 import { flawsOf, screens } from './screens.js';
 import { plain } from './users.js';
 import { locked, newLedger, open, read } from './world.js';
 
 // pictures.js checks the other two combinations as well.
 for (const [width, colorScheme] of [[1280, 'light'], [390, 'dark']]) {
-  promise(`at ${width} pixels, ${colorScheme}: axe-core finds nothing, nothing scrolls sideways, no other host is asked`, async () => {
+  longPromise(`at ${width} pixels, ${colorScheme}: axe-core finds nothing, nothing scrolls sideways, no other host is asked`, async () => {
     const found = [];
     for await (const [name, page] of screens({ viewport: { width, height: 720 }, colorScheme })) {
       found.push(...[...await flawsOf(page), ...page.faults.splice(0)].map(flaw => `${name}: ${flaw}`));

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { fill, startWitness } from '../../conformance/witnesses.js';
-import { alarms, has, promise } from './harness.js';
+import { alarms, has, longPromise, promise } from './harness.js';
 import { relay, scratch, serve, synod } from './synod.js';
 import { drop, locked, keys, newLedger, open, read, readProof, settled } from './world.js';
 
@@ -170,7 +170,7 @@ promise('a restored server, a rewritten chain and a second history are named; on
   await older.stop();
 });
 
-promise('each of two setbacks is an alarm, and stays among the facts of the ledger', async ({ visit, frontOf }) => {
+longPromise('each of two setbacks is an alarm, and stays among the facts of the ledger', async ({ visit, frontOf }) => {
   const [pay, front] = [await newLedger('set-back'), await frontOf(open)];
   const page = await visit(front);
   let [name, server] = ['open', open];
@@ -238,7 +238,7 @@ promise('with a pasted policy, a file counts only with its witnesses', async ({ 
   has(await drop(page, 'r', fill('{signed}{by1}')), 'Genuine');
 });
 
-promise('with a pasted policy, the proofs of the service need their witnesses too', async ({ visit, frontOf }) => {
+longPromise('with a pasted policy, the proofs of the service need their witnesses too', async ({ visit, frontOf }) => {
   const [first, at] = [await serve('witnessed'), '/ledgers/bank'];
   await first.send('PUT', at);
   await first.send('POST', `${at}/accounts`, ['cash', 'ada'].map(id => ({ id, asset: 'EUR/2', overdraft: 'unlimited' })));

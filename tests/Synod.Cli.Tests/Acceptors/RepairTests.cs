@@ -37,6 +37,7 @@ public sealed class RepairTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_start_that_needs_blocks_which_are_damaged_in_turn_waits_for_their_mending()
     {
         await using (var first = await StartAsync(acceptors: 3))
@@ -57,6 +58,7 @@ public sealed class RepairTests : IDisposable
     }
 
     [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
     public async Task Gaps_in_tables_are_filled_and_told()
     {
         await using var azurite = await AzuriteServer.StartAsync();
@@ -84,6 +86,7 @@ public sealed class RepairTests : IDisposable
     }
 
     [Theory]
+    [Trait("Tier", "Long")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task The_only_acceptor_is_mended_from_a_copy_that_has_missed_an_erasure(bool isServed)
@@ -116,6 +119,7 @@ public sealed class RepairTests : IDisposable
     }
 
     [Theory]
+    [Trait("Tier", "Long")]
     [InlineData("2026/0001", Large - 1, "bank/0, block 4: ")]
     [InlineData(null, Large + 11, "bank/0, block 16: No acceptor has it, and neither has the copy.")]
     public async Task A_copy_that_is_changed_or_too_old_mends_nothing(string? changed, int slot, string fault)

@@ -4,7 +4,7 @@ using static Synod.Cli.Tests.Following;
 namespace Synod.Cli.Tests;
 
 /// <summary>Commands on a chain that is longer than their pages and groups.</summary>
-[Trait("Tier", "Thorough")]
+[Trait("Tier", "Long")]
 public sealed class LongChainTests
 {
     [Fact]

@@ -13,6 +13,7 @@ public sealed class LongHistoryTests : IDisposable
 
     // Pages that begin more than 1,024 blocks before the tip bypass the cache.
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task An_export_and_a_new_follower_get_the_old_blocks()
     {
         await using var server = await RunningServer.StartAsync(_scratch.Data);

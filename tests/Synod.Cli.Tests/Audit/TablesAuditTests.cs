@@ -57,6 +57,7 @@ public sealed class TablesAuditTests(TablesBank bank) : IClassFixture<TablesBank
     }
 
     [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
     public async Task Tables_that_are_none_stay_so_and_a_changed_vote_is_named_by_its_place()
     {
         using var directory = new Scratch();

@@ -202,6 +202,7 @@ public sealed class BackupOfSurvivorsTests : IDisposable
     }
 
     [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
     public async Task One_lost_table_service_of_three_costs_nothing_and_two_are_no_success()
     {
         await using var azurite = await AzuriteServer.StartAsync();

@@ -135,7 +135,7 @@ public sealed class DeletionDrillTests(ITestOutputHelper output) : IDisposable
     }
 
     [FactIf(Has.Azurite)]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public async Task On_tables_a_tenant_leaves_the_votes_the_key_log_and_the_backup()
     {
         await using var tables = await AzuriteServer.StartAsync();

@@ -50,6 +50,7 @@ public sealed class IncompleteBackupTests : BackedUpBank
     }
 
     [Theory]
+    [Trait("Tier", "Long")]
     [InlineData("")]
     [InlineData(" --segments")]
     public async Task A_key_that_signs_nothing_is_not_saved_and_a_saved_one_that_was_replaced_is_reported(string layout)
@@ -68,6 +69,7 @@ public sealed class IncompleteBackupTests : BackedUpBank
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_versioned_bucket_has_one_version_of_the_signing_key_which_only_a_change_replaces()
     {
         var (place, file) = (new MemoryObjectStore(), Path.Combine(Data, "signing.key"));

@@ -10,7 +10,7 @@ namespace Synod.Cli.Tests;
 
 /// <summary>A restore or a follower's catch-up that is cut off leaves a consistent copy, or one that is refused by name.</summary>
 [Collection(BrokenDiskTests.Name)]
-[Trait("Tier", "Thorough")]
+[Trait("Tier", "Long")]
 public sealed class InterruptedCopyTests : IDisposable
 {
     private const string Unfinished = "has not finished. If it was interrupted";

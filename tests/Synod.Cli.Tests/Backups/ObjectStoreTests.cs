@@ -25,7 +25,7 @@ public sealed class ObjectStoreTests : IDisposable
         Assert.DoesNotContain("hunter2", Assert.Throws<CliException>(() => BucketAddress.Parse(text)).Message, StringComparison.Ordinal);
 
     [TheoryIf(Has.Azurite | Has.SeaweedFs)]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     [InlineData("folder")]
     [InlineData("s3-versioned")]
     [InlineData("azure")]

@@ -5,7 +5,7 @@ using Synod.Server;
 namespace Synod.Cli.Tests;
 
 /// <summary>The original is destroyed. Only its backup, the passphrase and what its customers hold are left.</summary>
-[Trait("Tier", "Thorough")]
+[Trait("Tier", "Long")]
 public sealed class RestoreDrillTests : IDisposable
 {
     private const string First = "synod_the-first-key";

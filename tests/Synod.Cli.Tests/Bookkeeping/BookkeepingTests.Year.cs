@@ -8,6 +8,7 @@ public sealed partial class BookkeepingTests
     public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Effort.Of(1, 10))];
 
     [Theory]
+    [Trait("Tier", "Long")]
     [MemberData(nameof(Seeds))]
     public async Task Twelve_months_of_three_accounts_leave_nothing_unexplained_and_book_nothing_twice(int seed)
     {

@@ -10,7 +10,7 @@ public sealed class LineIdsTests : IDisposable
 
     // More than are kept in memory.
     [Fact]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public void The_first_line_of_each_id_is_known_however_many_there_are()
     {
         const int lines = 530_000;

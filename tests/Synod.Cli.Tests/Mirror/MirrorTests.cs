@@ -108,7 +108,7 @@ public sealed class MirrorTests : IDisposable
     }
 
     [FactIf(Has.Postgres)]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public async Task Sums_in_PostgreSQL_are_the_ledgers_after_kills_of_all_sides()
     {
         await using var postgres = await PostgresServer.CreateAsync();

@@ -331,6 +331,7 @@ public sealed class FollowerTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task The_lines_for_a_site_that_is_gone_work_as_they_are_written()
     {
         await using (var source = await RunningServer.StartAsync(_scratch.Data))
@@ -371,6 +372,7 @@ public sealed class FollowerTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_promoted_follower_sends_the_events_that_the_old_machine_owed()
     {
         await using var receiver = await WebhookReceiver.StartAsync();

@@ -19,6 +19,7 @@ public sealed class ChartTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [FactIf(Has.Kubernetes)]
+    [Trait("Tier", "Long")]
     public async Task An_API_server_takes_it_with_strict_validation_in_a_restricted_namespace()
     {
         var (store, peer, port) = ($"http://127.0.0.1:{Ports.Free()}", $"http://127.0.0.1:{Ports.Free()}", Ports.Free());

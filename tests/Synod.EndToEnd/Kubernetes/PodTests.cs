@@ -8,13 +8,12 @@ namespace Synod.EndToEnd.Kubernetes;
 /// docs/operate/kubernetes.md, with the chart's own command lines, variables, mounts and probes, as processes in namespaces.
 /// </summary>
 [Collection(nameof(ThreeNodes))]
-[Trait("Tier", "Thorough")]
+[Trait("Tier", "Long")]
 public sealed class PodTests(ITestOutputHelper output)
 {
     private const string Restoring = "backup.claim=backups,backup.folder=next,restore.folder=ledgers";
 
     [FactIf(Has.Kubernetes | Has.Namespaces)]
-    [Trait("Tier", "Long")]
     public async Task Three_machines_keep_every_payment_through_an_update_a_lost_volume_new_addresses_and_a_restore()
     {
         await using var node = await Node.StartAsync();

@@ -42,7 +42,7 @@ public sealed class OnAServer(Server setting) : Scenario(setting), IClassFixture
 [Trait("Tier", "Thorough")]
 public sealed class OnFourShards(FourShards setting) : Scenario(setting), IClassFixture<FourShards>;
 
-[Trait("Tier", "Thorough")]
+[Trait("Tier", "Long")]
 public sealed class AmongHundredsOfLedgers(ManyLedgers setting) : Scenario(setting), IClassFixture<ManyLedgers>;
 
 [Trait("Tier", "Long")]
@@ -54,13 +54,13 @@ public sealed class AsleepOnSilosOfTables(SleepingTables setting) : Scenario(set
     public static string? SkipReason => ThisMachine.Lacks(Has.Azurite);
 }
 
-[Trait("Tier", "Thorough")]
+[Trait("Tier", "Long")]
 public sealed class AfterASetback(SetBack setting) : Scenario(setting), IClassFixture<SetBack>;
 
-[Trait("Tier", "Thorough")]
+[Trait("Tier", "Long")]
 public sealed class InAnApplication(Application setting) : Scenario(setting), IClassFixture<Application>;
 
-[Trait("Tier", "Thorough")]
+[Trait("Tier", "Long")]
 public sealed class OnAMachineThatDoesNotLead(Machines setting) : Scenario(setting), IClassFixture<Machines>;
 
 [Trait("Tier", "Thorough")]
@@ -75,11 +75,11 @@ public sealed class AtAzuresLatency(DistantTables setting) : Scenario(setting), 
     public static string? SkipReason => ThisMachine.Lacks(Has.Azurite);
 }
 
-[Trait("Tier", "Thorough")]
+[Trait("Tier", "Long")]
 public sealed class ThroughAClientApp(OrleansClient setting) : Scenario(setting), IClassFixture<OrleansClient>;
 
-[Trait("Tier", "Thorough")]
+[Trait("Tier", "Long")]
 public sealed class InAConsortium(Consortium setting) : Scenario(setting), IClassFixture<Consortium>;
 
-[Trait("Tier", "Thorough")]
+[Trait("Tier", "Long")]
 public sealed class WithReadsOnAFollower(Followed setting) : Scenario(setting), IClassFixture<Followed>;

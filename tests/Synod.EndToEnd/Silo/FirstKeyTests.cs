@@ -36,6 +36,7 @@ public sealed class FirstKeyTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
     public async Task A_new_environment_is_locked_and_its_deployer_has_the_key()
     {
         await RunHookAsync();

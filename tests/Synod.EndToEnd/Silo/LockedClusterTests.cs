@@ -46,6 +46,7 @@ public sealed class LockedClusterTests : IAsyncLifetime, IDisposable
     }
 
     [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
     public async Task Two_silos_and_a_client_app_work_by_tls_and_strangers_are_refused()
     {
         await using var first = await StartSiloAsync();

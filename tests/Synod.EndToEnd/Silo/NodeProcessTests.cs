@@ -11,6 +11,7 @@ namespace Synod.Silo.Tests;
 public sealed class NodeProcessTests
 {
     [FactIf(Has.Linux)]
+    [Trait("Tier", "Long")]
     public async Task Machines_that_are_killed_frozen_and_wiped_under_load_lose_no_payment()
     {
         using var scratch = new Scratch();

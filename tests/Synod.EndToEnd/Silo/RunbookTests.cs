@@ -32,6 +32,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
         Runbook.SectionsOf("runbooks.md").Where(section => section.Lines.Length > 0).Select(section => section.Heading));
 
     [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
     public Task A_lost_disk_is_replaced_and_so_is_that_of_the_data_directory() => ReplaceDisksAsync(isFormat5: false);
 
     [FactIf(Has.Azurite)]

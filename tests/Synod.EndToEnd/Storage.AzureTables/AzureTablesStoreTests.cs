@@ -108,6 +108,7 @@ public sealed class AzureTablesStoreTests : IAsyncLifetime, IDisposable
     }
 
     [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
     public async Task Three_services_hold_an_acceptor_each_and_one_may_be_gone()
     {
         await using var second = await AzuriteServer.StartAsync();
@@ -171,6 +172,7 @@ public sealed class AzureTablesStoreTests : IAsyncLifetime, IDisposable
     }
 
     [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
     public async Task A_home_that_was_left_out_is_not_moved_for_another_acceptor()
     {
         await using var second = await AzuriteServer.StartAsync();

@@ -70,7 +70,7 @@ public sealed partial class UsersGrainTests(UsersGrainTests.Hosts hosts) : IClas
             ?? ReloadFull(hosts.BareState, typeof(IReadOnlyDictionary<,>).MakeGenericType(type, type)));
 
     [Fact]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public void Grain_state_is_read_whole_or_not_at_all() => AssertAll(StateAdvice, [.. PublicTypes.Models, .. PublicTypes.Views], type => (
         from state in new[] { hosts.State, hosts.BareState }
         from initial in new[] { null, Samples.Least(type) }

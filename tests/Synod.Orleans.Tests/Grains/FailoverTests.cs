@@ -45,6 +45,7 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
     public void Dispose() => _links.Dispose();
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task One_end_of_a_cut_link_is_demoted_and_the_cluster_is_not_whole()
     {
         SiloAddress[] ends = [_leader.SiloAddress, _follower.SiloAddress];

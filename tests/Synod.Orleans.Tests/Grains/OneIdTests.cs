@@ -36,6 +36,7 @@ public class OneIdTests
     }
 
     [Theory]
+    [Trait("Tier", "Long")]
     [OnEachStore]
     public async Task An_id_stays_taken_when_the_silo_with_the_register_is_lost(StoreKind store)
     {

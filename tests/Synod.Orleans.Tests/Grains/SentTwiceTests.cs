@@ -5,7 +5,7 @@ using static Synod.Grains.Tests.LedgerCluster;
 namespace Synod.Grains.Tests;
 
 /// <summary>A command whose first copy is given up as lost, and is still on its way.</summary>
-[Trait("Tier", "Thorough")]
+[Trait("Tier", "Long")]
 public class SentTwiceTests
 {
     [Theory]

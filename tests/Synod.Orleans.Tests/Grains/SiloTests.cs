@@ -8,6 +8,7 @@ namespace Synod.Grains.Tests;
 public class SiloTests
 {
     [Theory]
+    [Trait("Tier", "Long")]
     [OnEachStore]
     public async Task A_silo_killed_under_load_loses_nothing_that_was_acknowledged(StoreKind store)
     {

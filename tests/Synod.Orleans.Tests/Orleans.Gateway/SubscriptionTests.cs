@@ -41,7 +41,7 @@ public sealed class SubscriptionTests
     }
 
     [Theory]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task First_arrivals_are_whole_and_in_order_though_the_delivering_silo_is_killed_twice(bool sleeps)

@@ -87,6 +87,7 @@ public sealed class ThreeWaysTests : ThreeWays
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_key_has_the_same_rights_in_every_method()
     {
         var calls = await EveryCall.OpenAsync(InProcess, "shop");

@@ -141,7 +141,7 @@ public class ListTests
     }
 
     [Theory]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     [InlineData(1)]
     [InlineData(4)]
     public async Task A_long_import_of_the_past_hides_nothing_that_is_newer(int shards)

@@ -361,7 +361,7 @@ public sealed class SameCallsTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public async Task What_is_posted_while_a_list_is_read_is_not_in_it()
     {
         // Backdated before all other transactions, so it would fall into the part of the list that is not read yet.

@@ -9,6 +9,7 @@ namespace Synod.Server.Consortium.Tests;
 public class FailureTests
 {
     [SimulatedFact]
+    [Trait("Tier", "Long")]
     public async Task Payments_go_on_while_one_member_after_the_other_crashes_and_comes_back()
     {
         await using var all = await Consortium.FoundAsync();

@@ -62,7 +62,7 @@ public sealed class ServerTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public async Task A_server_says_what_is_wrong_with_a_join()
     {
         using var keys = new Keys();
