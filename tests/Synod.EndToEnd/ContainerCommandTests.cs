@@ -56,7 +56,7 @@ public sealed class ContainerCommandTests : IDisposable
     }
 
     [Fact]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public async Task A_single_server_takes_both_keys_from_files_and_its_health_needs_none()
     {
         var id = (await CliRun.Of(["signing-key", "create", Key, "--json"])).Json[0].GetProperty("id").GetString();

@@ -75,6 +75,7 @@ public class OperationTests
     }
 
     [FactIf(Has.Linux)]
+    [Trait("Tier", "Long")]
     public async Task A_full_disk_is_said_in_words_and_corrupts_nothing()
     {
         using var scratch = new Scratch();

@@ -13,6 +13,7 @@ public sealed class AcceptorCommandTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task One_of_three_acceptors_is_deleted_again_and_again_while_clients_pay()
     {
         await using var server = await RunningServer.StartAsync(_scratch.Data, acceptors: 3);

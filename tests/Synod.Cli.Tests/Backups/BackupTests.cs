@@ -16,7 +16,7 @@ public sealed class BackupTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [FactIf(Has.Azurite)]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public async Task A_ledger_moves_from_a_directory_to_tables_and_back_with_all_its_receipts()
     {
         var (receipt, vkey) = (_directory["t-1.receipt"], _directory["bank.vkey"]);

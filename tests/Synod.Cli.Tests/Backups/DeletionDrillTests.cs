@@ -54,7 +54,7 @@ public sealed class DeletionDrillTests(ITestOutputHelper output) : IDisposable
     }
 
     [FactIf(Has.Linux)]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public async Task A_purge_that_is_killed_among_its_stubs_ends_after_the_next_start()
     {
         await using (var first = await RunningServer.StartAsync(Options with { Acceptors = 3 }))

@@ -21,6 +21,7 @@ public sealed class IncompleteBackupTests : BackedUpBank
     private BackupNoteFile Note => new(Data);
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_verification_names_what_a_restore_would_not_bring_back()
     {
         await DoAsync(BackUp + " --segments");

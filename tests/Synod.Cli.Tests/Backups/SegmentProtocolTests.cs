@@ -10,7 +10,7 @@ namespace Synod.Cli.Tests;
 public sealed class SegmentProtocolTests(ITestOutputHelper output) : BackedUpBank
 {
     [Theory]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     [InlineData(false, 1 << 30)]
     [InlineData(false, 3000)]
     [InlineData(true, 1 << 30)]

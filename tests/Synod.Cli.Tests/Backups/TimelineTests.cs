@@ -16,7 +16,7 @@ public sealed class TimelineTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public async Task Two_setbacks_on_four_shards_reach_everybody_who_is_attached()
     {
         await using var receiver = await WebhookReceiver.StartAsync();

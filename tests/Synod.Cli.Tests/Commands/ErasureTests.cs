@@ -55,7 +55,7 @@ public sealed class ErasureTests : IDisposable
     }
 
     [Fact]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public async Task A_server_that_is_killed_while_it_erases_ends_it_after_its_next_start()
     {
         const int Erased = 12;

@@ -29,7 +29,7 @@ public sealed class TileTests : IAsyncLifetime, IDisposable
     }
 
     [FactIf(Has.Linux | Has.Go)]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public async Task The_reader_of_Go_follows_a_ledger_and_refuses_another_history_and_another_key()
     {
         var key = await _http.GetStringAsync(_server.Url + "/v1/ledgers/bank/key");

@@ -286,6 +286,7 @@ public sealed class FollowerTests : IDisposable
     }
 
     [FactIf(Has.Linux)]
+    [Trait("Tier", "Long")]
     public async Task After_a_promotion_receipts_of_the_old_machine_are_refused_and_it_does_not_start()
     {
         var (url, key) = ("http://127.0.0.1:" + Ports.Free(), Path.Combine(_scratch.Data, "signing.key"));

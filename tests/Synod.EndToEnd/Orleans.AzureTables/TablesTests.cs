@@ -10,7 +10,7 @@ namespace Synod.Orleans.AzureTables.Tests;
 public class TablesTests
 {
     [FactIf(Has.Azurite)]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public async Task Silos_share_the_tables_and_write_the_rows_of_the_store_whatever_their_service_id_is()
     {
         using var scratch = new Scratch();

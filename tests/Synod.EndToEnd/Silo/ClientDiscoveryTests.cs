@@ -16,7 +16,7 @@ using Synod.Storage.AzureTables;
 namespace Synod.Silo.Tests;
 
 /// <summary>Client apps find a real silo, since the columns of the membership table are those of Orleans.</summary>
-[Trait("Tier", "Thorough")]
+[Trait("Tier", "Long")]
 public sealed class ClientDiscoveryTests : IDisposable
 {
     private readonly Scratch _scratch = new();

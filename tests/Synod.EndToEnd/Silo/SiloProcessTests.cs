@@ -11,7 +11,7 @@ using Synod.Runtime;
 namespace Synod.Silo.Tests;
 
 /// <summary>Silos as operators run them: processes that share nothing but tables.</summary>
-[Trait("Tier", "Thorough")]
+[Trait("Tier", "Long")]
 public sealed class SiloProcessTests : IAsyncLifetime
 {
     private const string Payments = "200";
@@ -22,7 +22,6 @@ public sealed class SiloProcessTests : IAsyncLifetime
     public async Task DisposeAsync() => await _azurite.DisposeAsync();
 
     [FactIf(Has.Azurite)]
-    [Trait("Tier", "Long")]
     public async Task Of_three_silos_one_killed_under_load_is_only_a_wait()
     {
         using var scratch = new Scratch();
@@ -50,7 +49,6 @@ public sealed class SiloProcessTests : IAsyncLifetime
     }
 
     [FactIf(Has.Azurite)]
-    [Trait("Tier", "Long")]
     public async Task A_client_app_leaves_a_gateway_that_stands_still()
     {
         using var scratch = new Scratch();
@@ -68,7 +66,6 @@ public sealed class SiloProcessTests : IAsyncLifetime
     }
 
     [FactIf(Has.Azurite)]
-    [Trait("Tier", "Long")]
     public async Task A_silo_opens_what_a_server_wrote_and_the_reverse()
     {
         using var scratch = new Scratch();
@@ -114,7 +111,6 @@ public sealed class SiloProcessTests : IAsyncLifetime
     }
 
     [FactIf(Has.Azurite)]
-    [Trait("Tier", "Long")]
     public async Task The_same_command_typed_twice_ends_and_leaves_the_first_silo_alone()
     {
         using var scratch = new Scratch();
@@ -128,7 +124,6 @@ public sealed class SiloProcessTests : IAsyncLifetime
     }
 
     [FactIf(Has.Azurite)]
-    [Trait("Tier", "Long")]
     public async Task An_index_is_found_again_where_it_was_and_a_lost_one_is_read_from_the_votes()
     {
         using var scratch = new Scratch();
@@ -167,7 +162,6 @@ public sealed class SiloProcessTests : IAsyncLifetime
     }
 
     [TheoryIf(Has.Azurite)]
-    [Trait("Tier", "Long")]
     [InlineData("Silo_7c1f0", "an earlier version (silo protocol 1)")]
     [InlineData("synod-99-9.0.0-00000000000000000000000000000000", "version 9.0.0 (silo protocol 99)")]
     public async Task A_silo_does_not_join_one_of_another_version_and_names_both(string name, string version)
@@ -185,7 +179,6 @@ public sealed class SiloProcessTests : IAsyncLifetime
     }
 
     [FactIf(Has.Azurite)]
-    [Trait("Tier", "Long")]
     public async Task A_killed_silo_of_another_version_keeps_no_silo_from_joining()
     {
         using var scratch = new Scratch();

@@ -102,7 +102,7 @@ public class CrossShardTests(SharedClusters clusters)
     }
 
     [Theory]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     [OnEachStore]
     public async Task A_leg_that_nobody_decides_is_given_back_by_the_shard_that_holds_it(StoreKind store)
     {

@@ -138,6 +138,7 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task An_update_waits_for_a_follower_on_another_silo()
     {
         var (third, goesOn) = (Get<ILedgerService>(_third), new TaskCompletionSource());

@@ -98,7 +98,7 @@ public class SiloTests
     }
 
     [Theory]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     [OnEachStore]
     public async Task A_cluster_that_starts_again_goes_on_where_the_last_one_ended(StoreKind store)
     {

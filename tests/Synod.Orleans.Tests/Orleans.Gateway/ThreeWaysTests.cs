@@ -23,6 +23,7 @@ public sealed class ThreeWaysTests : ThreeWays
     ];
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Every_method_gives_the_same_results_and_errors()
     {
         var (differences, succeeded) = (new HashSet<string>(), new HashSet<string>());

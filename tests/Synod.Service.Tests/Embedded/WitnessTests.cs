@@ -7,7 +7,7 @@ using Synod.Proofs;
 
 namespace Synod.Embedded.Tests;
 
-[Trait("Tier", "Thorough")]
+[Trait("Tier", "Long")]
 public sealed class WitnessTests
 {
     [Fact]

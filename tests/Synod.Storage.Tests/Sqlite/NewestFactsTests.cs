@@ -6,7 +6,7 @@ namespace Synod.Storage.Sqlite.Tests;
 public class NewestFactsTests
 {
     [Theory]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     [InlineData(1, 1)]
     [InlineData(2, 40)]
     [InlineData(3, 3_000)]

@@ -26,6 +26,7 @@ public sealed class SegmentModelTests : IAsyncLifetime
     }
 
     [Theory]
+    [Trait("Tier", "Long")]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]

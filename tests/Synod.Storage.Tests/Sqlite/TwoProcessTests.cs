@@ -25,6 +25,7 @@ public sealed class TwoProcessTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Every_slot_has_one_winner()
     {
         // Enough bytes for several checkpoints of the log by either process.
