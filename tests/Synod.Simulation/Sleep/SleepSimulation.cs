@@ -80,7 +80,8 @@ internal sealed class SleepSimulation
 
     public FaultMix Faults { get; private set; } = FaultMix.None;
 
-    private bool MayChange => Plan.Value.Stage == ChangeStage.None && _changes < MostChanges;
+    // A change is requested outside the world's steps, where a checker that has failed would throw again.
+    private bool MayChange => World.Failure is null && Plan.Value.Stage == ChangeStage.None && _changes < MostChanges;
 
     private int TenantWrites => _tenants.Sum(ledger => Alarms.Writes.GetValueOrDefault(ledger));
 
