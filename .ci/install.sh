@@ -12,6 +12,10 @@ conda() {
   fi
 }
 
+# The tests would fetch Azurite at its first use, and wait for minutes.
+npx --yes --package "$(grep -o 'azurite@[0-9.]*' tests/Synod.TestKit/Azurite/AzuritePackage.cs)" --call true &
+azurite=$!
+
 debian=(iproute2 procps postgresql golang-go golang-golang-x-mod-dev fonts-dejavu-core libfaketime)
 [ -n "${CHROMIUM:-}" ] || debian+=(chromium)
 if [ "$(dpkg-query --show --showformat '${db:Status-Status}\n' "${debian[@]}" 2>&1 | sort -u)" != installed ]; then
@@ -29,3 +33,4 @@ dotnet package download "Azure.Bicep.CommandLine.linux-x64@$bicep" --output arti
 install "artifacts/tools/nuget/azure.bicep.commandline.linux-x64/$bicep/tools/bicep" artifacts/tools/bin/bicep
 
 npm ci --prefix clients --no-audit --no-fund
+wait "$azurite"
