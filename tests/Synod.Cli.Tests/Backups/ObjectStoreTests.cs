@@ -88,11 +88,14 @@ public sealed class ObjectStoreTests : IDisposable
                 // A run is killed after a random number of uploads, or when it has reported its end.
                 var (before, uploads) = (objects.List("chains/"), random.Next(1, 7));
                 await using var run = Start();
-                await Eventually.TrueAsync(() =>
-                {
-                    NotePaid();
-                    return run.Output.Length > 0 || objects.List("chains/").Except(before).Count() >= uploads;
-                });
+                await Eventually.ReadAsync(
+                    () =>
+                    {
+                        NotePaid();
+                        var uploaded = objects.List("chains/").Except(before).Count();
+                        return Task.FromResult(new { uploaded, payers.Paid, run.HasEnded, run.Output, Rival = rival.Output });
+                    },
+                    seen => seen.Output.Length > 0 || seen.uploaded >= uploads);
                 Assert.False(run.HasEnded || rival.HasEnded, run.Output + rival.Output);
                 await run.KillAsync();
             }
