@@ -20,7 +20,8 @@ internal sealed class Lull(Func<Request, Task<Answer>> sendAsync)
             await sendAsync(new Request("PUT", "/v1/ledgers/" + ledger)).Is(201);
         }
 
-        await Eventually.ReadAsync(ReadStatusAsync, status => status.At("sleep.asleep").SequenceEqual(["1"]));
+        // The status has no "sleep" until its silo knows the versions of the others.
+        await Eventually.ReadAsync(ReadStatusAsync, status => status.Json.TryGetProperty("sleep", out _) && status["sleep.asleep"] == "1");
     }
 
     public async Task<Answer> SendAsync(Request request)
