@@ -20,7 +20,7 @@ internal static class AnswerBugs
         new()
         {
             Name = "answered-before-chosen",
-            Checker = NoCrash,
+            Checker = AcknowledgedOnce,
             MaxSeeds = 20,
             IsClassic = true,
             Harm = "Commands are answered when their block is made, and the block can still lose.",
