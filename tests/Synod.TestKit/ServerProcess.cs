@@ -82,6 +82,10 @@ internal sealed partial class ServerProcess : IAsyncDisposable
     /// <summary>Starts any program, and waits for nothing.</summary>
     public static ServerProcess Start(ProcessStartInfo start)
     {
+        // A "synod serve" that ran in this process has set these for itself. A silo that inherited them would run its continuations on
+        // its only socket thread, where a read of the index's blobs waits for that same thread.
+        start.Environment.Remove("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS");
+        start.Environment.Remove("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT");
         (start.RedirectStandardOutput, start.RedirectStandardError) = (true, true);
         return new ServerProcess(start);
     }

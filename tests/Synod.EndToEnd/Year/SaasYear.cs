@@ -98,7 +98,12 @@ internal sealed partial class SaasYear : IAsyncDisposable
 
         // One of these is the oldest ledger, which never sleeps.
         await Parallel.ForEachAsync(Idle, new ParallelOptions { MaxDegreeOfParallelism = 8 }, async (name, _) =>
-            Assert.InRange((await _deployment.CreateAsync(name, "")).Status, 200, 201));
+        {
+            Assert.InRange((await _deployment.CreateAsync(name, "")).Status, 200, 201);
+
+            // A ledger gets its first block when it first wakes. The replica would wake it at any time, also between two backups.
+            await new Bank(_deployment, name, null).GetAsync("").Is(200);
+        });
         await SignUpAsync("large", isLarge: true);
         await SignUpAsync("large-leaver", isLarge: true);
         await SignUpAsync("leaver");
