@@ -106,7 +106,20 @@ internal sealed class ScratchStore(string parent) : SiloStore
         }
     }
 
-    private static string NameOf(string id) => $"synod-rehearsal-{id}@{Environment.UserName}";
+    private static string NameOf(string id) => $"synod-rehearsal-{id}@{UserName()}";
+
+    private static string UserName()
+    {
+        try
+        {
+            return Environment.UserName;
+        }
+        catch (IOException)
+        {
+            // A container may have no /etc/passwd. A user that the file does not list has the empty name too.
+            return "";
+        }
+    }
 
     private static SafeFileHandle Lock(string root, FileMode mode) =>
         File.OpenHandle(Path.Combine(root, LockName), mode, FileAccess.ReadWrite, FileShare.None);
