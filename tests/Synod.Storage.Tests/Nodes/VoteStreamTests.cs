@@ -139,6 +139,7 @@ public sealed class VoteStreamTests : IAsyncLifetime
     public async Task A_stream_that_has_been_silent_for_a_period_gets_no_votes()
     {
         var stream = await OpenAsync();
+        Assert.Equal(HttpStatusCode.OK, (await stream.TrySend(Votes("1"))!).Status);
 
         _time.Advance(VoteStream.Period);
 
@@ -150,11 +151,12 @@ public sealed class VoteStreamTests : IAsyncLifetime
     public async Task A_stream_closes_with_its_link()
     {
         var stream = await OpenAsync();
+        Assert.Equal(HttpStatusCode.OK, (await stream.TrySend(Votes("1"))!).Status);
 
         _link.Dispose();
 
-        Assert.NotEqual(HttpStatusCode.OK, stream.TrySend(Votes("1")) is { } sent ? (await sent).Status : default);
-        Assert.Equal(0, await CountStoredAsync());
+        Assert.NotEqual(HttpStatusCode.OK, stream.TrySend(Votes("2")) is { } sent ? (await sent).Status : default);
+        Assert.Equal(1, await CountStoredAsync());
     }
 
     [Fact]
