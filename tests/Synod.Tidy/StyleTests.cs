@@ -15,11 +15,15 @@ public partial class StyleTests
 
     // Analyzer and style rules are errors of the build that ran before this test. What is left to the formatter is white
     // space, file ends and character sets, for which it need not load the solution; and the order of imports, below.
-    [Fact]
+    // It follows every link in its folder, and Wine's prefix in artifacts/ has one to the root of the file system.
+    [Theory]
     [Trait("Tier", "Thorough")]
-    public void The_formatter_has_nothing_to_change()
+    [InlineData("src")]
+    [InlineData("tests")]
+    [InlineData("samples")]
+    public void The_formatter_has_nothing_to_change(string folder)
     {
-        var (exitCode, output) = Repository.Run("dotnet", "format", "whitespace", "--folder", ".", "--verify-no-changes");
+        var (exitCode, output) = Repository.Run("dotnet", "format", "whitespace", "--folder", folder, "--verify-no-changes");
 
         Assert.True(exitCode == 0, output);
     }
