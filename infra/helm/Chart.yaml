@@ -2,5 +2,5 @@ apiVersion: v2
 name: synod
 description: A verifiable double-entry ledger, on one node or on three.
 type: application
-version: 1.6.0
-appVersion: 1.6.0
+version: 1.7.0
+appVersion: 1.7.0
