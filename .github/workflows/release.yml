@@ -13,10 +13,10 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
         with:
-          global-json-file: global.json
+          dotnet-version: 10.0.x
       - name: The tag is the version
         run: test "$GITHUB_REF_NAME" = "v$(dotnet msbuild src/Synod.Cli -getProperty:Version)"
       - run: sh infra/programs.sh
@@ -25,11 +25,11 @@ jobs:
         working-directory: clients
       - run: python3 -m pip wheel --no-deps --wheel-dir artifacts/packages ./clients/python
       - run: helm package infra/helm --destination artifacts/packages
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: programs
           path: artifacts/programs
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: packages
           path: artifacts/packages
@@ -47,7 +47,7 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 10
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           name: programs
       - shell: bash
@@ -67,11 +67,11 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - run: docker build --tag "synod:${GITHUB_REF_NAME#v}" .
       - run: docker compose up --wait && docker compose exec -T server synod status
       - run: docker save "synod:${GITHUB_REF_NAME#v}" | gzip >synod-image-${{ matrix.processor }}.tar.gz
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: image-${{ matrix.processor }}
           path: synod-image-*.tar.gz

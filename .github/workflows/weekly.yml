@@ -16,10 +16,10 @@ jobs:
     outputs:
       simulations: ${{ steps.list.outputs.simulations }}
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
         with:
-          global-json-file: global.json
+          dotnet-version: 10.0.x
       - run: dotnet build tests/Synod.Simulation
       - id: list
         run: |
@@ -35,20 +35,20 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
         with:
-          global-json-file: global.json
+          dotnet-version: 10.0.x
       - run: dotnet run -c Release --project tests/Synod.Simulation -- --minutes 60 --quiet ${{ matrix.simulation }}
 
   seeded-bugs:
     runs-on: ubuntu-latest
     timeout-minutes: 300
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
         with:
-          global-json-file: global.json
+          dotnet-version: 10.0.x
       - run: dotnet run -c Release --project tests/Synod.Simulation -- --bug all
 
   properties:
@@ -57,8 +57,8 @@ jobs:
     env:
       PROPERTY_SEED: ${{ github.run_id }}
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
         with:
-          global-json-file: global.json
+          dotnet-version: 10.0.x
       - run: dotnet test tests/Synod.Core.Tests
