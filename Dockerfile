@@ -1,9 +1,11 @@
 FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
 WORKDIR /source
 COPY . .
+# A composite program starts faster, but its build may outlast the 20 minutes that azd allows.
+ARG COMPOSITE=false
 # SQLite stays beside the program. So nothing is unpacked at a start, and the file system may be read-only.
 RUN dotnet publish src/Synod.Cli -c Release --use-current-runtime -p:PublishProfile=SingleFile -p:RunAnalyzers=false \
-    -p:IncludeNativeLibrariesForSelfExtract=false -o /publish
+    -p:IncludeNativeLibrariesForSelfExtract=false -p:PublishReadyToRunComposite=$COMPOSITE -o /publish
 
 FROM mcr.microsoft.com/dotnet/runtime-deps:10.0
 WORKDIR /app

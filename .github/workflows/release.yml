@@ -62,13 +62,14 @@ jobs:
     strategy:
       matrix:
         include:
-          - { os: ubuntu-latest, processor: x64 }
-          - { os: ubuntu-24.04-arm, processor: arm64 }
+          - { os: ubuntu-latest, processor: x64, composite: true }
+          - { os: ubuntu-24.04-arm, processor: arm64, composite: false }
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 30
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
-      - run: docker build --tag "synod:${GITHUB_REF_NAME#v}" .
+      - run: docker build --build-arg COMPOSITE=${{ matrix.composite }} --tag "synod:${GITHUB_REF_NAME#v}" .
+      - run: docker compose build --build-arg COMPOSITE=${{ matrix.composite }}
       - run: docker compose up --wait && docker compose exec -T server synod status
       - run: docker save "synod:${GITHUB_REF_NAME#v}" | gzip >synod-image-${{ matrix.processor }}.tar.gz
       - uses: actions/upload-artifact@v6

@@ -191,6 +191,10 @@ public class DeploymentTests
     }
 
     [Fact]
+    public void The_image_is_no_composite_by_default_since_azd_limits_the_time_of_its_build() =>
+        Assert.Matches(@"(?s)ARG (\w+)=false\n.*-p:PublishReadyToRunComposite=\$\1 ", Repository.Read("Dockerfile"));
+
+    [Fact]
     public void The_image_is_built_from_all_that_a_build_reads()
     {
         var letThrough = Find(Repository.Read(".dockerignore"), @"^!(\S+)$");
