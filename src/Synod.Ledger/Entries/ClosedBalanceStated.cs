@@ -17,20 +17,3 @@ public sealed record ClosedBalanceStated(
     /// <summary>The balance on the account's normal side.</summary>
     public BigInteger Balance => new Totals(Debits, Credits, Amount.Zero, Amount.Zero).Balance(NormalSide);
 }
-
-/// <content>The bytes of a closed balance.</content>
-public static partial class EntryCodec
-{
-    private static void Write(ref ByteWriter writer, ClosedBalanceStated stated)
-    {
-        writer.Name(stated.Id.AsSpan());
-        writer.Name(stated.Asset.Value);
-        writer.Side(stated.NormalSide);
-        writer.Time(stated.Before);
-        writer.Amount(stated.Debits);
-        writer.Amount(stated.Credits);
-    }
-
-    private static ClosedBalanceStated ReadClosedBalanceStated(ref ByteReader reader, Timestamp time) =>
-        new(time, reader.AccountId(), reader.Asset(), reader.Side(), reader.Time(), reader.Amount(), reader.Amount());
-}

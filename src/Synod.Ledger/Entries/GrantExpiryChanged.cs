@@ -18,39 +18,3 @@ public sealed record GrantExpiryChanged(Timestamp Timestamp, TransactionId Id, T
 /// <param name="OriginalExpiresAt">The expiry that it was given with.</param>
 /// <param name="Giver">The account that it debited.</param>
 public readonly record struct ChangedGrant(AccountId Holder, Timestamp OriginalExpiresAt, AccountId Giver);
-
-/// <content>Changes of expiries.</content>
-public static partial class EntryCodec
-{
-    private static void Write(ref ByteWriter writer, GrantExpiryChanged changed)
-    {
-        if (!changed.IsValid)
-        {
-            throw new ArgumentException($"There is no encoding of it: {GrantExpiryChanged.Rule}.", nameof(changed));
-        }
-
-        writer.Name(changed.Id.AsSpan());
-        writer.Time(changed.ExpiresAt);
-        writer.U16(changed.Grants.Count);
-        foreach (var (holder, original, giver) in changed.Grants)
-        {
-            writer.Name(holder.AsSpan());
-            writer.Time(original);
-            writer.Name(giver.AsSpan());
-        }
-    }
-
-    private static GrantExpiryChanged ReadGrantExpiryChanged(ref ByteReader reader, Timestamp time)
-    {
-        var id = reader.TransactionId();
-        var expiry = reader.Time();
-        var grants = new ChangedGrant[reader.U16()];
-        for (var i = 0; i < grants.Length; i++)
-        {
-            grants[i] = new ChangedGrant(reader.AccountId(), reader.Time(), reader.AccountId());
-        }
-
-        var changed = new GrantExpiryChanged(time, id, expiry, new ValueList<ChangedGrant>(grants));
-        return changed.IsValid ? changed : throw reader.Fault(GrantExpiryChanged.Rule);
-    }
-}
