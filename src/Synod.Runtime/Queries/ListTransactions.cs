@@ -25,5 +25,5 @@ public sealed record ListTransactions(TransactionFilter Filter, ChainPlace? Afte
         TransactionList.Merge(await ledger.AskEachAsync(this, cancellationToken), isByDate: Filter.Dates is not null, Limit);
 
     internal override ValueTask<TransactionList> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>
-        shard.ListTransactionsAsync(Filter with { PartOf = PartOf }, After, Limit, cancellationToken);
+        new TransactionLists(shard).ListAsync(Filter with { PartOf = PartOf }, After, Limit, cancellationToken);
 }

@@ -79,7 +79,7 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
     }
 
     internal override ValueTask<ShardSums> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>
-        shard.SumAccountsAsync(Filter.Matching(Match), cancellationToken);
+        shard.Sums.SumAccountsAsync(Filter.Matching(Match), cancellationToken);
 
     /// <returns>The sums of each shard, and the position from which its legs may need a correction; null for around the cut.</returns>
     private async Task<(ShardSums[] Sums, ulong[]? From)> SumShardsAsync(LedgerShards ledger, CancellationToken cancellationToken)
@@ -176,7 +176,7 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
 internal sealed record MeasureShard(TimeSpan Pause) : ShardQuestion<ShardSize>
 {
     internal override ValueTask<ShardSize> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>
-        shard.MeasureAsync(Pause, cancellationToken);
+        shard.Sums.MeasureAsync(Pause, cancellationToken);
 }
 
 /// <summary>Asks a shard for its sums, which is step 2 of sums of one instant. The answer is null if the shard has grown.</summary>
@@ -189,7 +189,7 @@ internal sealed record SumIfUnchanged(SumFilter Filter, ShardSize Size, string? 
     public override bool IsLong => true;
 
     internal override ValueTask<ShardSums?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>
-        shard.SumIfUnchangedAsync(Filter.Matching(Match), Size, cancellationToken);
+        shard.Sums.SumIfUnchangedAsync(Filter.Matching(Match), Size, cancellationToken);
 }
 
 /// <summary>Selects the given transactions that are pending in a shard, their home, and have no posted part.</summary>

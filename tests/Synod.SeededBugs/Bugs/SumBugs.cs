@@ -6,7 +6,7 @@ namespace Synod.SeededBugs;
 internal static class SumBugs
 {
     private const string Reader = "Synod.Runtime.SumAccounts";
-    private const string ShardReads = "Synod.Runtime.ShardReads";
+    private const string AccountSums = "Synod.Runtime.AccountSums";
     private const string Pauses = "Synod.Runtime.ShardPauses";
 
     public static IReadOnlyList<SeededBug> All { get; } =
@@ -19,8 +19,8 @@ internal static class SumBugs
             Harm = "A shard that has grown since step 1 is added up all the same, and a payment counts without the one before it.",
             Edits =
             [
-                new(ShardReads, "cut.Moment.Size == size.Entries", "cut.Moment.Size >= size.Entries"),
-                new(ShardReads, "expected.Entries == s.TreeSize", "expected.Entries <= s.TreeSize"),
+                new(AccountSums, "cut.Moment.Size == size.Entries", "cut.Moment.Size >= size.Entries"),
+                new(AccountSums, "expected.Entries == s.TreeSize", "expected.Entries <= s.TreeSize"),
             ],
         },
         new()
@@ -32,9 +32,9 @@ internal static class SumBugs
             Edits =
             [
                 new(
-                    ShardReads,
-                    "await ReadyAsync(ReadConsistency.Strong, cancellationToken);\n        var cut",
-                    "await ReadyAsync(ReadConsistency.Local, cancellationToken);\n        var cut"),
+                    AccountSums,
+                    "await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);\n        var cut",
+                    "await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);\n        var cut"),
             ],
         },
         new()

@@ -52,7 +52,7 @@ public sealed class TotalsCopy
     }
 
     /// <summary>Adds the accounts up.</summary>
-    public void AddTo(AccountSums sums)
+    public void AddTo(AccountSumsBuilder sums)
     {
         var row = 0;
         foreach (var part in _places)

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Synod.Runtime;
 
 /// <summary>
@@ -29,7 +31,7 @@ internal sealed record FindCutLegs(ulong[] Sizes, ulong? From = null, ulong? Bef
 
         // Only the matching legs are kept in memory: there may be hundreds of thousands of others.
         var legs = new List<PostedLeg>();
-        await foreach (var leg in shard.LegsAsync(first, last, end, cancellationToken))
+        await foreach (var leg in LegsAsync(shard.Blocks, first, last, end, cancellationToken))
         {
             if (leg.Position >= From.GetValueOrDefault() && IsSeparated(leg, size))
             {
@@ -45,5 +47,51 @@ internal sealed record FindCutLegs(ulong[] Sizes, ulong? From = null, ulong? Bef
         var isPostedBeforeCut = leg.Position < size;
         var isDecidedBeforeCut = leg.Decision < Sizes[leg.Home];
         return isPostedBeforeCut != isDecidedBeforeCut;
+    }
+
+    /// <summary>The legs that a range of blocks has posted for other shards' decisions.</summary>
+    /// <param name="first">The height of the first block.</param>
+    /// <param name="last">The height of the last block.</param>
+    /// <param name="end">Only legs posted before this position in the tree.</param>
+    /// <param name="cancellationToken">Stops the reading.</param>
+    private static async IAsyncEnumerable<PostedLeg> LegsAsync(
+        ChosenBlocks blocks, ulong first, ulong last, ulong end, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        // A leg is mostly prepared some blocks before it is posted.
+        var held = new Dictionary<ulong, (int Home, ValueList<Asset> Assets)>();
+        for (var height = first; height <= last && await blocks.AtAsync(height, cancellationToken) is { } block; height++)
+        {
+            var position = block.Row.FirstIndex;
+            for (var i = 0; i < block.Row.EntryCount && position < end; i++, position++)
+            {
+                switch (block.Block.IsPosting(i) ? null : block.Block.EntryAt(i))
+                {
+                    case TransactionPrepared prepared:
+                        held.Add(position, (prepared.Home, prepared.Assets));
+                        break;
+                    case HoldReleased released:
+                        held.Remove(released.Position);
+                        break;
+                    case HoldCommitted committed:
+                        if (!held.Remove(committed.Position, out var leg))
+                        {
+                            var before = await blocks.OfEntryAsync(committed.Position, cancellationToken);
+                            if (before.Entry(committed.Position) is TransactionPrepared prepared)
+                            {
+                                leg = (prepared.Home, prepared.Assets);
+                            }
+                        }
+
+                        yield return new PostedLeg(
+                            position, leg.Home, committed.Decision.Position, committed.Transfers, leg.Assets, committed.EffectiveAt);
+                        break;
+                }
+            }
+
+            if (block.Row.FirstIndex >= end)
+            {
+                yield break;
+            }
+        }
     }
 }

@@ -10,7 +10,7 @@ internal sealed partial class ShardReads
     /// <param name="before">Only entries before this position.</param>
     /// <param name="size">The size of the tree that is read.</param>
     /// <param name="cancellationToken">Stops the reading.</param>
-    private async IAsyncEnumerable<ulong> CapturesAsync(
+    public async IAsyncEnumerable<ulong> CapturesAsync(
         TransactionId pending, ulong before, ulong size, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         if (await PlaceOfAsync(pending, cancellationToken) is not { } place)
@@ -33,21 +33,25 @@ internal sealed partial class ShardReads
         }
     }
 
-    /// <summary>The entries of a transaction's captures, newest first; null if there are too many to sort.</summary>
-    private async ValueTask<IReadOnlyList<ulong>?> FewCapturesAsync(TransactionId pending, ulong size, CancellationToken cancellationToken)
+    /// <summary>The positions of a transaction's newest capture and of its newest refund; null for none.</summary>
+    public async ValueTask<ulong?[]> NewestChildrenAsync(ulong creation, CancellationToken cancellationToken)
     {
-        var captures = new List<ulong>();
-        await foreach (var capture in CapturesAsync(pending, size, size, cancellationToken))
+        if ((await _blocks.OfEntryAsync(creation, cancellationToken)).Entry(creation) is not TransactionEntry { Id: var id })
         {
-            if (captures.Count == MaxSorted)
-            {
-                return null;
-            }
-
-            captures.Add(capture);
+            return [];
         }
 
-        return captures;
+        // Reads the state first and the index second, so that a reservation that ends between the two reads is not missed.
+        var capture = _chain.Read(s => s.TryGetPending(id, out var open) ? open.LastCapture : null);
+        var place = await PlaceOfAsync(id, cancellationToken);
+        if (place?.Resolution is { } end)
+        {
+            // The last capture is itself the end of its reservation.
+            var entry = (await _blocks.OfEntryAsync(end, cancellationToken)).Entry(end);
+            capture = entry is TransactionEntry ? end : entry.Additions?.Capture?.Previous;
+        }
+
+        return [capture, place?.ReversedBy];
     }
 
     /// <summary>The amount that each transfer still reserved at a size of the tree, at which the transaction was pending.</summary>

@@ -6,10 +6,10 @@ namespace Synod.Runtime;
 internal sealed partial class ShardReads
 {
     // After this many dated entries in a row, the index is asked for the next undated one.
-    private const int MaxPassed = 100;
+    public const int MaxPassed = 100;
 
     // The index has one correction of this "account" for each posting that was given a date.
-    private static readonly AccountRef AllDated = new(default, Correction.OfNoAccount);
+    public static readonly AccountRef AllDated = new(default, Correction.OfNoAccount);
 
     /// <summary>
     /// Several accounts with the totals of the postings effective before a date; null for one that does not exist.
@@ -127,7 +127,7 @@ internal sealed partial class ShardReads
     /// <summary>
     /// The position in the tree that separates the entries recorded before a place in the order of dates from later ones.
     /// </summary>
-    private async ValueTask<ulong> RecordedBeforeAsync(DatedPlace place, ulong size, CancellationToken cancellationToken)
+    public async ValueTask<ulong> RecordedBeforeAsync(DatedPlace place, ulong size, CancellationToken cancellationToken)
     {
         if (await _chain.Index.BlockAtAsync(Key, place.Time, cancellationToken) is not { } row)
         {
@@ -174,7 +174,7 @@ internal sealed partial class ShardReads
     /// Skips backwards over the dated entries that directly precede a position, and returns the new position. Imports consist mostly of
     /// such entries.
     /// </summary>
-    private async ValueTask<ulong> PassDatedAsync(ulong end, CancellationToken cancellationToken)
+    public async ValueTask<ulong> PassDatedAsync(ulong end, CancellationToken cancellationToken)
     {
         var low = 0UL;
         var high = end;
@@ -201,7 +201,7 @@ internal sealed partial class ShardReads
     }
 
     /// <summary>Merges two lists of places that have the same order.</summary>
-    private static async IAsyncEnumerable<DatedPlace> MergeAsync(
+    public static async IAsyncEnumerable<DatedPlace> MergeAsync(
         IAsyncEnumerable<DatedPlace> one, IAsyncEnumerable<DatedPlace> other, bool isOldestFirst,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {

@@ -47,7 +47,7 @@ internal sealed partial class ShardReads
     /// <param name="seen">The newest block when the reading began.</param>
     /// <param name="size">The size of the tree after it.</param>
     /// <param name="cancellationToken">Stops the reading.</param>
-    private async ValueTask<TransactionView> ViewAsync(
+    public async ValueTask<TransactionView> ViewAsync(
         TransactionPlace place, Seen seen, ulong size, CancellationToken cancellationToken)
     {
         // The index may have a newer block than this read has seen. If that block changed the transaction, the answer names it.
@@ -162,5 +162,13 @@ internal sealed partial class ShardReads
         }
 
         return new ValueList<Asset>([.. here.Select(asset => asset.GetValueOrDefault())]);
+    }
+
+    // The last entry of a block names the authors of the others.
+    public async ValueTask<AuthorId> AuthorOfAsync(BlockRow row, ulong entry, CancellationToken cancellationToken)
+    {
+        var last = EndOf(row) - 1;
+        var block = await _blocks.OfEntryAsync(last, cancellationToken);
+        return block.Entry(last) is AuthorsNamed named ? named.AuthorOf((int)(entry - row.FirstIndex)) : AuthorId.None;
     }
 }

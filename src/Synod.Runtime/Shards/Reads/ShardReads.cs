@@ -1,28 +1,41 @@
-using System.Diagnostics.CodeAnalysis;
-
 namespace Synod.Runtime;
 
 /// <summary>
 /// Answers a shard's reads concurrently with its loop, from the state between two blocks, the index and the acceptors' blocks. The index is
 /// written first, so it has every block of the state.
 /// </summary>
-[SuppressMessage("Reliability", "CA1001", Justification = "As long as the shard lives; no wait handle of the semaphores is used.")]
-internal sealed partial class ShardReads(
-    ShardKey key, ShardChain chain, ChosenBlocks blocks, EarlierTransactions known, ILeadership leadership, ShardPauses pauses,
-    TimeProvider time)
+internal sealed partial class ShardReads
 {
     /// <summary>The most accounts or entries that one request looks at; the next page goes on from there.</summary>
     public const int MaxLookedAt = 10_000;
 
-    private readonly ShardChain _chain = chain;
-    private readonly ChosenBlocks _blocks = blocks;
-    private readonly EarlierTransactions _earlier = known;
-    private readonly ILeadership _leadership = leadership;
-    private readonly ShardPauses _pauses = pauses;
-    private readonly TimeProvider _time = time;
+    private readonly ShardChain _chain;
+    private readonly ChosenBlocks _blocks;
+    private readonly EarlierTransactions _earlier;
+    private readonly ILeadership _leadership;
+    private readonly TimeProvider _time;
+
+    public ShardReads(
+        ShardKey key, ShardChain chain, ChosenBlocks blocks, EarlierTransactions earlier, ILeadership leadership, ShardPauses pauses,
+        TimeProvider time)
+    {
+        Key = key;
+        _chain = chain;
+        _blocks = blocks;
+        _earlier = earlier;
+        _leadership = leadership;
+        _time = time;
+        Sums = new AccountSums(this, leadership, pauses);
+    }
 
     /// <summary>Which shard.</summary>
-    public ShardKey Key => key;
+    public ShardKey Key { get; }
+
+    /// <summary>The sums of the shard's accounts.</summary>
+    public AccountSums Sums { get; }
+
+    /// <summary>The chain's index.</summary>
+    public TrailingIndex Index => _chain.Index;
 
     /// <summary>The chain's blocks.</summary>
     public ChosenBlocks Blocks => _blocks;
@@ -112,7 +125,12 @@ internal sealed partial class ShardReads(
     public ValueTask<(ulong Slot, Proofs.Hash256 Hash)> MoveAsync(int revision, int set, CancellationToken cancellationToken) =>
         _leadership.MoveAsync(revision, set, cancellationToken);
 
-    private static ulong EndOf(BlockRow block) => block.FirstIndex + (ulong)block.EntryCount;
+    /// <summary>The size of the tree after a block.</summary>
+    public static ulong EndOf(BlockRow block) => block.FirstIndex + (ulong)block.EntryCount;
+
+    /// <summary>The height of an entry's block; that of the next block for a future entry.</summary>
+    public async ValueTask<ulong> HeightOfAsync(ulong entry, CancellationToken cancellationToken) =>
+        (await _chain.Index.BlockOfEntryAsync(Key, entry, cancellationToken))?.Height ?? _chain.Read(s => s.Height) + 1;
 }
 
 /// <summary>The interface between readers and a shard's leader: whether the shard answers, and whether its state is current.</summary>

@@ -1,11 +1,13 @@
-using System.Runtime.CompilerServices;
+using System.Diagnostics.CodeAnalysis;
 
 namespace Synod.Runtime;
 
-/// <content> One shard's part of the sums over several shards (docs/internals/cross-shard.md, "Sums"). A sum of the past asks the index for
-/// each account, and is then cached. Memory stays small, regardless of the number of accounts and of concurrent callers
-/// (docs/internals/architecture.md, "Reads"). </content>
-internal sealed partial class ShardReads
+/// <summary>
+/// One shard's part of the sums over several shards (docs/internals/cross-shard.md, "Sums"). A sum of the past asks the index for each
+/// account, and is then cached. Memory stays small, regardless of the number of accounts and of concurrent callers.
+/// </summary>
+[SuppressMessage("Reliability", "CA1001", Justification = "As long as the shard lives; no wait handle of the semaphores is used.")]
+internal sealed class AccountSums(ShardReads shard, ILeadership leadership, ShardPauses pauses)
 {
     // The index is asked for this many accounts at a time, some 200 bytes each. Larger questions run one at a time.
     private const int AccountsAtOnce = 4_096;
@@ -17,7 +19,7 @@ internal sealed partial class ShardReads
     /// <summary>Adds up accounts after one block.</summary>
     public async ValueTask<ShardSums> SumAccountsAsync(SumFilter filter, CancellationToken cancellationToken)
     {
-        await ReadyAsync(ReadConsistency.Strong, cancellationToken);
+        await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
         if (filter is { EffectiveFrom: not null } or { At: null, EffectiveBefore: null })
         {
             var cut = await CutAsync(filter, expected: null, cancellationToken);
@@ -32,16 +34,16 @@ internal sealed partial class ShardReads
     /// <param name="cancellationToken">Stops the wait.</param>
     public async ValueTask<ShardSize> MeasureAsync(TimeSpan pause, CancellationToken cancellationToken)
     {
-        _leadership.ThrowIfUnreadable();
-        var number = pause > TimeSpan.Zero ? _pauses.Begin(pause) : ShardPauses.None;
-        await _leadership.ConfirmAsync(cancellationToken);
-        return new ShardSize(_chain.Read(s => s.TreeSize), number);
+        leadership.ThrowIfUnreadable();
+        var number = pause > TimeSpan.Zero ? pauses.Begin(pause) : ShardPauses.None;
+        await leadership.ConfirmAsync(cancellationToken);
+        return new ShardSize(shard.Read(s => s.TreeSize), number);
     }
 
     /// <summary>Step 2 of sums of one instant: ends the pause of step 1, and adds up accounts. Null if the shard has grown since.</summary>
     public async ValueTask<ShardSums?> SumIfUnchangedAsync(SumFilter filter, ShardSize size, CancellationToken cancellationToken)
     {
-        await ReadyAsync(ReadConsistency.Strong, cancellationToken);
+        await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
         var cut = await CutAsync(filter, size, cancellationToken);
         return cut.Moment.Size == size.Entries ? await SumAsync(filter, cut, cancellationToken) : null;
     }
@@ -52,7 +54,7 @@ internal sealed partial class ShardReads
     /// <param name="cancellationToken">Stops the wait for other readers.</param>
     private async ValueTask<Cut> CutAsync(SumFilter filter, ShardSize? expected, CancellationToken cancellationToken)
     {
-        var (_, time, accounts) = _chain.Read(Moment.Of);
+        var (_, time, accounts) = shard.Read(Moment.Of);
         var usesTotals = filter.EffectiveBefore is not { } end || (filter.EffectiveFrom is not null && time < end);
         if (!usesTotals || accounts.CountOf(filter.Prefix) <= AccountsAtOnce)
         {
@@ -72,12 +74,12 @@ internal sealed partial class ShardReads
         Cut CutNow()
         {
             var byId = usesTotals ? accounts.ById() : null;
-            var (moment, copy) = _chain.Read(s =>
+            var (moment, copy) = shard.Read(s =>
             {
                 var hasExpectedSize = expected is null || expected.Entries == s.TreeSize;
                 return (Moment.Of(s), byId is not null && hasExpectedSize ? new TotalsCopy(s, byId, filter.Prefix) : null);
             });
-            _pauses.End(expected?.Pause ?? ShardPauses.None);
+            pauses.End(expected?.Pause ?? ShardPauses.None);
             if (copy is null)
             {
                 return new Cut(moment, Newest: null);
@@ -141,7 +143,7 @@ internal sealed partial class ShardReads
             return kept;
         }
 
-        if (_chain.Read(s => s.AccountNames).CountOf(filter.Prefix) <= AccountsAtOnce)
+        if (shard.Read(s => s.AccountNames).CountOf(filter.Prefix) <= AccountsAtOnce)
         {
             return await LookUpAsync(filter, Now(), cancellationToken);
         }
@@ -149,7 +151,7 @@ internal sealed partial class ShardReads
         await _lookingUp.WaitAsync(cancellationToken);
         return await LookUpInTurnAsync().WaitAsync(cancellationToken);
 
-        Moment Now() => moment ?? _chain.Read(Moment.Of);
+        Moment Now() => moment ?? shard.Read(Moment.Of);
 
         // Without the caller's token: if the caller times out, its retry finds the sum in the cache.
         async Task<ShardSums> LookUpInTurnAsync()
@@ -205,11 +207,11 @@ internal sealed partial class ShardReads
     private async ValueTask<ShardSums> LookUpRecordedAsync(SumFilter filter, Timestamp time, CancellationToken cancellationToken)
     {
         // Checked first: if the time is past, the block found below is the last one up to that time.
-        var isPast = _chain.Read(s => time <= s.HeadTimestamp);
-        var end = await _chain.Index.BlockAtAsync(Key, time, cancellationToken) is { } block ? EndOf(block) : 0;
-        var accounts = _chain.Read(s => s.AccountNames);
+        var isPast = shard.Read(s => time <= s.HeadTimestamp);
+        var end = await shard.Index.BlockAtAsync(shard.Key, time, cancellationToken) is { } block ? ShardReads.EndOf(block) : 0;
+        var accounts = shard.Read(s => s.AccountNames);
         var sums = new ShardSums(end, await AddUpAsync(
-            filter, accounts, accounts.CountBefore(end), some => _chain.Index.TotalsAsync(Key, some, end, cancellationToken)));
+            filter, accounts, accounts.CountBefore(end), some => shard.Index.TotalsAsync(shard.Key, some, end, cancellationToken)));
         if (isPast)
         {
             _sumCache.Keep(filter, new CachedSum(sums, Accounts: 0, Dated: 0), accounts.Count);
@@ -223,7 +225,7 @@ internal sealed partial class ShardReads
     {
         var place = new DatedPlace(date, 0);
         var (size, time, accounts) = moment;
-        var recorded = await RecordedBeforeAsync(place, size, cancellationToken);
+        var recorded = await shard.RecordedBeforeAsync(place, size, cancellationToken);
         var sums = new ShardSums(size, await AddUpAsync(filter, accounts, accounts.Count, TotalsBeforeAsync));
         if (date <= time)
         {
@@ -235,8 +237,8 @@ internal sealed partial class ShardReads
 
         async ValueTask<IReadOnlyList<Totals>> TotalsBeforeAsync(IReadOnlyList<AccountRef> some)
         {
-            var totals = await _chain.Index.TotalsAsync(Key, some, recorded, cancellationToken);
-            var corrections = await _chain.Index.SumCorrectionsAsync(Key, some, place, size, cancellationToken);
+            var totals = await shard.Index.TotalsAsync(shard.Key, some, recorded, cancellationToken);
+            var corrections = await shard.Index.SumCorrectionsAsync(shard.Key, some, place, size, cancellationToken);
             return [.. totals.Zip(corrections, (total, correction) => correction.Correct(total))];
         }
     }
@@ -255,7 +257,7 @@ internal sealed partial class ShardReads
         foreach (var places in meant.Chunk(AccountsAtOnce).TakeWhile(_ => !sums.IsTooMany))
         {
             // The shard may have ended since.
-            _leadership.ThrowIfUnreadable();
+            leadership.ThrowIfUnreadable();
             var totals = await totalsOf([.. places.Select(place => new AccountRef(accounts.IdAt(place), place))]);
             for (var i = 0; i < places.Length; i++)
             {
@@ -266,61 +268,14 @@ internal sealed partial class ShardReads
         return sums.ToList();
     }
 
-    private static AccountSums NewSums(SumFilter filter) =>
+    private static AccountSumsBuilder NewSums(SumFilter filter) =>
         new(filter.Parts, filter.MostSums) { Under = filter.Under, Match = IdPattern.Of(filter.Match) };
 
     /// <summary>How many postings are effective before a date and were recorded at another time.</summary>
-    private async ValueTask<UInt128> DatedBeforeAsync(Timestamp date, ulong size, CancellationToken cancellationToken) =>
-        (await _chain.Index.CorrectionsAsync(Key, AllDated, new DatedPlace(date, 0), size, limit: 0, cancellationToken)).Debits;
-
-    /// <summary>The height of an entry's block; that of the next block for a future entry.</summary>
-    public async ValueTask<ulong> HeightOfAsync(ulong entry, CancellationToken cancellationToken) =>
-        (await _chain.Index.BlockOfEntryAsync(Key, entry, cancellationToken))?.Height ?? _chain.Read(s => s.Height) + 1;
-
-    /// <summary>The legs that a range of blocks has posted for other shards' decisions.</summary>
-    /// <param name="first">The height of the first block.</param>
-    /// <param name="last">The height of the last block.</param>
-    /// <param name="end">Only legs posted before this position in the tree.</param>
-    /// <param name="cancellationToken">Stops the reading.</param>
-    public async IAsyncEnumerable<PostedLeg> LegsAsync(
-        ulong first, ulong last, ulong end, [EnumeratorCancellation] CancellationToken cancellationToken)
+    private async ValueTask<UInt128> DatedBeforeAsync(Timestamp date, ulong size, CancellationToken cancellationToken)
     {
-        // A leg is mostly prepared some blocks before it is posted.
-        var held = new Dictionary<ulong, (int Home, ValueList<Asset> Assets)>();
-        for (var height = first; height <= last && await _blocks.AtAsync(height, cancellationToken) is { } block; height++)
-        {
-            var position = block.Row.FirstIndex;
-            for (var i = 0; i < block.Row.EntryCount && position < end; i++, position++)
-            {
-                switch (block.Block.IsPosting(i) ? null : block.Block.EntryAt(i))
-                {
-                    case TransactionPrepared prepared:
-                        held.Add(position, (prepared.Home, prepared.Assets));
-                        break;
-                    case HoldReleased released:
-                        held.Remove(released.Position);
-                        break;
-                    case HoldCommitted committed:
-                        if (!held.Remove(committed.Position, out var leg))
-                        {
-                            var before = await _blocks.OfEntryAsync(committed.Position, cancellationToken);
-                            if (before.Entry(committed.Position) is TransactionPrepared prepared)
-                            {
-                                leg = (prepared.Home, prepared.Assets);
-                            }
-                        }
-
-                        yield return new PostedLeg(
-                            position, leg.Home, committed.Decision.Position, committed.Transfers, leg.Assets, committed.EffectiveAt);
-                        break;
-                }
-            }
-
-            if (block.Row.FirstIndex >= end)
-            {
-                yield break;
-            }
-        }
+        var before = new DatedPlace(date, 0);
+        return (await shard.Index.CorrectionsAsync(shard.Key, ShardReads.AllDated, before, size, limit: 0, cancellationToken)).Debits;
     }
 
     /// <summary>The block after which a question is answered.</summary>

@@ -6,7 +6,7 @@ namespace Synod.Ledger;
 /// <summary>Adds accounts up, by asset and by the first parts of their ids.</summary>
 /// <param name="parts">How many leading parts of the ids make a group; 0 for one group.</param>
 /// <param name="most">The maximum number of sums; null for no limit.</param>
-public sealed class AccountSums(int parts, int? most = null)
+public sealed class AccountSumsBuilder(int parts, int? most = null)
 {
     private readonly Dictionary<(string Group, Asset Asset), RunningSum> _sums = [];
 
