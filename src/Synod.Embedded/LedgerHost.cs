@@ -97,19 +97,7 @@ internal sealed class LedgerHost : ILedgerHost, IAsyncDisposable, IDisposable
             Warn(warning);
         }
 
-        var monitor = store.StartMonitor(_options.WarnAt, _logs);
-        var shards = new ShardOptions
-        {
-            DeletionGrace = _options.DeletionGrace,
-            SleepAfter = _options.SleepAfter,
-            MaxFormat = _options.MaxFormat,
-        };
-        var ledgers = store.CreateLedgersWith(shards, _time, _logs, memberships: null, _witnesses);
-        return new OpenLedgers(ledgers, store.Processes!, () =>
-        {
-            monitor.Dispose();
-            return store.DisposeAsync();
-        });
+        return store.OpenLedgers(_options.ToShardOptions(), _options.WarnAt, _time, _logs, memberships: null, _witnesses);
     }
 
     private void Warn(string warning) => _logs.CreateLogger<LedgerHost>().LogWarning("{Warning}", warning);

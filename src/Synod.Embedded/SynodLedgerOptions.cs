@@ -44,4 +44,6 @@ public sealed record SynodLedgerOptions
 
     /// <summary>The limits of the HTTP API, for an application that maps it.</summary>
     public GatewayOptions Gateway { get; init; } = new();
+
+    internal ShardOptions ToShardOptions() => new() { DeletionGrace = DeletionGrace, SleepAfter = SleepAfter, MaxFormat = MaxFormat };
 }

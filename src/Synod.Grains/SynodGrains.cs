@@ -17,12 +17,7 @@ public static class SynodGrains
     public static ISiloBuilder AddSynodGrains(
         this ISiloBuilder silo, Func<IServiceProvider, ClusterPorts> ports, ShardOptions? options = null)
     {
-        // A deposed activation recovers instead of retiring: the activation that gets the shard's calls is not always the newer one.
-        silo.Services.AddSingleton(services => (options ?? new ShardOptions()) with
-        {
-            WhenDeposed = WhenDeposed.WalkAgain,
-            SleepAfter = services.GetRequiredService<ClusterPorts>().SleepAfter ?? options?.SleepAfter,
-        });
+        silo.UseShardOptions(_ => options ?? new ShardOptions());
         silo.Services.AddSingleton(ports);
         silo.Configure<GrainTypeOptions>(types => types.Classes.UnionWith(FrontClasses.Current));
         silo.AddIncomingGrainCallFilter<GrainAccess>();
@@ -65,6 +60,11 @@ public static class SynodGrains
         return silo;
     }
 
+    /// <summary>Replaces the options of the shards, after <see cref="AddSynodGrains"/>.</summary>
+    /// <remarks>A deposed activation always recovers: the activation that gets the shard's calls is not always the newer one.</remarks>
+    public static ISiloBuilder UseShardOptions(this ISiloBuilder silo, Func<IServiceProvider, ShardOptions> options) =>
+        silo.ConfigureServices(all => all.AddSingleton(services => options(services) with { WhenDeposed = WhenDeposed.WalkAgain }));
+
     /// <summary>
     /// Declares that the silo has no grains but the ledger's. Then the ledger's keys also guard Orleans' management grain, and the grain
     /// types <c>ledger</c> and <c>directory</c> answer: client apps may hold references to them from silos before version 1.2.
@@ -86,7 +86,7 @@ public static class SynodGrains
         var silos = services.GetRequiredService<LedgerSilos>();
         var gate = new FormatGate(ports.Format, ClusterPorts.SiloTime)
         {
-            MaxFormat = ports.MaxFormat,
+            MaxFormat = services.GetRequiredService<ShardOptions>().MaxFormat,
             ProcessName = LedgerSilos.NameOf(silos.Here),
             Log = services.GetRequiredService<ILogger<FormatGate>>(),
             Peers = silos,

@@ -89,6 +89,20 @@ public abstract class Store : IAsyncDisposable
         options with { WhenDeposed = WhenDeposed.StandBy },
         logs);
 
+    /// <summary>As <see cref="CreateLedgersWith"/>, and starts the monitor. The result closes the monitor and the store.</summary>
+    public OpenLedgers OpenLedgers(
+        ShardOptions options, WarningThresholds thresholds, TimeProvider time, ILoggerFactory logs, IMemberships? memberships,
+        IWitnesses? witnesses)
+    {
+        var ledgers = CreateLedgersWith(options, time, logs, memberships, witnesses);
+        var monitor = StartMonitor(thresholds, logs);
+        return new OpenLedgers(ledgers, Processes!, () =>
+        {
+            monitor.Dispose();
+            return DisposeAsync();
+        });
+    }
+
     /// <summary>Waits for running operations, then closes the store.</summary>
     public abstract ValueTask DisposeAsync();
 }

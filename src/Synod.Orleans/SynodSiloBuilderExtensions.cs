@@ -56,8 +56,8 @@ public static class SynodSiloBuilderExtensions
     {
         silo.Services.AddSynodSerialization();
         silo.Services.AddSingleton(services => open(services).Store.StartMonitor(
-            services.GetRequiredService<IOptions<SynodSiloOptions>>().Value.WarnAt, services.GetRequiredService<ILoggerFactory>()));
-        return silo.AddSynodGrains(services =>
+            OptionsOf(services).WarnAt, services.GetRequiredService<ILoggerFactory>()));
+        silo.AddSynodGrains(services =>
         {
             var (store, access) = open(services);
             var hasGauges = store is not SiloStore { HasGauges: false };
@@ -69,7 +69,10 @@ public static class SynodSiloBuilderExtensions
 
             return PortsOf(store, access, services) with { HasGauges = hasGauges };
         });
+        return silo.UseShardOptions(services => OptionsOf(services).ToShardOptions());
     }
+
+    private static SynodSiloOptions OptionsOf(IServiceProvider services) => services.GetRequiredService<IOptions<SynodSiloOptions>>().Value;
 
     private static void ValidateOptions(ISiloBuilder silo) => silo.Services.AddOptions<SynodSiloOptions>()
         .Validate(
@@ -103,13 +106,10 @@ public static class SynodSiloBuilderExtensions
         Mending = store.Mending,
         ListenToVotes = listener => (store as SiloStore)?.ListenToVotes(listener),
         Access = access,
-        DeletionGrace = services.GetRequiredService<IOptions<SynodSiloOptions>>().Value.DeletionGrace,
-        SleepAfter = services.GetRequiredService<IOptions<SynodSiloOptions>>().Value.SleepAfter,
-        MaxFormat = services.GetRequiredService<IOptions<SynodSiloOptions>>().Value.MaxFormat,
-        FailoverAfter = services.GetRequiredService<IOptions<SynodSiloOptions>>().Value.FailoverAfter,
+        FailoverAfter = OptionsOf(services).FailoverAfter,
         Warnings = () => store.AllWarnings,
         Witnesses = HttpWitnesses.Open(
-            services.GetRequiredService<IOptions<SynodSiloOptions>>().Value.Witnesses,
+            OptionsOf(services).Witnesses,
             warning => services.GetRequiredService<ILogger<HttpWitnesses>>().LogWarning("{Warning}", warning)),
     };
 }

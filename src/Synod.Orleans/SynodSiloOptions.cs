@@ -50,6 +50,8 @@ public sealed class SynodSiloOptions
     /// <param name="open">Opens the store, once, when the silo starts.</param>
     public void UseStore(SiloStoreOpener open) => _open = open ?? throw new ArgumentNullException(nameof(open));
 
+    internal ShardOptions ToShardOptions() => new() { DeletionGrace = DeletionGrace, SleepAfter = SleepAfter, MaxFormat = MaxFormat };
+
     internal async Task<Store> OpenAsync(int siloPort, CancellationToken cancellationToken) =>
         _open is null ? await DirectoryStore.OpenForSiloAsync(Data, Acceptors, Origin) : await _open(this, siloPort, cancellationToken);
 }

@@ -79,4 +79,6 @@ public abstract record ServiceOptions
 
     /// <summary>True to let webhooks send to private addresses, and over http.</summary>
     public bool AllowsPrivateWebhooks { get; init; }
+
+    internal ShardOptions ToShardOptions() => new() { DeletionGrace = DeletionGrace, SleepAfter = SleepAfter, MaxFormat = MaxFormat };
 }

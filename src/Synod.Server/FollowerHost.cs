@@ -36,7 +36,7 @@ internal sealed class FollowerHost : IAsyncDisposable
             PassingWarnings = () => _monitor.Warnings,
             Witness = options.Cosign is { } name ? (name, directory) : null,
         };
-        Follower = new Follower(ports, trusted, new ShardOptions { MaxFormat = options.MaxFormat }, log, Store.Mending());
+        Follower = new Follower(ports, trusted, options.ToShardOptions(), log, Store.Mending());
         _gauges = new CopyGauges(Follower);
     }
 
@@ -49,12 +49,12 @@ internal sealed class FollowerHost : IAsyncDisposable
     /// <summary>Opens or creates the directory, and reads the copy.</summary>
     /// <param name="addresses">Where this process listens.</param>
     /// <param name="log">The read replica's log.</param>
-    /// <exception cref="ServerStartException">The options contradict each other, or the file of trusted keys cannot be used.</exception>
+    /// <exception cref="ServerStartException">The file of trusted keys cannot be used.</exception>
     /// <exception cref="StoreDirectoryException">The directory cannot be used.</exception>
     /// <exception cref="UnavailableException">The copy cannot be read.</exception>
     public static async Task<FollowerHost> OpenAsync(ServerOptions options, IEnumerable<string> addresses, ILogger log)
     {
-        var trusted = ReadTrust(options);
+        var trusted = ReadTrust(options.Trust!);
         var own = addresses.FirstOrDefault(address => Uri.TryCreate(address, UriKind.Absolute, out var url) && url.Host != "unix");
         var directory = await FollowerDirectory.OpenOrCreateAsync(options.Data ?? DirectoryStore.DefaultPath, TimeProvider.System);
         var host = new FollowerHost(directory, options, trusted, own, log);
@@ -87,32 +87,8 @@ internal sealed class FollowerHost : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private static IReadOnlyList<VerifierKey> ReadTrust(ServerOptions options)
+    private static IReadOnlyList<VerifierKey> ReadTrust(string path)
     {
-        var foreign = options switch
-        {
-            { Stores.Count: > 0 } => "--store",
-            { Key: not null } => "--key",
-            { ServiceId: not null } => "--service-id",
-            { Acceptors: not null } => "--acceptors",
-            { Origin: not null } => "--origin",
-            { MemberPort: not null } => "--member-port",
-            { Witnesses: not null } => "--witnesses",
-            _ => null,
-        };
-        if (foreign is not null)
-        {
-            throw new ServerStartException(
-                $"{foreign} cannot be combined with --follow: a read replica copies into a directory, and signs nothing.");
-        }
-
-        if (options.Cosign is { } name && (!StoreOptions.IsOrigin(name) || name == "none"))
-        {
-            throw new ServerStartException("--cosign takes a name such as audit.example: visible ASCII characters without '+'.");
-        }
-
-        var path = options.Trust ?? throw new ServerStartException(
-            "--follow needs --trust FILE with the source's verifier keys. Get them with: synod signing-key history --ledger synod -o FILE");
         try
         {
             return TrustedKeys.Parse(InputFile.ReadAllText(path)) is { Count: > 0 } keys ? keys : throw new FormatException("It is empty.");

@@ -8,7 +8,7 @@ namespace Synod.Server;
 internal static class MemberPort
 {
     /// <summary>Listens for the other members; null without the option.</summary>
-    /// <exception cref="ServerStartException">The option is malformed, does not fit the others, or its port cannot be bound.</exception>
+    /// <exception cref="ServerStartException">The option is malformed, or its port cannot be bound.</exception>
     public static MemberNetwork? Listen(ServerOptions options, ILogger log)
     {
         if (options.MemberPort is not { } text)
@@ -26,10 +26,7 @@ internal static class MemberPort
 
         try
         {
-            return options.Stores.Count == 0
-                ? MemberNetwork.Listen(address, port, log)
-                : throw new ServerStartException(
-                    "--member-port cannot be combined with --store: a member keeps its key and journal in a data directory.");
+            return MemberNetwork.Listen(address, port, log);
         }
         catch (SocketException e)
         {

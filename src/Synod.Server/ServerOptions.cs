@@ -35,6 +35,46 @@ public sealed record ServerOptions(string? Data, string Urls, int? Acceptors = n
 
     /// <inheritdoc/>
     public override bool IsFollower => Follows.Count > 0;
+
+    /// <summary>Why the options do not fit together; null if they do.</summary>
+    internal string? FindConflict() => this switch
+    {
+        // Read replicas and members cannot sign a block again, and blobs keep only some checkpoints.
+        { IndexBlobs: not null } and ({ Stores: [] } or { IsFollower: true } or { MemberPort: not null }) =>
+            "--index-blobs needs --store, and cannot be combined with --follow or --member-port.",
+        { IsFollower: true } => FindConflictWithFollow(),
+        { MemberPort: not null, SleepAfter: not null } =>
+            "--sleep-after cannot be combined with --member-port: the ledgers of a consortium stay awake.",
+        { MemberPort: not null, Stores: not [] } =>
+            "--member-port cannot be combined with --store: a member keeps its key and journal in a data directory.",
+        { Trust: not null } => "--trust needs --follow.",
+        { Cosign: not null } => "--cosign needs --follow.",
+        { KeepsDeleted: true } => "--keep-deleted needs --follow.",
+        { Stores: [], ServiceId: not null } => "--service-id needs --store.",
+        { Stores: not [], Key: null } => "--store needs --key FILE, the signing key. For a new store, the file is created.",
+        _ => null,
+    };
+
+    private static string NotWithFollow(string option) =>
+        $"{option} cannot be combined with --follow: a read replica copies into a directory, and signs nothing.";
+
+    private string? FindConflictWithFollow() => this switch
+    {
+        { SleepAfter: not null } =>
+            "--sleep-after cannot be combined with --follow: a read replica keeps all its copies open. Give the option to its source.",
+        { Stores: not [] } => NotWithFollow("--store"),
+        { Key: not null } => NotWithFollow("--key"),
+        { ServiceId: not null } => NotWithFollow("--service-id"),
+        { Acceptors: not null } => NotWithFollow("--acceptors"),
+        { Origin: not null } => NotWithFollow("--origin"),
+        { MemberPort: not null } => NotWithFollow("--member-port"),
+        { Witnesses: not null } => NotWithFollow("--witnesses"),
+        { Cosign: { } name } when !StoreOptions.IsOrigin(name) || name == "none" =>
+            "--cosign takes a name such as audit.example: visible ASCII characters without '+'.",
+        { Trust: null } =>
+            "--follow needs --trust FILE with the source's verifier keys. Get them with: synod signing-key history --ledger synod -o FILE",
+        _ => null,
+    };
 }
 
 /// <summary>A service that a read replica copies or compares.</summary>

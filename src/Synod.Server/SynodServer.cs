@@ -67,13 +67,11 @@ public sealed class SynodServer : IAsyncDisposable
     public static async Task<SynodServer> StartAsync(
         ServerOptions options, TextWriter output, CancellationToken cancellationToken)
     {
-        if (options is { IndexBlobs: not null } and ({ Stores: [] } or { IsFollower: true } or { MemberPort: not null }))
+        if (options.FindConflict() is { } conflict)
         {
-            // Read replicas and members cannot sign a block again, and blobs keep only some checkpoints.
-            throw new ServerStartException("--index-blobs needs --store, and cannot be combined with --follow or --member-port.");
+            throw new ServerStartException(conflict);
         }
 
-        RequireThatLedgersMaySleep(options);
         var watch = Stopwatch.StartNew();
         SynodServer? server = null;
         try
@@ -147,16 +145,6 @@ public sealed class SynodServer : IAsyncDisposable
         _memberships?.Dispose();
     }
 
-    private static void RequireThatLedgersMaySleep(ServerOptions options)
-    {
-        if (options.SleepAfter is not null && (options.MemberPort is not null || options.IsFollower))
-        {
-            throw new ServerStartException(options.IsFollower
-                ? "--sleep-after cannot be combined with --follow: a read replica keeps all its copies open. Give the option to its source."
-                : "--sleep-after cannot be combined with --member-port: the ledgers of a consortium stay awake.");
-        }
-    }
-
     private static void Configure(WebApplicationBuilder builder, LogFormat log)
     {
         builder.Services.AddHostedService<OldGarbage>();
@@ -175,24 +163,19 @@ public sealed class SynodServer : IAsyncDisposable
 
     private static async Task<Store> OpenOrCreateAsync(ServerOptions options, CancellationToken cancellationToken)
     {
+        if (options.Stores.Count == 0)
+        {
+            return DirectoryStore.Open(options.Data, options.Acceptors, options.Origin, options.Key);
+        }
+
         try
         {
-            return options switch
-            {
-                { Trust: not null } => throw new ServerStartException("--trust needs --follow."),
-                { Cosign: not null } => throw new ServerStartException("--cosign needs --follow."),
-                { KeepsDeleted: true } => throw new ServerStartException("--keep-deleted needs --follow."),
-                { Stores: [], ServiceId: not null } => throw new ServerStartException("--service-id needs --store."),
-                { Stores: [] } => DirectoryStore.Open(options.Data, options.Acceptors, options.Origin, options.Key),
-                { Key: null } => throw new ServerStartException(
-                    "--store needs --key FILE, the signing key. For a new store, the file is created."),
-                _ => await TablesStore.OpenAsync(
-                    options.Stores, options.Acceptors, options.Origin, options.ServiceId, options.Key,
-                    id => options.Data ?? IndexDirectory.Scratch(id), ownsIndex: false,
-                    new IndexSettings(options.IndexBlobs, options.IndexCacheMib), cancellationToken),
-            };
+            return await TablesStore.OpenAsync(
+                options.Stores, options.Acceptors, options.Origin, options.ServiceId, options.Key!,
+                id => options.Data ?? IndexDirectory.Scratch(id), ownsIndex: false,
+                new IndexSettings(options.IndexBlobs, options.IndexCacheMib), cancellationToken);
         }
-        catch (Exception e) when (options.Stores.Count > 0 && e is (AzureTablesStoreException or StoreDirectoryException))
+        catch (Exception e) when (e is AzureTablesStoreException or StoreDirectoryException)
         {
             throw new ServerStartException(e.Message, e);
         }
@@ -272,20 +255,8 @@ public sealed class SynodServer : IAsyncDisposable
         }
 
         _memberships ??= _network is null ? null : new MemberFiles(_store.Place, _network);
-        var (store, logs) = (_store, _app.Services.GetRequiredService<ILoggerFactory>());
-        var shards = new ShardOptions
-        {
-            DeletionGrace = options.DeletionGrace,
-            SleepAfter = options.SleepAfter,
-            MaxFormat = options.MaxFormat,
-        };
-        var ledgers = store.CreateLedgersWith(shards, TimeProvider.System, logs, _memberships, _host.Witnesses);
-        var monitor = store.StartMonitor(options.WarnAt, logs);
-        return new OpenLedgers(ledgers, store.Processes!, () =>
-        {
-            monitor.Dispose();
-            return store.DisposeAsync();
-        });
+        var logs = _app.Services.GetRequiredService<ILoggerFactory>();
+        return _store.OpenLedgers(options.ToShardOptions(), options.WarnAt, TimeProvider.System, logs, _memberships, _host.Witnesses);
     }
 
     private async Task ReportAsync(Store store, IReadOnlyList<KeyValuePair<ShardKey, ShardRecovery>> recovered, TimeSpan took)

@@ -58,4 +58,27 @@ public sealed record SiloOptions(IReadOnlyList<string> Stores, string Key, strin
 
     /// <summary>A silo that answers no heartbeat for so long is demoted.</summary>
     public TimeSpan FailoverAfter { get; init; } = FailoverLimit.Default;
+
+    /// <summary>Why the options do not fit together; null if they do.</summary>
+    internal string? FindConflict() => this switch
+    {
+        { Machines: null, NodePort: not null } => "--machine-port needs --machines.",
+        { Machines: not null, SleepAfter: not null } => "--sleep-after cannot be combined with --machines: ledgers on nodes stay awake.",
+        { Machines: not null, Stores: not [] } => NotWithMachines("--store"),
+        { Machines: not null, ServiceId: not null } => NotWithMachines("--service-id"),
+        { Machines: not null, IndexBlobs: not null } => NotWithMachines("--index-blobs"),
+        { Machines: not null, Cluster: not null } => NotWithMachines("--cluster"),
+        { Machines: not null, IsAlone: true } => NotWithMachines("--alone"),
+        { Machines: not null, Acceptors: not null } => NotWithMachines("--acceptors"),
+        { HasExclusiveIndex: true, Machines: not null } => "--exclusive-index cannot be combined with --machines: votes need a local disk.",
+        { HasExclusiveIndex: true, IndexBlobs: not null } => "--exclusive-index cannot be combined with --index-blobs.",
+        { HasExclusiveIndex: true, Data: null } => "--exclusive-index needs --data, the directory to lock.",
+        { HasExclusiveIndex: true } when OperatingSystem.IsWindows() => "--exclusive-index does not work on Windows.",
+        { HasGatewayTls: true, Certificate: null } =>
+            "--gateway-tls needs --certificate, the TLS certificate to present to Orleans clients.",
+        _ => null,
+    };
+
+    private static string NotWithMachines(string option) =>
+        $"{option} cannot be combined with --machines: each node has one acceptor, and the nodes keep the cluster's membership.";
 }

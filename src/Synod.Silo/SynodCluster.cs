@@ -37,8 +37,6 @@ internal static class SynodCluster
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, UnlikeSilos>();
         WatchdogLog.AddTo(silo.Services);
         silo.Configure<SynodSiloOptions>(ledger => (ledger.Witnesses, ledger.WarnAt) = (options.Witnesses, options.WarnAt));
-        silo.Configure<SynodSiloOptions>(ledger => (ledger.DeletionGrace, ledger.SleepAfter) = (options.DeletionGrace, options.SleepAfter));
-        silo.Configure<SynodSiloOptions>(ledger => ledger.MaxFormat = options.MaxFormat);
 
         // After a step back of the wall clock, Orleans' collector of idle grains would refuse every new activation.
         silo.Services.AddKeyedSingleton<TimeProvider>(TimeProviderNames.ActivationManagement, clock);
@@ -63,7 +61,7 @@ internal static class SynodCluster
             membership.IAmAliveTablePublishTimeout = LivenessPeriod.Own;
         });
 
-        silo.AddSynodLedger(store, access).DedicateToSynod();
+        silo.AddSynodLedger(store, access).UseShardOptions(_ => options.ToShardOptions()).DedicateToSynod();
     }
 
     /// <summary>The service id, which client apps name too. Only on tables is it a choice.</summary>

@@ -74,27 +74,24 @@ public sealed class SynodSilo : IAsyncDisposable
         IDisposable? indexLock = null;
         try
         {
-            if (options is { Machines: not null, SleepAfter: not null })
+            if (options.FindConflict() is { } conflict)
             {
-                throw new SiloStartException("--sleep-after cannot be combined with --machines: ledgers on nodes stay awake.");
+                throw new SiloStartException(conflict);
             }
 
-            var machine = options.Machines is null && options.NodePort is null ? null : LocationOf(options);
+            var machine = options.Machines is null ? null : LocationOf(options);
             if (machine is not null)
             {
                 options = options with { Advertise = machine.Own.Address, HasSiloTls = true, HasGatewayTls = HasGatewayTls(options) };
             }
 
             // Before any port opens: a second replica at this silo's address would declare the first one dead.
-            indexLock = options.HasExclusiveIndex ? await OwnIndexAsync(options, output, cancellationToken) : null;
+            indexLock = options.HasExclusiveIndex
+                ? await IndexDirectory.OwnAsync(options.Data!, output.WriteLine, cancellationToken)
+                : null;
             RequireFree(SynodCluster.ListeningAddress(options), options.SiloPort);
             RequireFree(SynodCluster.ListeningAddress(options), options.GatewayPort);
             var host = new GatewayHost(options, options.Urls, output, options.HasGatewayTls);
-            if (options.HasGatewayTls && host.Certificate is null)
-            {
-                throw new SiloStartException("--gateway-tls needs --certificate, the TLS certificate to present to Orleans clients.");
-            }
-
             store = machine is null
                 ? await OpenTablesAsync(options, cancellationToken)
                 : await OpenMachineAsync(machine, host, output, cancellationToken);
@@ -121,30 +118,16 @@ public sealed class SynodSilo : IAsyncDisposable
     }
 
     /// <summary>The node that options with <see cref="SiloOptions.Machines"/> stand for.</summary>
-    /// <exception cref="SiloStartException">The options contradict each other.</exception>
     /// <exception cref="MachineRefusedException">This node's address or port cannot be derived.</exception>
     public static NodeLocation LocationOf(SiloOptions options)
     {
-        var machines = options.Machines ?? throw new SiloStartException("--machine-port needs --machines.");
-        var foreign = options switch
+        var machines = options.Machines ?? throw new ArgumentException("The options name no machines.", nameof(options));
+        return new NodeLocation(machines, machines.FindOwn(options.Advertise, options.NodePort), options.Data ?? "./data", options.Key)
         {
-            { Stores.Count: > 0 } => "--store",
-            { ServiceId: not null } => "--service-id",
-            { IndexBlobs: not null } => "--index-blobs",
-            { Cluster: not null } => "--cluster",
-            { IsAlone: true } => "--alone",
-            { Acceptors: not null } => "--acceptors",
-            _ => null,
+            Origin = options.Origin,
+            Connect = KeyVaultKeys.Connect,
+            FailoverAfter = options.FailoverAfter,
         };
-        return foreign is not null
-            ? throw new SiloStartException(
-                $"{foreign} cannot be combined with --machines: each node has one acceptor, and the nodes keep the cluster's membership.")
-            : new NodeLocation(machines, machines.FindOwn(options.Advertise, options.NodePort), options.Data ?? "./data", options.Key)
-            {
-                Origin = options.Origin,
-                Connect = KeyVaultKeys.Connect,
-                FailoverAfter = options.FailoverAfter,
-            };
     }
 
     /// <summary>
@@ -175,16 +158,6 @@ public sealed class SynodSilo : IAsyncDisposable
     }
 
     private static bool HasGatewayTls(SiloOptions options) => options.HasGatewayTls || options.Certificate is not null;
-
-    private static Task<IDisposable> OwnIndexAsync(SiloOptions options, TextWriter output, CancellationToken stop) => options switch
-    {
-        { Machines: not null } => throw new SiloStartException(
-            "--exclusive-index cannot be combined with --machines: votes need a local disk."),
-        { IndexBlobs: not null } => throw new SiloStartException("--exclusive-index cannot be combined with --index-blobs."),
-        { Data: null } => throw new SiloStartException("--exclusive-index needs --data, the directory to lock."),
-        _ when OperatingSystem.IsWindows() => throw new SiloStartException("--exclusive-index does not work on Windows."),
-        _ => IndexDirectory.OwnAsync(options.Data, output.WriteLine, stop),
-    };
 
     private static async Task<SiloStore> OpenTablesAsync(SiloOptions options, CancellationToken cancellationToken) =>
         await TablesSiloStore.OpenAsync(

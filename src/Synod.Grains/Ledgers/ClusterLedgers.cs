@@ -57,10 +57,7 @@ internal sealed class ClusterLedgers(
         new(new LedgerInfo(LedgerName.Directory, 1, default), [_directory], options, ports.Time);
 
     protected override DeletionPorts DeletionPorts =>
-        new(ports.Acceptors, ports.Index, options with { DeletionGrace = ports.DeletionGrace }, ClusterPorts.SiloTime, deletionLog)
-        {
-            Checkpoints = ports.Checkpoints,
-        };
+        new(ports.Acceptors, ports.Index, options, ClusterPorts.SiloTime, deletionLog) { Checkpoints = ports.Checkpoints };
 
     protected override LedgerShards? FindOpen(LedgerName name) => _open.GetValueOrDefault(name)?.Use();
 

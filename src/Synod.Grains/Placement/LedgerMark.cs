@@ -64,7 +64,7 @@ internal sealed record LedgerMark(SiloVersion Version, string? Store, int Format
         properties.TryGetValue(name, out var text) ? int.Parse(text, CultureInfo.InvariantCulture) : null;
 
     /// <summary>Writes the mark into this silo's manifest.</summary>
-    internal sealed class Publisher(ClusterPorts ports) : IGrainPropertiesProvider
+    internal sealed class Publisher(ClusterPorts ports, ShardOptions options) : IGrainPropertiesProvider
     {
         public void Populate(Type grainClass, GrainType grainType, Dictionary<string, string> properties)
         {
@@ -74,7 +74,7 @@ internal sealed record LedgerMark(SiloVersion Version, string? Store, int Format
                 properties[ProgramName] = ProcessStatus.OwnVersion ?? "unknown";
                 properties[StoreName] = ports.Store;
                 properties[FormatName] = StoreFormats.Newest.ToString(CultureInfo.InvariantCulture);
-                if (ports.MaxFormat is { } limit)
+                if (options.MaxFormat is { } limit)
                 {
                     var allowed = Math.Clamp(limit, ports.Format?.FormatAtOpening ?? StoreFormats.First, StoreFormats.Newest);
                     properties[FormatName] = allowed.ToString(CultureInfo.InvariantCulture);

@@ -47,15 +47,6 @@ public sealed record ClusterPorts(
     /// <summary>A silo that answers no heartbeat for so long is demoted.</summary>
     public TimeSpan FailoverAfter { get; init; } = FailoverLimit.Default;
 
-    /// <summary>How long a deleted ledger stays sealed before it can be purged: 30 days by default.</summary>
-    public TimeSpan DeletionGrace { get; init; } = GracePeriod.Default;
-
-    /// <inheritdoc cref="ShardOptions.SleepAfter"/>
-    public TimeSpan? SleepAfter { get; init; }
-
-    /// <inheritdoc cref="ShardOptions.MaxFormat"/>
-    public int? MaxFormat { get; init; }
-
     /// <summary>False if the silo reports no gauges.</summary>
     public bool HasGauges { get; init; } = true;
 
