@@ -1,0 +1,72 @@
+namespace Synod.Grains;
+
+/// <summary>The report of this silo for load balancers and operators.</summary>
+internal sealed class SiloReport(
+    SiloShards shards, SiloReadiness readiness, SiloRepair repair, SiloHeartbeats heartbeats, ShardLocations places, ClusterPorts ports,
+    SiloFencing fencing, SiloDeletions deletions, SiloSleep sleep, ShardOptions options, FormatGate format)
+    : IDisposable
+{
+    private readonly TroubleGauge? _gauge =
+        ports.HasGauges ? new(() => TroublesOf(ports, repair, shards, fencing, deletions, sleep)) : null;
+
+    private readonly AcceptorCheck _quorum = new(
+        ports.Acceptors, options.AcceptorTimeout, ports.Time, number => repair.Votes?.Lost.GetValueOrDefault(number));
+
+    /// <summary>Warnings about the silo's storage and about demoted silos, for operators.</summary>
+    public IReadOnlyList<string> Warnings =>
+    [
+        .. ports.Warnings().Union(Troubles.Select(trouble => trouble.Text)),
+        .. shards.LedHere.SelectMany(shard => shard.Damage).Select(damage => $"{damage}"),
+        .. WebhookTrouble.WarningsOf(shards.LedHere),
+        .. heartbeats.Warnings,
+        .. format.Warnings,
+        .. LedgerService.AdviseSleep(ports.Acceptors, options, shards.FindLed(ShardKey.Directory)?.Census),
+    ];
+
+    /// <summary>The silo's work in the background that fails now.</summary>
+    public IReadOnlyList<Trouble> Troubles => TroublesOf(ports, repair, shards, fencing, deletions, sleep);
+
+    /// <summary>Why the silo does not answer requests; null if it does.</summary>
+    public async ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) =>
+        fencing.Fence
+        ?? readiness.Unavailable
+        ?? (places.IsActive ? null : new UnavailableException(UnavailableReason.Draining, "The other silos have declared this one dead."))
+        ?? heartbeats.Unavailable
+        ?? shards.LedHere.Select(shard => shard.Unavailable).FirstOrDefault(why => why is { Reason: UnavailableReason.NoQuorum })
+        ?? await _quorum.FindProblemAsync(cancellationToken);
+
+    /// <summary>Why the cluster is not whole; null if no silo is demoted, and no acceptor or vote is missing.</summary>
+    public async ValueTask<UnavailableException?> FindGapAsync(CancellationToken cancellationToken) =>
+        (heartbeats.Warnings.FirstOrDefault() ?? await FindSilentAcceptorAsync(cancellationToken)) is { } gap
+            ? new UnavailableException(UnavailableReason.NoQuorum, gap)
+            : repair.Votes?.WhyNotWhole;
+
+    public async ValueTask<ProcessStatus> ReadAsync(CancellationToken cancellationToken) =>
+        new(places.Here.Endpoint.ToString(), await CheckAsync(cancellationToken))
+        {
+            Copies = await _quorum.ReadAsync(cancellationToken),
+            Warnings = Warnings,
+            Mending = repair.Votes?.Summaries ?? [],
+            Witnessed = Shard.SummarizeWitnesses(shards.LedHere),
+            Disk = ports.Index.Disk,
+            Led = shards.LedStatus,
+            Followed = [.. shards.FollowedHere.Select(standby => (standby.Key, standby.Height))],
+        };
+
+    public void Dispose() => _gauge?.Dispose();
+
+    private static IReadOnlyList<Trouble> TroublesOf(
+        ClusterPorts ports, SiloRepair repair, SiloShards shards, SiloFencing fencing, SiloDeletions deletions, SiloSleep sleep) =>
+    [
+        .. ProcessTroubles.Of(
+            ports.Acceptors, repair.Votes,
+            [.. shards.LedHere.SelectMany(shard => shard.Troubles), .. shards.FollowedHere.SelectMany(standby => standby.Troubles)]),
+        .. fencing.Fencing?.Troubles ?? [],
+        .. deletions.Troubles,
+        .. sleep.Troubles,
+    ];
+
+    private async ValueTask<string?> FindSilentAcceptorAsync(CancellationToken cancellationToken) =>
+        (await _quorum.ReadAsync(cancellationToken)).Acceptors.Where(one => one.Problem is not null)
+            .Select(one => $"Acceptor {one.Number} does not answer. {one.Problem}").FirstOrDefault();
+}
