@@ -179,6 +179,18 @@ groups:
         annotations:
           summary: "Grants lapse late, or pending transactions end late"
           action: "Payments go on, and reads still count the expired amounts. synod status names the shard. Spread the expiry times."
+      - alert: SynodMonitorFails
+        expr: synod_background_trouble{work="monitor"} > 0
+        for: 10m
+        annotations:
+          summary: "The gauges of disk space and backup age are out of date"
+          action: "synod status and the log name the error. Restart the process if it lasts."
+      - alert: SynodFailoverAtRisk
+        expr: synod_background_trouble{work="cluster"} > 0
+        for: 1m
+        annotations:
+          summary: "A silo cannot send heartbeats or place its shards"
+          action: "synod status and the log name the error. Restart the process if it lasts."
       - alert: SynodIsNotWitnessed
         expr: synod_shard_unwitnessed_seconds > 300
         annotations:

@@ -19,6 +19,7 @@ public static class SynodGrains
     {
         silo.UseShardOptions(_ => options ?? new ShardOptions());
         silo.Services.AddSingleton(ports);
+        silo.Services.AddSingleton(services => new BackgroundTasks(services.GetRequiredService<ILogger<BackgroundTasks>>()));
         silo.Configure<GrainTypeOptions>(types => types.Classes.UnionWith(FrontClasses.Current));
         silo.AddIncomingGrainCallFilter<GrainAccess>();
         silo.AddOutgoingGrainCallFilter<GrainAccess>();
@@ -35,20 +36,12 @@ public static class SynodGrains
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, SlotStorage>();
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, SiloAdmission>();
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<SiloShards>());
-        silo.Services.AddSingleton<SiloRepair>();
-        silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<SiloRepair>());
         silo.Services.AddSingleton<SiloHeartbeats>();
-        silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<SiloHeartbeats>());
         silo.Services.AddSingleton(
             services => new SiloConnections(services.GetRequiredService<SiloHeartbeats>(), services.GetRequiredService<ShardLocations>()));
         silo.Services.AddSingleton<StandbyFirst>();
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<StandbyFirst>());
         silo.Services.AddSingleton<SiloFencing>();
-        silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<SiloFencing>());
-        silo.Services.AddSingleton<SiloDeletions>();
-        silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<SiloDeletions>());
-        silo.Services.AddSingleton<SiloSleep>();
-        silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<SiloSleep>());
         silo.Services.AddSingleton<SiloReport>();
         silo.Services.AddSingleton<ClusterReport>();
         silo.Services.AddSingleton<ClusterLag>();
@@ -56,7 +49,7 @@ public static class SynodGrains
         silo.Services.AddSingleton<ClusterLedgers>();
         silo.Services.AddSingleton<LedgerService>(services => services.GetRequiredService<ClusterLedgers>());
         silo.Services.TryAddSingleton<ILedgerService>(services => services.GetRequiredService<ClusterLedgers>());
-        silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, SiloAcceptors>();
+        silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, SiloLoops>();
         return silo;
     }
 

@@ -16,6 +16,8 @@ public sealed class StoreMonitor : IDisposable
     private readonly TimeProvider _time;
     private readonly PeriodicTimer _timer;
     private readonly TroubleGauge _trouble;
+    private readonly TroubleGauge _ownTrouble;
+    private readonly BackgroundTasks _background;
     private volatile IReadOnlyList<DiskUsage> _disks = [];
     private volatile IReadOnlyList<string> _ofIndex = [];
 
@@ -37,11 +39,15 @@ public sealed class StoreMonitor : IDisposable
         AddDiskGauge("synod.disk.size", "The used and the free space on a directory's disk.", disk => disk.SizeBytes);
         _meter.CreateObservableGauge<double>("synod.backup.age", MeasureBackupAge, "s", "The time since the last complete backup began.");
         _trouble = new TroubleGauge(BackgroundWork.Backup, () => _backup?.Warning);
-        _ = RunAsync(measure, note, checkIndex, log);
+        _background = new BackgroundTasks(log);
+        _ownTrouble = new TroubleGauge(BackgroundWork.Monitor, () => _background.Troubles is [var first, ..] ? first.Text : null);
+        _background.Start(BackgroundWork.Monitor, _ => RunAsync(measure, note, checkIndex, log), CancellationToken.None);
     }
 
     /// <summary>The thresholds that are crossed now, and the index's warnings. Each text stays the same while its cause lasts.</summary>
-    public IReadOnlyList<string> Warnings =>
+    public IReadOnlyList<string> Warnings => [.. Findings, .. _background.Troubles.Select(trouble => trouble.Text)];
+
+    private string[] Findings =>
     [
         .. _disks.Where(disk => 100.0 * disk.FreeBytes / disk.SizeBytes < _thresholds.DiskFreePercent).Select(disk =>
             $"Less than {_thresholds.DiskFreePercent}% of the disk of '{disk.Path}' is free. Writes fail when it is full.").Distinct(),
@@ -63,17 +69,21 @@ public sealed class StoreMonitor : IDisposable
         _timer.Dispose();
         _meter.Dispose();
         _trouble.Dispose();
+        _ownTrouble.Dispose();
     }
 
     private async Task RunAsync(
         Func<IReadOnlyList<DiskUsage>> measure, IBackupNote? note, Func<IReadOnlyList<string>>? checkIndex, ILogger log)
     {
-        IReadOnlyList<string> logged = [];
+        string[] logged = [];
         do
         {
-            (_disks, _ofIndex) = (measure(), checkIndex?.Invoke() ?? []);
-            _backup = note is null ? null : await ReadAsync(note).ConfigureAwait(false);
-            var warnings = Warnings;
+            await _background.TryRoundAsync(BackgroundWork.Monitor, "The disks, index and backup are not monitored now.", async () =>
+            {
+                (_disks, _ofIndex) = (measure(), checkIndex?.Invoke() ?? []);
+                _backup = note is null ? null : await ReadAsync(note).ConfigureAwait(false);
+            }).ConfigureAwait(false);
+            var warnings = Findings;
             foreach (var warning in warnings.Except(logged))
             {
                 log.LogWarning("{Warning}", warning);

@@ -11,7 +11,7 @@ namespace Synod.Silo;
 /// </remarks>
 internal sealed class LivenessPeriod(
     IClusterMembershipService members, ILocalSiloDetails local, IOptions<ClusterMembershipOptions> options,
-    IOptionsMonitor<ClusterMembershipOptions> monitor)
+    IOptionsMonitor<ClusterMembershipOptions> monitor, BackgroundTasks background)
     : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
     /// <summary>The time between two signs of life of this program's silos.</summary>
@@ -53,13 +53,13 @@ internal sealed class LivenessPeriod(
     private Task StartAsync(CancellationToken cancellationToken)
     {
         Apply(members.CurrentSnapshot);
-        _ = Task.Run(FollowAsync, CancellationToken.None);
+        _ = Task.Run(() => background.RunAsync(BackgroundWork.Cluster, FollowAsync, _stop.Token), CancellationToken.None);
         return Task.CompletedTask;
     }
 
-    private async Task FollowAsync()
+    private async Task FollowAsync(CancellationToken stop)
     {
-        await foreach (var _ in members.MembershipUpdates.WithCancellation(_stop.Token))
+        await foreach (var _ in members.MembershipUpdates.WithCancellation(stop))
         {
             Apply(members.CurrentSnapshot);
         }

@@ -52,9 +52,6 @@ public class LayerTests
         ["Notes/VerifierKey -> Consortium/MemberList"] = "a consortium's key is the list of its members' keys",
         ["Notes/VerifierKey -> Consortium/MembersSignature"] = "the signature of that key consists of the members' signatures",
         ["Shards/ShardGrain -> Silos/SiloFencing"] = "a shard takes no command before its silo knows that it is not fenced",
-        ["Silos/SiloDeletions -> Ledgers/ClusterLedgers"] = "the ledgers complete a deletion, and their status shows its troubles",
-        ["Silos/SiloFencing -> Ledgers/ClusterLedgers"] = "the notes that fence a service are in its ledgers",
-        ["Silos/SiloSleep -> Ledgers/ClusterLedgers"] = "the ledgers wake by their alarms, and their status shows how many sleep",
         ["Options/GatewayOptions -> Input/BodyRegion"] = "the limit of all bodies together must leave room for one region of memory",
         ["Ports/ShardTracing -> Shards/PendingBlock"] = "the trace of a block is linked to the callers whose commands are in it",
     };

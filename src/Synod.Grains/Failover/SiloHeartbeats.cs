@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Grains;
 
 /// <summary>Sends heartbeats, runs the <see cref="FailoverRule"/>, and gives its result to <see cref="ShardLocations"/>.</summary>
-internal sealed partial class SiloHeartbeats : SiloLoop
+internal sealed partial class SiloHeartbeats
 {
     // A client may pay through the leader alone. The other silos then see only its blocks.
     private const int TicksUntilIdle = 50;
@@ -17,6 +17,7 @@ internal sealed partial class SiloHeartbeats : SiloLoop
     private readonly SiloReadiness _readiness;
     private readonly ClusterPorts _ports;
     private readonly TimeSpan _acceptorTimeout;
+    private readonly BackgroundTasks _background;
     private readonly ILogger _log;
     private readonly TimeSpan _tick;
     private readonly Lock _lock = new();
@@ -30,10 +31,10 @@ internal sealed partial class SiloHeartbeats : SiloLoop
 
     public SiloHeartbeats(
         IGrainFactory grains, LedgerSilos silos, ShardLocations places, SiloShards shards, SiloReadiness readiness, ClusterPorts ports,
-        ShardOptions options, ILogger<SiloHeartbeats> log)
+        ShardOptions options, BackgroundTasks background, ILogger<SiloHeartbeats> log)
     {
         (_grains, _silos, _places, _shards, _readiness, _log) = (grains, silos, places, shards, readiness, log);
-        (_ports, _acceptorTimeout) = (ports, options.AcceptorTimeout);
+        (_ports, _acceptorTimeout, _background) = (ports, options.AcceptorTimeout, background);
         _tick = ports.FailoverAfter / FailoverRule.MinLimit;
         _rule = new FailoverRule(silos.Here.ToParsableString(), _tick);
         _applied = _rule.Newest;
@@ -64,25 +65,21 @@ internal sealed partial class SiloHeartbeats : SiloLoop
         return Read(BeatOf);
     }
 
-    protected override async Task RunAsync(CancellationToken stop)
+    public async Task RunAsync(CancellationToken stop)
     {
         for (var (last, dozed) = (Time.GetTimestamp(), TimeSpan.Zero); !stop.IsCancellationRequested;)
         {
             var now = Time.GetTimestamp();
-            try
+            await _background.TryRoundAsync(BackgroundWork.Cluster, "The silo could not send its heartbeats, and tries again.", () =>
             {
                 // A silo that leaves keeps its last result for the requests that it still answers.
                 if (_readiness.NotJoined is null && _silos.IsActive)
                 {
                     Tick(Time.GetElapsedTime(last, now), dozed);
                 }
-            }
-            catch (Exception e)
-            {
-                // This loop has no caller that could restart it.
-                LogCannotTick(e);
-            }
 
+                return Task.CompletedTask;
+            });
             last = now;
             dozed = await PauseAsync(stop);
         }
@@ -192,9 +189,6 @@ internal sealed partial class SiloHeartbeats : SiloLoop
 
     [LoggerMessage(Level = LogLevel.Information, Message = "{Silo} is no longer demoted.")]
     private partial void LogReturned(string silo);
-
-    [LoggerMessage(Level = LogLevel.Critical, Message = "The silo could not send its heartbeats, and tries again.")]
-    private partial void LogCannotTick(Exception e);
 }
 
 [GenerateSerializer, Alias("synod.Heartbeat")]

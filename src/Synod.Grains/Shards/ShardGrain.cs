@@ -31,7 +31,8 @@ namespace Synod.Grains;
 [KeepAlive]
 [Reentrant]
 internal sealed partial class ShardGrain(
-    ClusterPorts ports, SiloShards silo, SiloFencing fencing, ShardLocations places, ShardOptions options, ILoggerFactory logs)
+    ClusterPorts ports, SiloShards silo, SiloFencing fencing, ShardLocations places, ShardOptions options, BackgroundTasks background,
+    ILoggerFactory logs)
     : Grain, IShardGrain, IDisposable
 {
     private readonly ILogger<ShardGrain> _log = logs.CreateLogger<ShardGrain>();
@@ -76,7 +77,8 @@ internal sealed partial class ShardGrain(
         {
             var all = ShardsBeside(_shard, shards);
             var ledger = new LedgerShards(new LedgerInfo(key.Ledger, shards, default) { Together = together }, all, options, ports.Time);
-            _keeper = ledger.KeepHoldsAsync(_shard, logs.CreateLogger<Shard>(), _leaving.Token);
+            _keeper = background.RunAsync(
+                BackgroundWork.Holds, stop => ledger.KeepHoldsAsync(_shard, logs.CreateLogger<Shard>(), stop), _leaving.Token);
             if (key.Number == 0)
             {
                 _register = new IdRegister(all, options, ClusterPorts.SiloTime);
@@ -86,7 +88,7 @@ internal sealed partial class ShardGrain(
         if (ports.Checkpoints is { } log)
         {
             _checkpoints = new CheckpointKeeper(_shard, log, ports.Time);
-            _ = _checkpoints.RunAsync(_leaving.Token);
+            background.Start(BackgroundWork.Checkpoints, _checkpoints.RunAsync, _leaving.Token);
         }
 
         silo.Lead(_shard, _loop, _checkpoints);

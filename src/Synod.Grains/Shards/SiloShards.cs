@@ -20,6 +20,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
     private readonly ShardLocations _places;
     private readonly SiloReadiness _readiness;
     private readonly IHostApplicationLifetime _host;
+    private readonly BackgroundTasks _background;
     private readonly ILoggerFactory _logs;
     private readonly ILogger _log;
     private readonly CancellationTokenSource _stopping = new();
@@ -46,7 +47,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
 
     public SiloShards(
         IGrainFactory grains, ClusterPorts ports, ShardOptions options, ShardLocations places, SiloReadiness readiness,
-        IHostApplicationLifetime host, ILoggerFactory logs)
+        IHostApplicationLifetime host, BackgroundTasks background, ILoggerFactory logs)
     {
         _grains = grains;
         _ports = ports;
@@ -54,11 +55,17 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
         _places = places;
         _readiness = readiness;
         _host = host;
+        _background = background;
         _logs = logs;
         _log = logs.CreateLogger<SiloShards>();
         Alarms = options.SleepAfter is null ? null : new AlarmWatch(ports.Acceptors, options, ports.Clock, ports.Time);
+        Repair = ports.Mending is { } mending ? new VoteRepair(mending, () => LedHere, logs.CreateLogger<VoteRepair>()) : null;
+        Repair?.LedgersSleep = Alarms is not null;
         _gauges = ports.HasGauges ? new ShardGauges(() => LedHere, () => FollowedHere, () => places.Demoted.Contains(places.Here)) : null;
     }
+
+    /// <summary>Repairs the votes of the shards; null for a store that is not repaired.</summary>
+    public VoteRepair? Repair { get; }
 
     /// <summary>The shards that are led here, without those that are waking or falling asleep.</summary>
     public IReadOnlyList<Shard> LedHere =>
@@ -273,7 +280,8 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
                 while (!_stopping.IsCancellationRequested)
                 {
                     var moved = _places.Moved;
-                    await TryLookAsync();
+                    await _background.TryRoundAsync(
+                        BackgroundWork.Cluster, "The silo could not check its shards, and will retry.", CheckAsync);
                     await moved.WaitAsync(LookPeriod, ClusterPorts.SiloTime, _stopping.Token)
                         .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 }
@@ -282,20 +290,12 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
         return Task.CompletedTask;
     }
 
-    private async Task TryLookAsync()
+    private async Task CheckAsync()
     {
-        try
-        {
-            await LookAsync(_places.IsHeldHere);
-            WakeOwn();
-            NoteMoves();
-            LookAtDisk();
-        }
-        catch (Exception e)
-        {
-            // This loop has no caller that could restart it, and without it no shard would move. So it survives every exception.
-            LogCannotLook(e);
-        }
+        await LookAsync(_places.IsHeldHere);
+        WakeOwn();
+        NoteMoves();
+        LookAtDisk();
     }
 
     /// <summary>Activates the shards that this silo is to lead and only follows so far.</summary>
@@ -462,9 +462,6 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Reading {Late} of {All} shards before joining: {Progress}")]
     private partial void LogReading(int late, int all, string progress);
-
-    [LoggerMessage(Level = LogLevel.Critical, Message = "The silo could not check its shards, and will retry.")]
-    private partial void LogCannotLook(Exception e);
 
     [LoggerMessage(Level = LogLevel.Critical, Message = "The silo leaves the cluster, since {Shard} cannot keep its index here: {Reason}")]
     private partial void LogLeaves(ShardKey shard, string reason);

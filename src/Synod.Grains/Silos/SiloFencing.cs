@@ -1,4 +1,3 @@
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -9,15 +8,22 @@ namespace Synod.Grains;
 /// Runs the <see cref="Runtime.Fencing"/> of a silo, and keeps commands from its shards until the first round is over. A fenced silo
 /// ends, unless it has other grains than the ledger's.
 /// </summary>
-internal sealed class SiloFencing : SiloLoop
+internal sealed class SiloFencing
 {
-    private readonly IServiceProvider _services;
+    private readonly SiloReadiness _readiness;
+    private readonly IHostApplicationLifetime _host;
+    private readonly bool _isDedicated;
     private readonly ShardOptions _options;
     private readonly TaskCompletionSource _needsCluster = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public SiloFencing(IServiceProvider services, ClusterPorts ports, SiloShards shards, ShardOptions options, ILogger<Fencing> log)
+    // Set before the first round.
+    private LedgerService? _ledgers;
+
+    public SiloFencing(
+        ClusterPorts ports, SiloShards shards, SiloReadiness readiness, IHostApplicationLifetime host, ShardOptions options,
+        IOptions<DedicatedSiloOptions> silo, ILogger<Fencing> log)
     {
-        (_services, _options) = (services, options);
+        (_readiness, _host, _options, _isDedicated) = (readiness, host, options, silo.Value.IsDedicated);
         Fencing = ports.Followers is { } probe
             ? new Fencing(ports.OriginPrefix, probe, () => shards.LedHere, () => shards.FollowedHere, ReachAsync, log)
             {
@@ -32,11 +38,8 @@ internal sealed class SiloFencing : SiloLoop
 
     public UnavailableException? Fence => Fencing?.Fence;
 
-    // After the shards are read, since they name the read replicas.
-    protected override int Stage => ServiceLifecycleStage.ApplicationServices + 1;
-
-    // The silo asks before it joins, so that no shard moves to a silo that has to wait for a silent read replica.
-    protected override Task Started => Task.WhenAny(Fencing?.Asked ?? Task.CompletedTask, _needsCluster.Task);
+    /// <summary>The silo joins only after this, so that no shard moves to a silo that has to wait for a silent read replica.</summary>
+    public Task Started => Task.WhenAny(Fencing?.Asked ?? Task.CompletedTask, _needsCluster.Task);
 
     /// <summary>Why this silo's shards must not take a command; null if they may.</summary>
     public async ValueTask<UnavailableException?> FindRefusalAsync(CancellationToken cancellationToken)
@@ -52,22 +55,21 @@ internal sealed class SiloFencing : SiloLoop
         }
     }
 
-    protected override async Task RunAsync(CancellationToken stop)
+    public async Task RunAsync(LedgerService ledgers, CancellationToken stop)
     {
+        _ledgers = ledgers;
         await (Fencing?.RunAsync(ClusterPorts.SiloTime, stop) ?? Task.CompletedTask);
-        if (Fence is not null && _services.GetRequiredService<IOptions<DedicatedSiloOptions>>().Value.IsDedicated)
+        if (Fence is not null && _isDedicated)
         {
             // A stop during the start would look like an operator's, and hide the reason.
-            var host = _services.GetRequiredService<IHostApplicationLifetime>();
-            host.ApplicationStarted.Register(host.StopApplication);
+            _host.ApplicationStarted.Register(_host.StopApplication);
         }
     }
 
-    // The ledgers are resolved late, since they depend on this class.
     private async Task<LedgerService> ReachAsync(CancellationToken cancellationToken)
     {
         _needsCluster.TrySetResult();
-        await _services.GetRequiredService<SiloReadiness>().Joined.WaitAsync(cancellationToken);
-        return _services.GetRequiredService<ClusterLedgers>();
+        await _readiness.Joined.WaitAsync(cancellationToken);
+        return _ledgers!;
     }
 }

@@ -2,15 +2,14 @@ namespace Synod.Grains;
 
 /// <summary>The report of this silo for load balancers and operators.</summary>
 internal sealed class SiloReport(
-    SiloShards shards, SiloReadiness readiness, SiloRepair repair, SiloHeartbeats heartbeats, ShardLocations places, ClusterPorts ports,
-    SiloFencing fencing, SiloDeletions deletions, SiloSleep sleep, ShardOptions options, FormatGate format)
+    SiloShards shards, SiloReadiness readiness, SiloHeartbeats heartbeats, ShardLocations places, ClusterPorts ports, SiloFencing fencing,
+    BackgroundTasks background, ShardOptions options, FormatGate format)
     : IDisposable
 {
-    private readonly TroubleGauge? _gauge =
-        ports.HasGauges ? new(() => TroublesOf(ports, repair, shards, fencing, deletions, sleep)) : null;
+    private readonly TroubleGauge? _gauge = ports.HasGauges ? new(() => background.Troubles) : null;
 
     private readonly AcceptorCheck _quorum = new(
-        ports.Acceptors, options.AcceptorTimeout, ports.Time, number => repair.Votes?.Lost.GetValueOrDefault(number));
+        ports.Acceptors, options.AcceptorTimeout, ports.Time, number => shards.Repair?.Lost.GetValueOrDefault(number));
 
     /// <summary>Warnings about the silo's storage and about demoted silos, for operators.</summary>
     public IReadOnlyList<string> Warnings =>
@@ -24,7 +23,7 @@ internal sealed class SiloReport(
     ];
 
     /// <summary>The silo's work in the background that fails now.</summary>
-    public IReadOnlyList<Trouble> Troubles => TroublesOf(ports, repair, shards, fencing, deletions, sleep);
+    public IReadOnlyList<Trouble> Troubles => background.Troubles;
 
     /// <summary>Why the silo does not answer requests; null if it does.</summary>
     public async ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) =>
@@ -39,14 +38,14 @@ internal sealed class SiloReport(
     public async ValueTask<UnavailableException?> FindGapAsync(CancellationToken cancellationToken) =>
         (heartbeats.Warnings.FirstOrDefault() ?? await FindSilentAcceptorAsync(cancellationToken)) is { } gap
             ? new UnavailableException(UnavailableReason.NoQuorum, gap)
-            : repair.Votes?.WhyNotWhole;
+            : shards.Repair?.WhyNotWhole;
 
     public async ValueTask<ProcessStatus> ReadAsync(CancellationToken cancellationToken) =>
         new(places.Here.Endpoint.ToString(), await CheckAsync(cancellationToken))
         {
             Copies = await _quorum.ReadAsync(cancellationToken),
             Warnings = Warnings,
-            Mending = repair.Votes?.Summaries ?? [],
+            Mending = shards.Repair?.Summaries ?? [],
             Witnessed = Shard.SummarizeWitnesses(shards.LedHere),
             Disk = ports.Index.Disk,
             Led = shards.LedStatus,
@@ -54,17 +53,6 @@ internal sealed class SiloReport(
         };
 
     public void Dispose() => _gauge?.Dispose();
-
-    private static IReadOnlyList<Trouble> TroublesOf(
-        ClusterPorts ports, SiloRepair repair, SiloShards shards, SiloFencing fencing, SiloDeletions deletions, SiloSleep sleep) =>
-    [
-        .. ProcessTroubles.Of(
-            ports.Acceptors, repair.Votes,
-            [.. shards.LedHere.SelectMany(shard => shard.Troubles), .. shards.FollowedHere.SelectMany(standby => standby.Troubles)]),
-        .. fencing.Fencing?.Troubles ?? [],
-        .. deletions.Troubles,
-        .. sleep.Troubles,
-    ];
 
     private async ValueTask<string?> FindSilentAcceptorAsync(CancellationToken cancellationToken) =>
         (await _quorum.ReadAsync(cancellationToken)).Acceptors.Where(one => one.Problem is not null)

@@ -83,13 +83,6 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
         {
             await TryWriteNotesAsync();
         }
-        catch (Exception e)
-        {
-            // A bug. It is reported here, since the host awaits this task only when it shuts down.
-            _warnings = [.. _warnings, $"Vote repair has stopped until a restart: {e.Message}"];
-            log.LogError(e, "Vote repair has stopped until a restart.");
-            throw;
-        }
     }
 
     // The directory's leader also repairs the key log, which has no leader.

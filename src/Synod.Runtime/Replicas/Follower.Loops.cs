@@ -8,12 +8,17 @@ public sealed partial class Follower
     {
         using var untilClosing = CancellationTokenSource.CreateLinkedTokenSource(stop);
         await Task.WhenAll(
-            _check?.RunAsync(stop) ?? Task.CompletedTask, _directory.RunAsync(stop), FollowListedAsync(untilClosing, stop),
-            EndDeletedAsync(stop));
+            _check is null ? Task.CompletedTask : _background.RunAsync(BackgroundWork.Mending, _check.RunAsync, stop),
+            RunFollowingAsync(_directory.RunAsync, stop),
+            RunFollowingAsync(token => FollowListedAsync(untilClosing, token), stop),
+            _background.RunAsync(BackgroundWork.Deletion, EndDeletedAsync, stop));
     }
 
     private static int CountShards(ShardState directory) =>
         1 + directory.LedgersByAge.Count + directory.SpreadLedgers.Sum(ledger => ledger.Shards - 1);
+
+    private Task RunFollowingAsync(Func<CancellationToken, Task> loop, CancellationToken stop) =>
+        _background.RunAsync(BackgroundWork.Following, loop, stop);
 
     /// <summary>Starts the loops of the ledgers that the directory's new blocks add.</summary>
     /// <param name="untilClosing">Ends the loops of the ledgers that may sleep.</param>
@@ -33,7 +38,7 @@ public sealed partial class Follower
                 if (!isWatching && (_closesCopies || shards > _ports.MaxPolledShards))
                 {
                     isWatching = true;
-                    loops.Add(WatchAsync(answered, untilClosing, stop));
+                    loops.Add(RunFollowingAsync(token => WatchAsync(answered, untilClosing, token), stop));
 
                     // A loop's first request would wake its ledger.
                     await answered.StayOnScheduler().WaitAsync(stop);
@@ -43,8 +48,9 @@ public sealed partial class Follower
                 LedgerInfo[] added = _closesCopies ? [] : List.Read(state => ListIn(state, state.LedgersByAge.Skip(known)));
                 spread.UnionWith(lasting.Select(info => info.Name));
                 known += added.Length;
-                loops.AddRange(lasting.Select(info => FollowAsync(info, stop)));
-                loops.AddRange(added.Where(OpenCopies.MayClose).Select(info => FollowAsync(info, untilClosing.Token)));
+                loops.AddRange(lasting.Select(info => RunFollowingAsync(token => FollowAsync(info, token), stop)));
+                loops.AddRange(added.Where(OpenCopies.MayClose)
+                    .Select(info => RunFollowingAsync(token => FollowAsync(info, token), untilClosing.Token)));
                 await List.Chain.GrowthAsync(size, Timeout.InfiniteTimeSpan, _ports.Time, stop);
             }
         }
@@ -64,7 +70,7 @@ public sealed partial class Follower
     private async Task WatchAsync(TaskCompletionSource answered, CancellationTokenSource untilClosing, CancellationToken stop)
     {
         var sleeps = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var watching = _sources.WatchAsync(Take, stop);
+        var watching = RunFollowingAsync(token => _sources.WatchAsync(Take, token), stop);
         try
         {
             await (_closesCopies ? Task.CompletedTask : sleeps.StayOnScheduler().WaitAsync(stop));

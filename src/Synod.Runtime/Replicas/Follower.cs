@@ -21,6 +21,7 @@ public sealed partial class Follower : LedgerService
     private readonly VoteRepair? _check;
     private readonly FormatGate _format;
     private readonly ILogger _log;
+    private readonly BackgroundTasks _background;
     private readonly CopyRows _rows;
     private readonly OpenCopies _open;
     private readonly SleepingCopies _sleeping;
@@ -38,6 +39,7 @@ public sealed partial class Follower : LedgerService
     {
         var (sources, trust) = (new FollowerSources(ports, log), new FollowerTrust(trusted, () => List));
         (_ports, _sources, _log) = (ports, sources, log);
+        _background = new BackgroundTasks(log);
         _format = new FormatGate(ports.Format, ports.Time) { MaxFormat = options.MaxFormat };
 
         // With this option, a small copy is closed without a snapshot.
@@ -77,6 +79,7 @@ public sealed partial class Follower : LedgerService
         .. Trouble.Of(BackgroundWork.Following, Problems),
         .. Trouble.Of(BackgroundWork.Witnesses, Witness?.Forks ?? []),
         .. ProcessTroubles.Of(null, _check, Ledgers.SelectMany(ledger => ledger.Troubles).Concat(_deletionTroubles.Values)),
+        .. _background.Troubles,
     ];
 
     /// <summary>The newest block of each open shard, and the keys that its chain names; the directory's first.</summary>

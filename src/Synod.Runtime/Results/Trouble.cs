@@ -53,6 +53,12 @@ public enum BackgroundWork
 
     /// <summary>Posting lapses and scheduled transactions, and expiring pending ones.</summary>
     Expiry,
+
+    /// <summary>Sampling the free disk space, the age of the backup, and the state of the index.</summary>
+    Monitor,
+
+    /// <summary>A silo's heartbeats, its view of the other silos, and the placement of its shards.</summary>
+    Cluster,
 }
 
 /// <summary>Work in the background that fails now.</summary>

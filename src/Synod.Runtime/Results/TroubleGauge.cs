@@ -5,12 +5,15 @@ namespace Synod.Runtime;
 /// <summary>The gauge of the work in the background, under the name <see cref="ShardTracing.Name"/>.</summary>
 public sealed class TroubleGauge : IDisposable
 {
+    private static readonly BackgroundWork[] WithOwnGauge =
+        [BackgroundWork.Keys, BackgroundWork.Tokens, BackgroundWork.Backup, BackgroundWork.Monitor];
+
     private readonly Meter _meter = new(ShardTracing.Name);
 
     /// <summary>Reports on the work of a process's ledgers, until it is disposed of.</summary>
     /// <param name="read">Returns the troubles that there are now.</param>
     public TroubleGauge(Func<IReadOnlyList<Trouble>> read)
-        : this([.. Enum.GetValues<BackgroundWork>().Except([BackgroundWork.Keys, BackgroundWork.Tokens, BackgroundWork.Backup])], read)
+        : this([.. Enum.GetValues<BackgroundWork>().Except(WithOwnGauge)], read)
     {
     }
 

@@ -18,19 +18,12 @@ public sealed class CheckpointKeeper(Shard shard, ICheckpointLog log, TimeProvid
             await KeepAsync();
             return _kept >= shard.Status.Height;
         };
-        try
+        while (true)
         {
-            while (true)
-            {
-                await KeepAsync();
+            await KeepAsync();
 
-                // Awaited directly: after a cancellation, a continuation would run on the thread pool, not on the caller's scheduler.
-                await Task.Delay(Period, time, cancellationToken);
-            }
-        }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-        {
-            // The shard has ended.
+            // Awaited directly: after a cancellation, a continuation would run on the thread pool, not on the caller's scheduler.
+            await Task.Delay(Period, time, cancellationToken);
         }
     }
 
@@ -48,14 +41,14 @@ public sealed class CheckpointKeeper(Shard shard, ICheckpointLog log, TimeProvid
                 shard.NoteRound(BackgroundWork.Checkpoints, null);
             }
         }
-        catch (StoreException e)
-        {
-            shard.NoteRound(
-                BackgroundWork.Checkpoints, $"The newest checkpoint of {shard.Key} cannot be saved with the votes. {e.Message}");
-        }
         catch (Exception e) when (e is UnavailableException or NoQuorumException)
         {
             // The shard's own status reports the reason.
+        }
+        catch (Exception e)
+        {
+            shard.NoteRound(
+                BackgroundWork.Checkpoints, $"The newest checkpoint of {shard.Key} cannot be saved with the votes. {e.Message}");
         }
     }
 }

@@ -18,15 +18,15 @@ public sealed partial class LocalLedgers
         {
             // The loop outlives the request that starts it, and must not act in its author's name.
             using var flow = ExecutionContext.SuppressFlow();
-            _loops.Enqueue(KeepAsync());
+            RunUntilDrain(BackgroundWork.Deletion, KeepAsync);
         }
 
         base.WakeDeletions();
 
-        async Task KeepAsync()
+        async Task KeepAsync(CancellationToken stop)
         {
             await Task.Yield();
-            await KeepDeletionsAsync(_directory.DeletionsAfter, _draining.Token);
+            await KeepDeletionsAsync(_directory.DeletionsAfter, stop);
         }
     }
 

@@ -17,6 +17,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     private readonly ProcessClock _clock;
     private readonly ShardOptions _options;
     private readonly ILoggerFactory _logs;
+    private readonly BackgroundTasks _background;
     private readonly CancellationTokenSource _crash = new();
     private readonly CancellationTokenSource _drained = new();
     private readonly CancellationTokenSource _draining = new();
@@ -44,6 +45,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         _clock = new ProcessClock(ports.Time);
         _options = options;
         _logs = logs;
+        _background = new BackgroundTasks(logs.CreateLogger<BackgroundTasks>());
         _unavailable = _starting;
         _format = new FormatGate(ports.Format, ports.Time)
         {
@@ -89,6 +91,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     [
         .. ProcessTroubles.Of(_ports.Store, _repair, Shards.SelectMany(shard => shard.Troubles)),
         .. Trouble.Of(BackgroundWork.Members, Lies), .. _fencing?.Troubles ?? [], .. DeletionTroubles, .. SleepTroubles,
+        .. _background.Troubles,
     ];
 
     /// <inheritdoc/>
@@ -157,10 +160,10 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     public async Task<IReadOnlyList<KeyValuePair<ShardKey, ShardRecovery>>> StartAsync(CancellationToken cancellationToken)
     {
         // Before the shards: a recovery may need the records that are repaired, and a plan that another process has written.
-        _mends = _repair?.RunAsync(_drained.Token) ?? Task.CompletedTask;
-        _loops.Enqueue(KeepAcceptorsAsync(
+        _mends = _repair is null ? Task.CompletedTask : _background.RunAsync(BackgroundWork.Mending, _repair.RunAsync, _drained.Token);
+        RunUntilDrain(BackgroundWork.Change, stop => KeepAcceptorsAsync(
             _ports.Store, _ports.Mending?.CopyNotes, _ports.Format, _options, _ports.Entropy, _ports.Time, _logs.CreateLogger<Shard>(),
-            _draining.Token));
+            stop));
         _loops.Enqueue(Run(_directory, _drained.Token));
         await _directory.Recovered.WaitAsync(cancellationToken);
         var sleep = await PrepareSleepAsync(cancellationToken);
@@ -188,7 +191,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
 
         // Marks the service as available, unless a drain has begun in the meantime.
         Interlocked.CompareExchange(ref _unavailable, null, _starting);
-        _loops.Enqueue(sleep?.RunAsync(_ports.Time, _draining.Token) ?? Task.CompletedTask);
+        RunUntilDrain(BackgroundWork.Sleep, stop => sleep?.RunAsync(_ports.Time, stop) ?? Task.CompletedTask);
         if (_directory.Deletions.Count > 0)
         {
             WakeDeletions();
@@ -208,19 +211,15 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     /// <summary>Goes on asking the read replicas, until the ledgers end or are fenced.</summary>
     /// <param name="time">The clock of the pauses.</param>
     /// <param name="fenced">Gets the reason, after the ledgers have saved it.</param>
-    public void WatchFollowers(TimeProvider time, Action<UnavailableException> fenced)
-    {
-        _loops.Enqueue(WatchAsync());
-
-        async Task WatchAsync()
+    public void WatchFollowers(TimeProvider time, Action<UnavailableException> fenced) =>
+        RunUntilDrain(BackgroundWork.Fencing, async stop =>
         {
-            await (_fencing?.RunAsync(time, _draining.Token) ?? Task.CompletedTask);
+            await (_fencing?.RunAsync(time, stop) ?? Task.CompletedTask);
             if (_fencing?.Fence is { } fence)
             {
                 fenced(fence);
             }
-        }
-    }
+        });
 
     /// <summary>Waits for the work that follows answered commands: the legs on other shards, and then the votes of a minority.</summary>
     internal async Task WhenIdleAsync()
@@ -369,7 +368,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
             loops.Add(maySleep ? ForgetAfterAsync(loop, shard) : loop);
             if (shards.Length > 1)
             {
-                _ = ledger.KeepHoldsAsync(shard, _logs.CreateLogger<Shard>(), end.Token);
+                _background.Start(BackgroundWork.Holds, stop => ledger.KeepHoldsAsync(shard, _logs.CreateLogger<Shard>(), stop), end.Token);
             }
         }
 
@@ -400,6 +399,9 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         _options,
         _logs.CreateLogger<Shard>());
 
+    private void RunUntilDrain(BackgroundWork work, Func<CancellationToken, Task> loop) =>
+        _loops.Enqueue(_background.RunAsync(work, loop, _draining.Token));
+
     private Task Run(Shard shard, CancellationToken end)
     {
         var loop = shard.RunAsync(_crash.Token);
@@ -407,7 +409,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         {
             var keeper = new CheckpointKeeper(shard, log, _ports.Time);
             _keepers[shard.Key] = keeper;
-            _ = keeper.RunAsync(end);
+            _background.Start(BackgroundWork.Checkpoints, keeper.RunAsync, end);
         }
 
         return loop;

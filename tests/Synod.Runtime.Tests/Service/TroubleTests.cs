@@ -40,6 +40,36 @@ public sealed class TroubleTests
     }
 
     [Fact]
+    public async Task Checkpoints_are_retried_after_an_unexpected_exception()
+    {
+        var store = new FailingStore { Failure = new InvalidOperationException("A bug.") };
+        await using var machine = new Machine { Checkpoints = store };
+        var server = await machine.StartWithBankAsync();
+
+        await machine.Time.AdvanceUntilAsync(TimeSpan.FromMinutes(1), () => server.Troubles.Count > 0);
+        Assert.Contains("cannot be saved with the votes. A bug.", Assert.Single(server.Warnings), StringComparison.Ordinal);
+        store.Fails = false;
+        await machine.Time.AdvanceUntilAsync(TimeSpan.FromMinutes(1), () => server.Troubles.Count == 0);
+    }
+
+    [Fact]
+    public async Task Loops_that_have_failed_alike_are_one_trouble_until_all_are_told_to_stop()
+    {
+        using CancellationTokenSource first = new(), second = new();
+        var background = new BackgroundTasks(NullLogger.Instance);
+
+        // A cancellation that was not asked for is a failure too.
+        await background.RunAsync(BackgroundWork.Holds, _ => throw new OperationCanceledException(), first.Token);
+        await background.RunAsync(BackgroundWork.Holds, _ => throw new OperationCanceledException(), second.Token);
+
+        Assert.Equal(BackgroundWork.Holds, Assert.Single(background.Troubles).Work);
+        first.Cancel();
+        Assert.Single(background.Troubles);
+        second.Cancel();
+        Assert.Empty(background.Troubles);
+    }
+
+    [Fact]
     public async Task A_refused_commit_is_a_trouble_and_no_later_part_passes_it()
     {
         await using var machine = new Machine { Options = Patient };
@@ -102,10 +132,12 @@ public sealed class TroubleTests
     {
         public bool Fails { get; set; } = true;
 
+        public Exception Failure { get; init; } = new StoreException("Away.");
+
         public TimeSpan Patience => TimeSpan.FromMilliseconds(1);
 
         public ValueTask KeepAsync(ShardKey shard, ulong height, string note, CancellationToken cancellationToken) =>
-            Fails ? throw new StoreException("Away.") : default;
+            Fails ? throw Failure : default;
 
         public ValueTask<StoredCheckpoint?> FindAsync(ShardKey shard, CancellationToken cancellationToken) => default;
 
@@ -113,7 +145,7 @@ public sealed class TroubleTests
 
         public ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken) => default;
 
-        public ValueTask<string?> ReadAsync(CancellationToken cancellationToken) => Fails ? throw new StoreException("Away.") : default;
+        public ValueTask<string?> ReadAsync(CancellationToken cancellationToken) => Fails ? throw Failure : default;
 
         public ValueTask<bool> ReplaceAsync(string? read, string text, CancellationToken cancellationToken) => new(false);
     }

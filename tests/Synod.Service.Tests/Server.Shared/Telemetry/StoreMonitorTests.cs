@@ -63,6 +63,20 @@ public sealed class StoreMonitorTests : IDisposable
     }
 
     [Fact]
+    public async Task A_sample_that_throws_is_logged_once_and_is_a_warning_until_one_succeeds()
+    {
+        var samples = 0;
+        using var monitor = new StoreMonitor(
+            () => Interlocked.Increment(ref samples) <= 2 ? throw new InvalidOperationException("A bug.") : [],
+            null, new WarningThresholds(), _time, _log.CreateLogger("Synod.Test"));
+        Assert.EndsWith("not monitored now. A bug.", Assert.Single(monitor.Warnings), StringComparison.Ordinal);
+
+        await SampleUntilAsync(() => Volatile.Read(ref samples) == 2);
+        await SampleUntilAsync(() => monitor.Warnings.Count == 0);
+        Assert.Single(_log.Lines);
+    }
+
+    [Fact]
     public async Task A_server_shows_both_warnings_and_stays_ready()
     {
         var options = new ServerOptions(_scratch.Data, "http://127.0.0.1:0")
