@@ -69,13 +69,8 @@ public abstract class Store : IAsyncDisposable
 
     /// <summary>Creates the ledgers of a process that leads all shards, and stands by when it is deposed. They are not started.</summary>
     public LocalLedgers CreateLedgers(
-        TimeProvider time, ILoggerFactory logs, IMemberships? memberships = null, IWitnesses? witnesses = null,
-        TimeSpan? deletionGrace = null) =>
-        CreateLedgersWith(new ShardOptions { DeletionGrace = deletionGrace ?? GracePeriod.Default }, time, logs, memberships, witnesses);
-
-    /// <summary>As <see cref="CreateLedgers"/>, with any options for their shards.</summary>
-    public LocalLedgers CreateLedgersWith(
-        ShardOptions options, TimeProvider time, ILoggerFactory logs, IMemberships? memberships, IWitnesses? witnesses) => new(
+        TimeProvider time, ILoggerFactory logs, ShardOptions? options = null, IMemberships? memberships = null,
+        IWitnesses? witnesses = null) => new(
         new LocalPorts(Acceptors, Index, Signer, new CryptographicEntropy(), time, Origin)
         {
             Checkpoints = Checkpoints,
@@ -86,15 +81,15 @@ public abstract class Store : IAsyncDisposable
             PassingWarnings = () => AllWarnings,
             Witnesses = witnesses,
         },
-        options with { WhenDeposed = WhenDeposed.StandBy },
+        (options ?? new ShardOptions()) with { WhenDeposed = WhenDeposed.StandBy },
         logs);
 
-    /// <summary>As <see cref="CreateLedgersWith"/>, and starts the monitor. The result closes the monitor and the store.</summary>
+    /// <summary>As <see cref="CreateLedgers"/>, and starts the monitor. The result closes the monitor and the store.</summary>
     public OpenLedgers OpenLedgers(
         ShardOptions options, WarningThresholds thresholds, TimeProvider time, ILoggerFactory logs, IMemberships? memberships,
         IWitnesses? witnesses)
     {
-        var ledgers = CreateLedgersWith(options, time, logs, memberships, witnesses);
+        var ledgers = CreateLedgers(time, logs, options, memberships, witnesses);
         var monitor = StartMonitor(thresholds, logs);
         return new OpenLedgers(ledgers, Processes!, () =>
         {

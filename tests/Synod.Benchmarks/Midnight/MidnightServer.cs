@@ -76,8 +76,8 @@ internal static class MidnightServer
     {
         var begin = Stopwatch.GetTimestamp();
         await using var store = DirectoryStore.Open(data, null, origin: null);
-        await using var ledgers = store.CreateLedgersWith(
-            new ShardOptions { SleepAfter = TimeSpan.FromMilliseconds(100) }, TimeProvider.System, NullLoggerFactory.Instance, null, null);
+        await using var ledgers = store.CreateLedgers(
+            TimeProvider.System, NullLoggerFactory.Instance, new ShardOptions { SleepAfter = TimeSpan.FromMilliseconds(100) });
         await ledgers.StartAsync(stop);
         await AddAsync(ledgers, [.. books.ListOthers(plan.Payers)], stop);
 

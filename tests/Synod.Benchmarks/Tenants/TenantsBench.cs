@@ -88,8 +88,8 @@ internal sealed class TenantsBench(TenantsPlan plan, TextWriter output, Cancella
         }
 
         await using var store = DirectoryStore.Open(DataIn(folder), null, origin: null);
-        await using var ledgers = store.CreateLedgersWith(
-            new ShardOptions { SleepAfter = TimeSpan.FromHours(1) }, TimeProvider.System, NullLoggerFactory.Instance, null, null);
+        await using var ledgers = store.CreateLedgers(
+            TimeProvider.System, NullLoggerFactory.Instance, new ShardOptions { SleepAfter = TimeSpan.FromHours(1) });
         await ledgers.StartAsync(stop);
         IShard directory = ledgers.Shards.First();
         foreach (var tenants in Enumerable.Range(plan.Ledgers, plan.Listed - plan.Ledgers).Chunk(Thousand))
