@@ -14,6 +14,8 @@ namespace Synod.Cli;
 /// </summary>
 internal static class PromoteCommand
 {
+    private const int MaxNamed = 10;
+
     public static Command Build(CommonOptions options)
     {
         var data = Parsed.Required(
@@ -88,11 +90,12 @@ internal static class PromoteCommand
             var ending = (await follower.Deletions.ListAsync(session.Cancel))
                 .Where(ledger => directory.KeepsDeleted && ledger.Deletion?.State == LedgerState.Ending).Select(ledger => ledger.Name);
             LedgerName[] kept = [.. follower.KeptDeleted, .. ending];
-            await CheckDangersAsync(session, setback, directory, kept);
+            var timeline = setback.Decide(session);
+            var dangers = await FindDangersAsync(session, directory, kept);
+            setback.RefuseUnlessForced(session, [.. dangers, .. CheckUncopied(session, copied, isAfterLoss: timeline is not null)]);
 
             // The key of a consortium ledger is its member list, which is not a key of the store.
             var chains = copied.Select(head => head.Signers).Where(signers => signers is { Newest: not null, Members: null }).ToArray();
-            var timeline = setback.Decide(session);
             TakeKeys(session, chains, original, Path.Combine(path, SigningKeyFile.Name));
             await follower.PurgeKeptAsync();
             var sleeping = copied.Select(head => head.Sleeping).OfType<SleepingHead>().ExceptBy(kept, head => head.Ledger);
@@ -130,8 +133,28 @@ internal static class PromoteCommand
         }
     }
 
-    private static async Task CheckDangersAsync(
-        CommandSession session, SetbackOptions setback, FollowerDirectory directory, LedgerName[] kept)
+    /// <summary>A shard without a block starts again. That is a danger under its old origin, and a warning in a new timeline.</summary>
+    private static (string Text, string Advice)[] CheckUncopied(CommandSession session, IReadOnlyList<CopiedHead> heads, bool isAfterLoss)
+    {
+        ShardKey[] empty = [.. heads.Where(head => head.Height == 0).Select(head => head.Shard)];
+        if (empty.Length == 0)
+        {
+            return [];
+        }
+
+        var names = string.Join(", ", empty.Take(MaxNamed)) + (empty.Length > MaxNamed ? $" and {empty.Length - MaxNamed} more" : "");
+        var text = $"The read replica has no block of these shards, so they are empty after the promotion: {names}.";
+        if (!isAfterLoss)
+        {
+            return [(text, "Let the replica catch up, or pass --after-loss if the source is gone.")];
+        }
+
+        session.Output.Note("Warning: " + text);
+        return [];
+    }
+
+    private static async Task<List<(string Text, string Advice)>> FindDangersAsync(
+        CommandSession session, FollowerDirectory directory, LedgerName[] kept)
     {
         foreach (var evidence in directory.Evidence)
         {
@@ -156,7 +179,7 @@ internal static class PromoteCommand
             dangers.Add(($"The promotion destroys the copies of deleted ledgers: {string.Join(", ", kept)}.", "Export the copies first."));
         }
 
-        setback.RefuseUnlessForced(session, dangers);
+        return dangers;
     }
 
     private static async Task<T> WithFollowerAsync<T>(FollowerDirectory directory, TimeProvider clock, Func<Follower, Task<T>> use)

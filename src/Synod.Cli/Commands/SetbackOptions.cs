@@ -25,7 +25,7 @@ internal sealed class SetbackOptions
 
     private readonly Option<bool> _force = new("--force")
     {
-        Description = "Continue even if a read replica has newer blocks than the backup, keeps deleted ledgers, "
+        Description = "Continue even if a read replica has newer blocks than the backup, lacks a ledger, keeps deleted ledgers, "
             + "or has a source that is still serving, or if a cut drops a change of signing key or timeline.",
     };
 
