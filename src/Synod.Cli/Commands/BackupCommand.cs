@@ -163,6 +163,11 @@ internal sealed class BackupCommand
             session.Output.Note(lost);
         }
 
+        foreach (var damage in run.Scope.Damage)
+        {
+            session.Output.Note($"Warning: {damage} This run has checked every ledger instead.");
+        }
+
         if (run.Faults.Count > 0)
         {
             // A continuous backup outlasts an outage of the acceptors.

@@ -23,6 +23,9 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
     /// <summary>Gets a description of each damaged row that is skipped; null to leave them to another reader.</summary>
     public Action<string>? OnDamage { get; init; }
 
+    /// <summary>True once <see cref="OnDamage"/> has got a skipped row, so a list may have been incomplete.</summary>
+    public bool HasSkipped { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
     /// <inheritdoc cref="AcceptorSet.Requests"/>
     public WorkCount? Requests { get; init; }
 
@@ -220,6 +223,7 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
 
         foreach (var description in rows.TakeDamage())
         {
+            HasSkipped = true;
             OnDamage(description);
         }
     }

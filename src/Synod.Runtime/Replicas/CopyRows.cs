@@ -14,7 +14,7 @@ internal sealed class CopyRows(FollowerPorts ports)
 
     private readonly IAlarmStore _rows = ports.Votes.Alarms ?? throw new ArgumentException("The votes have no alarms.", nameof(ports));
     private readonly SemaphoreSlim _noting = new(1);
-    private readonly AlarmDamage _damageAtStart = new();
+    private readonly AlarmDamage _damage = new();
     private readonly Lock _lock = new();
     private volatile FollowerNote? _note;
     private volatile SleepingHead? _newest;
@@ -33,11 +33,7 @@ internal sealed class CopyRows(FollowerPorts ports)
     /// <summary>Reads the note, and the head that it names. Without that head, it looks through all for the newest.</summary>
     public async Task LoadAsync()
     {
-        var stored = new StoreAlarms(StoreAcceptors.Fixed([ports.Votes]), StoreAlarms.ListTimeout, ports.Time)
-        {
-            OnDamage = _damageAtStart.Add,
-        };
-        _note = await stored.ReadNoteAsync<FollowerNote>(FollowerNote.Name, CancellationToken.None) is { Sources: not null } note
+        _note = await NewReader().ReadNoteAsync<FollowerNote>(FollowerNote.Name, CancellationToken.None) is { Sources: not null } note
             ? note
             : null;
         if (LedgerName.TryParse(_note?.Newest, out var ledger) && await FindHeadAsync(ledger) is { } newest)
@@ -57,7 +53,7 @@ internal sealed class CopyRows(FollowerPorts ports)
     public ValueTask<SleepingHead?> FindHeadAsync(LedgerName ledger) => _rows.FindHeadAsync(ledger, CancellationToken.None);
 
     /// <summary>The damaged rows that any read has skipped since the last call.</summary>
-    public string[] TakeDamage() => [.. _damageAtStart.Take(), .. _rows.TakeDamage()];
+    public string[] TakeDamage() => [.. _damage.Take(), .. _rows.TakeDamage()];
 
     /// <summary>Stores the head of a copy whose blocks are durable.</summary>
     public async Task StoreAsync(SleepingHead head)
@@ -88,10 +84,10 @@ internal sealed class CopyRows(FollowerPorts ports)
         }
     }
 
-    /// <summary>The heads that were stored since a time; null if the change rows do not reach back so far.</summary>
+    /// <summary>The heads that were stored since a time; null if the change rows do not reach back so far, or one is damaged.</summary>
     public async Task<SleepingHead[]?> ReadChangedAsync(Timestamp since, CancellationToken cancellationToken) =>
         _note is not null && ports.Time.GetUtcNow() - since.ToDateTimeOffset() <= ChangedLedgers.MaxAge
-            ? await ChangedLedgers.ReadHeadsAsync(Stored, since, cancellationToken)
+            ? await ChangedLedgers.ReadHeadsAsync(NewReader(), since, cancellationToken)
             : null;
 
     /// <summary>Deletes some change rows that no reader may ask for.</summary>
@@ -125,6 +121,9 @@ internal sealed class CopyRows(FollowerPorts ports)
             _noting.Release();
         }
     }
+
+    private StoreAlarms NewReader() =>
+        new(StoreAcceptors.Fixed([ports.Votes]), StoreAlarms.ListTimeout, ports.Time) { OnDamage = _damage.Add };
 
     private void NoteNewest(SleepingHead head)
     {

@@ -89,7 +89,9 @@ public abstract partial class LedgerService
     /// <inheritdoc cref="ChangedLedgers.ReadAsleepAsync"/>
     private protected virtual Task<SleepingHead[]?> ReadChangedAsync(
         Timestamp since, TimeSpan overlap, CancellationToken cancellationToken) =>
-        ChangedLedgers.ReadAsleepAsync(Alarms?.Store ?? DeletionPorts!.Acceptors, since, overlap, DirectoryShards.Time, cancellationToken);
+        ChangedLedgers.ReadAsleepAsync(
+            Alarms?.Store ?? DeletionPorts!.Acceptors, since, overlap, DirectoryShards.Time, damage => Alarms?.Findings.AddDamage(damage),
+            cancellationToken);
 
     private static LedShard AsLed(SleepingHead head) =>
         new(new ShardKey(head.Ledger, 0), null, head.Height, head.Time, TimeSpan.Zero, Waiting: 0) { Hash = head.Hash };

@@ -38,6 +38,9 @@ internal sealed class BackupScope
     /// <summary>The mark to save if the run is complete; null if the next run must look at all ledgers.</summary>
     public BackupMark? Next { get; private init; }
 
+    /// <summary>The damaged rows that have widened the scope, each in sentences for an operator.</summary>
+    public IReadOnlyList<string> Damage { get; private init; } = [];
+
     /// <summary>Reads the change rows since a mark, or else all heads. Call it before any chain is read.</summary>
     /// <param name="last">The mark of the last complete run; null for none.</param>
     /// <param name="time">The backup's clock.</param>
@@ -48,6 +51,7 @@ internal sealed class BackupScope
             return All;
         }
 
+        var damage = new AlarmDamage();
         try
         {
             var now = time.GetUtcNow();
@@ -55,17 +59,17 @@ internal sealed class BackupScope
 
             // A full read in the future is due too: the clock was set back.
             if (last is not null && last.Store == id && (now - last.FullRead).Duration() < FullReadPeriod
-                && await ReadChangesAsync(store, last.Since, time, stop) is { } changed)
+                && await ReadChangesAsync(store, last.Since, time, damage, stop) is { } changed)
             {
                 return new BackupScope(changed.Awake, changed.Heads) { UsesChanges = true, Next = last with { Since = now } };
             }
 
-            return await ReadAllHeadsAsync(store, new BackupMark(id, now, now), time, stop);
+            return await ReadAllHeadsAsync(store, new BackupMark(id, now, now), time, damage, stop);
         }
         catch (Exception e) when (e is NoQuorumException or StoreException)
         {
             // The rows are derived. The votes have the same answer, and a run must also rescue those of a minority.
-            return All;
+            return AllAfter(damage, next: null);
         }
     }
 
@@ -90,23 +94,25 @@ internal sealed class BackupScope
     /// <summary>True if a ledger is known to have blocks above a height.</summary>
     public bool HasGrown(LedgerName ledger, ulong height) => _heads.GetValueOrDefault(ledger)?.Height > height;
 
+    private static BackupScope AllAfter(AlarmDamage damage, BackupMark? next) => new(null, []) { Next = next, Damage = damage.Take() };
+
     private static Task<ChangedLedgers?> ReadChangesAsync(
-        IStoreAcceptors store, DateTimeOffset since, TimeProvider time, CancellationToken stop) =>
-        ChangedLedgers.ReadAsync(store, Timestamp.From(since), ChangedLedgers.Overlap, time, stop);
+        IStoreAcceptors store, DateTimeOffset since, TimeProvider time, AlarmDamage damage, CancellationToken stop) =>
+        ChangedLedgers.ReadAsync(store, Timestamp.From(since), ChangedLedgers.Overlap, time, damage.Add, stop);
 
     private static async Task<BackupScope> ReadAllHeadsAsync(
-        IStoreAcceptors store, BackupMark mark, TimeProvider time, CancellationToken stop)
+        IStoreAcceptors store, BackupMark mark, TimeProvider time, AlarmDamage damage, CancellationToken stop)
     {
         // Until a sweep is done, a ledger may have grown above its head without an alarm.
-        var rows = new StoreAlarms(store, StoreAlarms.ListTimeout, time);
+        var rows = new StoreAlarms(store, StoreAlarms.ListTimeout, time) { OnDamage = damage.Add };
         if (await rows.ReadNoteAsync<SweepNote>(SweepNote.Name, stop) is not { IsDone: true })
         {
-            return All;
+            return AllAfter(damage, next: null);
         }
 
         // Alarms come first, since a leader raises the head before it gives up its alarm. The newest change rows also show a ledger
         // whose leader is replaced during the read.
-        var recent = await ReadChangesAsync(store, mark.Since, time, stop);
+        var recent = await ReadChangesAsync(store, mark.Since, time, damage, stop);
         var awake = recent?.Awake ?? (await rows.ReadDueAsync(default, stop)).Select(alarm => alarm.Ledger).ToHashSet();
         var heads = new List<SleepingHead>(recent?.Heads ?? []);
         var page = await rows.ReadHeadsAsync(null, stop);
@@ -116,7 +122,8 @@ internal sealed class BackupScope
             page = page.Length < StoreAlarms.HeadsPerPage ? [] : await rows.ReadHeadsAsync(page[^1].Ledger, stop);
         }
 
-        return new BackupScope(awake, heads) { Next = mark };
+        // A damaged alarm or head may be that of any ledger, so only the votes show which have grown.
+        return rows.HasSkipped ? AllAfter(damage, mark) : new BackupScope(awake, heads) { Next = mark, Damage = damage.Take() };
     }
 }
 

@@ -19,12 +19,14 @@ public sealed record ChangedLedgers(IReadOnlySet<LedgerName> Awake, IReadOnlyLis
     /// <param name="since">The reader's time before its last complete read, in the same timeline.</param>
     /// <param name="overlap">By how much the clocks may differ.</param>
     /// <param name="time">The reader's clock.</param>
+    /// <param name="onDamage">Gets a description of each damaged row.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <returns>Null if the change rows do not reach back so far. The caller must then look at every ledger.</returns>
+    /// <returns>Null if the rows do not reach back so far, or one is damaged. The caller must then look at every ledger.</returns>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
     /// <exception cref="StoreException">The plan of the acceptors cannot be read.</exception>
     public static async Task<ChangedLedgers?> ReadAsync(
-        IStoreAcceptors store, Timestamp since, TimeSpan overlap, TimeProvider time, CancellationToken cancellationToken)
+        IStoreAcceptors store, Timestamp since, TimeSpan overlap, TimeProvider time, Action<string> onDamage,
+        CancellationToken cancellationToken)
     {
         if (!store.KeepsAlarms)
         {
@@ -32,8 +34,9 @@ public sealed record ChangedLedgers(IReadOnlySet<LedgerName> Awake, IReadOnlyLis
         }
 
         // In this order: a majority has a change row before any acceptor loses the alarm.
-        var armed = await new StoreAlarms(store, StoreAlarms.ListTimeout, time).ReadDueAsync(default, cancellationToken);
-        return await ReadAfterAsync(store, since, overlap, bindingSet: null, time, cancellationToken) is { } heads
+        var rows = new StoreAlarms(store, StoreAlarms.ListTimeout, time) { OnDamage = onDamage };
+        var armed = await rows.ReadDueAsync(default, cancellationToken);
+        return await ReadAfterAsync(store, rows, since, overlap, bindingSet: null, time, cancellationToken) is { } heads
             ? new ChangedLedgers(armed.Select(alarm => alarm.Ledger).ToHashSet(), heads)
             : null;
     }
@@ -41,14 +44,17 @@ public sealed record ChangedLedgers(IReadOnlySet<LedgerName> Awake, IReadOnlyLis
     /// <summary>Only the <see cref="Heads"/>, for a caller that has asked the leaders for the awake ledgers; null as above.</summary>
     /// <remarks>It also answers during a change that was binding before the call, since each read then asks both sets.</remarks>
     internal static Task<SleepingHead[]?> ReadAsleepAsync(
-        IStoreAcceptors store, Timestamp since, TimeSpan overlap, TimeProvider time, CancellationToken cancellationToken)
+        IStoreAcceptors store, Timestamp since, TimeSpan overlap, TimeProvider time, Action<string> onDamage,
+        CancellationToken cancellationToken)
     {
         var plan = store.Plan;
-        return ReadAfterAsync(store, since, overlap, plan.Stage == ChangeStage.Binding ? plan.Set : null, time, cancellationToken);
+        var rows = new StoreAlarms(store, StoreAlarms.ListTimeout, time) { OnDamage = onDamage };
+        return ReadAfterAsync(store, rows, since, overlap, plan.Stage == ChangeStage.Binding ? plan.Set : null, time, cancellationToken);
     }
 
     private static async Task<SleepingHead[]?> ReadAfterAsync(
-        IStoreAcceptors store, Timestamp since, TimeSpan overlap, int? bindingSet, TimeProvider time, CancellationToken stop)
+        IStoreAcceptors store, StoreAlarms rows, Timestamp since, TimeSpan overlap, int? bindingSet, TimeProvider time,
+        CancellationToken stop)
     {
         // A time in the future means that a clock was set back.
         var age = time.GetUtcNow() - since.ToDateTimeOffset();
@@ -58,7 +64,6 @@ public sealed record ChangedLedgers(IReadOnlySet<LedgerName> Awake, IReadOnlyLis
         }
 
         var from = Timestamp.From(since.ToDateTimeOffset() - overlap);
-        var rows = new StoreAlarms(store, StoreAlarms.ListTimeout, time);
         var note = await rows.ReadNoteAsync<ChangesNote>(ChangesNote.Name, stop);
         if (note is null || from.Microseconds < note.From)
         {
@@ -73,8 +78,8 @@ public sealed record ChangedLedgers(IReadOnlySet<LedgerName> Awake, IReadOnlyLis
         return isCovered ? heads : null;
     }
 
-    /// <summary>The newest head of each ledger among the change rows from a time on.</summary>
-    internal static async Task<SleepingHead[]> ReadHeadsAsync(StoreAlarms rows, Timestamp from, CancellationToken cancellationToken)
+    /// <summary>The newest head of each ledger among the change rows from a time on; null if a row was skipped.</summary>
+    internal static async Task<SleepingHead[]?> ReadHeadsAsync(StoreAlarms rows, Timestamp from, CancellationToken cancellationToken)
     {
         var heads = new SortedDictionary<string, SleepingHead>(StringComparer.Ordinal);
         TimeKey? next = new TimeKey(from);
@@ -92,6 +97,6 @@ public sealed record ChangedLedgers(IReadOnlySet<LedgerName> Awake, IReadOnlyLis
             next = page.Next;
         }
 
-        return [.. heads.Values];
+        return rows.HasSkipped ? null : [.. heads.Values];
     }
 }

@@ -34,6 +34,42 @@ public sealed class SleepingBackupTests : IDisposable
     }
 
     [Theory]
+    [InlineData("change", "UPDATE change SET hash = 'x'")]
+    [InlineData("head", "UPDATE change SET hash = 'x'; UPDATE head SET hash = 'x'")]
+    [InlineData("alarm", "DELETE FROM change; UPDATE head SET height = height - 1; UPDATE alarm SET proposer = 'x'")]
+    public async Task A_backup_names_a_damaged_row_and_copies_the_blocks_that_it_hides(string table, string damage)
+    {
+        await using var server = await StartAsync("account open ada --asset USD/2");
+        await RunAsync(server, BackUp);
+        await RunAsync(server, "transfer --debit cash --credit ada --amount 7 --id the-rent");
+        await WaitForSleepAsync(server);
+        await server.StopAsync();
+        Execute(_files.Data, damage);
+
+        var run = await Following.RunAsync("", BackUp);
+
+        Assert.Contains($"in the table '{table}' is damaged", run.Error, StringComparison.Ordinal);
+        Assert.True(BackedUpBank.Holds(_files["backup"], [.. "the-rent"u8]));
+    }
+
+    [Theory]
+    [InlineData("--after-loss")]
+    [InlineData("--nothing-lost --force")]
+    public async Task A_copy_without_a_block_of_a_ledger_keeps_its_origin_only_by_force(string accepted)
+    {
+        await CopyBankAsync();
+        Execute(_files["copy"], "DELETE FROM slot WHERE ledger = 'bank'");
+        DamagedStore.ForgetIndex(_files["copy"]);
+        var promote = $"promote --data {_files["copy"]} --lost";
+
+        await Following.AssertRefusedAsync(promote, "bank/0. Let the replica catch up", ExitCode.Refused);
+        await Following.AssertRefusedAsync($"{promote} --nothing-lost", "bank/0. Let the replica catch up", ExitCode.Refused);
+        var promotion = await Following.RunAsync("", $"{promote} {accepted}");
+
+        Assert.Contains("empty after the promotion: bank/0.", promotion.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("", 6)]
     [InlineData(" --max-format 5", 0)]
     public async Task A_restore_writes_heads_and_alarms_unless_the_format_is_limited(string limit, int format)
@@ -83,14 +119,7 @@ public sealed class SleepingBackupTests : IDisposable
     [InlineData(" --max-format 5", false)]
     public async Task A_promotion_raises_the_format_if_the_source_slept_and_the_limit_allows(string limit, bool isRaised)
     {
-        await using (var source = await RunningServer.StartAsync(_files.Data))
-        {
-            await Following.OpenBankAsync(source.Url, shards: 1, _files["trust"]);
-            await using var replica = await RunningServer.StartFollowerAsync(
-                _files["copy"], _files["trust"], new FollowedService(new Uri(source.Url)));
-            await Following.CaughtUpAsync(replica.Url, source.Url);
-        }
-
+        await CopyBankAsync();
         await using (var directory = await FollowerDirectory.OpenOrCreateAsync(_files["copy"], TimeProvider.System))
         {
             Assert.True(directory.Store.Format.FormatAtOpening < StoreFormats.WithSleeping);
@@ -117,6 +146,23 @@ public sealed class SleepingBackupTests : IDisposable
         () => RunAsync(server, "status --json"),
         run => run.Json.TryGetProperty("sleep", out var sleep) && sleep.GetProperty("awake").GetInt32() == 1
             && sleep.TryGetProperty("sweptKey", out var key) && key.GetString() is not null);
+
+    private static void Execute(string data, string sql)
+    {
+        using var votes = DamagedStore.Connect(data, 1);
+        using var command = votes.CreateCommand();
+        command.CommandText = sql;
+        Assert.NotEqual(0, command.ExecuteNonQuery());
+    }
+
+    private async Task CopyBankAsync()
+    {
+        await using var source = await RunningServer.StartAsync(_files.Data);
+        await Following.OpenBankAsync(source.Url, shards: 1, _files["trust"]);
+        await using var replica = await RunningServer.StartFollowerAsync(
+            _files["copy"], _files["trust"], new FollowedService(new Uri(source.Url)));
+        await Following.CaughtUpAsync(replica.Url, source.Url);
+    }
 
     private async Task<RunningServer> StartAsync(string command)
     {

@@ -32,6 +32,25 @@ public sealed partial class SleepTests
     }
 
     [Fact]
+    public async Task The_changes_are_not_complete_after_a_damaged_row_and_the_stored_heads_stand_in()
+    {
+        _maxFormat = StoreFormats.WithTimers;
+        var since = Timestamp.From(Simulated.Time.GetUtcNow() - After);
+        var server = await StartWithBankAsync();
+        await Simulated.AdvanceAsync(Asleep);
+        foreach (var store in _machine.Stores)
+        {
+            await store.Alarms.DeleteChangesAsync(Timestamp.Max, int.MaxValue, default);
+            store.Alarms.Damage = ["A change row is damaged."];
+        }
+
+        var heads = await server.AddChangedHeadsAsync(await server.ReadRecentHeadsAsync(default), since, default);
+
+        Assert.Equal((false, 3ul), (heads.HasAllChanges, heads.AsChanges().Heights[BankShard]));
+        Assert.Contains(server.Troubles, trouble => trouble.Text.StartsWith("A change row is damaged.", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task While_a_change_is_binding_the_heads_come_from_the_change_rows_of_both_sets()
     {
         var store = new BindingAcceptors(Rows);
@@ -42,8 +61,8 @@ public sealed partial class SleepTests
         await Rows[1].AddChangeAsync(new ChangeRow(now, heads[1]), default);
 
         // The first read learns of the stage only at its end, and has missed the next set.
-        Assert.Null(await ChangedLedgers.ReadAsleepAsync(store, now, Poll, Simulated.Time, default));
-        Assert.Equal(heads, await ChangedLedgers.ReadAsleepAsync(store, now, Poll, Simulated.Time, default));
+        Assert.Null(await ChangedLedgers.ReadAsleepAsync(store, now, Poll, Simulated.Time, Assert.Fail, default));
+        Assert.Equal(heads, await ChangedLedgers.ReadAsleepAsync(store, now, Poll, Simulated.Time, Assert.Fail, default));
     }
 
     [Fact]

@@ -219,7 +219,7 @@ public sealed partial class SleepTests
     }
 
     private Task<ChangedLedgers?> ReadChangedAsync(Timestamp since, TimeSpan overlap = default) =>
-        ChangedLedgers.ReadAsync(StoreAcceptors.Fixed(_machine.Stores), since, overlap, Simulated.Time, default);
+        ChangedLedgers.ReadAsync(StoreAcceptors.Fixed(_machine.Stores), since, overlap, Simulated.Time, Assert.Fail, default);
 
     private sealed class StoredFormat : IStoreFormat
     {
