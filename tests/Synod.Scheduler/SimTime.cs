@@ -14,10 +14,10 @@ public sealed class SimTime(World world, SimProcess process) : TimeProvider
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
     /// <inheritdoc/>
-    public override DateTimeOffset GetUtcNow() => Beginning + world.Now + Skew;
+    public override DateTimeOffset GetUtcNow() => Beginning + world.ReadClock() + Skew;
 
     /// <inheritdoc/>
-    public override long GetTimestamp() => world.Now.Ticks;
+    public override long GetTimestamp() => world.ReadClock().Ticks;
 
     /// <inheritdoc/>
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)

@@ -11,6 +11,7 @@ public sealed class World
 
     private readonly PriorityQueue<Happening, (long At, ulong Tie, long Sequence)> _queue = new();
     private readonly SimRandom _order;
+    private readonly SimRandom _ticks;
     private readonly int _thread = Environment.CurrentManagedThreadId;
     private long _sequence;
 
@@ -23,6 +24,7 @@ public sealed class World
         var root = new SimRandom(seed);
         Random = root.Fork();
         _order = root.Fork();
+        _ticks = root.Fork();
         Transcript = new Transcript(keepTranscript);
     }
 
@@ -35,6 +37,9 @@ public sealed class World
     /// <summary>The time since the beginning.</summary>
     public TimeSpan Now { get; private set; }
 
+    /// <summary>True if time also passes at each reading of a clock, so that no two readings agree.</summary>
+    public bool IsTicking { get; set; }
+
     /// <summary>How many things have happened.</summary>
     public long Steps { get; private set; }
 
@@ -43,6 +48,18 @@ public sealed class World
 
     /// <summary>What ended the run early; null if nothing did.</summary>
     public SimulationFailedException? Failure { get; private set; }
+
+    /// <summary>The time, for a process that reads its clock.</summary>
+    public TimeSpan ReadClock()
+    {
+        if (IsTicking && !HasEscaped())
+        {
+            // The long steps stand for a preempted thread. They put deadlines between two readings.
+            Now += TimeSpan.FromMicroseconds(_ticks.Between(1, _ticks.Chance(0.02) ? 2_000 : 10));
+        }
+
+        return Now;
+    }
 
     /// <summary>Adds a line to the transcript. A line with a stack trace fails the run, because it may differ between runs.</summary>
     public void Log(string line)
@@ -118,7 +135,7 @@ public sealed class World
             return false;
         }
 
-        Now = TimeSpan.FromTicks(key.At);
+        Now = TimeSpan.FromTicks(Math.Max(key.At, Now.Ticks));
         if (next.Owner is { IsAlive: false })
         {
             return true;

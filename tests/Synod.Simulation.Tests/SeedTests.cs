@@ -25,6 +25,22 @@ public class SeedTests
     }
 
     [Fact]
+    public void A_ticking_clock_gives_another_run_that_repeats_too()
+    {
+        var ticking = new RunOptions(1) { IsTicking = true };
+
+        var hashes = Seeds.AssertFindNothing(ticking, last: 1);
+
+        Assert.Equal(hashes, Seeds.AssertFindNothing(ticking, last: 1));
+        Assert.NotEqual(hashes, Seeds.AssertFindNothing(new RunOptions(1), last: 1));
+    }
+
+    [Fact]
+    [Trait("Tier", "Long")]
+    public void No_simulation_finds_anything_with_a_ticking_clock() => Assert.All(
+        Simulations.All, one => Seeds.AssertFindNothing(new RunOptions(1, one.Kind) { IsTicking = true }, last: Effort.Of(1, 5)));
+
+    [Fact]
     public void Undecided_histories_are_counted_and_fail_the_campaign()
     {
         using var said = new StringWriter();

@@ -19,6 +19,7 @@ var operations = new Option<int?>("--operations") { Description = "At most so ma
 var kinds = Simulations.All.ToDictionary(one => one.Kind, one => new Option<bool>(one.Flag) { Description = one.Description });
 var members = new Option<bool>("--members") { Description = "The members of a consortium, with as many faulty as their protocol bears." };
 var tooManyFaulty = new Option<bool>("--too-many-faulty") { Description = "With --members: f + 1 are faulty. A fork must convict them." };
+var ticking = new Option<bool>("--ticking") { Description = "The clock also advances at each reading." };
 var list = new Option<bool>("--list") { Description = "Prints the flags of each simulation, as a JSON array." };
 var transcript = new Option<bool>("--transcript") { Description = "Prints what happened." };
 var quiet = new Option<bool>("--quiet") { Description = "Prints failures and the sum only." };
@@ -30,16 +31,23 @@ var writeHints = new Option<bool>("--write-hints") { Description = "With --bug: 
 
 var command = new RootCommand("Simulates whole deployments under faults, one seed a run.")
 {
-    seed, runs, minutes, threads, without, clients, operations, transcript, quiet, bug, writeHints, list, members, tooManyFaulty,
+    seed, runs, minutes, threads, without, clients, operations, transcript, quiet, bug, writeHints, list, members, tooManyFaulty, ticking,
 };
 kinds.Values.ToList().ForEach(command.Add);
 command.SetAction(parsed =>
 {
     if (parsed.GetValue(list))
     {
-        string[] flags = [.. Simulations.All.Select(one => one.Flag), members.Name, $"{members.Name} {tooManyFaulty.Name}"];
+        var ofKinds = Simulations.All.SelectMany(one => new[] { one.Flag, $"{one.Flag} {ticking.Name}" });
+        string[] flags = [.. ofKinds, members.Name, $"{members.Name} {tooManyFaulty.Name}"];
         Console.WriteLine(JsonSerializer.Serialize(flags));
         return 0;
+    }
+
+    if (parsed.GetValue(ticking) && (parsed.GetValue(members) || parsed.GetValue(bug) is not null))
+    {
+        Console.Error.WriteLine($"{ticking.Name} does not work with {members.Name} or {bug.Name}.");
+        return 1;
     }
 
     if (parsed.GetValue(bug) is { } name)
@@ -76,6 +84,7 @@ command.SetAction(parsed =>
             Without = parsed.GetValue(without) ?? [],
             MaxClients = parsed.GetValue(clients),
             MaxOperations = parsed.GetValue(operations),
+            IsTicking = parsed.GetValue(ticking),
             KeepTranscript = parsed.GetValue(transcript),
         },
         Runs = duration is null ? parsed.GetValue(runs) : null,
@@ -85,7 +94,8 @@ command.SetAction(parsed =>
     };
 
     // Compiling the patch pays only for many runs.
-    var isClean = campaign is { First: { Kind: SimulationKind.Consortium, KeepTranscript: false }, Runs: >= 50 and { } count }
+    var isClean = campaign.First is { Kind: SimulationKind.Consortium, KeepTranscript: false, IsTicking: false }
+        && campaign is { Runs: >= 50 and { } count }
         ? MemoizedProofs.Run(first, count, campaign.Threads, campaign.IsQuiet)
         : campaign.Run();
     return isClean ? 0 : 1;

@@ -22,11 +22,15 @@ public sealed record RunOptions(ulong Seed, SimulationKind Kind = SimulationKind
     /// <summary>How many operations a client at most; null for as many as the seed draws.</summary>
     public int? MaxOperations { get; init; }
 
+    /// <inheritdoc cref="World.IsTicking"/>
+    public bool IsTicking { get; init; }
+
     /// <summary>The command line that repeats the run, with the transcript.</summary>
     public string Command => string.Concat(
         "dotnet run -c Release --project tests/Synod.Simulation -- --seed ",
         Seed.ToString(System.Globalization.CultureInfo.InvariantCulture),
         $" {Simulations.Of(Kind).Flag}",
+        IsTicking ? " --ticking" : "",
         string.Concat(Without.Select(name => $" --without {name}")),
         MaxClients is { } clients ? $" --clients {clients}" : "",
         MaxOperations is { } operations ? $" --operations {operations}" : "",
@@ -34,6 +38,9 @@ public sealed record RunOptions(ulong Seed, SimulationKind Kind = SimulationKind
 
     /// <summary>True to keep the transcript's lines.</summary>
     public bool KeepTranscript { get; init; }
+
+    /// <summary>The world in which the run begins.</summary>
+    public World NewWorld() => new(Seed, KeepTranscript) { IsTicking = IsTicking };
 }
 
 /// <summary>What became of a run.</summary>

@@ -40,7 +40,7 @@ public sealed partial class Simulation : IDisposable
     private Simulation(RunOptions options)
     {
         _options = options;
-        _world = new World(options.Seed, options.KeepTranscript);
+        _world = options.NewWorld();
         _topology = Topology.Draw(_world.Random.Fork()) with { ChangesSets = options.ChangesSets };
         _faults = options.Without.Aggregate(
             FaultMix.Draw(_world.Random.Fork(), _topology.Acceptors), (mix, name) => FaultMix.Without[name](mix));

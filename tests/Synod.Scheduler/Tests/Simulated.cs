@@ -43,6 +43,9 @@ public sealed class Simulated
         }
     }
 
+    /// <summary>From now on, <see cref="Time"/> also advances at each reading.</summary>
+    public static void StartTicking() => Current._world.IsTicking = true;
+
     /// <summary>Completes after the first step that makes a condition true. Time passes meanwhile.</summary>
     public static Task UntilAsync(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string what = "")
     {

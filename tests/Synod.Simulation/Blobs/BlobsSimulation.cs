@@ -35,7 +35,7 @@ internal sealed partial class BlobsSimulation
 
     private BlobsSimulation(RunOptions options)
     {
-        _world = new World(options.Seed, options.KeepTranscript);
+        _world = options.NewWorld();
         _random = _world.Random.Fork();
         _chain = new MadeChain("own", _random.Fork());
         _answers = new IndexChecker(_chain, _random.Fork());

@@ -22,7 +22,7 @@ internal sealed class ConsortiumSimulation
 
     private ConsortiumSimulation(RunOptions options)
     {
-        World = new World(options.Seed, options.KeepTranscript);
+        World = options.NewWorld();
         (_random, Wires, Checker) = (World.Random.Fork(), new MemberWires(this), new MemberChecker(World));
         _members = NewMembers(_random.Chance(0.05) ? 7 : 4);
         _list = ListOf(_members, renewed: [], _random.Between(1, 2));

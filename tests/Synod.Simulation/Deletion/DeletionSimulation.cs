@@ -34,7 +34,7 @@ internal sealed class DeletionSimulation
     private DeletionSimulation(RunOptions options)
     {
         KeepsAlarms = options.Seed % 2 == 0;
-        World = new World(options.Seed, options.KeepTranscript);
+        World = options.NewWorld();
         _random = World.Random.Fork();
         var drawn = FollowersSimulation.Draw(World.Random.Fork()) with { LateWrite = _random.Pick([0, 0, 0.03]) };
         _mix = options.Without.Aggregate(drawn, (mix, name) => FaultMix.Without[name](mix));

@@ -18,7 +18,7 @@ internal sealed class FailoverSimulation
 
     private FailoverSimulation(RunOptions options)
     {
-        _world = new World(options.Seed, options.KeepTranscript);
+        _world = options.NewWorld();
         _random = _world.Random.Fork();
         var idleShare = _random.Pick([0, 0, 0.5, 1]);
         foreach (var number in Enumerable.Range(1, _random.Pick([3, 5])))

@@ -32,7 +32,7 @@ internal sealed class KeysSimulation
 
     private KeysSimulation(RunOptions options)
     {
-        _world = new World(options.Seed, options.KeepTranscript);
+        _world = options.NewWorld();
         (_random, _checker) = (_world.Random.Fork(), new KeyChecker(_world));
         _plan = new SimPlan(AcceptorPlan.First(_random.Pick([1, 3, 3])), DestroyRetired);
         _left = Math.Min(options.MaxOperations ?? int.MaxValue, 30);

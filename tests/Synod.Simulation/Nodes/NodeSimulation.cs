@@ -32,7 +32,7 @@ internal sealed class NodeSimulation
 
     private NodeSimulation(RunOptions options)
     {
-        _world = new World(options.Seed, options.KeepTranscript);
+        _world = options.NewWorld();
         _random = _world.Random.Fork();
         _faults = options.Without.Aggregate(Draw(_world.Random.Fork()), (mix, name) => FaultMix.Without[name](mix));
         _faults = options.ChangesSets ? _faults with { Rot = 0, LostStores = Math.Min(_faults.LostStores, 1) } : _faults;

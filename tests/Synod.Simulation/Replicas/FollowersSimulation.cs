@@ -40,7 +40,7 @@ internal sealed class FollowersSimulation : IDisposable
 
     private FollowersSimulation(RunOptions options)
     {
-        _world = new World(options.Seed, options.KeepTranscript);
+        _world = options.NewWorld();
         _random = _world.Random.Fork();
         _sleeps = options.Seed % 2 == 0;
         _faults = options.Without.Aggregate(Draw(_world.Random.Fork()), (mix, name) => FaultMix.Without[name](mix));

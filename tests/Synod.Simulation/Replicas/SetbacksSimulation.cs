@@ -28,7 +28,7 @@ internal sealed class SetbacksSimulation
 
     private SetbacksSimulation(RunOptions options)
     {
-        World = new World(options.Seed, options.KeepTranscript);
+        World = options.NewWorld();
         _random = World.Random.Fork();
         _faults = options.Without.Aggregate(FollowersSimulation.Draw(World.Random.Fork()), (mix, name) => FaultMix.Without[name](mix));
         Network = new Network(World) { Faults = _faults };

@@ -31,7 +31,7 @@ internal sealed class OneSlotSimulation : IMovingChain
 
     private OneSlotSimulation(RunOptions options)
     {
-        _world = new World(options.Seed, options.KeepTranscript);
+        _world = options.NewWorld();
         _process = new SimProcess(_world, "server", 1);
         _stores = [.. _states.Select((_, i) => new SimSlotStore(
             _world, new SlotDisk(i), _process, () => FaultMix.None, (acceptor, _, _, state) => _states[acceptor] = state))];

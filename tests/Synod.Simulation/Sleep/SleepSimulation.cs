@@ -32,7 +32,7 @@ internal sealed partial class SleepSimulation
 
     private SleepSimulation(RunOptions options)
     {
-        World = new World(options.Seed, options.KeepTranscript);
+        World = options.NewWorld();
         _random = World.Random.Fork();
         var drawn = FollowersSimulation.Draw(World.Random.Fork()) with
         {

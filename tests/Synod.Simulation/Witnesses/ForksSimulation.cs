@@ -35,7 +35,7 @@ internal sealed class ForksSimulation
 
     private ForksSimulation(RunOptions options)
     {
-        _world = new World(options.Seed, options.KeepTranscript);
+        _world = options.NewWorld();
         _random = _world.Random.Fork();
         _faults = options.Without.Aggregate(FollowersSimulation.Draw(_world.Random.Fork()), (mix, name) => FaultMix.Without[name](mix));
         (_network, _shards) = (new Network(_world), _random.Between(1, 2));
