@@ -62,12 +62,14 @@ internal sealed class HintQueue(Func<HeadHint, Task<bool>> checkAsync, TimeProvi
     {
         lock (_lock)
         {
-            foreach (var (ledger, _) in _failed.Where(IsDue))
+            // One reading for both passes: a hint that fell due between them would be in no line.
+            var now = time.GetTimestamp();
+            foreach (var (ledger, _) in _failed.Where(failed => IsDue(failed, now)))
             {
                 _backlog.Enqueue(ledger);
             }
 
-            _failed.RemoveAll(IsDue);
+            _failed.RemoveAll(failed => IsDue(failed, now));
         }
 
         StartWorkers();
@@ -76,8 +78,8 @@ internal sealed class HintQueue(Func<HeadHint, Task<bool>> checkAsync, TimeProvi
     /// <summary>Waits for the running checks, after the stop.</summary>
     public Task EndAsync() => _work.WhenIdleAsync();
 
-    private bool IsDue((LedgerName Ledger, long FailedAt) failed) => !_waiting.TryGetValue(failed.Ledger, out var entry)
-        || time.GetElapsedTime(failed.FailedAt).TotalSeconds >= Math.Min(Math.Pow(2, entry.Failures - 2), MaxPauseSeconds);
+    private bool IsDue((LedgerName Ledger, long FailedAt) failed, long now) => !_waiting.TryGetValue(failed.Ledger, out var entry)
+        || time.GetElapsedTime(failed.FailedAt, now).TotalSeconds >= Math.Min(Math.Pow(2, entry.Failures - 2), MaxPauseSeconds);
 
     private void StartWorkers()
     {

@@ -29,6 +29,34 @@ public sealed class HintQueueTests
         Assert.False(hints.HasRoom);
     }
 
+    [Theory]
+    [InlineData(100)]
+    [InlineData(150)]
+    [InlineData(300)]
+    public async Task A_hint_that_falls_due_between_two_readings_of_the_clock_is_repeated(int millisecondsPerReading)
+    {
+        var checks = 0;
+        var hints = new HintQueue(_ => Task.FromResult(++checks > 2), new SteppingClock(millisecondsPerReading), CancellationToken.None);
+
+        hints.Add(HintsOf(1));
+        for (var round = 0; round < 30; round++)
+        {
+            await Simulated.RunUntilIdleAsync();
+            hints.Retry();
+        }
+
+        Assert.Equal((3, true), (checks, hints.HasChecked(hints.Mark)));
+    }
+
     private static IEnumerable<HeadHint> HintsOf(int count) =>
         Enumerable.Range(0, count).Select(i => new HeadHint(LedgerName.Parse($"t{i}"), null, null));
+
+    private sealed class SteppingClock(int milliseconds) : TimeProvider
+    {
+        private long _now;
+
+        public override long TimestampFrequency => 1_000;
+
+        public override long GetTimestamp() => _now += milliseconds;
+    }
 }
