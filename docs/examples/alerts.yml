@@ -138,6 +138,12 @@ groups:
         annotations:
           summary: "The follower {{ $labels.instance }} is more than five minutes behind in {{ $labels.shard }}"
           action: "A promotion would lose these blocks. Look at its disk and its network."
+      - alert: SynodFollowerHasBacklog
+        expr: synod_copy_backlog_seconds > 300
+        for: 1m
+        annotations:
+          summary: "The follower {{ $labels.instance }} is more than five minutes behind in sleeping ledgers"
+          action: "A promotion would lose their new blocks. synod status of the follower says how many wait."
       - alert: SynodFollowerHasEvidence
         expr: synod_copy_evidence > 0
         annotations:

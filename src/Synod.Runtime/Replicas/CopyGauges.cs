@@ -14,6 +14,10 @@ public sealed class CopyGauges : IDisposable
         Add("synod.copy.silence", "s", "The time since a source has answered for the shard.", chain => chain.Silence.TotalSeconds);
         _meter.CreateObservableGauge(
             "synod.copy.evidence", () => (double)follower.Evidence.Count, "{file}", "Evidence that a source has another history.");
+        _meter.CreateObservableGauge(
+            "synod.copy.waiting", () => (double)follower.Sleeping.Waiting, "{ledger}", "Sleeping ledgers that wait to be copied.");
+        _meter.CreateObservableGauge(
+            "synod.copy.backlog", () => follower.Sleeping.BacklogAge.TotalSeconds, "s", "The longest wait among those ledgers.");
 
         void Add(string name, string unit, string description, Func<FollowedChain, double> read) => _meter.CreateObservableGauge(
             name, () => follower.FollowedChains.Select(chain => ShardGauges.Measured(read(chain), chain.Shard.Key)), unit, description);

@@ -108,6 +108,9 @@ public sealed partial class Follower : LedgerService
     internal IEnumerable<FollowedChain> FollowedChains =>
         Ledgers.Where(ledger => !_closesCopies || !OpenCopies.MayClose(ledger.Router.Info)).SelectMany(ledger => ledger.Chains);
 
+    /// <summary>The copies that have no loop.</summary>
+    internal SleepingCopies Sleeping => _sleeping;
+
     /// <summary>The copy of the list of ledgers.</summary>
     internal Shard List => _directory.Shards[0];
 
@@ -131,7 +134,7 @@ public sealed partial class Follower : LedgerService
     {
         get
         {
-            string[] all = [.. Ledgers.SelectMany(ledger => ledger.Problems).Union(_sleeping.Problems)];
+            string[] all = [.. _sleeping.Problems.Union(Ledgers.SelectMany(ledger => ledger.Problems))];
             return all.Length > MaxProblems ? [.. all[..MaxProblems], $"Further problems with sources: {all.Length - MaxProblems}."] : all;
         }
     }

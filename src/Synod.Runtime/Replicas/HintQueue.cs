@@ -30,11 +30,31 @@ internal sealed class HintQueue(Func<HeadHint, Task<bool>> checkAsync, TimeProvi
     private readonly List<(LedgerName Ledger, long FailedAt)> _failed = [];
     private long _added;
     private int _workers;
+    private long? _catchingUpSince;
 
     /// <summary>Identifies the hints that were added so far, for <see cref="HasChecked"/>.</summary>
     public long Mark => Locked(() => _added);
 
     public bool HasRoom => Locked(() => _waiting.Count < MaxWaiting && _waiting.Values.Count(entry => entry.Failures == 0) < Batch);
+
+    /// <summary>The ledgers whose checks wait, run or have failed.</summary>
+    public LedgerName[] Unchecked => Locked(() => _waiting.Keys.Union(_running.Keys).ToArray());
+
+    /// <summary>The age of the oldest unchecked hint, or of the catching up if that is older; zero without either.</summary>
+    public TimeSpan Age => Locked(() =>
+    {
+        var oldest = _waiting.Values.Concat(_running.Values).Select(entry => (long?)entry.AddedAt).Append(_catchingUpSince).Min();
+        return oldest is { } since ? time.GetElapsedTime(since) : TimeSpan.Zero;
+    });
+
+    /// <summary>Says whether the caller holds back overdue hints until there is room. They count towards the <see cref="Age"/>.</summary>
+    public void SetCatchingUp(bool isCatchingUp)
+    {
+        lock (_lock)
+        {
+            _catchingUpSince = isCatchingUp ? _catchingUpSince ?? time.GetTimestamp() : null;
+        }
+    }
 
     /// <summary>True if all hints up to a <see cref="Mark"/> were checked with success.</summary>
     public bool HasChecked(long mark) => Locked(() => _waiting.Values.Concat(_running.Values).All(entry => entry.Number > mark));
@@ -43,10 +63,11 @@ internal sealed class HintQueue(Func<HeadHint, Task<bool>> checkAsync, TimeProvi
     {
         lock (_lock)
         {
+            var now = time.GetTimestamp();
             foreach (var hint in hints)
             {
                 var known = _waiting.GetValueOrDefault(hint.Ledger);
-                _waiting[hint.Ledger] = known is null ? new Entry(hint, ++_added, 0) : known with { Hint = hint.After(known.Hint) };
+                _waiting[hint.Ledger] = known is null ? new Entry(hint, ++_added, now, 0) : known with { Hint = hint.After(known.Hint) };
                 if (known is null || (known is { Failures: 0, Hint.IsFresh: false } && hint.IsFresh))
                 {
                     (hint.IsFresh ? _fresh : _backlog).Enqueue(hint.Ledger);
@@ -137,7 +158,7 @@ internal sealed class HintQueue(Func<HeadHint, Task<bool>> checkAsync, TimeProvi
             _running.Remove(ledger);
             if (!hasSucceeded)
             {
-                _waiting[ledger] = new Entry(next?.Hint.After(entry.Hint) ?? entry.Hint, entry.Number, entry.Failures + 1);
+                _waiting[ledger] = entry with { Hint = next?.Hint.After(entry.Hint) ?? entry.Hint, Failures = entry.Failures + 1 };
                 _failed.Add((ledger, time.GetTimestamp()));
             }
             else if (next is not null)
@@ -155,7 +176,7 @@ internal sealed class HintQueue(Func<HeadHint, Task<bool>> checkAsync, TimeProvi
         }
     }
 
-    private sealed record Entry(HeadHint Hint, long Number, int Failures);
+    private sealed record Entry(HeadHint Hint, long Number, long AddedAt, int Failures);
 }
 
 /// <summary>A reason to look at the copy of a ledger of one shard.</summary>

@@ -11,16 +11,27 @@ internal sealed class SleepingCopies(ChangesHost host, FollowerSources sources, 
 {
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan TrimPeriod = TimeSpan.FromHours(1);
+    private static readonly TimeSpan MaxQuietBacklog = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<IBlockSource, SourceChanges> _changes = new();
     private readonly ConcurrentDictionary<object, string> _problems = new();
     private readonly AlarmFindings _findings = new(host.Ports.Time);
+    private volatile HintQueue? _newLedgers;
+    private volatile string[] _backlogWarning = [];
 
-    /// <summary>Why some of its work fails now, and the damaged rows that it has met lately.</summary>
-    public IEnumerable<string> Problems => _problems.Values.Order(StringComparer.Ordinal).Concat(_findings.Warnings);
+    /// <summary>A lasting backlog, why some of its work fails now, and the damaged rows that it has met lately.</summary>
+    public IEnumerable<string> Problems => [.. _backlogWarning, .. _problems.Values.Order(StringComparer.Ordinal), .. _findings.Warnings];
+
+    /// <summary>How many ledgers are known to wait for a fetch or a comparison.</summary>
+    public int Waiting => Queues.SelectMany(hints => hints.Unchecked).Distinct().Count();
+
+    /// <summary>The longest wait of a ledger for a fetch or a comparison.</summary>
+    public TimeSpan BacklogAge => Queues.Select(hints => hints.Age).DefaultIfEmpty().Max();
 
     /// <summary>False if the changes of no source can be read.</summary>
     public bool HasSource => !sources.Usable.All(_problems.ContainsKey);
+
+    private IEnumerable<HintQueue> Queues => _changes.Values.Select(changes => changes.Hints).Append(_newLedgers).OfType<HintQueue>();
 
     /// <summary>Takes a source's list of a second.</summary>
     public void AddFresh(IBlockSource source, ShardHeights heads) => _changes.GetValueOrDefault(source)?.AddFresh(heads);
@@ -29,7 +40,8 @@ internal sealed class SleepingCopies(ChangesHost host, FollowerSources sources, 
     /// <param name="loaded">How many ledgers the directory had at the start. Without a note, a pass over all heads covers these.</param>
     /// <param name="stop">Ends it.</param>
     public Task RunAsync(int loaded, CancellationToken stop) => Task.WhenAll(
-        FetchNewAsync(host.Rows.Note?.Ledgers ?? loaded, stop), sources.ForEachAsync(FollowAsync, stop), CloseIdleAsync(stop));
+        FetchNewAsync(host.Rows.Note?.Ledgers ?? loaded, stop), sources.ForEachAsync(FollowAsync, stop), CloseIdleAsync(stop),
+        RepeatAsync(nameof(ReportBacklogAsync), ReportBacklogAsync, stop));
 
     private async Task FollowAsync(IBlockSource source, CancellationToken stop)
     {
@@ -48,6 +60,7 @@ internal sealed class SleepingCopies(ChangesHost host, FollowerSources sources, 
     private async Task FetchNewAsync(int taken, CancellationToken stop)
     {
         var hints = new HintQueue(hint => CheckAsync(hint, stop), host.Ports.Time, stop);
+        _newLedgers = hints;
         (int Ledgers, long Mark) unsaved = (taken, 0);
         await RepeatAsync(
             hints,
@@ -57,6 +70,7 @@ internal sealed class SleepingCopies(ChangesHost host, FollowerSources sources, 
                 LedgerName[] added = hints.HasRoom ? host.Directory.Read(NamesAfter) : [];
                 hints.Add(added.Select(name => new HeadHint(name, null, null)));
                 taken += added.Length;
+                hints.SetCatchingUp(taken < host.Directory.Read(state => state.LedgersByAge.Count));
                 return SaveAsync();
             },
             stop);
@@ -101,6 +115,27 @@ internal sealed class SleepingCopies(ChangesHost host, FollowerSources sources, 
                 }
             },
             stop);
+    }
+
+    // It has a loop of its own, since a slow disk holds up the others.
+    private Task ReportBacklogAsync()
+    {
+        var age = BacklogAge;
+        if (age < MaxQuietBacklog)
+        {
+            _backlogWarning = [];
+            return Task.CompletedTask;
+        }
+
+        var warning = $"The replica has been behind for {(long)age.TotalSeconds} seconds. "
+            + $"Ledgers that wait to be copied or compared: at least {Waiting}.";
+        if (_backlogWarning.Length == 0)
+        {
+            log.LogWarning("{Problem}", warning);
+        }
+
+        _backlogWarning = [warning];
+        return Task.CompletedTask;
     }
 
     // A skipped head needs no sweep: the next hint for its ledger opens the copy, which stores it again.

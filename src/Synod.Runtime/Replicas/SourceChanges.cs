@@ -25,6 +25,8 @@ internal sealed class SourceChanges(IBlockSource source, SourceWatch watch, Hint
     private int? _outages;
     private int _failures;
 
+    public HintQueue Hints => hints;
+
     /// <summary>Takes the list of a second.</summary>
     public void AddFresh(ShardHeights heads) => hints.Add(HintsIn(heads).Select(hint => hint with { IsFresh = true }));
 
@@ -89,6 +91,12 @@ internal sealed class SourceChanges(IBlockSource source, SourceWatch watch, Hint
         var comparedAt = doubtsUnhashed || _position is null ? now.Microseconds : _position.ComparedAt;
         _position = new SourcePosition(now.Microseconds, comparedAt, origin);
         _pass = new Pass(After: null, doubtsUnhashed || _pass?.DoubtsUnhashed == true);
+
+        // After a start or an outage, any ledger that the pass has not reached may be behind. Other passes are routine.
+        if (_outages != watch.Outages)
+        {
+            hints.SetCatchingUp(true);
+        }
 
         // The pass finds all that the source had before now.
         _askedAt = host.Ports.Time.GetTimestamp();
@@ -161,6 +169,7 @@ internal sealed class SourceChanges(IBlockSource source, SourceWatch watch, Hint
     {
         if (_pass is null)
         {
+            hints.SetCatchingUp(false);
             _unsaved ??= (_position!, hints.Mark);
         }
     }

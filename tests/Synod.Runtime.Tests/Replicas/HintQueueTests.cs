@@ -48,6 +48,22 @@ public sealed class HintQueueTests
         Assert.Equal((3, true), (checks, hints.HasChecked(hints.Mark)));
     }
 
+    [Fact]
+    public async Task Catching_up_keeps_its_age_although_each_batch_is_checked_at_once()
+    {
+        var hints = new HintQueue(_ => Task.FromResult(true), Simulated.Time, CancellationToken.None);
+        for (var batch = 0; batch < 3; batch++)
+        {
+            hints.Add(HintsOf(2));
+            hints.SetCatchingUp(true);
+            await Simulated.AdvanceAsync(TimeSpan.FromMinutes(1));
+        }
+
+        Assert.Equal(TimeSpan.FromMinutes(3), hints.Age);
+        hints.SetCatchingUp(false);
+        Assert.Equal(TimeSpan.Zero, hints.Age);
+    }
+
     private static IEnumerable<HeadHint> HintsOf(int count) =>
         Enumerable.Range(0, count).Select(i => new HeadHint(LedgerName.Parse($"t{i}"), null, null));
 

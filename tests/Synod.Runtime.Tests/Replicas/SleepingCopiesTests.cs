@@ -240,13 +240,33 @@ public sealed class SleepingCopiesTests : IAsyncDisposable
         _votes.BeforeWrite = (shard, _, _) => shard == BankShard ? throw new StoreException("The disk is full.") : Task.CompletedTask;
         await PayAsync("new");
         await Simulated.AdvanceAsync(2 * Idle);
-        Assert.Equal("The copy cannot be written now. The disk is full.", Assert.Single(_follower.Warnings));
+        Assert.Collection(
+            _follower.Warnings,
+            warning => Assert.StartsWith("The replica has been behind for 30", warning, StringComparison.Ordinal),
+            warning => Assert.Equal("The copy cannot be written now. The disk is full.", warning));
         await StopAsync();
 
         _votes.BeforeWrite = (_, _, _) => Task.CompletedTask;
         await FollowAsync();
 
         Assert.Equal(("1", 0), (await _follower.BalanceAsync("a", ReadConsistency.Local), _source.Pages));
+    }
+
+    [Fact]
+    public async Task A_slow_fetch_is_a_backlog_until_it_ends()
+    {
+        Simulated.StartTicking();
+        await StartAsync();
+        _source.Delay = TimeSpan.FromMinutes(1);
+
+        await PayAsync("new");
+        Assert.Equal((1, 0), (_follower.Sleeping.Waiting, _follower.Warnings.Count));
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(40));
+        Assert.Matches(@"behind for 4\d seconds\. .* at least 1\.", Assert.Single(_follower.Troubles).Text);
+
+        await Simulated.AdvanceAsync(Idle);
+        Assert.Empty(_follower.Warnings);
+        Assert.Equal("1", await _follower.BalanceAsync("a", ReadConsistency.Local));
     }
 
     [Fact]
@@ -436,6 +456,9 @@ public sealed class SleepingCopiesTests : IAsyncDisposable
 
         public bool HidesFresh { get; set; }
 
+        /// <summary>How long a request takes that would wake a ledger.</summary>
+        public TimeSpan Delay { get; set; }
+
         public int Pages { get; private set; }
 
         /// <summary>The kinds of requests that would wake a ledger.</summary>
@@ -489,6 +512,7 @@ public sealed class SleepingCopiesTests : IAsyncDisposable
             if (shard != ShardKey.Directory)
             {
                 _waking.Add($"{kind} {shard.Ledger}");
+                await Task.Delay(Delay, Simulated.Time, token);
             }
 
             return await server.AskAsync(shard.Ledger, question, token);
