@@ -47,7 +47,7 @@ internal sealed class ClusterWrites
             }
             catch (Exception)
             {
-                // The stored heads stand in for its shards.
+                // Its shards count as having no leader.
                 return (Heads: [], CompleteAfter: default(Timestamp));
             }
         }));

@@ -169,6 +169,6 @@ public sealed class AlarmWatch
     /// <summary>Remembers the head of a shard that is about to fall asleep, until it is stored.</summary>
     internal void Remember(LedShard shard) => _unstored[shard.Key.Ledger] = (shard, Timestamp.From(Time.GetUtcNow()));
 
-    /// <summary>Notes that a ledger has fallen asleep, so its head is stored.</summary>
-    internal void NoteStored(LedgerName ledger) => _unstored.TryRemove(ledger, out _);
+    /// <summary>Forgets a head that is stored, or whose ledger stays awake and may outgrow it.</summary>
+    internal void Forget(LedgerName ledger) => _unstored.TryRemove(ledger, out _);
 }

@@ -388,11 +388,11 @@ internal sealed class SleepKeeper
             sleep.Postpone();
         }
 
-        if (sleep.HasFallenAsleep)
+        if (sleep.HasFallenAsleep || !sleep.IsClosed)
         {
-            _watch.NoteStored(shard.Key.Ledger);
+            _watch.Forget(shard.Key.Ledger);
         }
-        else if (sleep.IsClosed)
+        else
         {
             // Its alarm is still due at once, and it may have work.
             _watch.PollWithin(RetryPause);

@@ -50,6 +50,40 @@ public sealed partial class SleepTests
         Assert.Contains(server.Troubles, trouble => trouble.Text.StartsWith("A change row is damaged.", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(StoreFormats.WithSleeping)]
+    [InlineData(StoreFormats.WithTimers)]
+    public async Task No_list_has_the_old_head_of_a_ledger_that_is_waking_after_a_crash(int format)
+    {
+        _maxFormat = format;
+        var since = Timestamp.From(Simulated.Time.GetUtcNow() - Poll);
+        var server = await StartWithBankAsync();
+        await Simulated.AdvanceAsync(Asleep);
+        await server.SubmitOneAsync(Pay("second", "world", "a", 1));
+        await CrashAsync();
+        var mayWake = new TaskCompletionSource();
+        Assert.All(_machine.Stores, store => store.BeforeWrite = (shard, _, _) => shard == BankShard ? mayWake.Task : Task.CompletedTask);
+        server = await StartAsync();
+
+        var whileWaking = await ReadHeightsAsync();
+        mayWake.SetResult();
+        await Simulated.AdvanceAsync(Asleep);
+
+        Assert.Empty(whileWaking);
+        Assert.Equal([4ul, 4ul, 4ul], await ReadHeightsAsync());
+
+        async Task<List<ulong>> ReadHeightsAsync()
+        {
+            var recent = await server.ReadRecentHeadsAsync(default);
+            ShardHeads[] lists =
+            [
+                await server.ReadHeadsAsync(default), await server.AddStoredHeadAsync(recent, Bank, default),
+                await server.AddChangedHeadsAsync(recent, since, default),
+            ];
+            return [.. lists.SelectMany(list => list.Since(null).Heights).Where(head => head.Key == BankShard).Select(head => head.Value)];
+        }
+    }
+
     [Fact]
     public async Task While_a_change_is_binding_the_heads_come_from_the_change_rows_of_both_sets()
     {
