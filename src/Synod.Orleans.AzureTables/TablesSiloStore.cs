@@ -6,6 +6,7 @@ using Synod.Grains;
 using Synod.Hosting;
 using Synod.Storage.AzureTables;
 using Synod.Storage.Sqlite;
+using Synod.Storage.Tables;
 
 namespace Synod.Orleans.AzureTables;
 
@@ -38,7 +39,7 @@ public sealed class TablesSiloStore : SiloStore
     private TablesSiloStore(TablesStore store) => _store = store;
 
     /// <summary>The tables.</summary>
-    public AzureTablesStore Tables => _store.Tables;
+    public SharedTables Tables => _store.Tables;
 
     /// <summary>The directory of the index, or of its cache.</summary>
     public string IndexPath => _store.IndexPath;
@@ -95,10 +96,18 @@ public sealed class TablesSiloStore : SiloStore
     {
         ArgumentNullException.ThrowIfNull(location);
         ArgumentNullException.ThrowIfNull(options);
-        return new TablesSiloStore(await TablesStore.OpenAsync(
-            location.Connections, options.Acceptors, options.Origin, location.ServiceId, location.SigningKey,
-            id => options.Data ?? IndexDirectory.Scratch(id, $"-{siloPort}"), location.OwnsIndex,
-            new IndexSettings(location.IndexBlobs, location.IndexCacheMib), cancellationToken));
+        try
+        {
+            return new TablesSiloStore(await TablesStore.OpenAsync(
+                new AzureBackend(), location.Connections, options.Acceptors, options.Origin, location.ServiceId, location.SigningKey,
+                id => options.Data ?? IndexDirectory.Scratch(id, $"-{siloPort}"), location.OwnsIndex,
+                new IndexSettings(location.IndexBlobs, location.IndexCacheMib), cancellationToken));
+        }
+        catch (TableStoreException error)
+        {
+            // Applications catch this type.
+            throw new AzureTablesStoreException(error.Message, error.InnerException);
+        }
     }
 
     /// <inheritdoc/>
@@ -114,7 +123,7 @@ public sealed class TablesSiloStore : SiloStore
         var storage = new AzureTableStorageOptions
         {
             TableServiceClient = TableServices.Connect(Tables.ConnectionOf(acceptor)),
-            TableName = AzureTablesStore.VotesTable,
+            TableName = AzureBackend.VotesTable,
             GrainStorageSerializer = new SlotVotesSerializer(),
         };
 

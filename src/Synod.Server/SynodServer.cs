@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Synod.Gateway;
 using Synod.Ledger;
 using Synod.Storage.AzureTables;
+using Synod.Storage.Tables;
 
 namespace Synod.Server;
 
@@ -171,11 +172,11 @@ public sealed class SynodServer : IAsyncDisposable
         try
         {
             return await TablesStore.OpenAsync(
-                options.Stores, options.Acceptors, options.Origin, options.ServiceId, options.Key!,
+                new AzureBackend(), options.Stores, options.Acceptors, options.Origin, options.ServiceId, options.Key!,
                 id => options.Data ?? IndexDirectory.Scratch(id), ownsIndex: false,
                 new IndexSettings(options.IndexBlobs, options.IndexCacheMib), cancellationToken);
         }
-        catch (Exception e) when (e is AzureTablesStoreException or StoreDirectoryException)
+        catch (Exception e) when (e is TableStoreException or StoreDirectoryException)
         {
             throw new ServerStartException(e.Message, e);
         }

@@ -110,7 +110,7 @@ public class DeploymentTests
             Find(Repository.Read("infra/backup.bicep"), @"parent: blobs\n  name: '(\w+)'").Single(),
             Find(Repository.Read(Jobs), @"'azure://(\w+)/").Single());
         Assert.Equal(
-            Find(Repository.Read("src/Synod.Storage.AzureTables/Store/StoreRow.cs"), @"TableName = ""(\w+)""").Single(),
+            Find(Repository.Read("src/Synod.Storage.Tables/Store/StoreRow.cs"), @"TableName = ""(\w+)""").Single(),
             Find(Repository.Read("infra/acceptor.bicep"), @"parent: tables\n  name: '(\w+)'").Single());
         Assert.Equal(
             Find(Repository.Read(Roll), @"serviceId=""\$\{SYNOD_SERVICE_ID:-(\w+)").Single(),

@@ -26,7 +26,8 @@ public class LayerTests
         ["Synod.Hosting"] = ["Files", "Keys", "Process", "."],
         ["Synod.Index"] = ["Segments", "Lsm", "Statements", "Corrections", ".", "Blobs"],
         ["Synod.Storage.Sqlite"] = ["Database", "Index", "Slots", "Consortium", "DataDirectory"],
-        ["Synod.Storage.AzureTables"] = ["Tables", "Blobs", "KeyVault", "Checkpoints", "Slots", "Store"],
+        ["Synod.Storage.AzureTables"] = ["Tables", "Blobs", "KeyVault", "Slots", "."],
+        ["Synod.Storage.Tables"] = ["Backend", "Rows", "Store"],
         ["Synod.Grains"] = ["Ports", "Placement", "Slots", "Failover", "Shards", "Silos", "Ledgers", "."],
         ["Synod.Import"] = [".", "Words", "Reading", "Mapping", "Running", "Suggesting", "Reconciling", "Previewing"],
         ["Synod.Gateway"] =
@@ -63,7 +64,7 @@ public class LayerTests
     // The project may use these libraries, and the folder must not.
     [Theory]
     [InlineData("src/Synod.Server/Consortium/", @"Synod\.(Gateway|Server\.Shared|Storage)|Microsoft\.AspNetCore")]
-    [InlineData("src/Synod.Silo/Nodes/", @"Orleans|Synod\.(Gateway|Grains|Server|Storage\.AzureTables)")]
+    [InlineData("src/Synod.Silo/Nodes/", @"Orleans|Synod\.(Gateway|Grains|Server|Storage\.(Azure)?Tables)")]
     public void A_network_knows_nothing_of_its_host(string folder, string foreign)
     {
         var files = Repository.Files.Where(f => f.StartsWith(folder, StringComparison.Ordinal)).ToArray();

@@ -1,7 +1,7 @@
 using Synod.Proofs;
 using Synod.Runtime;
-using Synod.Storage.AzureTables;
 using Synod.Storage.Sqlite;
+using Synod.Storage.Tables;
 
 namespace Synod.Cli;
 
@@ -20,7 +20,7 @@ internal static class AuditedStores
     };
 
     /// <summary>Azure tables, in which several acceptors may have one address.</summary>
-    public static AuditedStore Of(AzureTablesStore store) => new(
+    public static AuditedStore Of(SharedTables store) => new(
         store.Place,
         [.. store.Acceptors.Select(a => new AuditedAcceptor($"{a.Endpoint}, acceptor {a.Number}", a.Store, a.Lost))],
         new TablesReference(store.Checkpoints),

@@ -4,6 +4,7 @@ using Synod.Runtime;
 using Synod.Silo;
 using Synod.Storage.AzureTables;
 using Synod.Storage.Sqlite;
+using Synod.Storage.Tables;
 
 namespace Synod.Cli;
 
@@ -174,7 +175,7 @@ internal sealed class AcceptorCommands
     private async Task<StoreAcceptors> OpenWithHomeAsync(CommandSession session, string home, int lost)
     {
         var stores = session.Get(_tables.Stores);
-        if (!await AzureTablesStore.MoveHomeAsync(stores, home, lost, session.Cancel))
+        if (!await SharedTables.MoveHomeAsync(new AzureBackend(), stores, home, lost, session.Cancel))
         {
             return await OpenAsync(session);
         }
@@ -182,7 +183,7 @@ internal sealed class AcceptorCommands
         session.Output.Note(
             "The new storage account is now the store's home. The API keys were lost with the old account, so the service is open to all: "
             + "first run 'synod key create'. Then start every server and silo with the new account as one more --store.");
-        return (await AzureTablesStore.ReadAsync([.. stores, home], session.Get(_tables.ServiceId), session.Cancel)).Sets;
+        return (await SharedTables.ReadAsync(new AzureBackend(), [.. stores, home], session.Get(_tables.ServiceId), session.Cancel)).Sets;
     }
 
     private async Task ChangeAsync(CommandSession session, StoreAcceptors store, IReadOnlyList<int> removed, IReadOnlyList<string?> added)

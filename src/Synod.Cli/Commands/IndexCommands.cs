@@ -4,6 +4,7 @@ using Synod.Hosting;
 using Synod.Runtime;
 using Synod.Storage.AzureTables;
 using Synod.Storage.Sqlite;
+using Synod.Storage.Tables;
 
 namespace Synod.Cli;
 
@@ -41,7 +42,7 @@ internal sealed class IndexCommands
             throw CliException.Usage("Give the store with --store.");
         }
 
-        var (name, index) = (session.Get(_ledger), new BlobIndexOpening(session.Get(_blobs)));
+        var (name, index) = (session.Get(_ledger), new BlobIndexOpening(new AzureBackend(), session.Get(_blobs)));
         var store = await _tables.OpenAsync(session);
         using var signer = SigningKeyFile.Open(session.Get(_key), storeIsNew: false, KeyVaultKeys.Connect);
         var readers = new AcceptorView(
@@ -65,7 +66,7 @@ internal sealed class IndexCommands
     }
 
     private static async Task<LedgerInfo> FindAsync(
-        LedgerName name, AzureTablesStore store, BlobIndexOpening blobs, Func<IShardIndex, ShardPorts> portsOf, CommandSession session)
+        LedgerName name, SharedTables store, BlobIndexOpening blobs, Func<IShardIndex, ShardPorts> portsOf, CommandSession session)
     {
         var scratch = Directory.CreateTempSubdirectory("synod-directory-");
         LedgerInfo? ledger;

@@ -5,6 +5,7 @@ using Synod.Runtime;
 using Synod.Silo;
 using Synod.Storage.AzureTables;
 using Synod.Storage.Sqlite;
+using Synod.Storage.Tables;
 
 namespace Synod.Cli;
 
@@ -221,8 +222,9 @@ internal static class RestoreCommand
         PemCheckpointSigner? signer = null;
         try
         {
-            var store = await AzureTablesStore.OpenOrCreateAsync(
-                session.Get(tables.Stores), acceptors, original is null ? null : run.Origin.Prefix, session.Get(tables.ServiceId),
+            var store = await SharedTables.OpenOrCreateAsync(
+                new AzureBackend(), session.Get(tables.Stores), acceptors, original is null ? null : run.Origin.Prefix,
+                session.Get(tables.ServiceId),
                 isNew => signer = isNew
                     ? SigningKeyFile.Open(key, storeIsNew: true, KeyVaultKeys.Connect)
                     : throw CliException.Usage("These tables already have a store. Restore to new ones."),

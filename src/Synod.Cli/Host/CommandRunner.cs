@@ -5,8 +5,8 @@ using Synod.Proofs;
 using Synod.Runtime;
 using Synod.Server;
 using Synod.Silo;
-using Synod.Storage.AzureTables;
 using Synod.Storage.Sqlite;
+using Synod.Storage.Tables;
 
 namespace Synod.Cli;
 
@@ -70,7 +70,7 @@ internal static class CommandRunner
             return output.Fail(ExitCode.VerificationFailed, exception.Message);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ServerStartException
-            or KeyFileException or StoreDirectoryException or AzureTablesStoreException or SiloStartException or MachineRefusedException)
+            or KeyFileException or StoreDirectoryException or TableStoreException or SiloStartException or MachineRefusedException)
         {
             return output.Fail(ExitCode.Usage, exception.Message);
         }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Synod.Client;
 using Synod.Storage.AzureTables;
+using Synod.Storage.Tables;
 
 namespace Synod.Cli;
 
@@ -201,7 +202,7 @@ internal sealed class TablesOption
     }
 
     /// <summary>Opens the store to read it.</summary>
-    /// <exception cref="AzureTablesStoreException">There is no store, or it does not match the options.</exception>
-    public Task<AzureTablesStore> OpenAsync(CommandSession session) =>
-        AzureTablesStore.ReadAsync(session.Get(Stores), session.Get(ServiceId), session.Cancel);
+    /// <exception cref="TableStoreException">There is no store, or it does not match the options.</exception>
+    public Task<SharedTables> OpenAsync(CommandSession session) =>
+        SharedTables.ReadAsync(new AzureBackend(), session.Get(Stores), session.Get(ServiceId), session.Cancel);
 }

@@ -16,8 +16,8 @@ internal sealed class AzureIndexBlobs : IIndexBlobs
     private readonly BlobContainerClient _container;
 
     /// <summary>Connects to a service; nothing is sent yet.</summary>
-    /// <param name="connection">See <see cref="IndexSettings.Blobs"/>.</param>
-    /// <exception cref="AzureTablesStoreException">The connection is invalid. The message does not quote it: it may hold a key.</exception>
+    /// <param name="connection">A connection string, <c>UseDevelopmentStorage=true</c>, or the https address of a blob service.</param>
+    /// <exception cref="TableStoreException">The connection is invalid. The message does not quote it: it may hold a key.</exception>
     public AzureIndexBlobs(string connection)
     {
         var (text, isAddress) = TableServices.Normalize(BlobConnection.Normalize(connection));
@@ -126,7 +126,7 @@ internal sealed class AzureIndexBlobs : IIndexBlobs
         _ => $"the service cannot be reached: {error.GetBaseException().Message.TrimEnd('.')}.",
     };
 
-    private static AzureTablesStoreException Wrong(string message, Exception? inner = null) => new(
+    private static TableStoreException Wrong(string message, Exception? inner = null) => new(
         $"The connection of --index-blobs cannot be used: {message}. It must be UseDevelopmentStorage=true, "
         + "an account's connection string, or the https address of an account's blob service.", inner);
 

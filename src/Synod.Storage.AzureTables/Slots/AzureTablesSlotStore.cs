@@ -16,11 +16,8 @@ namespace Synod.Storage.AzureTables;
 /// <param name="table">The table; acceptors may share one.</param>
 /// <param name="serviceId">The service id of the Orleans cluster that opens the same rows.</param>
 /// <param name="acceptor">The acceptor's number, from 1.</param>
-internal sealed class AzureTablesSlotStore(StoreTable table, string serviceId, int acceptor) : ISlotStore
+internal sealed class AzureTablesSlotStore(AzureTable table, string serviceId, int acceptor) : ISlotStore
 {
-    /// <summary>The name of the table of votes.</summary>
-    public const string TableName = "SynodVotes";
-
     /// <summary>The name of the state in the Orleans provider's rows.</summary>
     public const string RowKey = "vote";
 
@@ -46,7 +43,7 @@ internal sealed class AzureTablesSlotStore(StoreTable table, string serviceId, i
     }
 
     public async ValueTask<int> CountAsync(ShardKey shard, Slot first, int limit, CancellationToken cancellationToken) =>
-        (await RowsAsync(shard, first, limit, [nameof(TableEntity.PartitionKey)], cancellationToken)).Length;
+        (await RowsAsync(shard, first, limit, AzureTable.PartitionKeyOnly, cancellationToken)).Length;
 
     public IReadOnlyList<DamagedRecord> TakeDamaged() => _damaged.Take();
 
@@ -61,7 +58,7 @@ internal sealed class AzureTablesSlotStore(StoreTable table, string serviceId, i
             return SlotWrite.Conflict;
         }
 
-        var row = new TableEntity(PartitionKey(shard, slot), RowKey);
+        var row = new TableRow(PartitionKey(shard, slot), RowKey);
         BinaryParts.Write(row, SlotRecord.Encode(state));
         return await table.WriteAsync(row, expected.Value, cancellationToken) is { } version
             ? new SlotWrite(true, new SlotVersion(version))
@@ -76,12 +73,12 @@ internal sealed class AzureTablesSlotStore(StoreTable table, string serviceId, i
         CultureInfo.InvariantCulture, $"{_keyPrefix}_{shard.Ledger}_{shard.Number}_{acceptor}_{slot.Number:D20}");
 
     /// <summary>The rows of consecutive slots, with the given properties, or with all.</summary>
-    private async Task<TableEntity[]> RowsAsync(
+    private async Task<TableRow[]> RowsAsync(
         ShardKey shard, Slot first, int limit, string[]? properties, CancellationToken cancellationToken)
     {
         var rows = await _pages.ReadAsync(
             limit,
-            (count, token) => table.FirstPageAsync(FilterOf(shard, first, (ulong)count), count, token, properties),
+            (count, token) => table.FirstPageAsync(FilterOf(shard, first, (ulong)count), count, properties, token),
             cancellationToken);
         return [.. rows.TakeWhile((row, i) => row.PartitionKey == PartitionKey(shard, new Slot(first.Number + (ulong)i)))];
     }
@@ -93,9 +90,9 @@ internal sealed class AzureTablesSlotStore(StoreTable table, string serviceId, i
             $"PartitionKey ge {PartitionKey(shard, first)} and PartitionKey le {PartitionKey(shard, last)} and RowKey eq {RowKey}");
     }
 
-    private StoredSlot Stored(ShardKey shard, Slot slot, TableEntity row)
+    private StoredSlot Stored(ShardKey shard, Slot slot, TableRow row)
     {
-        var version = new SlotVersion(row.ETag.ToString());
+        var version = new SlotVersion(row.Version);
         try
         {
             return new StoredSlot(SlotRecord.Decode(BinaryParts.Read(row)), version);

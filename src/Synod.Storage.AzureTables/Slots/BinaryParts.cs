@@ -1,5 +1,4 @@
 using System.Globalization;
-using Azure.Data.Tables;
 
 namespace Synod.Storage.AzureTables;
 
@@ -21,7 +20,7 @@ internal static class BinaryParts
 
     /// <summary>Puts bytes into an entity.</summary>
     /// <exception cref="ArgumentException">There are too many bytes.</exception>
-    public static void Write(TableEntity entity, ReadOnlySpan<byte> bytes)
+    public static void Write(TableRow entity, ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length > MaxBytes)
         {
@@ -40,11 +39,11 @@ internal static class BinaryParts
     /// <exception cref="FormatException">
     /// A part is missing or has the wrong type or size, or the entity has other properties.
     /// </exception>
-    public static byte[] Read(TableEntity entity)
+    public static byte[] Read(TableRow entity)
     {
         // With n data properties, these must be the first n parts. That rules out both missing parts and foreign properties.
-        var parts = Enumerable.Range(0, Math.Max(1, entity.Keys.Count(StoreTable.IsData))).Select(Name)
-            .Select(name => entity.TryGetValue(name, out var value) && value is byte[] part
+        var parts = Enumerable.Range(0, Math.Max(1, entity.Values.Count)).Select(Name)
+            .Select(name => entity[name] is byte[] part
                 ? part
                 : throw new FormatException($"The property '{name}' is missing, or has the wrong type."))
             .ToArray();

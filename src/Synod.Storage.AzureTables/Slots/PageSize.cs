@@ -1,5 +1,3 @@
-using Azure.Data.Tables;
-
 namespace Synod.Storage.AzureTables;
 
 /// <summary>Limits the rows of a query to as many as the service delivers in four seconds. Any thread may use it.</summary>
@@ -15,8 +13,8 @@ internal sealed class PageSize(TimeProvider time)
     private volatile int _rows = MaxRows;
 
     /// <summary>Runs a query for at most <paramref name="limit"/> rows. The query is told how many to ask for.</summary>
-    public async Task<IReadOnlyList<TableEntity>> ReadAsync(
-        int limit, Func<int, CancellationToken, ValueTask<IReadOnlyList<TableEntity>>> query, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<TableRow>> ReadAsync(
+        int limit, Func<int, CancellationToken, ValueTask<IReadOnlyList<TableRow>>> query, CancellationToken cancellationToken)
     {
         while (true)
         {

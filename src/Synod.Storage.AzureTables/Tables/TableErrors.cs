@@ -9,7 +9,7 @@ namespace Synod.Storage.AzureTables;
 /// </summary>
 internal static class TableErrors
 {
-    public const string TableNotFound = "TableNotFound";
+    private const string TableNotFound = "TableNotFound";
 
     /// <summary>True for a missing row, and false for every other 404.</summary>
     public static bool IsRowNotFound(RequestFailedException error) =>
@@ -29,10 +29,8 @@ internal static class TableErrors
     /// <summary>Converts an error of the service to the exception that the storage ports declare.</summary>
     public static StoreException Describe(string where, Exception error) => error switch
     {
-        RequestFailedException { Status: >= 400 } refusal => new StoreException(
-            $"The store {where}: {MessageOf(refusal.Status, refusal.ErrorCode)} "
-            + $"(HTTP {refusal.Status}{(string.IsNullOrEmpty(refusal.ErrorCode) ? "" : " " + refusal.ErrorCode)}).",
-            refusal),
+        RequestFailedException { ErrorCode: TableNotFound } refusal => new MissingTableException(MessageOf(where, refusal), refusal),
+        RequestFailedException { Status: >= 400 } refusal => new StoreException(MessageOf(where, refusal), refusal),
         RequestFailedException { Status: >= 200 } or System.Text.Json.JsonException =>
             new StoreException($"The store {where}: the response is not from Table Storage; check for a proxy.", error),
         AuthenticationFailedException =>
@@ -42,7 +40,11 @@ internal static class TableErrors
         _ => new StoreException($"The store {where}: it cannot be reached: {error.GetBaseException().Message}", error),
     };
 
-    private static string MessageOf(int status, string? code) => (status, code) switch
+    private static string MessageOf(string where, RequestFailedException refusal) =>
+        $"The store {where}: {CauseOf(refusal.Status, refusal.ErrorCode)} "
+        + $"(HTTP {refusal.Status}{(string.IsNullOrEmpty(refusal.ErrorCode) ? "" : " " + refusal.ErrorCode)}).";
+
+    private static string CauseOf(int status, string? code) => (status, code) switch
     {
         (_, TableNotFound) => "the table does not exist; its data is lost unless it is restored",
         (_, "TableBeingDeleted") => "the table is being deleted",

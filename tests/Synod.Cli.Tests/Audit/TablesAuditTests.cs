@@ -3,6 +3,7 @@ using Synod.Consensus;
 using Synod.Hosting;
 using Synod.Ledger;
 using Synod.Storage.AzureTables;
+using Synod.Storage.Tables;
 
 namespace Synod.Cli.Tests;
 
@@ -98,8 +99,9 @@ public sealed class TablesAuditTests(TablesBank bank) : IClassFixture<TablesBank
     private static async Task ChangeBlockAsync(string connection, string key, int acceptor)
     {
         PemCheckpointSigner? signer = null;
-        var store = await AzureTablesStore.OpenOrCreateAsync(
-            [connection], null, null, null, storeIsNew => signer = SigningKeyFile.Open(key, storeIsNew), TimeProvider.System, default);
+        var store = await SharedTables.OpenOrCreateAsync(
+            new AzureBackend(), [connection], null, null, null, storeIsNew => signer = SigningKeyFile.Open(key, storeIsNew),
+            TimeProvider.System, default);
         signer!.Dispose();
         var votes = store.Acceptors[acceptor - 1].Store!;
         var (shard, slot) = (new ShardKey(LedgerName.Parse("bank"), 0), new Slot(4));

@@ -4,6 +4,7 @@ using Synod.Ledger;
 using Synod.Server;
 using Synod.Storage.AzureTables;
 using Synod.Storage.Sqlite.Tests;
+using Synod.Storage.Tables;
 using static Synod.Cli.Tests.Following;
 
 namespace Synod.Cli.Tests;
@@ -56,15 +57,15 @@ public sealed class InterruptedCopyTests : IDisposable
         var store = await OpenAsync(isRestore: true);
         await store.Format.RaiseAsync(StoreFormats.Newest, default);
 
-        var refusal = await Assert.ThrowsAsync<AzureTablesStoreException>(() => OpenAsync(isRestore: false));
+        var refusal = await Assert.ThrowsAsync<TableStoreException>(() => OpenAsync(isRestore: false));
         Assert.Contains(Unfinished, refusal.Message, StringComparison.Ordinal);
-        await Assert.ThrowsAsync<AzureTablesStoreException>(() => AzureTablesStore.ReadAsync(tables, null, default));
+        await Assert.ThrowsAsync<TableStoreException>(() => SharedTables.ReadAsync(new AzureBackend(), tables, null, default));
 
         await store.EndRestoreAsync(default);
         Assert.Equal(store.StoreId, (await OpenAsync(isRestore: false)).StoreId);
 
-        Task<AzureTablesStore> OpenAsync(bool isRestore) =>
-            AzureTablesStore.OpenOrCreateAsync(tables, 3, null, null, _ => signer, TimeProvider.System, default, isRestore);
+        Task<SharedTables> OpenAsync(bool isRestore) =>
+            SharedTables.OpenOrCreateAsync(new AzureBackend(), tables, 3, null, null, _ => signer, TimeProvider.System, default, isRestore);
     }
 
     // The index's disk works all along, so only the order of the writes keeps the index behind the votes.

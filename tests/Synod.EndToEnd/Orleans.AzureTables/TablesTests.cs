@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Orleans.TestingHost;
 using Synod.Azurite;
 using Synod.Orleans.Tests;
+using Synod.Storage.AzureTables;
 
 namespace Synod.Orleans.AzureTables.Tests;
 
@@ -43,4 +44,8 @@ public class TablesTests
     [InlineData("UseDevelopmentStorage=true", " ", "signingKey")]
     public void An_empty_argument_is_named(string connection, string key, string name) =>
         Assert.Throws<ArgumentException>(name, () => new SynodSiloOptions().UseAzureTables(connection, key));
+
+    [Fact]
+    public Task A_refused_store_throws_the_promised_exception() => Assert.ThrowsAsync<AzureTablesStoreException>(
+        () => TablesSiloStore.OpenAsync(new TablesLocation([], "signing.key"), new SynodSiloOptions(), 0, default));
 }

@@ -1,5 +1,6 @@
 using Synod.Ledger;
 using Synod.Runtime;
+using Synod.Storage.Tables;
 
 namespace Synod.Storage.AzureTables.Tests;
 
@@ -93,7 +94,7 @@ public sealed class AlarmRowTests
         Assert.Null(service.TryTimeout);
     }
 
-    private static AzureTablesAlarmStore Over(FakeService service) => new(Tables.Over(service), "synod", 1);
+    private static TableAlarmStore Over(FakeService service) => new(Tables.Over(service), "synod", 1);
 
     private static FakeService Listing(params string[] rows) =>
         new() { Answers = (_, _) => new FakeResponse(200, $$"""{"value": [{{string.Join(", ", rows)}}]}""") };

@@ -1,10 +1,21 @@
-using Azure.Data.Tables;
 using Synod.Consensus;
 using Synod.Ledger;
 using Synod.Runtime;
 using Synod.Storage.Contract;
+using Synod.Storage.Tables;
+using Synod.Storage.Tables.Tests;
 
 namespace Synod.Storage.AzureTables.Tests;
+
+/// <summary>A table keeps the contract of rows.</summary>
+[Collection(AzuriteTests.Name)]
+[Trait("Tier", "Thorough")]
+public sealed class AzureTableContract(AzuriteTables azurite) : StoreTableContract
+{
+    public static string? SkipReason => ThisMachine.Lacks(Has.Azurite);
+
+    protected override IStoreTable Table { get; } = azurite.Table(AzuriteTables.NewName());
+}
 
 /// <summary>A table that does not exist yet keeps the contract of alarms.</summary>
 [Collection(AzuriteTests.Name)]
@@ -15,7 +26,7 @@ public sealed class AzureTablesAlarmStoreContract(AzuriteTables azurite) : Alarm
 
     public static string? SkipReason => ThisMachine.Lacks(Has.Azurite);
 
-    protected override ValueTask<IAlarmStore> OpenInstanceAsync() => new(new AzureTablesAlarmStore(azurite.Table(_name), "synod", 2));
+    protected override ValueTask<IAlarmStore> OpenInstanceAsync() => new(new TableAlarmStore(azurite.Table(_name), "synod", 2));
 }
 
 /// <summary>A table keeps the contract of slots.</summary>
@@ -41,8 +52,8 @@ public sealed class AzureTablesSlotStoreContract(AzuriteTables azurite) : SlotSt
         var row = (await table.GetAsync(key, AzureTablesSlotStore.RowKey, default))!;
         var record = BinaryParts.Read(row);
         record[at < 0 ? record.Length + at : at] ^= 0x10;
-        var flipped = new TableEntity(key, AzureTablesSlotStore.RowKey);
+        var flipped = new TableRow(key, AzureTablesSlotStore.RowKey);
         BinaryParts.Write(flipped, record);
-        Assert.NotNull(await table.WriteAsync(flipped, row.ETag.ToString(), default));
+        Assert.NotNull(await table.WriteAsync(flipped, row.Version, default));
     }
 }

@@ -19,11 +19,11 @@ public sealed class AzuriteTables : IAsyncLifetime
     public Task DisposeAsync() => _server?.DisposeAsync().AsTask() ?? Task.CompletedTask;
 
     /// <summary>A table, over the network or another transport.</summary>
-    internal StoreTable Table(string name, HttpPipelineTransport? transport = null) =>
+    internal AzureTable Table(string name, HttpPipelineTransport? transport = null) =>
         new(TableServices.Connect(ConnectionString, new PatientRequests(), transport), name);
 
     /// <summary>A new table.</summary>
-    internal async Task<StoreTable> NewTableAsync()
+    internal async Task<AzureTable> NewTableAsync()
     {
         var table = Table(NewName());
         await table.CreateIfMissingAsync(default);

@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Web;
-using Azure.Data.Tables;
 using Synod.Consensus;
 using Synod.Runtime;
 using Synod.Storage.Contract;
+using Synod.Storage.Tables;
 
 namespace Synod.Storage.AzureTables.Tests;
 
@@ -17,7 +17,7 @@ public sealed class ContinuationTests
     public async Task The_rows_of_all_acceptors_are_read()
     {
         var table = Tables.Over(Paging([.. Enumerable.Range(1, 3).Select(number =>
-            new StoreRow(new string('a', 32), number, 3, "example.org/ledgers", "synod", "", "", Complete: true).ToEntity())]));
+            new StoreRow(new string('a', 32), number, 3, "example.org/ledgers", "synod", "", "", Complete: true).ToRow())]));
 
         Assert.Equal([1, 2, 3], (await StoreRow.ReadAllAsync(table, default)).Select(row => row.Acceptor));
     }
@@ -49,7 +49,7 @@ public sealed class ContinuationTests
         await Assert.ThrowsAsync<StoreException>(() => Tables.Over(service).ReadPartitionAsync("servers", default).AsTask());
     }
 
-    private static FakeService Paging(TableEntity[] rows) => new()
+    private static FakeService Paging(TableRow[] rows) => new()
     {
         Answers = (_, request) =>
         {
@@ -61,10 +61,11 @@ public sealed class ContinuationTests
     };
 
     // A 64-bit number travels as a text with its type.
-    private static Dictionary<string, string> AsSent(TableEntity row)
+    private static Dictionary<string, string> AsSent(TableRow row)
     {
         var sent = new Dictionary<string, string> { ["odata.etag"] = "W/\"1\"" };
-        foreach (var (name, value) in row.Where(property => property.Value is not null))
+        (sent["PartitionKey"], sent["RowKey"]) = (row.PartitionKey, row.RowKey);
+        foreach (var (name, value) in row.Values)
         {
             sent[name] = Convert.ToString(value, CultureInfo.InvariantCulture)!;
             if (value is long)

@@ -1,5 +1,5 @@
-using Azure.Data.Tables;
 using Microsoft.Extensions.Time.Testing;
+using Synod.Storage.Tables;
 
 namespace Synod.Storage.AzureTables.Tests;
 
@@ -44,12 +44,12 @@ public sealed class PageSizeTests
     {
         return (await _pages.ReadAsync(limit, Query, cancellationToken)).Count;
 
-        ValueTask<IReadOnlyList<TableEntity>> Query(int rows, CancellationToken token)
+        ValueTask<IReadOnlyList<TableRow>> Query(int rows, CancellationToken token)
         {
             _asked.Add(rows);
             _time.Advance(TimeSpan.FromSeconds(rows / rowsPerSecond));
             token.ThrowIfCancellationRequested();
-            return new(new TableEntity[rows]);
+            return new(new TableRow[rows]);
         }
     }
 }

@@ -1,8 +1,8 @@
 using System.Text.Json;
-using Azure.Data.Tables;
 using Synod.Consensus;
 using Synod.Runtime;
 using Synod.Storage.Contract;
+using Synod.Storage.Tables;
 
 namespace Synod.Storage.AzureTables.Tests;
 
@@ -93,7 +93,7 @@ public sealed class SlotRowTests(AzuriteTables azurite)
         for (var i = 0; i < rows.Length; i++)
         {
             var slot = new Slot((ulong)i + 1);
-            var row = new TableEntity(store.PartitionKey(Sample.Shard, slot), AzureTablesSlotStore.RowKey);
+            var row = new TableRow(store.PartitionKey(Sample.Shard, slot), AzureTablesSlotStore.RowKey);
             foreach (var (name, value) in rows[i])
             {
                 row[name] = value;

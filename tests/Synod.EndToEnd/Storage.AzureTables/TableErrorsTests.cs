@@ -1,6 +1,7 @@
 using Synod.Consensus;
 using Synod.Runtime;
 using Synod.Storage.Contract;
+using Synod.Storage.Tables;
 
 namespace Synod.Storage.AzureTables.Tests;
 
@@ -85,7 +86,8 @@ public sealed class TableErrorsTests
         ];
         foreach (var call in calls)
         {
-            var error = await Assert.ThrowsAsync<StoreException>(call);
+            var error = await Assert.ThrowsAnyAsync<StoreException>(call);
+            Assert.IsType(code == "TableNotFound" ? typeof(MissingTableException) : typeof(StoreException), error);
             Assert.Contains("'http://127.0.0.1:10002/devstoreaccount1', table SynodVotes", error.Message, StringComparison.Ordinal);
             Assert.Contains(words, error.Message, StringComparison.Ordinal);
             Assert.Contains(code, error.Message, StringComparison.Ordinal);

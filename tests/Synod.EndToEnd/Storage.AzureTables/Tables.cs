@@ -5,6 +5,6 @@ namespace Synod.Storage.AzureTables.Tests;
 /// <summary>A table without a service: the test supplies the answers.</summary>
 internal static class Tables
 {
-    public static StoreTable Over(HttpPipelineTransport transport) =>
+    public static AzureTable Over(HttpPipelineTransport transport) =>
         new(TableServices.Connect("UseDevelopmentStorage=true", new RepeatedWrites(), transport), "SynodVotes");
 }

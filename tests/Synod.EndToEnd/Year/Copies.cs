@@ -7,6 +7,7 @@ using Azure.Storage.Blobs;
 using Synod.Index;
 using Synod.Runtime;
 using Synod.Storage.AzureTables;
+using Synod.Storage.Tables;
 
 namespace Synod.Scenarios.Year;
 
@@ -23,7 +24,7 @@ internal sealed class Copies(Deployment deployment)
 
     public async Task<string[]> InVotesAsync(string[] emails)
     {
-        var rows = await Tables.GetTableClient(AzureTablesStore.VotesTable).QueryAsync<TableEntity>().ToListAsync();
+        var rows = await Tables.GetTableClient(AzureBackend.VotesTable).QueryAsync<TableEntity>().ToListAsync();
         return Find(emails, Encoding.UTF8.GetBytes, [.. rows.Select(row =>
             Enumerable.Range(0, 15).SelectMany(part => row.GetBinary($"Data{part:#}") ?? []).ToArray())]);
     }
@@ -31,7 +32,7 @@ internal sealed class Copies(Deployment deployment)
     /// <summary>Decrypts all blobs of the current timeline, and searches them for each address and the hash of its search term.</summary>
     public async Task<string[]> InBlobsAsync(string[] emails)
     {
-        var store = await AzureTablesStore.ReadAsync([deployment.Tables.Direct], null, default);
+        var store = await SharedTables.ReadAsync(new AzureBackend(), [deployment.Tables.Direct], null, default);
         var secret = (await Tables.GetTableClient("SynodStore").GetEntityAsync<TableEntity>("index", "secret")).Value.GetBinary("Secret");
         var history = Encoding.UTF8.GetBytes($"{Tables.AccountName}\n{store.Origin}");
         var seals = new BlobSeals(new BlobIndexOptions(store.StoreId, HMACSHA256.HashData(secret, history)));

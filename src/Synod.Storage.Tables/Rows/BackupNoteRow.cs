@@ -1,11 +1,10 @@
-using Azure.Data.Tables;
 using Synod.Ledger;
 
-namespace Synod.Storage.AzureTables;
+namespace Synod.Storage.Tables;
 
 /// <summary>When the last complete backup of a store began, in a row beside that of the first acceptor.</summary>
 /// <param name="table">The table with the acceptors' rows.</param>
-internal sealed class BackupNoteRow(StoreTable table) : IBackupNote
+internal sealed class BackupNoteRow(IStoreTable table) : IBackupNote
 {
     private const string PartitionKey = "backup";
     private const string RowKey = "last";
@@ -21,7 +20,7 @@ internal sealed class BackupNoteRow(StoreTable table) : IBackupNote
     {
         var row = await table.GetAsync(PartitionKey, RowKey, cancellationToken);
         await table.WriteAsync(
-            new TableEntity(PartitionKey, RowKey) { [Began] = began.Microseconds }, row?.ETag.ToString(), cancellationToken);
+            new TableRow(PartitionKey, RowKey) { [Began] = began.Microseconds }, row?.Version, cancellationToken);
     }
 
     public async ValueTask<string?> ReadWarningAsync(CancellationToken cancellationToken) =>
@@ -33,7 +32,7 @@ internal sealed class BackupNoteRow(StoreTable table) : IBackupNote
         if (row is not null || warning is not null)
         {
             await table.WriteAsync(
-                new TableEntity(PartitionKey, WarningRowKey) { [Text] = warning ?? "" }, row?.ETag.ToString(), cancellationToken);
+                new TableRow(PartitionKey, WarningRowKey) { [Text] = warning ?? "" }, row?.Version, cancellationToken);
         }
     }
 }

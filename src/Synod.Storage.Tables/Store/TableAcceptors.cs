@@ -2,19 +2,22 @@ using System.Collections.Concurrent;
 using Synod.Ledger;
 using Synod.Proofs;
 
-namespace Synod.Storage.AzureTables;
+namespace Synod.Storage.Tables;
 
-/// <summary>The acceptors of a store on Azure tables. Their plan and the store's format are in the row of its home.</summary>
+/// <summary>The acceptors of a store on tables. Their plan and the store's format are in the row of its home.</summary>
 internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
 {
     private readonly StoreSearch _search;
     private readonly StoreTables _home;
     private readonly StoreRow _row;
     private readonly ConcurrentDictionary<string, StoreTables> _connected = [];
-    private readonly ConcurrentDictionary<int, AzureTablesAcceptor> _open = [];
+    private readonly ConcurrentDictionary<int, TableAcceptor> _open = [];
 
     private TableAcceptors(StoreSearch search, StoreTables home, StoreRow row)
         : base(row.StoreId, row.PlanOrFirst) => (_search, _home, _row) = (search, home, row);
+
+    /// <summary>The tables of the store's home.</summary>
+    public StoreTables Home => _home;
 
     public override bool KeepsAlarms => true;
 
@@ -27,7 +30,7 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
     /// Opens an existing store. A lost acceptor is reported to the operator and never recreated: without its votes it could let two blocks
     /// be chosen in one slot.
     /// </summary>
-    public static async Task<AzureTablesStore> OpenStoreAsync(
+    public static async Task<SharedTables> OpenStoreAsync(
         StoreSearch search, StoreTables home, StoreRow row, string howLong, CancellationToken cancellationToken)
     {
         var sets = new TableAcceptors(search, home, row);
@@ -37,17 +40,16 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
             var tables = sets.ServiceOf(place);
             if (await tables.FindLossAsync(row, place.Number, cancellationToken) is { } why)
             {
-                sets._open[place.Number] = new AzureTablesAcceptor(
+                sets._open[place.Number] = new TableAcceptor(
                     place.Number, tables.ToString(), null, $"{sets.Plan.NameOf(place.Number)} is lost{howLong}. {why}");
             }
         }
 
-        return new AzureTablesStore(
+        return new SharedTables(
             home.ToString(), row.StoreId, row.Timeline.PrefixOf(row.Origin), row.ServiceId, [.. places.Select(sets.Find)],
             home.Checkpoints())
         {
             Sets = sets,
-            Home = home.Connection,
             ConnectionOf = number => sets.ServiceOf(places.Single(place => place.Number == number)).Connection,
             Format = sets,
             Access = new AccessRow(home.Store, sets),
@@ -59,7 +61,7 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
     public override ISlotStore? VotesOf(int number) => Find(number)?.Store;
 
     public override IAlarmStore? AlarmsOf(int number) => Plan.Find(number) is { } place && Find(place).Store is not null
-        ? new AzureTablesAlarmStore(ServiceOf(place).Alarms, _row.ServiceId, number)
+        ? new TableAlarmStore(ServiceOf(place).Alarms, _row.ServiceId, number)
         : null;
 
     public override string? LossProblem(int number) => Find(number)?.Lost;
@@ -76,12 +78,12 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
 
     public async ValueTask<int> ReadAsync(CancellationToken cancellationToken) => (int)(await ReadRowAsync(cancellationToken)).Format;
 
-    /// <inheritdoc cref="AzureTablesStore.EnterAsync"/>
+    /// <inheritdoc cref="SharedTables.EnterAsync"/>
     public ValueTask EnterAsync(Timeline timeline, CancellationToken cancellationToken) => ChangeRowsAsync(
         row => timeline.IsFirst ? null : row with { Timeline = timeline, Format = Math.Max(row.Format, StoreFormats.WithTimelines) },
         cancellationToken);
 
-    /// <inheritdoc cref="AzureTablesStore.EndRestoreAsync"/>
+    /// <inheritdoc cref="SharedTables.EndRestoreAsync"/>
     public Task EndRestoreAsync(CancellationToken cancellationToken) =>
         _home.ChangeRowAsync(_row.Acceptor, row => row with { Restoring = false }, cancellationToken);
 
@@ -105,9 +107,9 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
     {
         try
         {
-            return new StoreTables(typed).ToString() == _home.ToString() ? "" : typed;
+            return _home.Other(typed).ToString() == _home.ToString() ? "" : typed;
         }
-        catch (AzureTablesStoreException error)
+        catch (TableStoreException error)
         {
             throw new AcceptorChangeException(error.Message, error);
         }
@@ -132,7 +134,7 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
                 await tables.CreateAsync(row, cancellationToken);
             }
         }
-        catch (Exception error) when (error is StoreException or AzureTablesStoreException)
+        catch (Exception error) when (error is StoreException or TableStoreException)
         {
             throw new AcceptorChangeException($"The new acceptor cannot be made: {error.Message}", error);
         }
@@ -150,7 +152,7 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
             throw new StoreException(why);
         }
 
-        await (erase?.Invoke(new AzureTablesSlotStore(tables.Votes, _row.ServiceId, retired.Number)) ?? Task.CompletedTask);
+        await (erase?.Invoke(tables.Votes.Of(_row.ServiceId, retired.Number)) ?? Task.CompletedTask);
         return true;
     }
 
@@ -201,17 +203,17 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
         }
     }
 
-    private AzureTablesAcceptor? Find(int number) => Plan.Find(number) is { } place ? Find(place) : null;
+    private TableAcceptor? Find(int number) => Plan.Find(number) is { } place ? Find(place) : null;
 
-    private AzureTablesAcceptor Find(AcceptorPlace place) => _open.GetOrAdd(place.Number, number => new AzureTablesAcceptor(
-        number, Describe(place), new AzureTablesSlotStore(ServiceOf(place).Votes, _row.ServiceId, number), null));
+    private TableAcceptor Find(AcceptorPlace place) => _open.GetOrAdd(place.Number, number => new TableAcceptor(
+        number, Describe(place), ServiceOf(place).Votes.Of(_row.ServiceId, number), null));
 
     // A connection from the caller overrides the one in the plan, so that an account's key can be changed.
     private StoreTables ServiceOf(AcceptorPlace place)
     {
         if (place.At.Length > 0)
         {
-            var named = _connected.GetOrAdd(place.At, connection => new StoreTables(connection));
+            var named = _connected.GetOrAdd(place.At, _home.Other);
             return _search.Services.FirstOrDefault(given => given.ToString() == named.ToString()) ?? named;
         }
 

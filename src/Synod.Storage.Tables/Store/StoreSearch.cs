@@ -1,4 +1,4 @@
-namespace Synod.Storage.AzureTables;
+namespace Synod.Storage.Tables;
 
 /// <summary>The store's rows, as found through a list of connections. The connections may be in any order.</summary>
 /// <remarks>
@@ -30,13 +30,13 @@ internal sealed class StoreSearch
     public StoreTables? Blank => Services.FirstOrDefault(service => !AcceptorsIn(service).Any());
 
     /// <summary>The refusal of a store whose home was not found; null if no service has a row.</summary>
-    public AzureTablesStoreException? Homeless => Newest(_rows) is not var (service, row) ? null : new(
+    public TableStoreException? Homeless => Newest(_rows) is not var (service, row) ? null : new(
         $"'{service}' holds acceptor {row.Acceptor} of store {row.StoreId}, whose first is in none of the connections. {Failure?.Message} "
         .TrimEnd() + " Give the connections of all acceptors, or empty services for a new store. If the first account is lost permanently, "
         + "stop all silos, and run 'synod acceptors replace 1 --at CONNECTION' with the others as --store.");
 
     /// <summary>Asks all services at once. Creates nothing.</summary>
-    /// <exception cref="AzureTablesStoreException">This program does not understand a row.</exception>
+    /// <exception cref="TableStoreException">This program does not understand a row.</exception>
     public static async Task<StoreSearch> RunAsync(IReadOnlyList<StoreTables> services, CancellationToken cancellationToken)
     {
         var answers = await Task.WhenAll(services.Select(async service =>
@@ -67,20 +67,20 @@ internal sealed class StoreSearch
     /// <param name="home">The new home.</param>
     /// <param name="lost">The acceptor that the operator has declared lost.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="AzureTablesStoreException">
+    /// <exception cref="TableStoreException">
     /// The lost acceptor is not one of the home's, or the connections reach no majority of the acceptors.
     /// </exception>
     public async Task MoveHomeAsync(StoreTables home, int lost, CancellationToken cancellationToken)
     {
-        var (_, row) = Newest(_rows) ?? throw new AzureTablesStoreException(Failure?.Message ?? $"There is no store in '{Services[0]}'.");
+        var (_, row) = Newest(_rows) ?? throw new TableStoreException(Failure?.Message ?? $"There is no store in '{Services[0]}'.");
         var set = row.PlanOrFirst.Acceptors;
 
         // The old home may only be unreachable, or missing from the connections. A second home would give the store two plans.
         var inHome = set.Where(place => place.Number == 1 || (place.At.Length == 0 && place.Number > row.Acceptors)).ToArray();
-        AzureTablesStoreException.ThrowIf(inHome.Length == 0 || inHome.Any(place => place.Number == lost) ? null
+        TableStoreException.ThrowIf(inHome.Length == 0 || inHome.Any(place => place.Number == lost) ? null
             : $"None of the connections leads to the store's home, the account of acceptor {inHome[0].Number}. Give that one too.");
         var found = set.Count(place => ServiceOf(row, place.Number) is not null);
-        AzureTablesStoreException.ThrowIf(2 * found > set.Count ? null
+        TableStoreException.ThrowIf(2 * found > set.Count ? null
             : $"The connections lead to {found} of the store's {set.Count} acceptors. Give those of all that are left.");
         await home.CreateAsync(row.With(row.PlanOrFirst) with { Acceptor = 0, Complete = true }, cancellationToken);
     }

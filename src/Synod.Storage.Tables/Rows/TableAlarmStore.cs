@@ -1,21 +1,16 @@
 using System.Globalization;
-using Azure;
-using Azure.Data.Tables;
 using Synod.Consensus;
 using Synod.Ledger;
 using Synod.Proofs;
 
-namespace Synod.Storage.AzureTables;
+namespace Synod.Storage.Tables;
 
-/// <summary>
-/// The alarms of one acceptor in an Azure table (docs/reference/formats.md, "Alarms"). Every query is a range of keys, since the service
-/// scans for any other condition.
-/// </summary>
+/// <summary>The alarms of one acceptor in a table (docs/reference/formats.md, "Alarms").</summary>
 /// <remarks>The first write creates the table. If all acceptors lose theirs, the note of the sweep is gone, so a sweep follows.</remarks>
 /// <param name="table">The table; acceptors may share one.</param>
 /// <param name="serviceId">The store's service id.</param>
 /// <param name="acceptor">The acceptor's number, from 1.</param>
-internal sealed class AzureTablesAlarmStore(StoreTable table, string serviceId, int acceptor) : IAlarmStore
+internal sealed class TableAlarmStore(IStoreTable table, string serviceId, int acceptor) : IAlarmStore
 {
     /// <summary>The name of the table.</summary>
     public const string TableName = "SynodAlarms";
@@ -32,20 +27,18 @@ internal sealed class AzureTablesAlarmStore(StoreTable table, string serviceId, 
     private readonly AlarmDamage _damage = new();
 
     public ValueTask SetAsync(Alarm alarm, CancellationToken cancellationToken) =>
-        PutAsync(new TableEntity(_alarms, KeyOf(alarm)) { ["Due"] = alarm.Due.Microseconds }, cancellationToken);
+        PutAsync(new TableRow(_alarms, KeyOf(alarm)) { ["Due"] = alarm.Due.Microseconds }, cancellationToken);
 
     public ValueTask DeleteAsync(Alarm alarm, CancellationToken cancellationToken) =>
-        WriteAsync(() => table.DeleteAsync(new TableEntity(_alarms, KeyOf(alarm)), cancellationToken), cancellationToken);
+        WriteAsync(() => table.DeleteAsync(new TableRow(_alarms, KeyOf(alarm)), cancellationToken), cancellationToken);
 
     // The backquote follows the underscore, and neither is in a name.
     public ValueTask<IReadOnlyList<Alarm>> ReadAsync(LedgerName ledger, CancellationToken cancellationToken) => ReadAsync(
-        TableClient.CreateQueryFilter($"PartitionKey eq {_alarms} and RowKey gt {ledger.Value + "_"} and RowKey lt {ledger.Value + "`"}"),
-        int.MaxValue, AlarmIn, cancellationToken);
+        KeyRange.In(_alarms, after: ledger.Value + "_", before: ledger.Value + "`"), int.MaxValue, AlarmIn, cancellationToken);
 
     // From format 7 on, the partition has only the awake ledgers and the remains of older formats.
     public ValueTask<IReadOnlyList<Alarm>> ReadDueAsync(Timestamp until, CancellationToken cancellationToken) => ReadAsync(
-        TableClient.CreateQueryFilter($"PartitionKey eq {_alarms}"), int.MaxValue,
-        row => AlarmIn(row) is var alarm && alarm.Due <= until ? alarm : null, cancellationToken);
+        KeyRange.In(_alarms), int.MaxValue, row => AlarmIn(row) is var alarm && alarm.Due <= until ? alarm : null, cancellationToken);
 
     public ValueTask SetTimerAsync(Alarm timer, CancellationToken cancellationToken) => PutAsync(RowOf(timer), cancellationToken);
 
@@ -53,25 +46,22 @@ internal sealed class AzureTablesAlarmStore(StoreTable table, string serviceId, 
         WriteAsync(() => table.DeleteAsync(RowOf(timer), cancellationToken), cancellationToken);
 
     public ValueTask<IReadOnlyList<Alarm>> ReadTimersAsync(TimeKey key, CancellationToken cancellationToken) =>
-        ReadAsync(TableClient.CreateQueryFilter($"PartitionKey eq {PartitionOf(key)}"), int.MaxValue, TimerIn, cancellationToken);
+        ReadAsync(KeyRange.In(PartitionOf(key)), int.MaxValue, TimerIn, cancellationToken);
 
     public ValueTask<IReadOnlyList<Alarm>> ReadDueTimersAsync(
         TimeKey after, Timestamp until, int limit, CancellationToken cancellationToken) => ReadAsync(
-        TableClient.CreateQueryFilter($"PartitionKey gt {PartitionOf(after)} and PartitionKey lt {_timers + Pad(until.Microseconds + 1)}"),
-        limit, TimerIn, cancellationToken);
+        KeyRange.Partitions(after: PartitionOf(after), before: _timers + Pad(until.Microseconds + 1)), limit, TimerIn, cancellationToken);
 
     public ValueTask AddChangeAsync(ChangeRow change, CancellationToken cancellationToken) =>
         PutAsync(RowOf(_changes, KeyOf(change), change.Head), cancellationToken);
 
     // The dollar sign follows the exclamation mark, and precedes every character of a name.
     public ValueTask<IReadOnlyList<ChangeRow>> ReadChangesAsync(TimeKey after, int limit, CancellationToken cancellationToken) => ReadAsync(
-        TableClient.CreateQueryFilter($"PartitionKey eq {_changes} and RowKey gt {$"{Pad(after.Time.Microseconds)}!{after.Ledger}$"}"),
-        limit, ChangeIn, cancellationToken);
+        KeyRange.In(_changes, after: $"{Pad(after.Time.Microseconds)}!{after.Ledger}$"), limit, ChangeIn, cancellationToken);
 
     public async ValueTask<int> DeleteChangesAsync(Timestamp before, int limit, CancellationToken cancellationToken)
     {
-        var filter = TableClient.CreateQueryFilter($"PartitionKey eq {_changes} and RowKey lt {Pad(before.Microseconds)}");
-        var old = await ReadAsync(filter, limit, row => row, cancellationToken);
+        var old = await ReadAsync(KeyRange.In(_changes, before: Pad(before.Microseconds)), limit, row => row, cancellationToken);
         foreach (var some in old.Chunk(DeletedAtOnce))
         {
             await Task.WhenAll(some.Select(row => table.DeleteAsync(row, cancellationToken).AsTask()));
@@ -86,7 +76,7 @@ internal sealed class AzureTablesAlarmStore(StoreTable table, string serviceId, 
             var row = RowOf(_heads, head.Ledger.Value, head);
             while (await table.GetAsync(row.PartitionKey, row.RowKey, cancellationToken) is var found
                 && (found is null || Replaces(head, TryParse(found, HeadIn)))
-                && await table.WriteAsync(row, found?.ETag.ToString(), cancellationToken) is null)
+                && await table.WriteAsync(row, found?.Version, cancellationToken) is null)
             {
                 // Another leader has written first.
             }
@@ -94,30 +84,25 @@ internal sealed class AzureTablesAlarmStore(StoreTable table, string serviceId, 
         cancellationToken);
 
     public async ValueTask<SleepingHead?> FindHeadAsync(LedgerName ledger, CancellationToken cancellationToken) =>
-        await ReadAsync(FilterOf(_heads, ledger.Value), 1, HeadIn, cancellationToken) is [var head] ? head : null;
+        await ReadAsync(KeyRange.Row(_heads, ledger.Value), 1, HeadIn, cancellationToken) is [var head] ? head : null;
 
     public ValueTask<IReadOnlyList<SleepingHead>> ReadHeadsAsync(LedgerName? after, int limit, CancellationToken cancellationToken) =>
-        ReadAsync(
-            TableClient.CreateQueryFilter($"PartitionKey eq {_heads} and RowKey gt {after?.Value ?? "-"}"), limit, HeadIn,
-            cancellationToken);
+        ReadAsync(KeyRange.In(_heads, after: after?.Value ?? "-"), limit, HeadIn, cancellationToken);
 
     public ValueTask DeleteHeadAsync(LedgerName ledger, CancellationToken cancellationToken) =>
-        WriteAsync(() => table.DeleteAsync(new TableEntity(_heads, ledger.Value), cancellationToken), cancellationToken);
+        WriteAsync(() => table.DeleteAsync(new TableRow(_heads, ledger.Value), cancellationToken), cancellationToken);
 
     public async ValueTask<StoreNote?> ReadNoteAsync(string name, CancellationToken cancellationToken) => await ReadAsync(
-        FilterOf(_notes, name), 1, row => new StoreNote(name, NumberIn(row, "Revision"), row["Text"] as string ?? ""),
+        KeyRange.Row(_notes, name), 1, row => new StoreNote(name, NumberIn(row, "Revision"), row["Text"] as string ?? ""),
         cancellationToken) is [var note] ? note : null;
 
     public ValueTask WriteNoteAsync(StoreNote note, CancellationToken cancellationToken) =>
-        PutAsync(new TableEntity(_notes, note.Name) { ["Revision"] = note.Revision, ["Text"] = note.Text }, cancellationToken);
+        PutAsync(new TableRow(_notes, note.Name) { ["Revision"] = note.Revision, ["Text"] = note.Text }, cancellationToken);
 
     public IReadOnlyList<string> TakeDamage() => _damage.Take();
 
     private static bool Replaces(SleepingHead head, SleepingHead? stored) =>
         stored is null || (stored.Height <= head.Height && stored != head);
-
-    private static string FilterOf(string partition, string row) =>
-        TableClient.CreateQueryFilter($"PartitionKey eq {partition} and RowKey eq {row}");
 
     private static string Pad(long number) => number.ToString("D20", CultureInfo.InvariantCulture);
 
@@ -130,9 +115,9 @@ internal sealed class AzureTablesAlarmStore(StoreTable table, string serviceId, 
     private static string PrepareOf(Alarm alarm) =>
         string.Create(CultureInfo.InvariantCulture, $"{alarm.Slot.Number}_{alarm.Ballot.Round}_{alarm.Ballot.Proposer}");
 
-    private static TableEntity RowOf(string partition, string key, SleepingHead head)
+    private static TableRow RowOf(string partition, string key, SleepingHead head)
     {
-        var row = new TableEntity(partition, key)
+        var row = new TableRow(partition, key)
         {
             ["Height"] = checked((long)head.Height),
             ["Time"] = head.Time.Microseconds,
@@ -146,7 +131,7 @@ internal sealed class AzureTablesAlarmStore(StoreTable table, string serviceId, 
         return row;
     }
 
-    private static Alarm AlarmIn(TableEntity row) => ParseAlarm(row.RowKey, TimeIn(row, "Due"));
+    private static Alarm AlarmIn(TableRow row) => ParseAlarm(row.RowKey, TimeIn(row, "Due"));
 
     private static Alarm ParseAlarm(string key, Timestamp due)
     {
@@ -164,19 +149,19 @@ internal sealed class AzureTablesAlarmStore(StoreTable table, string serviceId, 
         return KeyOf(alarm) == key ? alarm : throw new FormatException("The key has another spelling.");
     }
 
-    private static SleepingHead HeadIn(TableEntity row) => HeadIn(row, row.RowKey);
+    private static SleepingHead HeadIn(TableRow row) => HeadIn(row, row.RowKey);
 
-    private static SleepingHead HeadIn(TableEntity row, string ledger) =>
+    private static SleepingHead HeadIn(TableRow row, string ledger) =>
         new(LedgerName.Parse(ledger), (ulong)NumberIn(row, "Height"), TimeIn(row, "Time"))
         {
-            Due = row.ContainsKey("Due") ? TimeIn(row, "Due") : default,
-            Hash = row.ContainsKey("Hash") ? HashIn(row) : null,
+            Due = row.Has("Due") ? TimeIn(row, "Due") : default,
+            Hash = row.Has("Hash") ? HashIn(row) : null,
         };
 
-    private static Hash256 HashIn(TableEntity row) =>
+    private static Hash256 HashIn(TableRow row) =>
         Hash256.TryParse(row["Hash"] as string, out var hash) ? hash : throw new FormatException("Hash is not 64 hex digits.");
 
-    private static ChangeRow ChangeIn(TableEntity row) => row.RowKey.Split('!') is [var at, var ledger, _]
+    private static ChangeRow ChangeIn(TableRow row) => row.RowKey.Split('!') is [var at, var ledger, _]
         ? new ChangeRow(ParseTime(at), HeadIn(row, ledger))
         : throw new FormatException("The key does not have three parts.");
 
@@ -186,27 +171,24 @@ internal sealed class AzureTablesAlarmStore(StoreTable table, string serviceId, 
         return time <= Timestamp.Max && Pad(time.Microseconds) == padded ? time : throw new FormatException("The key has no time.");
     }
 
-    private static Timestamp TimeIn(TableEntity row, string property)
+    private static Timestamp TimeIn(TableRow row, string property)
     {
         var time = new Timestamp(NumberIn(row, property));
         return time <= Timestamp.Max ? time : throw new FormatException($"{property} is not a time.");
     }
 
-    private static long NumberIn(TableEntity row, string property) =>
+    private static long NumberIn(TableRow row, string property) =>
         row[property] is long number and >= 0 ? number : throw new FormatException($"{property} is missing, or is not a number.");
-
-    private static bool IsMissingTable(StoreException error) =>
-        error.InnerException is RequestFailedException { ErrorCode: TableErrors.TableNotFound };
 
     private string PartitionOf(TimeKey key) => $"{_timers}{Pad(key.Time.Microseconds)}_{key.Ledger}";
 
-    private TableEntity RowOf(Alarm timer) => new(PartitionOf(timer.Key), PrepareOf(timer));
+    private TableRow RowOf(Alarm timer) => new(PartitionOf(timer.Key), PrepareOf(timer));
 
-    private Alarm TimerIn(TableEntity row) => row.PartitionKey[_timers.Length..].Split('_') is [var due, var ledger]
+    private Alarm TimerIn(TableRow row) => row.PartitionKey[_timers.Length..].Split('_') is [var due, var ledger]
         ? ParseAlarm($"{ledger}_{row.RowKey}", ParseTime(due))
         : throw new FormatException("The partition key does not end with a time and a ledger.");
 
-    private ValueTask PutAsync(TableEntity row, CancellationToken cancellationToken) =>
+    private ValueTask PutAsync(TableRow row, CancellationToken cancellationToken) =>
         WriteAsync(() => table.PutAsync(row, cancellationToken), cancellationToken);
 
     private async ValueTask WriteAsync(Func<ValueTask> write, CancellationToken cancellationToken)
@@ -215,7 +197,7 @@ internal sealed class AzureTablesAlarmStore(StoreTable table, string serviceId, 
         {
             await write();
         }
-        catch (StoreException error) when (IsMissingTable(error))
+        catch (MissingTableException)
         {
             await table.CreateIfMissingAsync(cancellationToken);
             await write();
@@ -223,20 +205,20 @@ internal sealed class AzureTablesAlarmStore(StoreTable table, string serviceId, 
     }
 
     private async ValueTask<IReadOnlyList<T>> ReadAsync<T>(
-        string filter, int limit, Func<TableEntity, T?> parse, CancellationToken cancellationToken)
+        KeyRange range, int limit, Func<TableRow, T?> parse, CancellationToken cancellationToken)
         where T : class
     {
         try
         {
-            return await table.QueryAsync(filter, limit, row => TryParse(row, parse), cancellationToken);
+            return await table.QueryAsync(range, limit, row => TryParse(row, parse), cancellationToken);
         }
-        catch (StoreException error) when (IsMissingTable(error))
+        catch (MissingTableException)
         {
             return [];
         }
     }
 
-    private T? TryParse<T>(TableEntity row, Func<TableEntity, T?> parse)
+    private T? TryParse<T>(TableRow row, Func<TableRow, T?> parse)
         where T : class
     {
         try

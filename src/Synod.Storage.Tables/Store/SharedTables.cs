@@ -1,15 +1,15 @@
-namespace Synod.Storage.AzureTables;
+namespace Synod.Storage.Tables;
 
-/// <summary>One acceptor of a store on Azure tables.</summary>
+/// <summary>One acceptor of a store on tables.</summary>
 /// <param name="Number">Its number, from 1.</param>
 /// <param name="Endpoint">The address of its table service.</param>
 /// <param name="Store">Its votes; null if the acceptor is lost.</param>
 /// <param name="Lost">Why it is lost, a sentence for an operator; null if it is not.</param>
-public sealed record AzureTablesAcceptor(int Number, string Endpoint, ISlotStore? Store, string? Lost);
+public sealed record TableAcceptor(int Number, string Endpoint, ISlotStore? Store, string? Lost);
 
 /// <summary>
-/// A store on Azure tables, or on an emulator of them: <c>SynodStore</c> names the store, <c>SynodVotes</c> has the votes, and
-/// <c>SynodCheckpoints</c>, in the store's home, the newest checkpoints. The index is on the disk of the serving process.
+/// The part of a store on tables that its processes share: the votes, <c>SynodStore</c>, which names the store, and
+/// <c>SynodCheckpoints</c> in the store's home. <see cref="TablesStore"/> adds the index and the signer of a serving process.
 /// </summary>
 /// <remarks>
 /// Several processes may have the same store open. Acceptors in one storage account share its fate. To separate them, pass one connection
@@ -21,15 +21,15 @@ public sealed record AzureTablesAcceptor(int Number, string Endpoint, ISlotStore
 /// <param name="ServiceId">The service id of an Orleans cluster on the same tables: it begins the key of every vote.</param>
 /// <param name="Acceptors">The acceptors that it had when it was opened, in the order of their numbers, the lost ones too.</param>
 /// <param name="Checkpoints">The signed checkpoints that are kept beside the votes.</param>
-public sealed record AzureTablesStore(
-    string Place, string StoreId, string Origin, string ServiceId, IReadOnlyList<AzureTablesAcceptor> Acceptors,
+public sealed record SharedTables(
+    string Place, string StoreId, string Origin, string ServiceId, IReadOnlyList<TableAcceptor> Acceptors,
     StoredCheckpoints Checkpoints)
 {
     /// <summary>The acceptors and their plan. A running service follows changes of the plan.</summary>
     public required StoreAcceptors Sets { get; init; }
 
     /// <summary>The connection of the store's home. It may hold a key: never show it.</summary>
-    public required string Home { get; init; }
+    public string Home => HomeTables.Connection;
 
     /// <summary>Returns the connection of one of <see cref="Acceptors"/> by its number.</summary>
     public required Func<int, string> ConnectionOf { get; init; }
@@ -40,17 +40,16 @@ public sealed record AzureTablesStore(
     /// <summary>The keys of the services on the store.</summary>
     public required IAccessStore Access { get; init; }
 
-    /// <summary>The note of the last backup. Every store that was opened has it.</summary>
-    public IBackupNote? BackupNote { get; init; }
+    /// <summary>The note of the last backup.</summary>
+    public required IBackupNote BackupNote { get; init; }
 
     /// <summary>The servers on the store, not counting silos. A caller that registers as one must dispose of this object.</summary>
     public required IStoreProcesses Processes { get; init; }
 
-    /// <summary>The table of the votes.</summary>
-    public const string VotesTable = AzureTablesSlotStore.TableName;
-
     /// <summary>Dangers that an operator must know of although the store works: lost acceptors.</summary>
     public IEnumerable<string> Warnings => Sets.Warnings;
+
+    internal StoreTables HomeTables => ((TableAcceptors)Sets).Home;
 
     /// <summary>The ports for repairing its votes. Only gaps are looked for, since reading all records costs money.</summary>
     /// <param name="notes">Keeps the progress of the search.</param>
@@ -67,7 +66,7 @@ public sealed record AzureTablesStore(
     public Task EndRestoreAsync(CancellationToken cancellationToken) => ((TableAcceptors)Sets).EndRestoreAsync(cancellationToken);
 
     /// <summary>Opens a store, or creates one where there is none.</summary>
-    /// <param name="connections">One connection for all acceptors, or one for each (<see cref="TableServices"/>).</param>
+    /// <param name="connections">One connection for all acceptors, or one for each.</param>
     /// <param name="acceptors">1, 3, 5 or 7; null to keep the store's number. A new store then gets one for each connection.</param>
     /// <param name="origin">
     /// The prefix of the shards' origins; null to keep the store's. A new store then gets <c>synod/</c> and the first 12 digits of its id.
@@ -79,32 +78,32 @@ public sealed record AzureTablesStore(
     /// <param name="clock">The source of a new store's creation time.</param>
     /// <param name="cancellationToken">Cancels the opening.</param>
     /// <param name="isRestore">True to have a new store refuse all other openings until <see cref="EndRestoreAsync"/>.</param>
-    /// <exception cref="AzureTablesStoreException">The store cannot be used; the message is for an operator.</exception>
-    public static async Task<AzureTablesStore> OpenOrCreateAsync(
-        IReadOnlyList<string> connections, int? acceptors, string? origin, string? serviceId, Func<bool, ICheckpointSigner> signerOf,
-        TimeProvider clock, CancellationToken cancellationToken, bool isRestore = false)
+    /// <exception cref="TableStoreException">The store cannot be used; the message is for an operator.</exception>
+    public static async Task<SharedTables> OpenOrCreateAsync(
+        ITableBackend backend, IReadOnlyList<string> connections, int? acceptors, string? origin, string? serviceId,
+        Func<bool, ICheckpointSigner> signerOf, TimeProvider clock, CancellationToken cancellationToken, bool isRestore = false)
     {
-        AzureTablesStoreException.ThrowIf(
+        TableStoreException.ThrowIf(
             StoreOptions.Problem(acceptors, origin)
             ?? ServiceIds.Problem(serviceId)
             ?? (connections.Count == 0 ? "A store needs a connection." : null));
-        var opening = new StoreOpening(StoreTables.Of(connections), acceptors, origin, serviceId, signerOf, clock, isRestore);
+        var opening = new StoreOpening(StoreTables.Of(backend, connections), acceptors, origin, serviceId, signerOf, clock, isRestore);
         return await opening.OpenAsync(cancellationToken);
     }
 
     /// <summary>
     /// Opens a store read-only, for audits. No key is needed, and servers and silos may run on the store meanwhile. Lost acceptors are
-    /// reported, and do not prevent the opening. The role <c>Storage Table Data Reader</c> is enough.
+    /// reported, and do not prevent the opening. The permission to read is enough.
     /// </summary>
-    /// <exception cref="AzureTablesStoreException">There is no store, or it does not match the arguments.</exception>
-    public static async Task<AzureTablesStore> ReadAsync(
-        IReadOnlyList<string> connections, string? serviceId, CancellationToken cancellationToken)
+    /// <exception cref="TableStoreException">There is no store, or it does not match the arguments.</exception>
+    public static async Task<SharedTables> ReadAsync(
+        ITableBackend backend, IReadOnlyList<string> connections, string? serviceId, CancellationToken cancellationToken)
     {
-        var search = await StoreSearch.RunAsync(StoreTables.Of(connections), cancellationToken);
+        var search = await StoreSearch.RunAsync(StoreTables.Of(backend, connections), cancellationToken);
         var (home, first) = search.Home ?? throw search.Homeless ?? (Exception?)search.Failure
-            ?? new AzureTablesStoreException($"'{search.Services[0]}' does not hold the first acceptor of a store.");
+            ?? new TableStoreException($"'{search.Services[0]}' does not hold the first acceptor of a store.");
         first.RequireRestored(home);
-        AzureTablesStoreException.ThrowIf(
+        TableStoreException.ThrowIf(
             ServiceIds.Problem(serviceId)
             ?? ServiceIds.Difference(home.ToString(), first.ServiceId, serviceId)
             ?? (first.Plan is null && !search.AreSeparate ? Problem(search.Services.Count, first.Acceptors) : null));
@@ -117,13 +116,13 @@ public sealed record AzureTablesStore(
     /// <param name="lost">The acceptor that the operator has declared lost. If the home has acceptors, it must be one of them.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>False if one of the connections leads to a home: then nothing was changed.</returns>
-    /// <exception cref="AzureTablesStoreException">
+    /// <exception cref="TableStoreException">
     /// The lost acceptor is not one of the home's, or the connections reach no majority of the acceptors.
     /// </exception>
     public static async Task<bool> MoveHomeAsync(
-        IReadOnlyList<string> connections, string home, int lost, CancellationToken cancellationToken)
+        ITableBackend backend, IReadOnlyList<string> connections, string home, int lost, CancellationToken cancellationToken)
     {
-        var search = await StoreSearch.RunAsync(StoreTables.Of([.. connections, home]), cancellationToken);
+        var search = await StoreSearch.RunAsync(StoreTables.Of(backend, [.. connections, home]), cancellationToken);
         if (search.Home is null)
         {
             await search.MoveHomeAsync(search.Services[^1], lost, cancellationToken);

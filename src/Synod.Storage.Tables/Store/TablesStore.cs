@@ -1,21 +1,21 @@
 using Synod.Storage.Sqlite;
 
-namespace Synod.Storage.AzureTables;
+namespace Synod.Storage.Tables;
 
-/// <summary>The store with its votes in Azure tables, and its index in blobs or on this machine's disk.</summary>
+/// <summary>The store with its votes in tables, and its index in blobs or on this machine's disk.</summary>
 public sealed class TablesStore : Store
 {
     private readonly string[] _dangers;
     private readonly PemCheckpointSigner _signer;
 
-    private TablesStore(AzureTablesStore tables, PemCheckpointSigner signer, IShardIndex index, string indexPath, string?[] dangers) =>
+    private TablesStore(SharedTables tables, PemCheckpointSigner signer, IShardIndex index, string indexPath, string?[] dangers) =>
         (Tables, _signer, Index, IndexPath, _dangers) = (tables, signer, index, indexPath, [.. dangers.OfType<string>()]);
 
     /// <summary>The directory of the index, or of its cache.</summary>
     public string IndexPath { get; }
 
     /// <summary>The tables.</summary>
-    public AzureTablesStore Tables { get; }
+    public SharedTables Tables { get; }
 
     /// <inheritdoc/>
     public override string Id => Tables.StoreId;
@@ -66,25 +66,25 @@ public sealed class TablesStore : Store
     // A container may be evicted for the size of its files, while its disk shows the host's free space.
     private int? LocalLimitMib { get; init; }
 
-    /// <summary>Opens a store, or creates one as <see cref="AzureTablesStore.OpenOrCreateAsync"/> does.</summary>
+    /// <summary>Opens a store, or creates one as <see cref="SharedTables.OpenOrCreateAsync"/> does.</summary>
     /// <remarks>The key is a PEM file, which is made for a new store. The index's directory is chosen by the store's id.</remarks>
-    /// <exception cref="AzureTablesStoreException">The tables cannot be used.</exception>
+    /// <exception cref="TableStoreException">The tables cannot be used.</exception>
     /// <exception cref="KeyFileException">The key cannot be used.</exception>
     /// <exception cref="StoreDirectoryException">The directory of the index cannot be used.</exception>
     public static async Task<TablesStore> OpenAsync(
-        IReadOnlyList<string> connections, int? acceptors, string? origin, string? serviceId, string key, Func<string, string> indexOf,
-        bool ownsIndex, IndexSettings settings, CancellationToken cancellationToken)
+        ITableBackend backend, IReadOnlyList<string> connections, int? acceptors, string? origin, string? serviceId, string key,
+        Func<string, string> indexOf, bool ownsIndex, IndexSettings settings, CancellationToken cancellationToken)
     {
-        var inBlobs = settings.Blobs is null ? null : new BlobIndexOpening(settings.Blobs, settings.CacheMib);
+        var inBlobs = settings.Blobs is null ? null : new BlobIndexOpening(backend, settings.Blobs, settings.CacheMib);
         var (signer, isCreated) = (default(PemCheckpointSigner), false);
         try
         {
-            var tables = await AzureTablesStore.OpenOrCreateAsync(
-                connections, acceptors, origin, serviceId,
+            var tables = await SharedTables.OpenOrCreateAsync(
+                backend, connections, acceptors, origin, serviceId,
                 isNew =>
                 {
                     isCreated = isNew;
-                    return signer = SigningKeyFile.Open(key, isNew, KeyVaultKeys.Connect);
+                    return signer = SigningKeyFile.Open(key, isNew, backend.ConnectVault);
                 },
                 TimeProvider.System, cancellationToken);
             var path = indexOf(tables.StoreId);

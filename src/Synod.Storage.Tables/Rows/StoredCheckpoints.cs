@@ -1,10 +1,8 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
-using Azure;
-using Azure.Data.Tables;
 using Synod.Ledger;
 
-namespace Synod.Storage.AzureTables;
+namespace Synod.Storage.Tables;
 
 /// <summary>
 /// The signed checkpoints stored beside the votes, against which an audit checks the chain. They are the newest of each shard, and one for
@@ -19,13 +17,13 @@ public sealed class StoredCheckpoints : ICheckpointLog
     private const int Page = 1_000;
     private const int DeletedAtOnce = 64;
 
-    private readonly StoreTable _newest;
-    private readonly StoreTable _older;
+    private readonly IStoreTable _newest;
+    private readonly IStoreTable _older;
 
-    internal StoredCheckpoints(TableServiceClient service)
+    internal StoredCheckpoints(ITableService service)
     {
-        _newest = new StoreTable(service, TableName);
-        _older = new StoreTable(service, "SynodIndex");
+        _newest = service.Table(TableName);
+        _older = service.Table("SynodIndex");
     }
 
     /// <summary>The height of the newest block that is signed here; 0 for none.</summary>
@@ -42,8 +40,7 @@ public sealed class StoredCheckpoints : ICheckpointLog
         var from = "b!";
         while (await _older.ExistsAsync(cancellationToken))
         {
-            var filter = TableClient.CreateQueryFilter($"PartitionKey eq {Partition(shard)} and RowKey gt {from} and RowKey lt {"b!:"}");
-            var rows = await _older.FirstPageAsync(filter, Page, cancellationToken);
+            var rows = await _older.FirstPageAsync(KeyRange.In(Partition(shard), after: from, before: "b!:"), Page, cancellationToken);
             foreach (var row in rows)
             {
                 yield return NoteOf(row);
@@ -65,7 +62,7 @@ public sealed class StoredCheckpoints : ICheckpointLog
 
     /// <summary>Deletes the index that older versions kept in tables.</summary>
     /// <returns>False if there is none.</returns>
-    /// <exception cref="AzureTablesStoreException">
+    /// <exception cref="TableStoreException">
     /// The newest checkpoint of a shard exists only in that index; nothing was deleted.
     /// </exception>
     public async ValueTask<bool> DeleteOlderAsync(CancellationToken cancellationToken)
@@ -77,16 +74,16 @@ public sealed class StoredCheckpoints : ICheckpointLog
 
         // Each shard is a partition, so the first row after a partition belongs to the next shard.
         var shard = "";
-        while (await _older.FirstPageAsync(TableClient.CreateQueryFilter($"PartitionKey gt {shard}"), 1, cancellationToken) is [var next])
+        while (await _older.FirstPageAsync(KeyRange.Partitions(after: shard), 1, cancellationToken) is [var next])
         {
             shard = next.PartitionKey;
             var (newest, older) = await HeightsAsync(shard, cancellationToken);
-            AzureTablesStoreException.ThrowIf(newest >= older ? null
+            TableStoreException.ThrowIf(newest >= older ? null
                 : $"The newest signature of shard {shard.Replace('_', '/')} is only in the old index, which stays. Have this version of "
                     + "Synod serve that ledger first: it signs within a minute.");
         }
 
-        await _older.DeleteAsync(cancellationToken);
+        await _older.DropAsync(cancellationToken);
         return true;
     }
 
@@ -97,8 +94,8 @@ public sealed class StoredCheckpoints : ICheckpointLog
         if (height > HeightOf(found))
         {
             // If another process wrote first, its checkpoint is as recent.
-            var row = new TableEntity(Partition(shard), Newest) { ["Height"] = checked((long)height), ["Checkpoint"] = note };
-            await _newest.WriteAsync(row, found?.ETag.ToString(), cancellationToken);
+            var row = new TableRow(Partition(shard), Newest) { ["Height"] = checked((long)height), ["Checkpoint"] = note };
+            await _newest.WriteAsync(row, found?.Version, cancellationToken);
         }
     }
 
@@ -118,11 +115,11 @@ public sealed class StoredCheckpoints : ICheckpointLog
     /// <inheritdoc/>
     public async ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken)
     {
-        var filter = TableClient.CreateQueryFilter($"PartitionKey eq {Partition(shard)}");
+        var range = KeyRange.In(Partition(shard));
         foreach (var table in new[] { _older, _newest })
         {
             while (await table.ExistsAsync(cancellationToken)
-                && await table.FirstPageAsync(filter, DeletedAtOnce, cancellationToken) is { Count: > 0 } rows)
+                && await table.FirstPageAsync(range, DeletedAtOnce, cancellationToken) is { Count: > 0 } rows)
             {
                 await Task.WhenAll(rows.Select(row => table.DeleteAsync(row, cancellationToken).AsTask()));
             }
@@ -131,13 +128,13 @@ public sealed class StoredCheckpoints : ICheckpointLog
 
     private static string Partition(ShardKey shard) => string.Create(CultureInfo.InvariantCulture, $"{shard.Ledger}_{shard.Number}");
 
-    private async ValueTask<TableEntity?> FindOrCreateTableAsync(ShardKey shard, CancellationToken cancellationToken)
+    private async ValueTask<TableRow?> FindOrCreateTableAsync(ShardKey shard, CancellationToken cancellationToken)
     {
         try
         {
             return await _newest.GetAsync(Partition(shard), Newest, cancellationToken);
         }
-        catch (StoreException error) when (error.InnerException is RequestFailedException { ErrorCode: TableErrors.TableNotFound })
+        catch (MissingTableException)
         {
             await _newest.CreateIfMissingAsync(cancellationToken);
             return null;
@@ -148,10 +145,10 @@ public sealed class StoredCheckpoints : ICheckpointLog
         HeightOf(await _newest.GetIfTableExistsAsync(partition, Newest, cancellationToken)),
         HeightOf(await _older.GetIfTableExistsAsync(partition, "head", cancellationToken)));
 
-    private static StoredCheckpoint CheckpointOf(TableEntity row) => new(HeightOf(row), NoteOf(row));
+    private static StoredCheckpoint CheckpointOf(TableRow row) => new(HeightOf(row), NoteOf(row));
 
     // A property may be missing or have another type, and the next checkpoint must still replace its row.
-    private static ulong HeightOf(TableEntity? row) => row?["Height"] is long height and > 0 ? (ulong)height : 0;
+    private static ulong HeightOf(TableRow? row) => row?["Height"] is long height and > 0 ? (ulong)height : 0;
 
-    private static string NoteOf(TableEntity row) => row["Checkpoint"] as string ?? "";
+    private static string NoteOf(TableRow row) => row["Checkpoint"] as string ?? "";
 }

@@ -1,6 +1,7 @@
 using Synod.Runtime;
+using Synod.Storage.AzureTables.Tests;
 
-namespace Synod.Storage.AzureTables.Tests;
+namespace Synod.Storage.Tables.Tests;
 
 /// <summary>How the servers on the same tables know of each other.</summary>
 [Collection(AzuriteTests.Name)]
@@ -53,6 +54,6 @@ public sealed class TableProcessesTests(AzuriteTables azurite)
     }
 
     // They write their rows only when the test says so.
-    private static TableProcesses Processes(StoreTable table, TimeSpan? timeout = null) =>
+    private static TableProcesses Processes(IStoreTable table, TimeSpan? timeout = null) =>
         new(table) { Period = Timeout.InfiniteTimeSpan, LivenessTimeout = timeout ?? TimeSpan.FromHours(1) };
 }

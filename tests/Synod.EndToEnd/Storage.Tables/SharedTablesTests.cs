@@ -4,16 +4,17 @@ using Synod.Consensus;
 using Synod.Hosting;
 using Synod.Ledger;
 using Synod.Runtime;
+using Synod.Storage.AzureTables;
 using Synod.Storage.Contract;
 
-namespace Synod.Storage.AzureTables.Tests;
+namespace Synod.Storage.Tables.Tests;
 
 /// <summary>
 /// How a store on tables is made, and opened as it was made. Each test has an emulator of its own: a store's tables have
 /// fixed names.
 /// </summary>
 [Trait("Tier", "Thorough")]
-public sealed class AzureTablesStoreTests : IAsyncLifetime, IDisposable
+public sealed class SharedTablesTests : IAsyncLifetime, IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("synod-tables-").FullName;
     private readonly List<PemCheckpointSigner> _signers = [];
@@ -90,10 +91,10 @@ public sealed class AzureTablesStoreTests : IAsyncLifetime, IDisposable
     public async Task A_store_from_before_its_service_could_be_chosen_is_of_the_default_one()
     {
         await OpenAsync();
-        var table = new StoreTable(TableServices.Connect(Connection), StoreRow.TableName);
+        var table = new AzureTable(TableServices.Connect(Connection), StoreRow.TableName);
         var row = (await table.GetAsync("store", "acceptor-1", default))!;
-        row.Remove("ServiceId");
-        Assert.NotNull(await table.WriteAsync(row, row.ETag.ToString(), default));
+        row["ServiceId"] = null;
+        Assert.NotNull(await table.WriteAsync(row, row.Version, default));
         Assert.Equal("synod", (await OpenAsync(serviceId: "synod")).ServiceId);
         await RefusedAsync("has the service id 'synod'; 'books' was asked for", serviceId: "books");
     }
@@ -182,12 +183,12 @@ public sealed class AzureTablesStoreTests : IAsyncLifetime, IDisposable
         string[] others = [second.ConnectionString, third.ConnectionString];
         await OpenAsync([Connection, .. others]);
 
-        var refusal = await Assert.ThrowsAsync<AzureTablesStoreException>(
-            () => AzureTablesStore.MoveHomeAsync(others, fresh.ConnectionString, lost: 2, default));
+        var refusal = await Assert.ThrowsAsync<TableStoreException>(
+            () => SharedTables.MoveHomeAsync(new AzureBackend(), others, fresh.ConnectionString, lost: 2, default));
 
         Assert.Contains("the account of acceptor 1", refusal.Message, StringComparison.Ordinal);
         await RefusedAsync("whose first is in none of the connections", [fresh.ConnectionString, .. others]);
-        Assert.True(await AzureTablesStore.MoveHomeAsync(others, fresh.ConnectionString, lost: 1, default));
+        Assert.True(await SharedTables.MoveHomeAsync(new AzureBackend(), others, fresh.ConnectionString, lost: 1, default));
     }
 
     // Version 1.5 wrote no row access/locked.
@@ -218,20 +219,21 @@ public sealed class AzureTablesStoreTests : IAsyncLifetime, IDisposable
         }
     }
 
-    private Task<AzureTablesStore> OpenAsync(int? acceptors = null, string? origin = null, string? serviceId = null) =>
+    private Task<SharedTables> OpenAsync(int? acceptors = null, string? origin = null, string? serviceId = null) =>
         OpenAsync([Connection], acceptors, origin, serviceId: serviceId);
 
-    private Task<AzureTablesStore> OpenAsync(
+    private Task<SharedTables> OpenAsync(
         string[] connections, int? acceptors = null, string? origin = null, string key = "signing.key", bool makesKey = false,
         string? serviceId = null) =>
-        AzureTablesStore.OpenOrCreateAsync(
-            connections, acceptors, origin, serviceId, storeIsNew => Signer(key, makesKey || storeIsNew), TimeProvider.System, default);
+        SharedTables.OpenOrCreateAsync(
+            new AzureBackend(), connections, acceptors, origin, serviceId, storeIsNew => Signer(key, makesKey || storeIsNew),
+            TimeProvider.System, default);
 
     private async Task RefusedAsync(
         string words, string[]? connections = null, int? acceptors = null, string? origin = null, string key = "signing.key",
         bool makesKey = false, string? serviceId = null)
     {
-        var error = await Assert.ThrowsAsync<AzureTablesStoreException>(
+        var error = await Assert.ThrowsAsync<TableStoreException>(
             () => OpenAsync(connections ?? [Connection], acceptors, origin, key, makesKey, serviceId));
         Assert.Contains(words, error.Message, StringComparison.Ordinal);
     }

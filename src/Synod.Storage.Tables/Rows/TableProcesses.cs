@@ -1,18 +1,16 @@
 using System.Globalization;
-using Azure.Data.Tables;
 
-namespace Synod.Storage.AzureTables;
+namespace Synod.Storage.Tables;
 
 /// <summary>
 /// The processes that serve a store: rows beside that of the first acceptor. Each process rewrites its row as a heartbeat, and counts as
 /// gone after some seconds without one. Only the service's timestamps are compared, so the machines' clocks do not matter.
 /// </summary>
 /// <param name="table">The table with the acceptors' rows.</param>
-internal sealed class TableProcesses(StoreTable table) : IStoreProcesses
+internal sealed class TableProcesses(IStoreTable table) : IStoreProcesses
 {
     private const string PartitionKey = "servers";
     private const string Ended = "Ended";
-    private const string AnyVersion = "*";
 
     // Rows that are this much older than the newest row are deleted.
     private static readonly TimeSpan KeptFor = TimeSpan.FromHours(1);
@@ -41,8 +39,8 @@ internal sealed class TableProcesses(StoreTable table) : IStoreProcesses
 
             _number = next;
             _writing = WriteAlwaysAsync(_stop.Token);
-            var newest = rows.Select(row => row.Timestamp).Max();
-            foreach (var old in rows.Where(row => newest - row.Timestamp > KeptFor))
+            var newest = rows.Select(row => row.WrittenAt).Max();
+            foreach (var old in rows.Where(row => newest - row.WrittenAt > KeptFor))
             {
                 await table.DeleteAsync(old, cancellationToken);
             }
@@ -54,11 +52,11 @@ internal sealed class TableProcesses(StoreTable table) : IStoreProcesses
     public async ValueTask<IReadOnlyList<StoreProcess>> OthersAsync(CancellationToken cancellationToken)
     {
         var rows = await table.ReadPartitionAsync(PartitionKey, cancellationToken);
-        var newest = rows.Select(row => row.Timestamp).Max();
+        var newest = rows.Select(row => row.WrittenAt).Max();
         return
         [
             .. rows.Where(row => NumberOf(row) != _number).Select(row => new StoreProcess(
-                NumberOf(row), row[Ended] is not true && newest - row.Timestamp <= LivenessTimeout)),
+                NumberOf(row), row[Ended] is not true && newest - row.WrittenAt <= LivenessTimeout)),
         ];
     }
 
@@ -79,11 +77,7 @@ internal sealed class TableProcesses(StoreTable table) : IStoreProcesses
         try
         {
             // The row may have been deleted while this process was paused.
-            var row = Row(_number, hasEnded);
-            if (await table.WriteAsync(row, AnyVersion, cancellationToken) is null)
-            {
-                await table.WriteAsync(row, version: null, cancellationToken);
-            }
+            await table.PutAsync(Row(_number, hasEnded), cancellationToken);
         }
         catch (StoreException)
         {
@@ -107,8 +101,8 @@ internal sealed class TableProcesses(StoreTable table) : IStoreProcesses
         }
     }
 
-    private static long NumberOf(TableEntity row) => long.Parse(row.RowKey, CultureInfo.InvariantCulture);
+    private static long NumberOf(TableRow row) => long.Parse(row.RowKey, CultureInfo.InvariantCulture);
 
-    private static TableEntity Row(long number, bool hasEnded) =>
+    private static TableRow Row(long number, bool hasEnded) =>
         new(PartitionKey, number.ToString("D20", CultureInfo.InvariantCulture)) { [Ended] = hasEnded };
 }

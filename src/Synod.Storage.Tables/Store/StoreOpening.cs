@@ -1,20 +1,20 @@
 using System.Globalization;
 using System.Security.Cryptography;
 
-namespace Synod.Storage.AzureTables;
+namespace Synod.Storage.Tables;
 
 /// <summary>
 /// Opens or creates a store. The first acceptor's row is written first and claims the store. It is marked complete when everything else
 /// exists. An interrupted creation is finished at the next opening.
 /// </summary>
-/// <remarks>The parameters are those of <see cref="AzureTablesStore.OpenOrCreateAsync"/>, with a service for each connection.</remarks>
+/// <remarks>The parameters are those of <see cref="SharedTables.OpenOrCreateAsync"/>, with a service for each connection.</remarks>
 internal sealed class StoreOpening(
     IReadOnlyList<StoreTables> services, int? acceptors, string? origin, string? serviceId, Func<bool, ICheckpointSigner> signerOf,
     TimeProvider clock, bool isRestore)
 {
     /// <summary>Opens or creates the store.</summary>
-    /// <exception cref="AzureTablesStoreException">It cannot be used.</exception>
-    public async Task<AzureTablesStore> OpenAsync(CancellationToken cancellationToken)
+    /// <exception cref="TableStoreException">It cannot be used.</exception>
+    public async Task<SharedTables> OpenAsync(CancellationToken cancellationToken)
     {
         try
         {
@@ -34,7 +34,7 @@ internal sealed class StoreOpening(
 
             var store = await TableAcceptors.OpenStoreAsync(search, home, first, " until the next start", cancellationToken);
             var (count, majority) = (store.Acceptors.Count, (store.Acceptors.Count / 2) + 1);
-            AzureTablesStoreException.ThrowIf(store.Acceptors.Count(acceptor => acceptor.Store is not null) >= majority ? null
+            TableStoreException.ThrowIf(store.Acceptors.Count(acceptor => acceptor.Store is not null) >= majority ? null
                 : $"The store in '{home}' has {StoreOptions.Count(count)} and needs {majority} to work. "
                     + string.Join(' ', store.Warnings));
             return store;
@@ -42,7 +42,7 @@ internal sealed class StoreOpening(
         catch (Exception error) when (error is StoreException or FormatException)
         {
             var where = error is StoreException ? "" : $"The store in '{services[0]}' cannot be read: ";
-            throw new AzureTablesStoreException(where + error.Message, error);
+            throw new TableStoreException(where + error.Message, error);
         }
     }
 
@@ -79,9 +79,9 @@ internal sealed class StoreOpening(
 
         foreach (var service in services)
         {
-            if (await service.HasVotesAsync(cancellationToken))
+            if (await service.Votes.HasVotesAsync(cancellationToken))
             {
-                return new AzureTablesStoreException(
+                return new TableStoreException(
                     $"'{service}' has votes, and {StoreRow.TableName} has no row that describes their store. "
                     + "Put that row back, or restore a backup into an account without these tables.");
             }
@@ -94,20 +94,20 @@ internal sealed class StoreOpening(
     {
         var id = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16));
         var count = acceptors ?? services.Count;
-        AzureTablesStoreException.ThrowIf(StoreOptions.Problem(count, null) ?? AzureTablesStore.Problem(services.Count, count));
+        TableStoreException.ThrowIf(StoreOptions.Problem(count, null) ?? SharedTables.Problem(services.Count, count));
         var row = new StoreRow(
             id, 1, count, origin ?? StoreOptions.DefaultOrigin(id), serviceId ?? ServiceIds.Default,
             clock.GetUtcNow().ToString("O", CultureInfo.InvariantCulture), signingKey, Complete: false);
         await services[0].Store.CreateIfMissingAsync(cancellationToken);
-        await services[0].Store.WriteAsync((row with { Restoring = isRestore }).ToEntity(), version: null, cancellationToken);
+        await services[0].Store.WriteAsync((row with { Restoring = isRestore }).ToRow(), version: null, cancellationToken);
 
         // The stored row defines the store, whether this process or another wrote it.
         return await StoreRow.ReadAsync(services[0].Store, 1, cancellationToken)
-            ?? throw new AzureTablesStoreException($"The store in '{services[0]}' was deleted while it was created. Try again.");
+            ?? throw new TableStoreException($"The store in '{services[0]}' was deleted while it was created. Try again.");
     }
 
-    private void Recognise(StoreTables home, StoreRow first, ICheckpointSigner signer) => AzureTablesStoreException.ThrowIf(
-        (first.Plan is null ? AzureTablesStore.Problem(services.Count, acceptors ?? services.Count) : null)
+    private void Recognise(StoreTables home, StoreRow first, ICheckpointSigner signer) => TableStoreException.ThrowIf(
+        (first.Plan is null ? SharedTables.Problem(services.Count, acceptors ?? services.Count) : null)
         ?? StoreOptions.Difference(
             home.ToString(), (StoreOptions.CountToCompare(first.Acceptors, first.PlanOrFirst, acceptors), first.Origin),
             acceptors ?? (first.Plan is null && services.Count > 1 ? services.Count : null), origin)
@@ -125,6 +125,6 @@ internal sealed class StoreOpening(
         }
 
         // A conflict means that another process has finished the creation.
-        await services[0].Store.WriteAsync((first with { Complete = true }).ToEntity(), first.ETag, cancellationToken);
+        await services[0].Store.WriteAsync((first with { Complete = true }).ToRow(), first.Version, cancellationToken);
     }
 }

@@ -1,46 +1,45 @@
-using Azure.Data.Tables;
-
-namespace Synod.Storage.AzureTables;
+namespace Synod.Storage.Tables;
 
 /// <summary>The tables of one table service.</summary>
 internal sealed class StoreTables
 {
-    private readonly TableServiceClient _service;
+    private readonly ITableBackend _backend;
+    private readonly ITableService _service;
 
     /// <summary>Connects to a service; nothing is sent yet.</summary>
-    /// <exception cref="AzureTablesStoreException">The connection is invalid.</exception>
-    public StoreTables(string connection)
+    /// <exception cref="TableStoreException">The connection is invalid.</exception>
+    public StoreTables(ITableBackend backend, string connection)
     {
-        (Connection, _service) = (connection, TableServices.Connect(connection, new RepeatedWrites(), transport: null));
-        (Store, Votes) = (new(_service, StoreRow.TableName), new(_service, AzureTablesSlotStore.TableName));
-        Alarms = new(_service, AzureTablesAlarmStore.TableName);
+        (_backend, Connection, _service) = (backend, connection, backend.Connect(connection));
+        (Store, Alarms) = (_service.Table(StoreRow.TableName), _service.Table(TableAlarmStore.TableName));
     }
 
     /// <summary>The connection, which may hold a key: never show it.</summary>
     public string Connection { get; }
 
-    /// <summary>The name of the storage account.</summary>
-    public string AccountName => _service.AccountName;
+    /// <inheritdoc cref="ITableService.Name"/>
+    public string Name => _service.Name;
 
     /// <summary>The table that identifies the store and its acceptors.</summary>
-    public StoreTable Store { get; }
+    public IStoreTable Store { get; }
 
     /// <summary>The votes.</summary>
-    public StoreTable Votes { get; }
+    public IVoteTable Votes => _service.Votes;
 
     /// <summary>The alarms.</summary>
-    public StoreTable Alarms { get; }
+    public IStoreTable Alarms { get; }
 
     /// <summary>The tables of the services that the connections lead to.</summary>
-    /// <exception cref="AzureTablesStoreException">A connection is invalid.</exception>
-    public static IReadOnlyList<StoreTables> Of(IEnumerable<string> connections) => [.. connections.Select(one => new StoreTables(one))];
+    /// <exception cref="TableStoreException">A connection is invalid.</exception>
+    public static IReadOnlyList<StoreTables> Of(ITableBackend backend, IEnumerable<string> connections) =>
+        [.. connections.Select(one => new StoreTables(backend, one))];
 
     /// <summary>The tables of an acceptor of a new store: one service has all acceptors, or each has its own service.</summary>
     public static StoreTables With(IReadOnlyList<StoreTables> services, int acceptor) =>
         services.Count == 1 ? services[0] : services[acceptor - 1];
 
     /// <summary>Reads the rows of the acceptors that are here. Creates nothing.</summary>
-    /// <exception cref="AzureTablesStoreException">This program does not understand them.</exception>
+    /// <exception cref="TableStoreException">This program does not understand them.</exception>
     public async Task<IReadOnlyList<StoreRow>> ReadRowsAsync(CancellationToken cancellationToken)
     {
         try
@@ -49,20 +48,20 @@ internal sealed class StoreTables
         }
         catch (FormatException error)
         {
-            throw new AzureTablesStoreException($"The store in '{this}' cannot be read: {error.Message}.", error);
+            throw new TableStoreException($"The store in '{this}' cannot be read: {error.Message}.", error);
         }
     }
 
-    /// <summary>True if the table of votes exists and has a row.</summary>
-    public async Task<bool> HasVotesAsync(CancellationToken cancellationToken) => await Votes.ExistsAsync(cancellationToken)
-        && await Votes.FirstPageAsync("PartitionKey gt ' '", 1, cancellationToken, [nameof(TableEntity.PartitionKey)]) is [_, ..];
+    /// <summary>The tables of another service of the same backend.</summary>
+    /// <exception cref="TableStoreException">The connection is invalid.</exception>
+    public StoreTables Other(string connection) => new(_backend, connection);
 
     /// <summary>Creates the tables that are missing, and an acceptor's row unless it is there.</summary>
     public async Task CreateAsync(StoreRow row, CancellationToken cancellationToken)
     {
         await Store.CreateIfMissingAsync(cancellationToken);
         await Votes.CreateIfMissingAsync(cancellationToken);
-        await Store.WriteAsync(row.ToEntity(), version: null, cancellationToken);
+        await Store.WriteAsync(row.ToRow(), version: null, cancellationToken);
     }
 
     /// <summary>Changes an acceptor's row, if it is here.</summary>
@@ -75,7 +74,7 @@ internal sealed class StoreTables
         while (await StoreRow.ReadAsync(Store, acceptor, cancellationToken) is { } row && change(row) is { } changed)
         {
             // The write returns null if another process changed the row first.
-            if (await Store.WriteAsync(changed.ToEntity(), row.ETag, cancellationToken) is not null)
+            if (await Store.WriteAsync(changed.ToRow(), row.Version, cancellationToken) is not null)
             {
                 return true;
             }
@@ -85,7 +84,7 @@ internal sealed class StoreTables
     }
 
     /// <summary>The service's address, for an operator.</summary>
-    public override string ToString() => _service.Uri.AbsoluteUri.TrimEnd('/');
+    public override string ToString() => _service.Address;
 
     public StoredCheckpoints Checkpoints() => new(_service);
 

@@ -1,10 +1,9 @@
 using System.Globalization;
 using System.Text.Json;
-using Azure.Data.Tables;
 using Synod.Ledger;
 using Synod.Proofs;
 
-namespace Synod.Storage.AzureTables;
+namespace Synod.Storage.Tables;
 
 /// <summary>
 /// The description of a store and of the acceptor in this table service: written at the creation, compared at every opening.
@@ -18,10 +17,10 @@ namespace Synod.Storage.AzureTables;
 /// <param name="SigningKey">SHA-256 of the signing key's public half (SPKI), in hex.</param>
 /// <param name="Complete">In the first acceptor's row: false until the tables and rows of all acceptors are there.</param>
 /// <param name="Format">The format that the store's entries need: see <see cref="StoreFormats"/>.</param>
-/// <param name="ETag">The version that was read; null for a row that is to be written.</param>
+/// <param name="Version">The version that was read; null for a row that is to be written.</param>
 internal sealed record StoreRow(
     string StoreId, int Acceptor, int Acceptors, string Origin, string ServiceId, string CreatedAt, string SigningKey, bool Complete,
-    long Format = StoreFormats.First, string? ETag = null)
+    long Format = StoreFormats.First, string? Version = null)
 {
     /// <summary>The name of the table.</summary>
     public const string TableName = "SynodStore";
@@ -44,12 +43,12 @@ internal sealed record StoreRow(
 
     /// <summary>Reads an acceptor's row; null if there is none.</summary>
     /// <exception cref="FormatException">This program does not understand it.</exception>
-    public static async ValueTask<StoreRow?> ReadAsync(StoreTable table, int acceptor, CancellationToken cancellationToken) =>
-        await table.GetAsync(PartitionKey, RowKey(acceptor), cancellationToken) is { } entity ? Of(entity) : null;
+    public static async ValueTask<StoreRow?> ReadAsync(IStoreTable table, int acceptor, CancellationToken cancellationToken) =>
+        await table.GetAsync(PartitionKey, RowKey(acceptor), cancellationToken) is { } stored ? Of(stored) : null;
 
     /// <summary>Reads all rows, in the order of their numbers.</summary>
     /// <exception cref="FormatException">This program does not understand one.</exception>
-    public static async ValueTask<IReadOnlyList<StoreRow>> ReadAllAsync(StoreTable table, CancellationToken cancellationToken) =>
+    public static async ValueTask<IReadOnlyList<StoreRow>> ReadAllAsync(IStoreTable table, CancellationToken cancellationToken) =>
         [.. (await table.ReadPartitionAsync(PartitionKey, cancellationToken)).Select(Of).OrderBy(row => row.Acceptor)];
 
     /// <summary>
@@ -57,7 +56,7 @@ internal sealed record StoreRow(
     /// </summary>
     public StoreRow With(AcceptorPlan plan) => this with { Plan = plan, Format = Math.Max(Format, StoreFormats.WithAcceptorPlans) };
 
-    public TableEntity ToEntity() => new(PartitionKey, RowKey(Acceptor))
+    public TableRow ToRow() => new(PartitionKey, RowKey(Acceptor))
     {
         ["Format"] = Format,
         ["StoreId"] = StoreId,
@@ -74,8 +73,8 @@ internal sealed record StoreRow(
     };
 
     /// <summary>Refuses a store whose chains may have holes.</summary>
-    /// <exception cref="AzureTablesStoreException">Its restore has not finished.</exception>
-    public void RequireRestored(StoreTables home) => AzureTablesStoreException.ThrowIf(
+    /// <exception cref="TableStoreException">Its restore has not finished.</exception>
+    public void RequireRestored(StoreTables home) => TableStoreException.ThrowIf(
         Restoring ? $"The restore to '{home}' has not finished. If it was interrupted, delete the store's tables and repeat it." : null);
 
     /// <summary>True if both are rows of one store.</summary>
@@ -97,7 +96,7 @@ internal sealed record StoreRow(
         }
     }
 
-    private static StoreRow Of(TableEntity entity)
+    private static StoreRow Of(TableRow stored)
     {
         // The format is read first: in another version, the other properties may mean something else.
         var format = Get<long>("Format");
@@ -108,61 +107,25 @@ internal sealed record StoreRow(
                 + "use the version of Synod that wrote it, or a later one");
         }
 
-        var timeline = entity.ContainsKey("Timeline") ? Get<string>("Timeline") : null;
+        var timeline = stored.Has("Timeline") ? Get<string>("Timeline") : null;
 
         // Before the service id could be chosen, rows did not have it.
         var row = new StoreRow(
             Get<string>("StoreId"), (int)Get<long>("Acceptor"), (int)Get<long>("Acceptors"), Get<string>("Origin"),
-            entity.ContainsKey("ServiceId") ? Get<string>("ServiceId") : ServiceIds.Default, Get<string>("CreatedAt"),
-            Get<string>("SigningKey"), Get<long>("Complete") != 0, format, entity.ETag.ToString())
+            stored.Has("ServiceId") ? Get<string>("ServiceId") : ServiceIds.Default, Get<string>("CreatedAt"),
+            Get<string>("SigningKey"), Get<long>("Complete") != 0, format, stored.Version)
         {
-            Plan = entity.ContainsKey("Plan") ? PlanOf(Get<string>("Plan")) : null,
+            Plan = stored.Has("Plan") ? PlanOf(Get<string>("Plan")) : null,
             Timeline = Timeline.FromId(timeline),
-            Restoring = entity.ContainsKey("Restoring"),
+            Restoring = stored.Has("Restoring"),
         };
         return row.StoreId.Length == 32 && StoreOptions.IsSetSize(row.Acceptors) && StoreOptions.IsOrigin(row.Origin)
             && ServiceIds.IsOne(row.ServiceId) && StoreOptions.IsTimeline(timeline)
             ? row
             : throw new FormatException("its properties are invalid");
 
-        T Get<T>(string name) => entity.TryGetValue(name, out var value) && value is T found
+        T Get<T>(string name) => stored[name] is T found
             ? found
             : throw new FormatException($"the property '{name}' is missing, or has the wrong type");
     }
-}
-
-/// <summary>The access keys of a store, in a row of its home.</summary>
-/// <param name="table">The table with the acceptors' rows.</param>
-/// <param name="acceptors">The store's acceptors.</param>
-internal sealed class AccessRow(StoreTable table, IStoreAcceptors acceptors) : IAccessStore
-{
-    private const string PartitionKey = "access";
-    private const string RowKey = "keys";
-    private const string LockedRowKey = "locked";
-    private const string Text = "Text";
-
-    public TimeSpan Patience { get; } = TimeSpan.FromSeconds(10);
-
-    public IStoreAcceptors Acceptors => acceptors;
-
-    public async ValueTask<string?> ReadAsync(CancellationToken cancellationToken) =>
-        TextOf(await table.GetAsync(PartitionKey, RowKey, cancellationToken));
-
-    public async ValueTask<bool> ReplaceAsync(string? read, string text, CancellationToken cancellationToken)
-    {
-        var row = await table.GetAsync(PartitionKey, RowKey, cancellationToken);
-        return TextOf(row) == read
-            && await table.WriteAsync(
-                new TableEntity(PartitionKey, RowKey) { [Text] = text }, row?.ETag.ToString(), cancellationToken) is not null;
-    }
-
-    // A store of version 1.5 has no marker yet. Its garbled keys must not read as none.
-    public async ValueTask<bool> IsLockedAsync(CancellationToken cancellationToken) =>
-        await table.GetAsync(PartitionKey, LockedRowKey, cancellationToken) is not null
-        || (await table.GetAsync(PartitionKey, RowKey, cancellationToken) is { } row && TextOf(row) is null);
-
-    public ValueTask LockAsync(CancellationToken cancellationToken) =>
-        table.PutAsync(new TableEntity(PartitionKey, LockedRowKey), cancellationToken);
-
-    private static string? TextOf(TableEntity? row) => row?[Text] as string;
 }

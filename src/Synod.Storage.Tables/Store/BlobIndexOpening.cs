@@ -1,11 +1,10 @@
 using System.Security.Cryptography;
 using System.Text;
-using Azure.Data.Tables;
 using Synod.Index;
 using Synod.Ledger;
 using Synod.Storage.Sqlite;
 
-namespace Synod.Storage.AzureTables;
+namespace Synod.Storage.Tables;
 
 /// <summary>Opens the index in blobs of a store on tables. Its keys derive from a secret in the store's home.</summary>
 public sealed class BlobIndexOpening
@@ -14,18 +13,18 @@ public sealed class BlobIndexOpening
     private const string RowKey = "secret";
     private const string Secret = "Secret";
 
-    private readonly AzureIndexBlobs _blobs;
+    private readonly IIndexBlobs _blobs;
     private readonly int _cacheMib;
 
     /// <summary>Checks the settings; nothing is sent yet.</summary>
     /// <param name="connection">See <see cref="IndexSettings.Blobs"/>.</param>
     /// <param name="cacheMib">See <see cref="IndexSettings.CacheMib"/>.</param>
-    /// <exception cref="AzureTablesStoreException">The connection or the size of the cache is invalid.</exception>
-    public BlobIndexOpening(string connection, int? cacheMib = null)
+    /// <exception cref="TableStoreException">The connection or the size of the cache is invalid.</exception>
+    public BlobIndexOpening(ITableBackend backend, string connection, int? cacheMib = null)
     {
-        AzureTablesStoreException.ThrowIf(cacheMib is null or >= BlobIndexOptions.MinCacheMib ? null
+        TableStoreException.ThrowIf(cacheMib is null or >= BlobIndexOptions.MinCacheMib ? null
             : $"--index-cache-mib must be at least {BlobIndexOptions.MinCacheMib}, not {cacheMib}.");
-        (_blobs, _cacheMib) = (new AzureIndexBlobs(connection), cacheMib ?? BlobIndexOptions.DefaultCacheMib);
+        (_blobs, _cacheMib) = (backend.ConnectIndex(connection), cacheMib ?? BlobIndexOptions.DefaultCacheMib);
     }
 
     /// <summary>Opens the index. It opens while the blobs are away too, and then warns.</summary>
@@ -33,7 +32,7 @@ public sealed class BlobIndexOpening
     /// <param name="cancellationToken">Cancels the opening.</param>
     /// <exception cref="StoreException">The secret cannot be read or written.</exception>
     /// <exception cref="StoreDirectoryException">The directory cannot be used.</exception>
-    public async Task<BlobShardIndex> OpenAsync(AzureTablesStore store, string directory, CancellationToken cancellationToken)
+    public async Task<BlobShardIndex> OpenAsync(SharedTables store, string directory, CancellationToken cancellationToken)
     {
         var index = IndexDirectory.OpenCache(directory, _blobs, await OptionsOfAsync(store, cancellationToken));
 
@@ -44,18 +43,18 @@ public sealed class BlobIndexOpening
 
     /// <inheritdoc cref="IndexDirectory.RebuildAsync"/>
     public async Task<ulong> RebuildAsync(
-        AzureTablesStore store, string directory, ShardKey shard, Func<IShardIndex, BlockRow?, Task> replay, bool force) =>
+        SharedTables store, string directory, ShardKey shard, Func<IShardIndex, BlockRow?, Task> replay, bool force) =>
         await IndexDirectory.RebuildAsync(directory, _blobs, await OptionsOfAsync(store, CancellationToken.None), shard, replay, force);
 
-    private async Task<BlobIndexOptions> OptionsOfAsync(AzureTablesStore store, CancellationToken cancellationToken)
+    private async Task<BlobIndexOptions> OptionsOfAsync(SharedTables store, CancellationToken cancellationToken)
     {
-        var home = new StoreTables(store.Home);
-        TableEntity? row;
+        var home = store.HomeTables;
+        TableRow? row;
         while ((row = await home.Store.GetAsync(PartitionKey, RowKey, cancellationToken)) is null)
         {
             // The first insert wins.
             await home.Store.WriteAsync(
-                new TableEntity(PartitionKey, RowKey) { [Secret] = RandomNumberGenerator.GetBytes(32) }, version: null, cancellationToken);
+                new TableRow(PartitionKey, RowKey) { [Secret] = RandomNumberGenerator.GetBytes(32) }, version: null, cancellationToken);
         }
 
         if (row[Secret] is not byte[] secret)
@@ -65,7 +64,7 @@ public sealed class BlobIndexOpening
         }
 
         // Copied tables keep the store's id and its secret. Their account, or their timeline, gives their chains blobs of their own.
-        var history = Encoding.UTF8.GetBytes($"{home.AccountName}\n{store.Origin}");
+        var history = Encoding.UTF8.GetBytes($"{home.Name}\n{store.Origin}");
         return new BlobIndexOptions(store.StoreId, HMACSHA256.HashData(secret, history))
         {
             CacheBytes = (long)_cacheMib << 20,

@@ -1,8 +1,9 @@
 using Azure.Data.Tables;
 using Synod.Ledger;
+using Synod.Storage.AzureTables;
 using Synod.Storage.Contract;
 
-namespace Synod.Storage.AzureTables.Tests;
+namespace Synod.Storage.Tables.Tests;
 
 /// <summary>What an auditor finds beside the votes: rows of an older index, and the newest checkpoint.</summary>
 [Trait("Tier", "Thorough")]
@@ -14,7 +15,7 @@ public sealed class StoredCheckpointsTests : IAsyncLifetime
 
     private TableServiceClient Service => TableServices.Connect(_azurite.ConnectionString);
 
-    private StoredCheckpoints Checkpoints => new(Service);
+    private StoredCheckpoints Checkpoints => new(new AzureBackend().Connect(_azurite.ConnectionString));
 
     public async Task InitializeAsync() => _azurite = await Azurite.AzuriteServer.StartAsync();
 
@@ -70,7 +71,7 @@ public sealed class StoredCheckpointsTests : IAsyncLifetime
 
         await Checkpoints.KeepAsync(Sample.Shard, 3, "three", default);
         await Checkpoints.KeepAsync(Other, 2, "two", default);
-        var refused = await Assert.ThrowsAsync<AzureTablesStoreException>(() => Checkpoints.DeleteOlderAsync(default).AsTask());
+        var refused = await Assert.ThrowsAsync<TableStoreException>(() => Checkpoints.DeleteOlderAsync(default).AsTask());
         Assert.Contains($"shard {Other} is only in the old index", refused.Message, StringComparison.Ordinal);
 
         await Checkpoints.DropAsync(Sample.Shard, default);

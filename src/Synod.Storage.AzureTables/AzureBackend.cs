@@ -1,0 +1,55 @@
+using Azure.Data.Tables;
+using Synod.Index;
+
+namespace Synod.Storage.AzureTables;
+
+/// <summary>Azure's tables, blobs and key vaults, or emulators of them. <see cref="TableServices"/> describes the connections.</summary>
+public sealed class AzureBackend : ITableBackend
+{
+    /// <summary>The table of the votes.</summary>
+    public const string VotesTable = "SynodVotes";
+
+    /// <inheritdoc/>
+    public ITableService Connect(string connection)
+    {
+        try
+        {
+            return new Account(TableServices.Connect(connection, new RepeatedWrites(), transport: null));
+        }
+        catch (AzureTablesStoreException error)
+        {
+            throw new TableStoreException(error.Message, error.InnerException);
+        }
+    }
+
+    /// <inheritdoc/>
+    public IIndexBlobs ConnectIndex(string connection) => new AzureIndexBlobs(connection);
+
+    /// <inheritdoc/>
+    public RemoteSigning ConnectVault(Uri key) => KeyVaultKeys.Connect(key);
+
+    private sealed class Account(TableServiceClient service) : ITableService
+    {
+        public string Address => service.Uri.AbsoluteUri.TrimEnd('/');
+
+        public string Name => service.AccountName;
+
+        public IVoteTable Votes => field ??= new VoteTable(new AzureTable(service, VotesTable));
+
+        public IStoreTable Table(string name) => new AzureTable(service, name);
+    }
+
+    private sealed class VoteTable(AzureTable table) : IVoteTable
+    {
+        public string Where => table.Where;
+
+        public ValueTask CreateIfMissingAsync(CancellationToken cancellationToken) => table.CreateIfMissingAsync(cancellationToken);
+
+        public ValueTask<bool> ExistsAsync(CancellationToken cancellationToken) => table.ExistsAsync(cancellationToken);
+
+        public async ValueTask<bool> HasVotesAsync(CancellationToken cancellationToken) => await ExistsAsync(cancellationToken)
+            && await table.FirstPageAsync("PartitionKey gt ' '", 1, AzureTable.PartitionKeyOnly, cancellationToken) is [_, ..];
+
+        public ISlotStore Of(string serviceId, int acceptor) => new AzureTablesSlotStore(table, serviceId, acceptor);
+    }
+}

@@ -1,0 +1,53 @@
+using Synod.Index;
+
+namespace Synod.Storage.Tables;
+
+/// <summary>A kind of service that can hold a store. Its methods send nothing.</summary>
+public interface ITableBackend
+{
+    /// <summary>The service that a value of <c>--store</c> names.</summary>
+    /// <exception cref="TableStoreException">The connection is invalid. The message does not quote it: it may hold a key.</exception>
+    ITableService Connect(string connection);
+
+    /// <summary>The blobs that a value of <c>--index-blobs</c> names.</summary>
+    /// <exception cref="TableStoreException">The connection is invalid.</exception>
+    IIndexBlobs ConnectIndex(string connection);
+
+    /// <summary>The signer for a key that stays in a vault.</summary>
+    RemoteSigning ConnectVault(Uri key);
+}
+
+/// <summary>One account or database. Its tables fail together.</summary>
+public interface ITableService
+{
+    /// <summary>Its address without secrets. Two connections lead to one service if their addresses are equal.</summary>
+    string Address { get; }
+
+    /// <summary>A name that outlasts a change of address, and differs for a copy. The keys of the index derive from it.</summary>
+    string Name { get; }
+
+    /// <summary>The votes of all acceptors in this service.</summary>
+    IVoteTable Votes { get; }
+
+    /// <summary>A table of small rows, which need not exist yet.</summary>
+    IStoreTable Table(string name);
+}
+
+/// <summary>A service's votes, in a layout of the backend's choice. A failed request throws <see cref="StoreException"/>.</summary>
+public interface IVoteTable
+{
+    /// <inheritdoc cref="IStoreTable.Where"/>
+    string Where { get; }
+
+    /// <summary>Creates the table if it is missing. Nothing else may create it, or lost votes would read as empty slots.</summary>
+    ValueTask CreateIfMissingAsync(CancellationToken cancellationToken);
+
+    /// <summary>True if the table exists.</summary>
+    ValueTask<bool> ExistsAsync(CancellationToken cancellationToken);
+
+    /// <summary>True if the table exists and has a vote.</summary>
+    ValueTask<bool> HasVotesAsync(CancellationToken cancellationToken);
+
+    /// <summary>The votes of one acceptor, by the store's service id and the acceptor's number.</summary>
+    ISlotStore Of(string serviceId, int acceptor);
+}

@@ -1,0 +1,38 @@
+namespace Synod.Storage.Tables;
+
+/// <summary>Reads that are the same on every backend.</summary>
+public static class TableReads
+{
+    /// <summary>True if the table exists. It needs only the permission to read rows.</summary>
+    public static async ValueTask<bool> ExistsAsync(this IStoreTable table, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await table.GetAsync("no such", "row", cancellationToken);
+            return true;
+        }
+        catch (MissingTableException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Reads a row; null if it or the table is not there.</summary>
+    internal static async ValueTask<TableRow?> GetIfTableExistsAsync(
+        this IStoreTable table, string partitionKey, string rowKey, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await table.GetAsync(partitionKey, rowKey, cancellationToken);
+        }
+        catch (MissingTableException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Reads all rows of a partition.</summary>
+    internal static ValueTask<IReadOnlyList<TableRow>> ReadPartitionAsync(
+        this IStoreTable table, string partitionKey, CancellationToken cancellationToken) =>
+        table.QueryAsync(KeyRange.In(partitionKey), int.MaxValue, row => row, cancellationToken);
+}

@@ -1,0 +1,43 @@
+namespace Synod.Storage.Tables;
+
+/// <summary>A row: two keys, and named values of the types <c>long</c>, <c>bool</c>, <c>string</c> and <c>byte[]</c>.</summary>
+/// <remarks>A row that another tool has changed may have values of any type.</remarks>
+public sealed class TableRow(string partitionKey, string rowKey)
+{
+    private readonly Dictionary<string, object> _values = [];
+
+    /// <summary>The first key in the order of rows.</summary>
+    public string PartitionKey => partitionKey;
+
+    /// <summary>The key within the partition.</summary>
+    public string RowKey => rowKey;
+
+    /// <summary>The version of a row that was read. Every write changes it.</summary>
+    public string? Version { get; init; }
+
+    /// <summary>The time of the last write of a row that was read, by the service's clock.</summary>
+    public DateTimeOffset? WrittenAt { get; init; }
+
+    /// <summary>The values by their names.</summary>
+    public IReadOnlyDictionary<string, object> Values => _values;
+
+    /// <summary>A value; null if the row has none of that name.</summary>
+    public object? this[string name]
+    {
+        get => _values.GetValueOrDefault(name);
+        set
+        {
+            if (value is null)
+            {
+                _values.Remove(name);
+            }
+            else
+            {
+                _values[name] = value;
+            }
+        }
+    }
+
+    /// <summary>True if the row has a value of that name.</summary>
+    public bool Has(string name) => _values.ContainsKey(name);
+}
