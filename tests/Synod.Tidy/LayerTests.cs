@@ -38,7 +38,7 @@ public class LayerTests
         ["Synod.Server.Shared"] = ["Tokens", "Telemetry", "ImportPreview", "."],
         ["Synod.Server"] = ["Consortium", "."],
         ["Synod.Silo"] = ["Nodes", "."],
-        ["Synod.Cli"] = ["Host", "Import", "Audit", "Backup", "Mirror", "Relay", "Bench", "Commands", "."],
+        ["Synod.Cli"] = ["Host", "Import", "Audit", "Stores", "Backup", "Mirror", "Relay", "Bench", "Commands", "."],
     };
 
     // The allowed upward references, each with its reason.

@@ -1,35 +1,12 @@
 using Synod.Proofs;
 using Synod.Runtime;
-using Synod.Storage.Sqlite;
 using Synod.Storage.Tables;
 
 namespace Synod.Cli;
 
-/// <summary>Presents each kind of store as an <see cref="AuditedStore"/>.</summary>
+/// <summary>Estimates the size of an <see cref="AuditedStore"/>.</summary>
 internal static class AuditedStores
 {
-    /// <summary>A data directory.</summary>
-    public static AuditedStore Of(SqliteStoreReader store) => new(
-        store.Root,
-        [.. store.Acceptors.Select(a => new AuditedAcceptor(a.Path, a.Store, a.Lost))],
-        store.Index is { } index ? new IndexReference(index) : null,
-        store.IndexLost)
-    {
-        Set = store.Set,
-        Sets = store.Sets,
-    };
-
-    /// <summary>Azure tables, in which several acceptors may have one address.</summary>
-    public static AuditedStore Of(SharedTables store) => new(
-        store.Place,
-        [.. store.Acceptors.Select(a => new AuditedAcceptor($"{a.Endpoint}, acceptor {a.Number}", a.Store, a.Lost))],
-        new TablesReference(store.Checkpoints),
-        null)
-    {
-        Set = new AcceptorSetId(store.Sets.Store, store.Sets.Plan.Set),
-        Sets = store.Sets,
-    };
-
     /// <summary>Adds the blocks of the directory and of some ledgers to a bar's total, as far as one acceptor has them.</summary>
     public static async Task ExpectAsync(
         this AuditedStore store, IEnumerable<LedgerCreated> ledgers, ProgressBar progress, CancellationToken cancellationToken)

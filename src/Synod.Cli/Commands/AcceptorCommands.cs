@@ -1,10 +1,6 @@
 using System.CommandLine;
 using Spectre.Console;
 using Synod.Runtime;
-using Synod.Silo;
-using Synod.Storage.AzureTables;
-using Synod.Storage.Sqlite;
-using Synod.Storage.Tables;
 
 namespace Synod.Cli;
 
@@ -83,9 +79,10 @@ internal sealed class AcceptorCommands
                 throw CliException.Usage("Name each acceptor once, and give --at once for each, or not at all.");
             }
 
-            var store = places is [var home] && _tables.IsGiven(session)
-                ? await OpenWithHomeAsync(session, home, removed[0])
-                : await OpenAsync(session);
+            var location = Locate(session);
+            var store = places is [var place]
+                ? await location.OpenToReplaceAsync(session, removed[0], place)
+                : await location.OpenAcceptorsAsync(session);
             await ChangeAsync(session, store, removed, places.Length > 0 ? places : new string?[removed.Length]);
         });
     }
@@ -118,9 +115,10 @@ internal sealed class AcceptorCommands
                 throw CliException.Usage("Name each acceptor once, and give --at once for each.");
             }
 
-            var machines = session.Keep(NodeReader.Open(DataOf(session), KeyVaultKeys.Connect))
+            var nodes = StoreLocation.OfDirectory(DataOf(session)) as StoreOnNodes
                 ?? throw CliException.Usage(
                     $"'{DataOf(session)}' is not the data directory of a cluster node (--machines). Only nodes can be renamed.");
+            var machines = session.Keep(nodes.Open());
             await machines.RenameAsync(renamed.Zip(names, (number, name) => new AcceptorPlace(number, name)), session.Cancel);
             await ShowAsync(session, machines.Acceptors);
         });
@@ -156,46 +154,15 @@ internal sealed class AcceptorCommands
         return command;
     }
 
-    private async Task<StoreAcceptors> OpenAsync(CommandSession session)
-    {
-        if (_tables.IsGiven(session))
-        {
-            return session.Get(_data) is null
-                ? (await _tables.OpenAsync(session)).Sets
-                : throw CliException.Usage("Give either --data for a directory or --store for Azure tables, not both.");
-        }
+    private StoreLocation Locate(CommandSession session) =>
+        _tables.Locate(session, session.Get(_data)) ?? StoreLocation.OfDirectory(DataOf(session));
 
-        var data = DataOf(session);
-        return session.Keep(NodeReader.Open(data, KeyVaultKeys.Connect)) is { } machines
-            ? machines.Acceptors
-            : session.Keep(DirectoryAcceptors.OpenToRead(data));
-    }
-
-    // If the account with the store's description is lost, the new acceptor's account takes its place.
-    private async Task<StoreAcceptors> OpenWithHomeAsync(CommandSession session, string home, int lost)
-    {
-        var stores = session.Get(_tables.Stores);
-        if (!await SharedTables.MoveHomeAsync(new AzureBackend(), stores, home, lost, session.Cancel))
-        {
-            return await OpenAsync(session);
-        }
-
-        session.Output.Note(
-            "The new storage account is now the store's home. The API keys were lost with the old account, so the service is open to all: "
-            + "first run 'synod key create'. Then start every server and silo with the new account as one more --store.");
-        return (await SharedTables.ReadAsync(new AzureBackend(), [.. stores, home], session.Get(_tables.ServiceId), session.Cancel)).Sets;
-    }
+    private Task<StoreAcceptors> OpenAsync(CommandSession session) => Locate(session).OpenAcceptorsAsync(session);
 
     private async Task ChangeAsync(CommandSession session, StoreAcceptors store, IReadOnlyList<int> removed, IReadOnlyList<string?> added)
     {
-        var format = store switch
-        {
-            IStoreFormat tables => tables.FormatAtOpening,
-            DirectoryAcceptors => SqliteStoreDirectory.ReadFormat(DataOf(session)),
-
-            // Nodes begin with this format.
-            _ => StoreFormats.WithAcceptorPlans,
-        };
+        var location = Locate(session);
+        var format = location.FormatOf(store);
         var requested = await store.RequestChangeAsync(removed, added, session.Cancel);
         FormatOptions.NoteRaise(session, format, StoreFeature.AcceptorChange);
         if (requested.Incoming.Any(place => place.At.Contains("AccountKey", StringComparison.OrdinalIgnoreCase)))
@@ -204,7 +171,7 @@ internal sealed class AcceptorCommands
                 "Warning: the storage account's key is now stored in the table SynodStore. Use an HTTPS URL to avoid storing a key.");
         }
 
-        if (store is DirectoryAcceptors && FollowerDirectory.IsAt(DataOf(session)))
+        if (location.IsReplica)
         {
             session.Output.Note(
                 "This is the directory of a read replica, which keeps only one copy. "

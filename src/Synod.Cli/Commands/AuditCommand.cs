@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Spectre.Console;
 using Synod.Hosting;
-using Synod.Runtime;
 
 namespace Synod.Cli;
 
@@ -29,7 +28,7 @@ internal static class AuditCommand
             var audit = await session.Output.WithProgressAsync("audit", 0, async progress =>
             {
                 var running = new AuditSession(KeyOption.Read(session.Get(keys)), scratch) { Progress = progress };
-                await RunAsync(session, session.Get(target), tables, running);
+                await RunAsync(session, session.Get(target), tables.Find(session), running);
                 return running;
             });
             var unused = audit.UnusedKeys.Select(k => k.Name).ToArray();
@@ -44,19 +43,17 @@ internal static class AuditCommand
         });
     }
 
-    private static async Task RunAsync(CommandSession session, string? target, TablesOption tables, AuditSession audit)
+    private static async Task RunAsync(CommandSession session, string? target, StoreLocation? tables, AuditSession audit)
     {
         var only = session.NamedLedger;
-        var isInTables = tables.IsGiven(session);
-        if (isInTables == target is not null)
+        if (tables is null == target is null)
         {
             throw CliException.Usage("Give either a TARGET (a data directory, an export file or a URL) or --store.");
         }
 
-        if (isInTables)
+        if (tables is not null)
         {
-            var store = await tables.OpenAsync(session);
-            await AuditStoreAsync(session, AuditedStores.Of(store), store.Access, audit);
+            await AuditStoreAsync(session, tables, audit);
         }
         else if (Uri.TryCreate(target, UriKind.Absolute, out var server) && server.Scheme is "http" or "https")
         {
@@ -64,8 +61,7 @@ internal static class AuditCommand
         }
         else if (Directory.Exists(target))
         {
-            await using var directory = await DataDirectory.OpenAsync(target, session.Cancel);
-            await AuditStoreAsync(session, directory.Store, directory.Keys, audit);
+            await AuditStoreAsync(session, StoreLocation.OfDirectory(target), audit);
         }
         else if (File.Exists(target))
         {
@@ -82,12 +78,13 @@ internal static class AuditCommand
         }
     }
 
-    private static async Task AuditStoreAsync(CommandSession session, AuditedStore store, IAccessStore keys, AuditSession audit)
+    private static async Task AuditStoreAsync(CommandSession session, StoreLocation location, AuditSession audit)
     {
-        await new StoreAudit(store, audit, session.Cancel).RunAsync(session.NamedLedger);
+        await using var reader = await location.ReadAsync(session.Cancel);
+        await new StoreAudit(reader.Store, audit, session.Cancel).RunAsync(session.NamedLedger);
         if (session.NamedLedger is null)
         {
-            await KeyAudit.RunAsync(store, keys, audit, session.Host.Clock, session.Cancel);
+            await KeyAudit.RunAsync(reader.Store, reader.Keys, audit, session.Host.Clock, session.Cancel);
         }
     }
 

@@ -46,12 +46,9 @@ internal sealed class BackupCommand
     {
         using var place = _places.Open(session, session.Get(_place) ?? throw CliException.Usage(
             "Missing -o PLACE: the folder or bucket to back up to."));
-        if (_tables.IsGiven(session) == session.Get(_data) is not null)
-        {
-            throw CliException.Usage("Give the store to back up: either --data for a directory, or --store for Azure tables.");
-        }
-
-        if (session.Get(_withKey) is null ? session.Get(_key) is not null : _tables.IsGiven(session) && session.Get(_key) is null)
+        var hasKey = session.Get(_key) is not null;
+        var knowsKey = Locate(session).SigningKeyPath is not null;
+        if (session.Get(_withKey) is null ? hasKey : !hasKey && !knowsKey)
         {
             throw CliException.Usage("--key needs --with-key. With --store, --with-key also needs --key FILE, the signing key.");
         }
@@ -124,6 +121,12 @@ internal sealed class BackupCommand
         return warnings.Length == 0 ? ExitCode.Ok : ExitCode.Unavailable;
     }
 
+    private StoreLocation Locate(CommandSession session)
+    {
+        const string Usage = "Give the store to back up: either --data for a directory, or --store for Azure tables.";
+        return _tables.Locate(session, session.Get(_data), Usage) ?? throw CliException.Usage(Usage);
+    }
+
     private async Task<ExitCode> RepeatAsync(CommandSession session, IObjectStore place, TimeSpan pause)
     {
         for (var isFirst = true; ; isFirst = false)
@@ -145,15 +148,14 @@ internal sealed class BackupCommand
     // Each run opens the store anew, since its acceptors may have changed.
     private async Task<ExitCode> RunAsync(CommandSession session, IObjectStore place)
     {
-        await using var directory = session.Get(_data) is { } path ? await DataDirectory.OpenAsync(path, session.Cancel) : null;
-        var inTables = directory is null ? await _tables.OpenAsync(session) : null;
-        var store = inTables is null ? directory!.Store : AuditedStores.Of(inTables);
-        var format = directory?.Format ?? await inTables!.Format.ReadAsync(session.Cancel);
+        var location = Locate(session);
+        await using var reader = await location.ReadAsync(session.Cancel);
+        var (store, format) = (reader.Store, reader.Format);
         var began = Timestamp.From(session.Host.Clock.GetUtcNow());
         var key = new SavedSigningKey(place, session.Get(_withKey) is { } passphrase
-            ? (session.Get(_key) ?? DataDirectory.KeyOf(session.Get(_data)), OriginalKey.ReadPassphrase(passphrase))
+            ? (session.Get(_key) ?? location.SigningKeyPath!, OriginalKey.ReadPassphrase(passphrase))
             : null);
-        var keys = new SavedKeys(inTables?.Access ?? directory!.Keys, session.Get(_withAccess), session.Host.Clock);
+        var keys = new SavedKeys(reader.Keys, session.Get(_withAccess), session.Host.Clock);
         var (run, swept) = await session.Output.WithProgressAsync("backup", 0, async progress => UsesSegments(session, place, format)
             ? await new SegmentWriter(place, session.Host.Clock) { Format = format, SigningKey = key, Keys = keys, Progress = progress }
                 .BackUpAsync(store, began, session.Cancel)
@@ -181,8 +183,7 @@ internal sealed class BackupCommand
         }
 
         string[] missing = [.. Lacks("the signing key", key.Failure), .. Lacks("the current API keys", keys.Failure)];
-        var note = inTables?.BackupNote ?? new BackupNoteFile(directory!.Store.Location);
-        return await ReportAsync(session, note, began, run.Report, swept, missing);
+        return await ReportAsync(session, reader.BackupNote, began, run.Report, swept, missing);
 
         string[] Lacks(string part, string? why) =>
             why is null ? [] : [$"The backup in '{place.Location}' has the ledgers, but not {part}. {why}"];

@@ -12,12 +12,7 @@ internal static class DeleteOldIndexCommand
         };
         return command.Does(options, async session =>
         {
-            if (!tables.IsGiven(session))
-            {
-                throw CliException.Usage("Give the store with --store.");
-            }
-
-            var store = await tables.OpenAsync(session);
+            var store = await tables.Require(session).OpenAsync(session.Cancel);
             var wasThere = await store.Checkpoints.DeleteOlderAsync(session.Cancel);
             session.Output.Result(new OldIndexReport(wasThere), CliJson.Default.OldIndexReport, console => console.WriteFields(
                 ("store", store.Place), ("old index", wasThere ? "deleted" : "there is none")));

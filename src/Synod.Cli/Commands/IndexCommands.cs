@@ -2,7 +2,6 @@ using System.CommandLine;
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Hosting;
 using Synod.Runtime;
-using Synod.Storage.AzureTables;
 using Synod.Storage.Sqlite;
 using Synod.Storage.Tables;
 
@@ -37,14 +36,10 @@ internal sealed class IndexCommands
 
     private async Task RebuildAsync(CommandSession session)
     {
-        if (!_tables.IsGiven(session))
-        {
-            throw CliException.Usage("Give the store with --store.");
-        }
-
-        var (name, index) = (session.Get(_ledger), new BlobIndexOpening(new AzureBackend(), session.Get(_blobs)));
-        var store = await _tables.OpenAsync(session);
-        using var signer = SigningKeyFile.Open(session.Get(_key), storeIsNew: false, KeyVaultKeys.Connect);
+        var tables = _tables.Require(session);
+        var (name, index) = (session.Get(_ledger), new BlobIndexOpening(tables.Backend, session.Get(_blobs)));
+        var store = await tables.OpenAsync(session.Cancel);
+        using var signer = SigningKeyFile.Open(session.Get(_key), storeIsNew: false, tables.Backend.ConnectVault);
         var readers = new AcceptorView(
             store.Sets, (number, shard) => store.Sets.VotesOf(number) is { } votes ? new VoteReader(shard, votes) : null);
         var ledger = name == ShardKey.Directory.Ledger ? null : await FindAsync(name, store, index, PortsOf, session);

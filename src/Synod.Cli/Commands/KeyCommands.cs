@@ -4,9 +4,6 @@ using Synod.Gateway;
 using Synod.Hosting;
 using Synod.Runtime;
 using Synod.Server.Shared;
-using Synod.Silo;
-using Synod.Storage.AzureTables;
-using Synod.Storage.Sqlite;
 
 namespace Synod.Cli;
 
@@ -186,9 +183,9 @@ internal sealed class KeyCommands
 
     private void CheckOwner(CommandSession session)
     {
-        if (session.Get(_data) is { } data && NodeDirectory.Describe(data) is null)
+        if (_tables.Locate(session, session.Get(_data))?.KeysPath is { } file)
         {
-            session.CheckOwner(new AccessFile(data).Path);
+            session.CheckOwner(file);
         }
     }
 
@@ -201,22 +198,8 @@ internal sealed class KeyCommands
     }
 
     /// <summary>Opens the keys in the store; null if the command should ask the service.</summary>
-    private async Task<IAccessStore?> OpenStoreAsync(CommandSession session)
-    {
-        var data = session.Get(_data);
-        if (_tables.IsGiven(session) && data is not null)
-        {
-            throw CliException.Usage("Give either --data for a directory or --store for Azure tables, not both.");
-        }
-
-        if (data is null)
-        {
-            return _tables.IsGiven(session) ? (await _tables.OpenAsync(session)).Access : null;
-        }
-
-        return session.Keep(NodeReader.Open(data, KeyVaultKeys.Connect))?.Keys
-            ?? new AccessFile(data) { Acceptors = session.Keep(DirectoryAcceptors.TryOpen(data)) };
-    }
+    private async Task<IAccessStore?> OpenStoreAsync(CommandSession session) =>
+        _tables.Locate(session, session.Get(_data)) is { } location ? await location.OpenKeysAsync(session) : null;
 
     private async Task<AccessKeys?> ReadAsync(CommandSession session) =>
         await OpenAsync(session) is { } access ? await access.ReadAsync(session.Cancel) : null;

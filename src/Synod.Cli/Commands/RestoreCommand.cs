@@ -5,7 +5,6 @@ using Synod.Runtime;
 using Synod.Silo;
 using Synod.Storage.AzureTables;
 using Synod.Storage.Sqlite;
-using Synod.Storage.Tables;
 
 namespace Synod.Cli;
 
@@ -55,7 +54,7 @@ internal static class RestoreCommand
         return command.Does(options, async session =>
         {
             var (path, keyFile, passphrase) = (session.Get(data), session.Get(key), session.Get(withKey));
-            if (tables.IsGiven(session) == path is not null)
+            if (tables.Find(session) is null == path is null)
             {
                 throw CliException.Usage("Give the store to restore to: either --data for a new directory, or --store for Azure tables.");
             }
@@ -83,7 +82,7 @@ internal static class RestoreCommand
             var begun = original is null ? null : await DecideAsync(session, setback, audit, original);
             var written = machine is not null ? await ToMachineAsync(run, machine, begun, session)
                 : path is not null ? await ToDirectoryAsync(run, format, path, session.Get(acceptors), original, begun, session)
-                : await ToTablesAsync(run, format, tables, session.Get(acceptors), keyFile!, original, begun, session);
+                : await ToTablesAsync(run, format, tables.Require(session), session.Get(acceptors), keyFile!, original, begun, session);
             SetbackOptions.Announce(session, begun);
             session.Output.Note(source.Segments?.Commit.Access is null ? NoKeys : NoKeys + ThenImport);
             audit.Session.Damage.ToList().ForEach(damage => session.Output.Note("Warning: " + damage));
@@ -210,7 +209,7 @@ internal static class RestoreCommand
     }
 
     private static async Task<long> ToTablesAsync(
-        RestoreRun run, int format, TablesOption tables, int acceptors, string key, OriginalKey? original, Timeline? begun,
+        RestoreRun run, int format, StoreOnTables tables, int acceptors, string key, OriginalKey? original, Timeline? begun,
         CommandSession session)
     {
         if (original is null && File.Exists(key))
@@ -222,13 +221,11 @@ internal static class RestoreCommand
         PemCheckpointSigner? signer = null;
         try
         {
-            var store = await SharedTables.OpenOrCreateAsync(
-                new AzureBackend(), session.Get(tables.Stores), acceptors, original is null ? null : run.Origin.Prefix,
-                session.Get(tables.ServiceId),
+            var store = await tables.BeginRestoreAsync(
+                session, acceptors, original is null ? null : run.Origin.Prefix,
                 isNew => signer = isNew
                     ? SigningKeyFile.Open(key, storeIsNew: true, KeyVaultKeys.Connect)
-                    : throw CliException.Usage("These tables already have a store. Restore to new ones."),
-                session.Host.Clock, session.Cancel, isRestore: true);
+                    : throw CliException.Usage("These tables already have a store. Restore to new ones."));
             await store.Format.RaiseAsync(format, session.Cancel);
             await (original is null ? default : store.EnterAsync(begun ?? run.Origin.Timeline, session.Cancel));
             new SigningKeyEditor(key).Know(run.Keys);

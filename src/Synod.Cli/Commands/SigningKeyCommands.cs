@@ -57,7 +57,7 @@ internal sealed class SigningKeyCommands
             {
                 editor.ReplaceLost(await ReadKeysAsync(session));
             }
-            else if (_tables.IsGiven(session))
+            else if (_tables.Find(session) is not null)
             {
                 throw CliException.Usage("--store is used only with --lost, to find the lost key in the chains.");
             }
@@ -210,7 +210,7 @@ internal sealed class SigningKeyCommands
                 throw CliException.Usage("Give either --data with the data directory, or --key with the signing key file.");
             }
 
-            var file = session.Get(_key) ?? DataDirectory.KeyOf(session.Get(_data)!);
+            var file = session.Get(_key) ?? StoreLocation.OfDirectory(session.Get(_data)!).SigningKeyPath!;
             var editor = new SigningKeyEditor(file);
             await edit(session, editor);
             Print(session, editor.List());
@@ -225,19 +225,10 @@ internal sealed class SigningKeyCommands
 
     private async Task<IReadOnlyList<ReadOnlyMemory<byte>>> ReadKeysAsync(CommandSession session)
     {
-        if (_tables.IsGiven(session) == session.Get(_data) is not null)
-        {
-            throw CliException.Usage(
-                "--lost needs either --data, or --store and --key with the file for the new key.");
-        }
-
-        if (session.Get(_data) is not { } path)
-        {
-            return await ReadKeysAsync(AuditedStores.Of(await _tables.OpenAsync(session)), session.Cancel);
-        }
-
-        await using var directory = await DataDirectory.OpenAsync(path, session.Cancel);
-        return await ReadKeysAsync(directory.Store, session.Cancel);
+        const string Usage = "--lost needs either --data, or --store and --key with the file for the new key.";
+        var location = _tables.Locate(session, session.Get(_data), Usage) ?? throw CliException.Usage(Usage);
+        await using var reader = await location.ReadAsync(session.Cancel);
+        return await ReadKeysAsync(reader.Store, session.Cancel);
     }
 
     /// <summary>

@@ -1,8 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
 using Synod.Client;
-using Synod.Storage.AzureTables;
-using Synod.Storage.Tables;
 
 namespace Synod.Cli;
 
@@ -179,30 +177,4 @@ internal static class EventKindOption
     /// <summary>The word for a type of event.</summary>
     public static string WordOf(EventType type) =>
         type == EventType.Committed ? "committed" : Kinds.Single(kind => kind.Type == type).Word;
-}
-
-/// <summary>The options that name a store on Azure tables, as the server and the silo have them.</summary>
-internal sealed class TablesOption
-{
-    public Option<string[]> Stores { get; } = new("--store")
-    {
-        Description = "A store in Azure tables: a connection string, UseDevelopmentStorage=true, or an HTTPS URL. "
-            + "Pass it once for all acceptors, or once for each.",
-        HelpName = "CONNECTION",
-    };
-
-    public Option<string> ServiceId { get; } = Parsed.Option(
-        "--service-id", "ID", "With --store: the service id that the store must have. Default: the stored id.", text => text);
-
-    /// <summary>True if a store is named.</summary>
-    public bool IsGiven(CommandSession session)
-    {
-        var isGiven = session.Get(Stores) is { Length: > 0 };
-        return isGiven || session.Get(ServiceId) is null ? isGiven : throw CliException.Usage("--service-id needs --store.");
-    }
-
-    /// <summary>Opens the store to read it.</summary>
-    /// <exception cref="TableStoreException">There is no store, or it does not match the options.</exception>
-    public Task<SharedTables> OpenAsync(CommandSession session) =>
-        SharedTables.ReadAsync(new AzureBackend(), session.Get(Stores), session.Get(ServiceId), session.Cancel);
 }

@@ -92,7 +92,7 @@ public sealed class DeletionTests : BackedUpBank
     [InlineData(true)]
     public async Task A_backup_reads_the_list_on_if_a_deletion_overtakes_it(bool purges)
     {
-        await using (var data = await DataDirectory.OpenAsync(Data, default))
+        await using (var data = await StoreLocation.OfDirectory(Data).ReadAsync(default))
         {
             var target = new Interrupted(new BackupFolder(Folder), async () =>
             {

@@ -74,7 +74,7 @@ public sealed class IncompleteBackupTests : BackedUpBank
     public async Task A_versioned_bucket_has_one_version_of_the_signing_key_which_only_a_change_replaces()
     {
         var (place, file) = (new MemoryObjectStore(), Path.Combine(Data, "signing.key"));
-        await using var data = await DataDirectory.OpenAsync(Data, default);
+        await using var data = await StoreLocation.OfDirectory(Data).ReadAsync(default);
 
         var first = await SaveAsync("old");
         Assert.Equal(first, await SaveAsync("old"));

@@ -18,7 +18,7 @@ public sealed class SegmentProtocolTests(ITestOutputHelper output) : BackedUpBan
     public async Task A_crash_or_a_rival_at_any_request_loses_nothing(bool isRival, int commitBytes)
     {
         var (first, before) = await BackUpAndGoOnAsync();
-        await using var data = await DataDirectory.OpenAsync(Data, default);
+        await using var data = await StoreLocation.OfDirectory(Data).ReadAsync(default);
         for (var (at, steps) = (1, 1); at <= steps; at++)
         {
             var place = first.Copy();
@@ -53,7 +53,7 @@ public sealed class SegmentProtocolTests(ITestOutputHelper output) : BackedUpBan
     public async Task A_reader_keeps_its_ends_when_a_run_replaces_its_segments()
     {
         var (first, before) = await BackUpAndGoOnAsync();
-        await using var data = await DataDirectory.OpenAsync(Data, default);
+        await using var data = await StoreLocation.OfDirectory(Data).ReadAsync(default);
         for (var at = 2; at < 8; at++)
         {
             var (place, steps) = (first.Copy(), 0);
@@ -101,7 +101,7 @@ public sealed class SegmentProtocolTests(ITestOutputHelper output) : BackedUpBan
         var lost = before.Chains.First(chain => chain.Ledger == "bank").Segments[0].Name;
         place.Versions.RemoveAll(one => one.Name == lost);
         await DoAsync("ledger create later");
-        await using var data = await DataDirectory.OpenAsync(Data, default);
+        await using var data = await StoreLocation.OfDirectory(Data).ReadAsync(default);
 
         var (run, _) = await new SegmentWriter(place, TimeProvider.System).BackUpAsync(data.Store, Now, default);
 
@@ -168,7 +168,7 @@ public sealed class SegmentProtocolTests(ITestOutputHelper output) : BackedUpBan
         foreach (var count in new[] { history, 10 })
         {
             await PayAsync(count);
-            await using var data = await DataDirectory.OpenAsync(Data, default);
+            await using var data = await StoreLocation.OfDirectory(Data).ReadAsync(default);
             await RunAsync(data.Store, place = place.Copy(), segmentBytes: 8 << 20);
             output.WriteLine($"{count} new payments (requests, up, down): {place.Traffic}");
         }
@@ -226,7 +226,7 @@ public sealed class SegmentProtocolTests(ITestOutputHelper output) : BackedUpBan
 
     private async Task<BackupReport> RunAsync(MemoryObjectStore place)
     {
-        await using var data = await DataDirectory.OpenAsync(Data, default);
+        await using var data = await StoreLocation.OfDirectory(Data).ReadAsync(default);
         return await RunAsync(data.Store, place);
     }
 

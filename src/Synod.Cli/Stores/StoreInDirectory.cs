@@ -1,0 +1,36 @@
+using Synod.Hosting;
+using Synod.Runtime;
+using Synod.Storage.Sqlite;
+
+namespace Synod.Cli;
+
+/// <summary>The data directory of a server, an embedded ledger or a read replica.</summary>
+internal sealed class StoreInDirectory(string path) : StoreLocation
+{
+    public override string SigningKeyPath => Path.Combine(path, SigningKeyFile.Name);
+
+    public override string KeysPath => new AccessFile(path).Path;
+
+    public override bool IsReplica => FollowerDirectory.IsAt(path);
+
+    public override Task<StoreReader> ReadAsync(CancellationToken cancellationToken)
+    {
+        var files = SqliteStoreReader.Open(path);
+        var store = new AuditedStore(
+            files.Root, [.. files.Acceptors.Select(one => new AuditedAcceptor(one.Path, one.Store, one.Lost))],
+            files.Index is { } index ? new IndexReference(index) : null, files.IndexLost)
+        {
+            Set = files.Set,
+            Sets = files.Sets,
+        };
+        return Task.FromResult(new StoreReader(store, files.Keys, files.Format, new BackupNoteFile(files.Root), files));
+    }
+
+    public override Task<IAccessStore> OpenKeysAsync(CommandSession session) =>
+        Task.FromResult<IAccessStore>(new AccessFile(path) { Acceptors = session.Keep(DirectoryAcceptors.TryOpen(path)) });
+
+    public override Task<StoreAcceptors> OpenAcceptorsAsync(CommandSession session) =>
+        Task.FromResult<StoreAcceptors>(session.Keep(DirectoryAcceptors.OpenToRead(path)));
+
+    public override int FormatOf(StoreAcceptors acceptors) => SqliteStoreDirectory.ReadFormat(path);
+}

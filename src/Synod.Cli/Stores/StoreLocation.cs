@@ -1,0 +1,42 @@
+using Synod.Runtime;
+using Synod.Storage.Sqlite;
+
+namespace Synod.Cli;
+
+/// <summary>The store that <c>--data</c> or <c>--store</c> names. Each kind is a subclass.</summary>
+/// <remarks>Each method opens only the part that it returns, so that commands work on a store whose other parts are damaged.</remarks>
+internal abstract class StoreLocation
+{
+    /// <summary>The file of the signing key; null if the store does not know it.</summary>
+    public virtual string? SigningKeyPath => null;
+
+    /// <summary>The file of the API keys; null if they are not in a file.</summary>
+    public virtual string? KeysPath => null;
+
+    public virtual bool IsReplica => false;
+
+    public static StoreLocation OfDirectory(string path) =>
+        NodeDirectory.Describe(path) is { } node ? new StoreOnNodes(path, node) : new StoreInDirectory(path);
+
+    /// <summary>Opens the store for reading. Its service may be running.</summary>
+    public abstract Task<StoreReader> ReadAsync(CancellationToken cancellationToken);
+
+    /// <summary>Opens the API keys until the session ends.</summary>
+    public abstract Task<IAccessStore> OpenKeysAsync(CommandSession session);
+
+    /// <summary>Opens the acceptors until the session ends.</summary>
+    public abstract Task<StoreAcceptors> OpenAcceptorsAsync(CommandSession session);
+
+    /// <summary>Opens the acceptors to replace one of them with one at the given place.</summary>
+    public virtual Task<StoreAcceptors> OpenToReplaceAsync(CommandSession session, int lost, string place) => OpenAcceptorsAsync(session);
+
+    /// <summary>The store's format, given the acceptors that this location has opened.</summary>
+    public abstract int FormatOf(StoreAcceptors acceptors);
+}
+
+/// <summary>A store that is open for audits and backups.</summary>
+internal sealed record StoreReader(AuditedStore Store, IAccessStore Keys, int Format, IBackupNote BackupNote, IAsyncDisposable? Files)
+    : IAsyncDisposable
+{
+    public ValueTask DisposeAsync() => Files?.DisposeAsync() ?? default;
+}

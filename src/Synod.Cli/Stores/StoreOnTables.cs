@@ -1,0 +1,52 @@
+using Synod.Runtime;
+using Synod.Storage.Tables;
+
+namespace Synod.Cli;
+
+/// <summary>A store on the tables of a backend.</summary>
+internal sealed class StoreOnTables(ITableBackend backend, string[] connections, string? serviceId) : StoreLocation
+{
+    public ITableBackend Backend => backend;
+
+    /// <exception cref="TableStoreException">There is no store, or it does not match the options.</exception>
+    public Task<SharedTables> OpenAsync(CancellationToken cancellationToken) =>
+        SharedTables.ReadAsync(backend, connections, serviceId, cancellationToken);
+
+    public Task<SharedTables> BeginRestoreAsync(
+        CommandSession session, int acceptors, string? origin, Func<bool, ICheckpointSigner> signerOf) => SharedTables.OpenOrCreateAsync(
+        backend, connections, acceptors, origin, serviceId, signerOf, session.Host.Clock, session.Cancel, isRestore: true);
+
+    public override async Task<StoreReader> ReadAsync(CancellationToken cancellationToken)
+    {
+        var tables = await OpenAsync(cancellationToken);
+
+        // Several acceptors may have one address.
+        var acceptors = tables.Acceptors.Select(one => new AuditedAcceptor($"{one.Endpoint}, acceptor {one.Number}", one.Store, one.Lost));
+        var store = new AuditedStore(tables.Place, [.. acceptors], new TablesReference(tables.Checkpoints), null)
+        {
+            Set = new AcceptorSetId(tables.Sets.Store, tables.Sets.Plan.Set),
+            Sets = tables.Sets,
+        };
+        return new StoreReader(store, tables.Access, tables.Format.FormatAtOpening, tables.BackupNote, Files: null);
+    }
+
+    public override async Task<IAccessStore> OpenKeysAsync(CommandSession session) => (await OpenAsync(session.Cancel)).Access;
+
+    public override async Task<StoreAcceptors> OpenAcceptorsAsync(CommandSession session) => (await OpenAsync(session.Cancel)).Sets;
+
+    // If the account with the store's description is lost, the new acceptor's account takes its place.
+    public override async Task<StoreAcceptors> OpenToReplaceAsync(CommandSession session, int lost, string place)
+    {
+        if (!await SharedTables.MoveHomeAsync(backend, connections, place, lost, session.Cancel))
+        {
+            return await OpenAcceptorsAsync(session);
+        }
+
+        session.Output.Note(
+            "The new storage account is now the store's home. The API keys were lost with the old account, so the service is open to all: "
+            + "first run 'synod key create'. Then start every server and silo with the new account as one more --store.");
+        return (await SharedTables.ReadAsync(backend, [.. connections, place], serviceId, session.Cancel)).Sets;
+    }
+
+    public override int FormatOf(StoreAcceptors acceptors) => ((IStoreFormat)acceptors).FormatAtOpening;
+}
