@@ -95,7 +95,8 @@ internal sealed class BackupAudit
             throw new CliException(ExitCode.Refused, $"The backup ends at {limit}. Give an earlier time, or omit --until.");
         }
 
-        if (FindBeginning() is var earliest && time < earliest)
+        var earliest = FindBeginning();
+        if (time < earliest)
         {
             throw new CliException(
                 ExitCode.Refused, $"The ledgers begin at {earliest}, so all of them would be empty at {time}. Give a later time.");

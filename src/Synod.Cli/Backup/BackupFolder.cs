@@ -24,7 +24,8 @@ internal sealed class BackupFolder(string path) : IBackupTarget
     public IReadOnlyList<ShardKey> Shards => !Directory.Exists(path)
         ? []
         : [.. Directory.EnumerateFiles(path, "*" + Blocks).Select(file => ShardOf(Path.GetFileNameWithoutExtension(file)))
-            .OfType<ShardKey>().Where(shard => shard == ShardKey.Directory || _selected?.Ledgers.Contains(shard.Ledger) != false)
+            .OfType<ShardKey>()
+            .Where(shard => shard == ShardKey.Directory || _selected is null || _selected.Value.Ledgers.Contains(shard.Ledger))
             .Where(shard => !_omitted.Contains(shard.Ledger))
             .OrderBy(shard => shard.Ledger.Value, StringComparer.Ordinal).ThenBy(shard => shard.Number)];
 
@@ -109,11 +110,17 @@ internal sealed class BackupFolder(string path) : IBackupTarget
     }
 
     /// <summary>The blocks of a shard, including a last one that is in doubt.</summary>
-    public IEnumerable<FoundBlock> Read(ShardKey shard) =>
-        shard == ShardKey.Directory && _selected is var (_, list) ? list.Select(block => new FoundBlock(block, IsInDoubt: false))
-        : _erasures.GetValueOrDefault(shard) is { IsEmpty: false } erasures
+    public IEnumerable<FoundBlock> Read(ShardKey shard)
+    {
+        if (shard == ShardKey.Directory && _selected is var (_, list))
+        {
+            return list.Select(block => new FoundBlock(block, IsInDoubt: false));
+        }
+
+        return _erasures.GetValueOrDefault(shard) is { IsEmpty: false } erasures
             ? ReadFiles(shard).Select(found => found with { Bytes = erasures.ApplyTo(found.Bytes) })
-        : ReadFiles(shard);
+            : ReadFiles(shard);
+    }
 
     /// <summary>The entries of a shard.</summary>
     public IEnumerable<Entry> EntriesOf(ShardKey shard) => Read(shard).SelectMany(found => BlockCodec.Decode(found.Bytes).Entries);

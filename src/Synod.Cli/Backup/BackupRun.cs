@@ -249,7 +249,7 @@ internal sealed class BackupRun(AuditedStore store, IBackupTarget target, Cancel
     private AuditedStore StoreOf(ShardCopy copy)
     {
         var ledger = copy.Key.Ledger;
-        var first = _list?.Ledgers.ContainsKey(ledger) == true ? _list.FirstSetOf(ledger) : default;
+        var first = _list is not null && _list.Ledgers.ContainsKey(ledger) ? _list.FirstSetOf(ledger) : default;
         return (_store.FindNext(first) ?? _store.FindNext(copy.NamedBeforeHead) ?? _store).ForAnotherThread();
     }
 

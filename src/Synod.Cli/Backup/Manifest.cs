@@ -94,7 +94,8 @@ internal sealed record Manifest(
         }
 
         // The first run may have written the manifest and a segment between the two requests.
-        return (found ?? place.Read(Name)) is var (bytes, tag) && Decode(bytes) is { } manifest ? (manifest, tag) : throw DamageIn(place);
+        found ??= place.Read(Name);
+        return found is var (bytes, tag) && Decode(bytes) is { } manifest ? (manifest, tag) : throw DamageIn(place);
     }
 
     private static CliException DamageIn(IObjectStore place) => new(

@@ -60,10 +60,14 @@ internal sealed class NewerFollowers(RestoreRun backup, ICheckpointSigner signer
         {
             var (own, signed) = (VerifierKey.For(signers.Newest!.Origin, signers.Newest.Key), SignedNote.Parse(note));
             var height = new CheckpointProof(0, [], signed).Verify(TrustedKeys.Follow([own], changes)).Height;
-            return height <= backup.Heights[shard] ? null
-                : $"block {height} of {shard}, and this backup ends with block {backup.Heights[shard]}."
-                    + (signed.Signatures[0].KeyId is var id && id == own.KeyId ? ""
-                        : $" The signing key was changed from {own.KeyId:x8} to {id:x8} after the backup.");
+            if (height <= backup.Heights[shard])
+            {
+                return null;
+            }
+
+            var id = signed.Signatures[0].KeyId;
+            var change = id == own.KeyId ? "" : $" The signing key was changed from {own.KeyId:x8} to {id:x8} after the backup.";
+            return $"block {height} of {shard}, and this backup ends with block {backup.Heights[shard]}.{change}";
         }
         catch (Exception e) when (e is FormatException or ProofException)
         {

@@ -126,7 +126,7 @@ internal sealed class RestoreRun(BackupFolder folder)
             folder.Omit(deleted.Name);
         }
 
-        _listed.RemoveAll(shard => deletions?.GetValueOrDefault(shard.Ledger)?.IsDeleted == true);
+        _listed.RemoveAll(shard => deletions?.GetValueOrDefault(shard.Ledger) is { IsDeleted: true });
 
         foreach (var ledger in folder.Shards.Where(shard => shard != ShardKey.Directory).GroupBy(shard => shard.Ledger))
         {

@@ -58,7 +58,8 @@ internal sealed class SavedKeys(IAccessStore store, bool isAsked, TimeProvider c
                 return listed;
             }
 
-            if (saved?.History(0).Any(record => record.Name is not null && keys.NameOf(record.Author) is null) != false)
+            // An unreadable copy may still hold an erased name.
+            if (saved is null || HasErasedNames(saved, keys))
             {
                 writer.NoteErasure(ReplicatedValue.KeyLog.Ledger);
             }
@@ -66,6 +67,9 @@ internal sealed class SavedKeys(IAccessStore store, bool isAsked, TimeProvider c
 
         return writer.Upload(ObjectName.Access, ReplicatedValue.KeyLog, bytes);
     }
+
+    private static bool HasErasedNames(AccessKeys saved, AccessKeys keys) =>
+        saved.History(0).Any(record => record.Name is not null && keys.NameOf(record.Author) is null);
 
     // After a restore or a start over, a scheduled run must not replace the only copy of the keys before they are imported.
     private static bool HasLost(AccessKeys keys, AccessKeys saved)

@@ -92,8 +92,12 @@ internal sealed partial class SegmentWriter : IBackupTarget
         }
 
         _manifest = _manifest with { Rescued = _manifest.Rescued || run.LacksMajority, Sleeps = _manifest.Sleeps || scope.UsesHeads };
+        if (!run.IsOfThisStore)
+        {
+            return (run, null);
+        }
 
-        return (run, run.IsOfThisStore ? Commit(run.Faults.Count == 0 ? began : null) : null);
+        return (run, Commit(completed: run.Faults.Count == 0 ? began : null));
     }
 
     /// <summary>A shard as the next commit lists it.</summary>
@@ -155,12 +159,18 @@ internal sealed partial class SegmentWriter : IBackupTarget
     }
 
     /// <summary>Binds the place to an origin. A restored copy has the same first blocks, and must not continue this backup.</summary>
-    public void RequireOrigin(string origin) => _manifest = (_manifest.Origin ?? origin) == origin
-        ? _manifest with { Origin = origin }
-        : throw new CliException(
-            ExitCode.Refused,
-            $"'{Place.Location}' has the backup of another origin or timeline. "
-            + "Back up to a new location. Erasures no longer reach the old backup.");
+    public void RequireOrigin(string origin)
+    {
+        if (_manifest.Origin is not null && _manifest.Origin != origin)
+        {
+            throw new CliException(
+                ExitCode.Refused,
+                $"'{Place.Location}' has the backup of another origin or timeline. "
+                + "Back up to a new location. Erasures no longer reach the old backup.");
+        }
+
+        _manifest = _manifest with { Origin = origin };
+    }
 
     /// <summary>Notes that a ledger's objects that were uploaded so far may hold erased metadata.</summary>
     public void NoteErasure(LedgerName ledger)
@@ -188,8 +198,16 @@ internal sealed partial class SegmentWriter : IBackupTarget
         Upload(new ObjectName(chain, 0, 0, NextGeneration, kind), bytes);
 
     /// <summary>Null if the object is missing or damaged, and no other run can have swept it.</summary>
-    public byte[]? Download(ListedObject listed) =>
-        listed.ReadFrom(Place) ?? (Place.Read(Manifest.Name)?.Tag == _tag ? null : throw Overtaken());
+    public byte[]? Download(ListedObject listed)
+    {
+        var bytes = listed.ReadFrom(Place);
+        if (bytes is null && Place.Read(Manifest.Name)?.Tag != _tag)
+        {
+            throw Overtaken();
+        }
+
+        return bytes;
+    }
 
     /// <summary>Commits a long run's progress. Every upload that is still needed must be listed.</summary>
     public void CommitIfDue()
@@ -244,12 +262,20 @@ internal sealed partial class SegmentWriter : IBackupTarget
     private void Replace(Manifest manifest)
     {
         manifest = manifest with { Generation = NextGeneration };
-        (_tag, _manifest) = (Write(Manifest.Name, manifest.Encode(), _tag), manifest);
+        _tag = Write(Manifest.Name, manifest.Encode(), _tag);
+        _manifest = manifest;
     }
 
-    // An SDK repeats a write whose response was lost, and the repetition conflicts with the first attempt.
-    private string Write(string name, byte[] bytes, string? expected) => Place.Write(name, bytes, expected)
-        ?? (Place.Read(name) is var (stored, tag) && stored.SequenceEqual(bytes) ? tag : throw Overtaken());
+    private string Write(string name, byte[] bytes, string? expected)
+    {
+        if (Place.Write(name, bytes, expected) is { } written)
+        {
+            return written;
+        }
+
+        // An SDK repeats a write whose response was lost, and the repetition conflicts with the first attempt.
+        return Place.Read(name) is var (stored, tag) && stored.SequenceEqual(bytes) ? tag : throw Overtaken();
+    }
 
     private void RequireMarker()
     {

@@ -110,8 +110,11 @@ internal sealed class ShardBackup : ShardCopy, IDisposable
     }
 
     // In the list of ledgers, the prefix of the store's origin; null unless the store is a restored copy.
-    private string? FindCopyOrigin() =>
-        ChainOrigin.Of(State.Signers, []).Prefix is var prefix && $"{prefix}/{Key}" != State.Signers[0].Origin ? prefix : null;
+    private string? FindCopyOrigin()
+    {
+        var prefix = ChainOrigin.Of(State.Signers, []).Prefix;
+        return $"{prefix}/{Key}" == State.Signers[0].Origin ? null : prefix;
+    }
 
     private void WriteInDoubt()
     {

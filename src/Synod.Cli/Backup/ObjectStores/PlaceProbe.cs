@@ -48,8 +48,11 @@ internal static class PlaceProbe
         }
     }
 
-    private static bool RejectsOwnTag(IObjectStore place, string name, byte[] bytes) =>
-        place.Read(name)?.Tag is var tag && place.Write(name, bytes, tag) is null && place.Read(name)?.Tag == tag;
+    private static bool RejectsOwnTag(IObjectStore place, string name, byte[] bytes)
+    {
+        var tag = place.Read(name)?.Tag;
+        return place.Write(name, bytes, tag) is null && place.Read(name)?.Tag == tag;
+    }
 
     private static CliException Refusal(IObjectStore place, string fault) =>
         new(ExitCode.Refused, $"'{place.Location}' {fault}. Use another server.");
