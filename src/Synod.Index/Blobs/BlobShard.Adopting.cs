@@ -221,7 +221,10 @@ internal sealed partial class BlobShard
     {
         try
         {
-            await (LacksFilters ? LoadFiltersAsync() : Task.CompletedTask);
+            if (LacksFilters)
+            {
+                await LoadFiltersAsync();
+            }
         }
         catch (Exception e) when (e is StoreException or MissingBlobException or ObjectDisposedException)
         {

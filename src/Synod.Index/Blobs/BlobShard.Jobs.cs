@@ -22,7 +22,7 @@ internal sealed partial class BlobShard
     /// <summary>Waits until no job runs, for tests and for a rebuild.</summary>
     public async Task WhenIdleAsync()
     {
-        for (Task jobs; !(jobs = await JobsAsync()).IsCompleted;)
+        while (await JobsAsync() is { IsCompleted: false } jobs)
         {
             await jobs;
         }
@@ -184,7 +184,10 @@ internal sealed partial class BlobShard
                     var piece = PieceOf(new BlobFile(job.Folder, file.Length), pieces, (bytes, at) => file.Read(bytes, at));
                     uploads.Enqueue(_blobs.WriteAsync(piece.Name, piece.Fill(new byte[piece.Length])));
                     file.Publish((piece.Offset + piece.Length) / _options.PageBytes, null, isCached);
-                    await (uploads.Count < ShardBlobs.PiecesAtOnce ? Task.CompletedTask : uploads.Dequeue());
+                    if (uploads.Count >= ShardBlobs.PiecesAtOnce)
+                    {
+                        await uploads.Dequeue();
+                    }
                 }
             }
 

@@ -73,9 +73,16 @@ internal sealed partial class BlobShard
     private Task PublishAsync((ulong Height, MemoryFile Bytes)? snapshot) => ChangeAsync(async () =>
     {
         // A snapshot must not be ahead of its index: a shard replays only the blocks after it.
-        snapshot = LacksBlocks && snapshot?.Height > Height ? throw Incomplete()
-            : snapshot?.Height < _manifest.Snapshot?.Height ? null
-            : snapshot;
+        if (LacksBlocks && snapshot?.Height > Height)
+        {
+            throw Incomplete();
+        }
+
+        if (snapshot?.Height < _manifest.Snapshot?.Height)
+        {
+            snapshot = null;
+        }
+
         return (snapshot is null && Height == _manifest.Height) || await TryPublishAsync(snapshot);
     });
 

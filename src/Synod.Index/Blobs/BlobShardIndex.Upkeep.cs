@@ -71,7 +71,10 @@ public sealed partial class BlobShardIndex
     {
         try
         {
-            await (_requests.Failure is null ? Task.CompletedTask : _requests.ProbeAsync());
+            if (_requests.Failure is not null)
+            {
+                await _requests.ProbeAsync();
+            }
         }
         catch (StoreException)
         {
@@ -97,7 +100,10 @@ public sealed partial class BlobShardIndex
         }
 
         // A standby's pages may stay until its leader has published.
-        await (_parts.Room.NeedsRoom ? Task.Delay(RoomPause, _options.Time) : Task.CompletedTask);
+        if (_parts.Room.NeedsRoom)
+        {
+            await Task.Delay(RoomPause, _options.Time);
+        }
     }
 
     private async Task AwaitRoomAsync(CancellationToken cancellationToken)

@@ -81,9 +81,13 @@ public sealed partial class BlobShardIndex : ISharedIndex, IAsyncDisposable
             await held.WaitAsync(AwaitRoomAsync(cancellationToken));
         }
 
-        await (block.Row.EntryCount <= FewEntries && _options.IsOnPool
-            ? held.AppendAsync(block, cancellationToken)
-            : new ValueTask(_options.RunAsync(() => held.AppendAsync(block, cancellationToken).AsTask())));
+        if (block.Row.EntryCount <= FewEntries && _options.IsOnPool)
+        {
+            await held.AppendAsync(block, cancellationToken);
+            return;
+        }
+
+        await _options.RunAsync(() => held.AppendAsync(block, cancellationToken).AsTask());
     }
 
     /// <inheritdoc/>

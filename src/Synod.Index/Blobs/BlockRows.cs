@@ -191,7 +191,8 @@ internal sealed class BlockRows
 
     private BlockRow WithCheckpoint(BlockRow row)
     {
-        if (_recent[row.Height % CheckpointInterval] is var recent && recent.Height == row.Height)
+        var recent = _recent[row.Height % CheckpointInterval];
+        if (recent.Height == row.Height)
         {
             return row with { Checkpoint = recent.Text };
         }

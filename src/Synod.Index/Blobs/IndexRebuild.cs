@@ -116,10 +116,15 @@ internal sealed class IndexRebuild(Func<string, BlobShardIndex> open, BlobIndexO
         var folders = await draft.Blobs.ListAsync("");
         draft.MayBeInUse = true;
         var next = built with { Erasures = current?.Erasures ?? 0 };
-        if (await draft.Blobs.WriteManifestAsync(ShardBlobs.Manifest, next, version) is null
-            && (await draft.Blobs.ReadManifestAsync(ShardBlobs.Manifest)).Manifest?.Generation != draft.Generation)
+        if (await draft.Blobs.WriteManifestAsync(ShardBlobs.Manifest, next, version) is null)
         {
-            return draft.MayBeInUse = false;
+            // A write whose response was lost conflicts with its own retry.
+            var (stored, _) = await draft.Blobs.ReadManifestAsync(ShardBlobs.Manifest);
+            if (stored?.Generation != draft.Generation)
+            {
+                draft.MayBeInUse = false;
+                return false;
+            }
         }
 
         await draft.Blobs.DeleteAsync(

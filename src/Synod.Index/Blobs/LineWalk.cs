@@ -64,7 +64,8 @@ internal sealed class LineWalk
 
     private void Note(LinePosition position, ulong number)
     {
-        if (_newest - number is var at && at < (ulong)_lines.Length && !_isFound[at])
+        var at = _newest - number;
+        if (at < (ulong)_lines.Length && !_isFound[at])
         {
             _isFound[at] = true;
             _open.Push((position, number));

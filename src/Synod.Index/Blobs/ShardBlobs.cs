@@ -43,10 +43,16 @@ internal sealed class ShardBlobs(ShardKey shard, BlobRequests requests, BlobSeal
     }
 
     /// <summary>Reads a manifest and its version. The version is null if there is none, and the manifest also if it is damaged.</summary>
-    public async Task<(BlobManifest? Manifest, string? Version)> ReadManifestAsync(string name) =>
-        await requests.ReadAsync(_root + name, null) is not { } blob ? default
-        : seals.Open(_root + name, 0, blob.Bytes.Span) is not { } pages ? (null, blob.Version)
-        : (BlobManifest.Decode([.. pages.SelectMany(page => page)]), blob.Version);
+    public async Task<(BlobManifest? Manifest, string? Version)> ReadManifestAsync(string name)
+    {
+        if (await requests.ReadAsync(_root + name, null) is not { } blob)
+        {
+            return (null, null);
+        }
+
+        var pages = seals.Open(_root + name, 0, blob.Bytes.Span);
+        return (pages is null ? null : BlobManifest.Decode([.. pages.SelectMany(page => page)]), blob.Version);
+    }
 
     /// <inheritdoc cref="IIndexBlobs.WriteIfAsync"/>
     public Task<string?> WriteManifestAsync(string name, BlobManifest manifest, string? version) =>

@@ -122,7 +122,8 @@ internal sealed class PageLoader(Func<Task, Task>? wait = null) : IDisposable
     {
         for (var left = _rounds.Count; left > 0; left--)
         {
-            if (_rounds.Peek()[^1] is var last && last.File == file && last.Page < page)
+            var last = _rounds.Peek()[^1];
+            if (last.File == file && last.Page < page)
             {
                 UnpinOldest();
             }
