@@ -20,9 +20,12 @@ internal sealed class AccessRow(IStoreTable table, IStoreAcceptors acceptors) : 
     public async ValueTask<bool> ReplaceAsync(string? read, string text, CancellationToken cancellationToken)
     {
         var row = await table.GetAsync(PartitionKey, RowKey, cancellationToken);
-        return TextOf(row) == read
-            && await table.WriteAsync(
-                new TableRow(PartitionKey, RowKey) { [Text] = text }, row?.Version, cancellationToken) is not null;
+        if (TextOf(row) != read)
+        {
+            return false;
+        }
+
+        return await table.WriteAsync(new TableRow(PartitionKey, RowKey) { [Text] = text }, row?.Version, cancellationToken) is not null;
     }
 
     // A store of version 1.5 has no marker yet. Its garbled keys must not read as none.

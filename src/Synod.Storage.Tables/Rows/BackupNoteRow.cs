@@ -19,8 +19,7 @@ internal sealed class BackupNoteRow(IStoreTable table) : IBackupNote
     public async ValueTask WriteAsync(Timestamp began, CancellationToken cancellationToken)
     {
         var row = await table.GetAsync(PartitionKey, RowKey, cancellationToken);
-        await table.WriteAsync(
-            new TableRow(PartitionKey, RowKey) { [Began] = began.Microseconds }, row?.Version, cancellationToken);
+        await table.WriteAsync(new TableRow(PartitionKey, RowKey) { [Began] = began.Microseconds }, row?.Version, cancellationToken);
     }
 
     public async ValueTask<string?> ReadWarningAsync(CancellationToken cancellationToken) =>
@@ -31,8 +30,7 @@ internal sealed class BackupNoteRow(IStoreTable table) : IBackupNote
         var row = await table.GetAsync(PartitionKey, WarningRowKey, cancellationToken);
         if (row is not null || warning is not null)
         {
-            await table.WriteAsync(
-                new TableRow(PartitionKey, WarningRowKey) { [Text] = warning ?? "" }, row?.Version, cancellationToken);
+            await table.WriteAsync(new TableRow(PartitionKey, WarningRowKey) { [Text] = warning ?? "" }, row?.Version, cancellationToken);
         }
     }
 }

@@ -100,13 +100,15 @@ public sealed record SharedTables(
         ITableBackend backend, IReadOnlyList<string> connections, string? serviceId, CancellationToken cancellationToken)
     {
         var search = await StoreSearch.RunAsync(StoreTables.Of(backend, connections), cancellationToken);
-        var (home, first) = search.Home ?? throw search.Homeless ?? (Exception?)search.Failure
+        var (home, first) = search.Home ?? throw search.ExplainMissingHome()
             ?? new TableStoreException($"'{search.Services[0]}' does not hold the first acceptor of a store.");
         first.RequireRestored(home);
-        TableStoreException.ThrowIf(
-            ServiceIds.Problem(serviceId)
-            ?? ServiceIds.Difference(home.ToString(), first.ServiceId, serviceId)
-            ?? (first.Plan is null && !search.AreSeparate ? Problem(search.Services.Count, first.Acceptors) : null));
+        TableStoreException.ThrowIf(ServiceIds.Problem(serviceId) ?? ServiceIds.Difference(home.ToString(), first.ServiceId, serviceId));
+        if (first.Plan is null && !search.AreSeparate)
+        {
+            TableStoreException.ThrowIf(Problem(search.Services.Count, first.Acceptors));
+        }
+
         return await TableAcceptors.OpenStoreAsync(search, home, first, howLong: "", cancellationToken);
     }
 
@@ -123,12 +125,13 @@ public sealed record SharedTables(
         ITableBackend backend, IReadOnlyList<string> connections, string home, int lost, CancellationToken cancellationToken)
     {
         var search = await StoreSearch.RunAsync(StoreTables.Of(backend, [.. connections, home]), cancellationToken);
-        if (search.Home is null)
+        if (search.Home is not null)
         {
-            await search.MoveHomeAsync(search.Services[^1], lost, cancellationToken);
+            return false;
         }
 
-        return search.Home is null;
+        await search.MoveHomeAsync(search.Services[^1], lost, cancellationToken);
+        return true;
     }
 
     // A record would print the connection.

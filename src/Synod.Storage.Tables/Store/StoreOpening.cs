@@ -26,7 +26,7 @@ internal sealed class StoreOpening(
 
             var signer = signerOf(search.Home is null);
             var (home, first) = search.Home ?? (services[0], await BeginAsync(Hash(signer), cancellationToken));
-            Recognise(home, first, signer);
+            RequireMatch(home, first, signer);
             if (!first.Complete)
             {
                 await FinishAsync(first, cancellationToken);
@@ -34,9 +34,13 @@ internal sealed class StoreOpening(
 
             var store = await TableAcceptors.OpenStoreAsync(search, home, first, " until the next start", cancellationToken);
             var (count, majority) = (store.Acceptors.Count, (store.Acceptors.Count / 2) + 1);
-            TableStoreException.ThrowIf(store.Acceptors.Count(acceptor => acceptor.Store is not null) >= majority ? null
-                : $"The store in '{home}' has {StoreOptions.Count(count)} and needs {majority} to work. "
+            if (store.Acceptors.Count(acceptor => acceptor.Store is not null) < majority)
+            {
+                throw new TableStoreException(
+                    $"The store in '{home}' has {StoreOptions.Count(count)} and needs {majority} to work. "
                     + string.Join(' ', store.Warnings));
+            }
+
             return store;
         }
         catch (Exception error) when (error is StoreException or FormatException)
@@ -72,7 +76,7 @@ internal sealed class StoreOpening(
     // Why no store may be created where no home was found; null if one may.
     private async Task<Exception?> FindRefusalAsync(StoreSearch search, CancellationToken cancellationToken)
     {
-        if ((search.Homeless ?? (Exception?)search.Failure) is { } refusal)
+        if (search.ExplainMissingHome() is { } refusal)
         {
             return refusal;
         }
@@ -106,16 +110,31 @@ internal sealed class StoreOpening(
             ?? throw new TableStoreException($"The store in '{services[0]}' was deleted while it was created. Try again.");
     }
 
-    private void Recognise(StoreTables home, StoreRow first, ICheckpointSigner signer) => TableStoreException.ThrowIf(
-        (first.Plan is null ? SharedTables.Problem(services.Count, acceptors ?? services.Count) : null)
-        ?? StoreOptions.Difference(
-            home.ToString(), (StoreOptions.CountToCompare(first.Acceptors, first.PlanOrFirst, acceptors), first.Origin),
-            acceptors ?? (first.Plan is null && services.Count > 1 ? services.Count : null), origin)
-        ?? (first.Complete || home == services[0] ? null : $"The creation of the store was interrupted. Give '{home}' first.")
-        ?? ServiceIds.Difference(home.ToString(), first.ServiceId, serviceId)
-        ?? (signer.Keys.All.Any(key => Hash(key.PublicKey) == first.SigningKey) ? null
-            : $"The signing key is not that of the store in '{home}': SHA-256 of its public half is {Hash(signer)}, "
-                + $"and the store's is {first.SigningKey}. Give the store's own key."));
+    private void RequireMatch(StoreTables home, StoreRow first, ICheckpointSigner signer)
+    {
+        // Until the acceptors change, several connections also state their number.
+        var asked = acceptors;
+        if (first.Plan is null && services.Count > 1)
+        {
+            asked ??= services.Count;
+            TableStoreException.ThrowIf(SharedTables.Problem(services.Count, asked));
+        }
+
+        var stored = StoreOptions.CountToCompare(first.Acceptors, first.PlanOrFirst, acceptors);
+        TableStoreException.ThrowIf(StoreOptions.Difference(home.ToString(), (stored, first.Origin), asked, origin));
+        if (!first.Complete && home != services[0])
+        {
+            throw new TableStoreException($"The creation of the store was interrupted. Give '{home}' first.");
+        }
+
+        TableStoreException.ThrowIf(ServiceIds.Difference(home.ToString(), first.ServiceId, serviceId));
+        if (!signer.Keys.All.Any(key => Hash(key.PublicKey) == first.SigningKey))
+        {
+            throw new TableStoreException(
+                $"The signing key is not that of the store in '{home}': SHA-256 of its public half is {Hash(signer)}, "
+                + $"and the store's is {first.SigningKey}. Give the store's own key.");
+        }
+    }
 
     private async Task FinishAsync(StoreRow first, CancellationToken cancellationToken)
     {

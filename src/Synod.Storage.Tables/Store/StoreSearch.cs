@@ -29,12 +29,6 @@ internal sealed class StoreSearch
     /// <summary>The first service that has no row, or did not answer; null if there is none.</summary>
     public StoreTables? Blank => Services.FirstOrDefault(service => !AcceptorsIn(service).Any());
 
-    /// <summary>The refusal of a store whose home was not found; null if no service has a row.</summary>
-    public TableStoreException? Homeless => Newest(_rows) is not var (service, row) ? null : new(
-        $"'{service}' holds acceptor {row.Acceptor} of store {row.StoreId}, whose first is in none of the connections. {Failure?.Message} "
-        .TrimEnd() + " Give the connections of all acceptors, or empty services for a new store. If the first account is lost permanently, "
-        + "stop all silos, and run 'synod acceptors replace 1 --at CONNECTION' with the others as --store.");
-
     /// <summary>Asks all services at once. Creates nothing.</summary>
     /// <exception cref="TableStoreException">This program does not understand a row.</exception>
     public static async Task<StoreSearch> RunAsync(IReadOnlyList<StoreTables> services, CancellationToken cancellationToken)
@@ -55,13 +49,28 @@ internal sealed class StoreSearch
             answers.Select(answer => answer.Failure).OfType<StoreException>().FirstOrDefault());
     }
 
+    /// <summary>Why no home was found; null if all services have answered, and none has a row.</summary>
+    public Exception? ExplainMissingHome()
+    {
+        if (Newest(_rows) is not var (service, row))
+        {
+            return Failure;
+        }
+
+        var cause = Failure is null ? "" : " " + Failure.Message.TrimEnd();
+        return new TableStoreException(
+            $"'{service}' holds acceptor {row.Acceptor} of store {row.StoreId}, whose first is in none of the connections.{cause} "
+            + "Give the connections of all acceptors, or empty services for a new store. If the first account is lost permanently, "
+            + "stop all silos, and run 'synod acceptors replace 1 --at CONNECTION' with the others as --store.");
+    }
+
     /// <summary>The service that has the row of an acceptor; null if none was found.</summary>
     public StoreTables? ServiceOf(StoreRow store, int acceptor) =>
         _rows.FirstOrDefault(one => one.Row.Acceptor == acceptor && one.Row.IsOfStore(store)).Service;
 
     /// <summary>True if there is a connection for each of the store's first acceptors, and no row contradicts their order.</summary>
     public bool IsInOrder(StoreRow store) => Services.Count == store.Acceptors
-        && Services.Index().All(one => AcceptorsIn(one.Item).ToArray() is var found && (found is [] || found.Contains(one.Index + 1)));
+        && Services.Index().All(one => !AcceptorsIn(one.Item).Any() || AcceptorsIn(one.Item).Contains(one.Index + 1));
 
     /// <summary>Makes a service the home of a store whose home is lost, with the newest copy of the plan. No service may run.</summary>
     /// <param name="home">The new home.</param>
@@ -77,11 +86,19 @@ internal sealed class StoreSearch
 
         // The old home may only be unreachable, or missing from the connections. A second home would give the store two plans.
         var inHome = set.Where(place => place.Number == 1 || (place.At.Length == 0 && place.Number > row.Acceptors)).ToArray();
-        TableStoreException.ThrowIf(inHome.Length == 0 || inHome.Any(place => place.Number == lost) ? null
-            : $"None of the connections leads to the store's home, the account of acceptor {inHome[0].Number}. Give that one too.");
+        if (inHome.Length > 0 && !inHome.Any(place => place.Number == lost))
+        {
+            throw new TableStoreException(
+                $"None of the connections leads to the store's home, the account of acceptor {inHome[0].Number}. Give that one too.");
+        }
+
         var found = set.Count(place => ServiceOf(row, place.Number) is not null);
-        TableStoreException.ThrowIf(2 * found > set.Count ? null
-            : $"The connections lead to {found} of the store's {set.Count} acceptors. Give those of all that are left.");
+        if (2 * found <= set.Count)
+        {
+            throw new TableStoreException(
+                $"The connections lead to {found} of the store's {set.Count} acceptors. Give those of all that are left.");
+        }
+
         await home.CreateAsync(row.With(row.PlanOrFirst) with { Acceptor = 0, Complete = true }, cancellationToken);
     }
 

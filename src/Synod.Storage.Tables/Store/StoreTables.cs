@@ -93,9 +93,13 @@ internal sealed class StoreTables
     {
         try
         {
-            return await StoreRow.ReadAsync(Store, number, cancellationToken) is not { } row || !row.IsOfStore(store)
-                ? $"'{this}' does not hold it."
-                : await Votes.ExistsAsync(cancellationToken) ? null
+            if (await StoreRow.ReadAsync(Store, number, cancellationToken) is not { } row || !row.IsOfStore(store))
+            {
+                return $"'{this}' does not hold it.";
+            }
+
+            return await Votes.ExistsAsync(cancellationToken)
+                ? null
                 : $"The store {Votes.Where}: the table does not exist; its data is lost unless it is restored.";
         }
         catch (Exception error) when (error is StoreException or FormatException)

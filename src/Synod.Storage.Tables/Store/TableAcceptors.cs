@@ -152,7 +152,11 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
             throw new StoreException(why);
         }
 
-        await (erase?.Invoke(tables.Votes.Of(_row.ServiceId, retired.Number)) ?? Task.CompletedTask);
+        if (erase is not null)
+        {
+            await erase(tables.Votes.Of(_row.ServiceId, retired.Number));
+        }
+
         return true;
     }
 
@@ -217,9 +221,14 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
             return _search.Services.FirstOrDefault(given => given.ToString() == named.ToString()) ?? named;
         }
 
+        if (place.Number > _row.Acceptors)
+        {
+            return _home;
+        }
+
         // An original acceptor is found by its position among the connections if they are in order, and otherwise by its row.
-        return place.Number > _row.Acceptors ? _home
-            : _search.IsInOrder(_row) ? _search.Services[place.Number - 1]
+        return _search.IsInOrder(_row)
+            ? _search.Services[place.Number - 1]
             : _search.ServiceOf(_row, place.Number) ?? _search.Blank ?? _home;
     }
 }
