@@ -1,13 +1,9 @@
-using Synod.Consensus;
-using Synod.Orleans;
-
 namespace Synod.Silo;
 
 /// <summary>Tells a silo that has not started whether the cluster serves without it, so that it has time for a rehearsal.</summary>
 internal static class ServingSilos
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan AcceptorTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan WatchPeriod = TimeSpan.FromSeconds(1);
 
     // By so much a sign of life may be late.
@@ -15,11 +11,11 @@ internal static class ServingSilos
 
     /// <summary>True if another silo is active, and on nodes a majority is. False if that cannot be found out now.</summary>
     /// <param name="silo">The silo's services.</param>
-    public static Task<bool> CanWaitAsync(IServiceProvider silo, SiloStore store, CancellationToken cancellationToken) =>
-        TryAsync(OpenAndAskAsync(silo, store, cancellationToken), cancellationToken);
+    public static Task<bool> CanWaitAsync(IServiceProvider silo, IClusterKind kind, CancellationToken cancellationToken) =>
+        TryAsync(OpenAndAskAsync(silo, kind, cancellationToken), cancellationToken);
 
     /// <summary>After <see cref="CanWaitAsync"/>, asks again each second. It ends when the cluster no longer serves.</summary>
-    public static async Task UntilNeededAsync(IServiceProvider silo, SiloStore store, CancellationToken cancellationToken)
+    public static async Task UntilNeededAsync(IServiceProvider silo, IClusterKind kind, CancellationToken cancellationToken)
     {
         // One miss may be a slow answer: the rehearsal keeps this process busy.
         using var timer = new PeriodicTimer(WatchPeriod);
@@ -27,7 +23,7 @@ internal static class ServingSilos
         while (misses < 2)
         {
             await timer.WaitForNextTickAsync(cancellationToken);
-            misses = await TryAsync(AskAsync(silo, store, cancellationToken), cancellationToken) ? 0 : misses + 1;
+            misses = await TryAsync(AskAsync(silo, kind, cancellationToken), cancellationToken) ? 0 : misses + 1;
         }
     }
 
@@ -50,30 +46,17 @@ internal static class ServingSilos
         }
     }
 
-    private static async Task<bool> OpenAndAskAsync(IServiceProvider silo, SiloStore store, CancellationToken cancellationToken)
+    private static async Task<bool> OpenAndAskAsync(IServiceProvider silo, IClusterKind kind, CancellationToken cancellationToken)
     {
         await silo.GetRequiredService<IMembershipTable>().InitializeMembershipTableAsync(tryInitTableVersion: true, cancellationToken);
-        return await AskAsync(silo, store, cancellationToken);
+        return await AskAsync(silo, kind, cancellationToken);
     }
 
-    private static async Task<bool> AskAsync(IServiceProvider silo, SiloStore store, CancellationToken cancellationToken)
+    private static async Task<bool> AskAsync(IServiceProvider silo, IClusterKind kind, CancellationToken cancellationToken)
     {
         var table = await silo.GetRequiredService<IMembershipTable>().ReadAllAsync(cancellationToken);
         var here = silo.GetRequiredService<ILocalSiloDetails>().SiloAddress;
         var others = Count(table.Members.Select(row => row.Item1), here, DateTime.UtcNow);
-        if (store is not NodeSiloStore)
-        {
-            return others > 0;
-        }
-
-        var majority = Quorum.Majority(store.Acceptors.Plan.Acceptors.Count);
-        if (others < majority)
-        {
-            return false;
-        }
-
-        // A node may have crashed since its last sign of life. One of the acceptors that answer is this node's.
-        var copies = await new AcceptorCheck(store.Acceptors, AcceptorTimeout, TimeProvider.System).ReadAsync(cancellationToken);
-        return copies.Acceptors.Count(acceptor => acceptor.Problem is null) > majority;
+        return await kind.ServesWithAsync(others, cancellationToken);
     }
 }

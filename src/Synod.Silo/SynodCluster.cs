@@ -1,9 +1,7 @@
 using System.Net;
-using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using Synod.Grains;
 using Synod.Orleans;
-using Synod.Orleans.AzureTables;
 
 namespace Synod.Silo;
 
@@ -11,15 +9,15 @@ namespace Synod.Silo;
 internal static class SynodCluster
 {
     public static void AddSynod(
-        this ISiloBuilder silo, SiloOptions options, SiloStore store, AccessControl access, CertificateFile? certificate)
+        this ISiloBuilder silo, SiloOptions options, IClusterKind kind, AccessControl access, CertificateFile? certificate)
     {
         var clock = new SteadyTime();
-        Join(silo, options, store, clock);
+        Join(silo, options, kind, clock);
         silo.CloseSilentConnections();
         silo.ReportLoadSeldom();
         if (options.HasSiloTls)
         {
-            silo.UseTlsBetweenSilos(store.Signer);
+            silo.UseTlsBetweenSilos(kind.Store.Signer);
         }
 
         if (options.HasGatewayTls)
@@ -30,10 +28,9 @@ internal static class SynodCluster
         silo.Configure<ClusterOptions>(cluster =>
         {
             cluster.ClusterId = options.ClusterId;
-            cluster.ServiceId = ServiceIdOf(store);
+            cluster.ServiceId = kind.ServiceId;
         });
-        silo.Configure<global::Orleans.Configuration.SiloOptions>(
-            named => named.SiloName = SiloName.New(options.HasSiloTls, (store as NodeSiloStore)?.Machines.Description.Id));
+        silo.Configure<global::Orleans.Configuration.SiloOptions>(named => named.SiloName = SiloName.New(options.HasSiloTls, kind.NodeId));
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, UnlikeSilos>();
         WatchdogLog.AddTo(silo.Services);
         silo.Configure<SynodSiloOptions>(ledger => (ledger.Witnesses, ledger.WarnAt) = (options.Witnesses, options.WarnAt));
@@ -61,11 +58,8 @@ internal static class SynodCluster
             membership.IAmAliveTablePublishTimeout = LivenessPeriod.Own;
         });
 
-        silo.AddSynodLedger(store, access).UseShardOptions(_ => options.ToShardOptions()).DedicateToSynod();
+        silo.AddSynodLedger(kind.Store, access).UseShardOptions(_ => options.ToShardOptions()).DedicateToSynod();
     }
-
-    /// <summary>The service id, which client apps name too. Only on tables is it a choice.</summary>
-    public static string ServiceIdOf(SiloStore store) => (store as TablesSiloStore)?.Tables.ServiceId ?? ServiceIds.Default;
 
     /// <summary>The address on which the silo listens.</summary>
     public static IPAddress ListeningAddress(SiloOptions options) =>
@@ -75,7 +69,7 @@ internal static class SynodCluster
 
     private static TimeSpan ProbeTimeoutOf(SiloOptions options) => FailoverLimit.Scale(options.FailoverAfter, seconds: 2);
 
-    private static void Join(ISiloBuilder silo, SiloOptions options, SiloStore store, TimeProvider clock)
+    private static void Join(ISiloBuilder silo, SiloOptions options, IClusterKind kind, TimeProvider clock)
     {
         if (options.IsAlone)
         {
@@ -83,21 +77,7 @@ internal static class SynodCluster
             return;
         }
 
-        if (store is NodeSiloStore { Machines: var machines })
-        {
-            UseDecidedMembership(silo, machines, ProbeTimeoutOf(options), clock);
-        }
-        else
-        {
-            silo.UseAzureStorageClustering(members =>
-            {
-                members.TableServiceClient = TableServices.Connect(options.Cluster ?? ((TablesSiloStore)store).Tables.Home);
-                members.TableName = "SynodMembers";
-            });
-            silo.ReadShardsBeforeReplacing();
-            LivenessPeriod.AddTo(silo.Services);
-        }
-
+        kind.UseMembership(silo, ProbeTimeoutOf(options), clock);
         if (options.Advertise is { } address)
         {
             silo.ConfigureEndpoints(address, options.AdvertisedPort ?? options.SiloPort, options.GatewayPort);
@@ -111,23 +91,6 @@ internal static class SynodCluster
         {
             silo.ConfigureEndpoints(options.SiloPort, options.GatewayPort);
         }
-    }
-
-    private static void UseDecidedMembership(ISiloBuilder silo, NodeStore machines, TimeSpan probeTimeout, TimeProvider clock)
-    {
-        silo.Services.AddSingleton<IMembershipTable>(services => new DecidedMembership(
-            machines.Acceptors.TextOf(ReplicatedValue.Silos), machines.ExchangeSignsOfLifeAsync,
-            services.GetRequiredService<ILocalSiloDetails>().SiloAddress, machines.Description.Id,
-            services.GetRequiredService<IOptions<ClusterMembershipOptions>>().Value, clock,
-            services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
-        silo.Configure<ClusterMembershipOptions>(membership =>
-        {
-            // A silo repeats its suspicion with each failed probe. One that outlived a cut link would count against a sound silo.
-            membership.DeathVoteExpirationTimeout = 3 * probeTimeout;
-
-            // Every change writes all rows.
-            membership.DefunctSiloExpiration = TimeSpan.FromHours(1);
-        });
     }
 
     // Orleans' timers wait for a time of day, and so would sleep through a step back of the wall clock.

@@ -4,7 +4,6 @@ using Orleans.Serialization;
 using Synod.Gateway;
 using Synod.Grains;
 using Synod.Orleans;
-using Synod.Orleans.AzureTables;
 using Synod.Storage.Sqlite;
 
 namespace Synod.Silo;
@@ -17,9 +16,6 @@ namespace Synod.Silo;
 public sealed class SynodSilo : IAsyncDisposable
 {
     private const string Name = "synod-silo";
-
-    // A flush of this node's votes blocks a thread. The pool adds one only after half a second, which is the time of a failover.
-    private const int MinThreadsOfMachine = 8;
 
     // The share of a stop that open requests may take. The rest is for the shards, and for leaving the cluster.
     private static readonly TimeSpan MaxDrain = SiloCommand.MaxStop * 0.8;
@@ -92,21 +88,22 @@ public sealed class SynodSilo : IAsyncDisposable
             RequireFree(SynodCluster.ListeningAddress(options), options.SiloPort);
             RequireFree(SynodCluster.ListeningAddress(options), options.GatewayPort);
             var host = new GatewayHost(options, options.Urls, output, options.HasGatewayTls);
-            store = machine is null
-                ? await OpenTablesAsync(options, cancellationToken)
-                : await OpenMachineAsync(machine, host, output, cancellationToken);
+            var kind = machine is null
+                ? await TableCluster.OpenAsync(options, cancellationToken)
+                : await NodeCluster.OpenAsync(machine, host, output, cancellationToken);
+            store = kind.Store;
             await host.OpenAccessAsync(store.Keys!, store.Signer, cancellationToken);
-            var orleans = BuildSilo(options, store, host.Access, host.Certificate);
+            var orleans = BuildSilo(options, kind, host.Access, host.Certificate);
             if (ownsProcess && !options.IsAlone)
             {
-                await RehearseAsync(orleans.Services, store, host, output, cancellationToken);
+                await RehearseAsync(orleans.Services, kind, host, output, cancellationToken);
             }
 
             silo = new SynodSilo(options, orleans, store, indexLock, host, output);
             LifetimeOf(silo._silo).ApplicationStopping.Register(onStopping);
             await silo._gateway.StartAsync(cancellationToken);
             await silo._silo.StartAsync(cancellationToken);
-            await silo.ReportAsync(options);
+            await silo.ReportAsync(options, kind);
             return silo;
         }
         catch (Exception e)
@@ -159,34 +156,12 @@ public sealed class SynodSilo : IAsyncDisposable
 
     private static bool HasGatewayTls(SiloOptions options) => options.HasGatewayTls || options.Certificate is not null;
 
-    private static async Task<SiloStore> OpenTablesAsync(SiloOptions options, CancellationToken cancellationToken) =>
-        await TablesSiloStore.OpenAsync(
-            new TablesLocation(options.Stores, options.Key)
-            {
-                ServiceId = options.ServiceId,
-                OwnsIndex = options.HasExclusiveIndex,
-                IndexBlobs = options.IndexBlobs,
-                IndexCacheMib = options.IndexCacheMib,
-            },
-            new SynodSiloOptions { Data = options.Data, Acceptors = options.Acceptors, Origin = options.Origin }, options.SiloPort,
-            cancellationToken);
-
-    private static async Task<SiloStore> OpenMachineAsync(
-        NodeLocation machine, GatewayHost host, TextWriter output, CancellationToken cancellationToken)
-    {
-        ThreadPool.GetMinThreads(out var workers, out var completions);
-        ThreadPool.SetMinThreads(Math.Max(workers, MinThreadsOfMachine), completions);
-        var waiting = new WaitingGateway(output);
-        await using var server = await waiting.ListenAsync(host.Urls, host.Certificate);
-        return await NodeSiloStore.OpenAsync(machine, waiting.Report, cancellationToken);
-    }
-
     // Before the gateway is built, since metrics and traces are collected from then on.
     private static async Task RehearseAsync(
-        IServiceProvider silo, SiloStore store, GatewayHost host, TextWriter output, CancellationToken cancellationToken)
+        IServiceProvider silo, IClusterKind kind, GatewayHost host, TextWriter output, CancellationToken cancellationToken)
     {
         ScratchStore.DeleteAbandoned(Path.GetTempPath());
-        if (!await ServingSilos.CanWaitAsync(silo, store, cancellationToken))
+        if (!await ServingSilos.CanWaitAsync(silo, kind, cancellationToken))
         {
             return;
         }
@@ -196,8 +171,8 @@ public sealed class SynodSilo : IAsyncDisposable
         await using var server = await waiting.ListenAsync(host.Urls, host.Certificate);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var rehearsal = Rehearsal.FindProblemAsync(
-            Path.GetTempPath(), onNodes: store is NodeSiloStore, silo.GetRequiredService<Serializer>(), end.Token);
-        var needed = ServingSilos.UntilNeededAsync(silo, store, end.Token);
+            Path.GetTempPath(), onNodes: kind.NodeId is not null, silo.GetRequiredService<Serializer>(), end.Token);
+        var needed = ServingSilos.UntilNeededAsync(silo, kind, end.Token);
         await Task.WhenAny(rehearsal, needed);
         await end.CancelAsync();
         await Task.WhenAll(rehearsal, needed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -214,14 +189,14 @@ public sealed class SynodSilo : IAsyncDisposable
         }
     }
 
-    private static IHost BuildSilo(SiloOptions options, SiloStore store, AccessControl access, CertificateFile? certificate)
+    private static IHost BuildSilo(SiloOptions options, IClusterKind kind, AccessControl access, CertificateFile? certificate)
     {
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         LogToConsole(builder, options);
         var isTraced = builder.ExportTelemetry(Name, hasTraces: false);
         builder.UseOrleans(silo =>
         {
-            silo.AddSynod(options, store, access, certificate);
+            silo.AddSynod(options, kind, access, certificate);
             silo.AddApiGrain(_ => new GatewayPipeline());
             if (isTraced)
             {
@@ -272,17 +247,7 @@ public sealed class SynodSilo : IAsyncDisposable
         }
     }
 
-    private static string PlaceOf(TablesSiloStore store) =>
-        $"Data in {store.Place}, {StartReport.Count(store.Tables.Acceptors.Count, "acceptor")}, origin {store.Origin}, "
-        + $"index in {store.IndexPath}";
-
-    private static string PlaceOf(NodeStore store) =>
-        $"Data on {string.Join(", ", store.Acceptors.Plan.Acceptors.Select(place => place.At))}, origin {store.Origin}; this node has "
-        + (store.Acceptors.Plan.Find(store.Description.Place) is { Number: var number }
-            && store.Acceptors.LossProblem(number) is null ? $"acceptor {number}" : "no acceptor")
-        + $", in {store.Root}";
-
-    private async Task ReportAsync(SiloOptions options)
+    private async Task ReportAsync(SiloOptions options, IClusterKind kind)
     {
         foreach (var warning in _store.Warnings)
         {
@@ -291,8 +256,8 @@ public sealed class SynodSilo : IAsyncDisposable
 
         await _output.WriteLineAsync(
             $"Silo on port {options.SiloPort}, client gateway on port {options.GatewayPort}, cluster {options.ClusterId}, "
-            + $"service {SynodCluster.ServiceIdOf(_store)}");
-        await _output.WriteLineAsync(_store is NodeSiloStore machine ? PlaceOf(machine.Machines) : PlaceOf((TablesSiloStore)_store));
+            + $"service {kind.ServiceId}");
+        await _output.WriteLineAsync(kind.Describe());
         await StartReport.ListeningAsync(_output, Addresses, options);
 
         // The gateway for client apps serves the whole API too.

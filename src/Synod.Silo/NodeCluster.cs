@@ -1,0 +1,67 @@
+using Microsoft.Extensions.Options;
+using Orleans.Configuration;
+using Synod.Consensus;
+using Synod.Orleans;
+
+namespace Synod.Silo;
+
+/// <summary>Silos that are nodes: each has an acceptor on its disk, and they decide the list of silos.</summary>
+internal sealed class NodeCluster(NodeSiloStore store) : IClusterKind
+{
+    // A flush of this node's votes blocks a thread. The pool adds one only after half a second, which is the time of a failover.
+    private const int MinThreadsOfMachine = 8;
+
+    private static readonly TimeSpan AcceptorTimeout = TimeSpan.FromSeconds(1);
+
+    public SiloStore Store => store;
+
+    public string ServiceId => ServiceIds.Default;
+
+    public string NodeId => store.Machines.Description.Id;
+
+    public static async Task<IClusterKind> OpenAsync(
+        NodeLocation machine, GatewayHost host, TextWriter output, CancellationToken cancellationToken)
+    {
+        ThreadPool.GetMinThreads(out var workers, out var completions);
+        ThreadPool.SetMinThreads(Math.Max(workers, MinThreadsOfMachine), completions);
+        var waiting = new WaitingGateway(output);
+        await using var server = await waiting.ListenAsync(host.Urls, host.Certificate);
+        return new NodeCluster(await NodeSiloStore.OpenAsync(machine, waiting.Report, cancellationToken));
+    }
+
+    public string Describe() =>
+        $"Data on {string.Join(", ", store.Acceptors.Plan.Acceptors.Select(place => place.At))}, origin {store.Origin}; this node has "
+        + (store.Acceptors.Plan.Find(store.Machines.Description.Place) is { Number: var number }
+            && store.Acceptors.LossProblem(number) is null ? $"acceptor {number}" : "no acceptor")
+        + $", in {store.Machines.Root}";
+
+    public void UseMembership(ISiloBuilder silo, TimeSpan probeTimeout, TimeProvider clock)
+    {
+        silo.Services.AddSingleton<IMembershipTable>(services => new DecidedMembership(
+            store.Machines.Acceptors.TextOf(ReplicatedValue.Silos), store.Machines.ExchangeSignsOfLifeAsync,
+            services.GetRequiredService<ILocalSiloDetails>().SiloAddress, NodeId,
+            services.GetRequiredService<IOptions<ClusterMembershipOptions>>().Value, clock,
+            services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
+        silo.Configure<ClusterMembershipOptions>(membership =>
+        {
+            // A silo repeats its suspicion with each failed probe. One that outlived a cut link would count against a sound silo.
+            membership.DeathVoteExpirationTimeout = 3 * probeTimeout;
+
+            // Every change writes all rows.
+            membership.DefunctSiloExpiration = TimeSpan.FromHours(1);
+        });
+    }
+
+    public async Task<bool> ServesWithAsync(int others, CancellationToken cancellationToken)
+    {
+        var majority = Quorum.Majority(store.Acceptors.Plan.Acceptors.Count);
+        if (others < majority)
+        {
+            return false;
+        }
+
+        // A node may have crashed since its last sign of life. One of the acceptors that answer is this node's.
+        var copies = await new AcceptorCheck(store.Acceptors, AcceptorTimeout, TimeProvider.System).ReadAsync(cancellationToken);
+        return copies.Acceptors.Count(acceptor => acceptor.Problem is null) > majority;
+    }
+}
