@@ -66,7 +66,7 @@ internal sealed class LineTable(LineFiles files, HeadTable heads, uint epoch) : 
     /// <summary>Commits the staged lines. No thread may read meanwhile.</summary>
     public void CountStaged()
     {
-        _staged.Count();
+        _staged.Commit();
         heads.SkipPointers.SetAll(_stagedPointers);
         heads.EndOfEntries = _endOfEntries;
         files.Count(_written);

@@ -35,7 +35,7 @@ internal sealed class StagedHeads(HeadTable heads)
     }
 
     /// <summary>Copies the heads into the table. No thread may read it meanwhile.</summary>
-    public void Count()
+    public void Commit()
     {
         heads.Grow(_end);
         for (var copy = 0; copy < _count; copy++)

@@ -30,7 +30,7 @@ public class HeadTableTests
                 continue;
             }
 
-            staged.Count();
+            staged.Commit();
             foreach (var (place, head) in changed)
             {
                 model[place] = head;
