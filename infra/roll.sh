@@ -10,6 +10,7 @@ pause_seconds=5
 # Ten minutes, for the start or the end of a replica.
 most_polls=120
 most_tries=4
+polls_between_notices=12
 
 fail() {
   echo "roll.sh: $*" >&2
@@ -56,13 +57,24 @@ ask() {
   azure "$@"
 }
 
-# wait_until MESSAGE COMMAND...
+# fail_with_logs NUMBERS MESSAGE. Log Analytics may lack the lines of a new environment, and of a container that ends at its start.
+fail_with_logs() {
+  for failed in $1; do
+    for type in system console; do
+      echo "The end of the $type log of silo-$failed:"
+      if try_azure containerapp logs show --name "silo-$failed" --type "$type" --tail 30; then printf '%s\n' "$answer"; fi
+    done
+  done >&2
+  fail "$2"
+}
+
+# wait_until MESSAGE COMMAND N [ARGUMENT...]
 wait_until() {
   message=$1 polls=0
   shift
   until "$@"; do
     polls=$((polls + 1))
-    [ "$polls" -lt "$most_polls" ] || fail "$message"
+    [ "$polls" -lt "$most_polls" ] || fail_with_logs "$2" "$message"
     sleep "$pause_seconds"
   done
 }
@@ -70,13 +82,16 @@ wait_until() {
 # run_job NAME [OPTION...]: true if the job succeeds. Its own time-out ends the wait.
 run_job() {
   azure containerapp job start --name "$@" --query name
-  execution=$answer
+  execution=$answer polls=0
   while sleep "$pause_seconds"; do
     ask containerapp job execution show --name "$1" --job-execution-name "$execution" --query properties.status
     case $answer in
       Succeeded) return 0 ;;
       Failed | Stopped | Degraded) break ;;
     esac
+    polls=$((polls + 1))
+    [ $((polls % polls_between_notices)) -ne 0 ] || echo "The job $1 has not ended yet. To read a silo's log:" \
+      "az containerapp logs show -g $AZURE_RESOURCE_GROUP -n silo-N"
   done
   return 1
 }
@@ -87,6 +102,7 @@ are() {
   for asked in $3; do servers="${servers:+$servers,}https://silo-$asked.$domain"; done
   [ -n "$servers" ] || return 0
   [ "$1" = ready ] || whole=', "--whole"'
+  echo "Waiting up to $2 s for /health/$1 of $servers"
 
   # In a file, since az takes the dashes of --args for options of its own.
   cat >"$job_file" <<END || fail "$job_file cannot be written."
@@ -131,6 +147,7 @@ deploy() {
     revisionSuffix="$suffix" \
     image="$SERVICE_JOBS_IMAGE_NAME" \
     siloCpus="${SYNOD_SILO_CPUS:-1}" \
+    failoverAfter="$failover" \
     indexBlobs="${SYNOD_INDEX_BLOBS-}" \
     indexStorage="${SYNOD_INDEX_STORAGE-}" \
     origin="${SYNOD_ORIGIN-}" \
@@ -168,8 +185,9 @@ start() {
   while sleep "$pause_seconds" && kill -0 $! 2>/dev/null; do
     (most_tries=1 && deactivate_old "$1") 2>/dev/null || true
   done
-  wait $!
-  wait_until "silo-$1 does not start. See its log." runs_alone "$1"
+  wait $! || fail_with_logs "$1" "silo-$1 was not deployed."
+  echo "Waiting until silo-$1 opens its port"
+  wait_until "silo-$1 does not start." runs_alone "$1"
 }
 
 clear_index() {
@@ -186,9 +204,10 @@ clear_index() {
   run_job clear-index || fail "The index of silo-$1 was not deleted. See the log of the job clear-index."
 }
 
+# require_whole NUMBERS: all silos must be whole. These have just started.
 require_whole() {
-  echo "Waiting until all silos are whole"
-  are whole "$patience" "$all" || fail "The silos are not whole after $patience s, so no further one is stopped. 'synod status' says why."
+  are whole "$patience" "$all" ||
+    fail_with_logs "$1" "The silos are not whole after $patience s, so no further one is stopped. 'synod status' says why."
 }
 
 # replace N ready|whole: the second argument is required of the other silos.
@@ -200,9 +219,9 @@ replace() {
   [ -z "$rebuild" ] || clear_index "$1"
   start "$1"
   if $force; then
-    are ready "$patience" "$1" || fail "silo-$1 is not ready after $patience s. See its log."
+    are ready "$patience" "$1" || fail_with_logs "$1" "silo-$1 is not ready after $patience s."
   else
-    require_whole
+    require_whole "$1"
   fi
 }
 
@@ -243,9 +262,11 @@ if [ -z "${SERVICE_JOBS_IMAGE_NAME-}" ]; then
   [ -n "${SERVICE_JOBS_IMAGE_NAME-}" ] || fail "This azd environment has no image yet. Run 'azd deploy'."
 fi
 
-count=${SYNOD_SILO_COUNT:-3} patience=${SYNOD_ROLL_WAIT:-7200}
+count=${SYNOD_SILO_COUNT:-3} patience=${SYNOD_ROLL_WAIT:-7200} failover=${SYNOD_FAILOVER_AFTER:-0.5}
 require_number SYNOD_SILO_COUNT "$count" 1 100
 require_number SYNOD_ROLL_WAIT "$patience" 1 86400
+printf '%s\n' "$failover" | grep -Eqx '0\.[1-9][0-9]*|[1-4](\.[0-9]+)?|5(\.0+)?' ||
+  fail "SYNOD_FAILOVER_AFTER is a number of seconds from 0.1 to 5, which '$failover' is not."
 all=$(seq 0 $((count - 1)))
 suffix=r$(date -u +%Y%m%d%H%M%S)-$$
 
@@ -284,7 +305,7 @@ elif [ -n "$rebuild" ]; then
 elif $together || [ -z "$present" ]; then
   for n in $present; do stop "$n"; done
   for n in $all; do start "$n"; done
-  require_whole
+  require_whole "$all"
 else
   for n in $missing; do start "$n"; done
   roll "$present"

@@ -22,6 +22,9 @@ param indexStorage string
 @maxValue(4)
 param siloCpus int
 
+@description('The seconds without a heartbeat after which other silos take over the shards of a silo: 0.1 to 5.')
+param failoverAfter string = '0.5'
+
 @description('What the names of all checkpoints begin with; empty for a name made of the store\'s id.')
 param origin string
 
@@ -168,7 +171,7 @@ resource silo 'Microsoft.App/containerApps@2025-01-01' = {
             { name: 'SYNOD_SILO_TLS', value: 'false' }
             { name: 'SYNOD_GATEWAY_TLS', value: 'false' }
             { name: 'SYNOD_ALONE', value: 'false' }
-            { name: 'SYNOD_FAILOVER_AFTER', value: '0.5' }
+            { name: 'SYNOD_FAILOVER_AFTER', value: failoverAfter }
             { name: 'SYNOD_PRIVATE_WEBHOOKS', value: 'false' }
             { name: 'SYNOD_FIRST_KEY', value: firstKey }
             { name: 'SYNOD_ISSUER', value: issuer }

@@ -133,6 +133,8 @@ internal abstract class ContainerApps : IAsyncDisposable
                 return [];
             case "az containerapp replica list":
                 return await LookAtReplicaAsync(Named()) ? ["replica"] : [];
+            case "az containerapp logs show":
+                return [$"A {Option("--type")} line of {Option("--name")}"];
             case "az deployment group validate":
                 return [];
             case "az deployment group create" when Option("--name") == "clear-index":

@@ -37,6 +37,30 @@ public sealed class RollScriptTests
     }
 
     [FactIf(Has.Linux)]
+    public async Task A_wait_is_announced_and_its_failure_shows_the_logs_that_can_be_read()
+    {
+        await using var apps = new Apps { Fails = line => line.Contains("--type system", StringComparison.Ordinal) };
+        apps.Settings["SYNOD_SILO_COUNT"] = "1";
+
+        var (_, output, error) = await apps.TryRollAsync("broken");
+
+        Assert.Contains("Waiting up to 7200 s for /health/whole of https://silo-0.apps.test", output, StringComparison.Ordinal);
+        Assert.Contains("A console line of silo-0\nroll.sh: The silos are not whole", error, StringComparison.Ordinal);
+    }
+
+    [FactIf(Has.Linux)]
+    public async Task The_failover_timeout_is_checked_and_reaches_the_template()
+    {
+        await using var apps = new Apps();
+        (apps.Settings["SYNOD_SILO_COUNT"], apps.Settings["SYNOD_FAILOVER_AFTER"]) = ("1", "5.5");
+        await apps.AssertFailsAsync("from 0.1 to 5, which '5.5' is not", "", "new");
+
+        apps.Settings["SYNOD_FAILOVER_AFTER"] = "1.5";
+        apps.Fails = line => line.Split(' ') is ["az", "deployment", ..] words && !words.Contains("failoverAfter=1.5");
+        await apps.RollAsync("new");
+    }
+
+    [FactIf(Has.Linux)]
     public async Task A_silo_that_is_down_is_replaced_first_and_two_need_force()
     {
         await using var apps = await Apps.DeployAsync();
