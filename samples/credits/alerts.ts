@@ -16,7 +16,7 @@ export async function subscribe(books: Ledger, id: string, url: string): Promise
 
 /** Calls `warn` when a wallet falls below the limit. After any answer but 2xx, the ledger sends the event again. */
 export function receiver(secret: string, warn: (customer: string, balance: bigint) => void): RequestListener {
-  // An event may come twice. An application keeps these ids in its database.
+  // An event may come twice. An application keeps these keys in its database, apart for each webhook.
   const handled = new Set<string>();
 
   async function receive(request: IncomingMessage): Promise<number> {
@@ -25,14 +25,16 @@ export function receiver(secret: string, warn: (customer: string, balance: bigin
     }
 
     const event = await verifyWebhook(await buffer(request), request.headers, secret);
-    for (const { account, before, balance } of handled.has(event.id) ? [] : event.data.balances ?? []) {
+    // Ids repeat across ledgers.
+    const key = `${event.source}#${event.id}`;
+    for (const { account, before, balance } of handled.has(key) ? [] : event.data.balances ?? []) {
       // The way back above the limit is an event too.
       if (account.startsWith(WALLETS) && before >= LOW && balance < LOW) {
         warn(account.slice(WALLETS.length), balance);
       }
     }
 
-    handled.add(event.id);
+    handled.add(key);
     return 204;
   }
 

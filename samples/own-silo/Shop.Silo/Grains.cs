@@ -37,8 +37,8 @@ public sealed class Inbox([PersistentState("inbox")] IPersistentState<Dictionary
 {
     public Task OnEventAsync(LedgerEvent happened)
     {
-        // An event that comes again has the same id, and changes nothing.
-        messages.State[happened.Id] = $"{happened.Type} {happened.Subject}";
+        // An event that comes again has the same source and id, and changes nothing.
+        messages.State[$"{happened.Source}#{happened.Id}"] = $"{happened.Type} {happened.Subject}";
         return messages.WriteStateAsync();
     }
 

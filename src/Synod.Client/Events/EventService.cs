@@ -1,3 +1,4 @@
+using System.Data;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -69,14 +70,13 @@ internal sealed partial class EventService(EventSubscription subscription, IServ
     private async Task FollowAsync(bool isRetry, Action<string> handled, CancellationToken stop)
     {
         var (ledger, options) = (subscription.Ledger, subscription.Options);
-        string? position = null;
         _step = Step.ReadingPosition;
-        await CallAsync(async handler => position = await handler.ReadPositionAsync(ledger, stop));
+        var position = await ReadPositionAsync(stop);
 
         _step = Step.Watching;
         await using var scope = services.CreateAsyncScope();
         var client = scope.ServiceProvider.GetRequiredService<ISynodClient>();
-        if (isRetry && !_isLost && (_unfinished is null || _unfinished.Cursor == position))
+        if (isRetry && !_isLost && (_unfinished is null || _unfinished.PreviousCursor != position))
         {
             // No event may come for a long time, so the ledger is asked whether it is back.
             await client.ReadLedgerAsync(ledger, stop);
@@ -84,15 +84,47 @@ internal sealed partial class EventService(EventSubscription subscription, IServ
             subscription.ReportHealthy();
         }
 
+        var previous = position;
         await foreach (var happened in client.WatchAsync(ledger, position, options.Prefix, options.Types, stop))
         {
             stop.ThrowIfCancellationRequested();
-            (_step, _unfinished) = (Step.Handling, happened);
-            await CallAsync(handler => handler.HandleAsync(ledger, happened, stop));
-            (_step, _unfinished) = (Step.Watching, null);
+            (_step, _unfinished) = (Step.Handling, happened with { PreviousCursor = previous });
+            var isOvertaken = !await TryHandleAsync(_unfinished, position, stop);
+            (_step, _unfinished, previous) = (Step.Watching, null, happened.Cursor);
             handled(happened.Id);
             subscription.ReportHealthy();
+            if (isOvertaken)
+            {
+                return;
+            }
         }
+    }
+
+    // False if another instance has moved the position. A conflict without such a move is a failure, since it would recur forever.
+    private async Task<bool> TryHandleAsync(LedgerEvent happened, string? start, CancellationToken stop)
+    {
+        try
+        {
+            await CallAsync(handler => handler.HandleAsync(subscription.Ledger, happened, stop));
+            return true;
+        }
+        catch (DBConcurrencyException)
+        {
+            var stored = await ReadPositionAsync(stop);
+            if (stored == happened.PreviousCursor || stored == start)
+            {
+                throw;
+            }
+
+            return false;
+        }
+    }
+
+    private async Task<string?> ReadPositionAsync(CancellationToken stop)
+    {
+        string? position = null;
+        await CallAsync(async handler => position = await handler.ReadPositionAsync(subscription.Ledger, stop));
+        return position;
     }
 
     private async Task CallAsync(Func<ISynodEventHandler, Task> call)

@@ -3,7 +3,8 @@ namespace Synod.Client;
 /// <summary>Handles the events of a ledger: one at a time, in order, and each at least once.</summary>
 /// <remarks>
 /// Each call gets a scope of its own, so a handler can inject a database context. A handler that stores the position in the same database
-/// transaction as the event's effect applies each event exactly once.
+/// transaction as the event's effect applies each event exactly once. If instances share that database, it replaces only a position
+/// that equals <see cref="LedgerEvent.PreviousCursor"/>, and otherwise throws a <see cref="System.Data.DBConcurrencyException"/>.
 /// </remarks>
 public interface ISynodEventHandler
 {

@@ -6,7 +6,7 @@ namespace Synod.Client;
 
 /// <summary>An event of a ledger, as a CloudEvent.</summary>
 /// <param name="SpecVersion">The version of CloudEvents.</param>
-/// <param name="Id">The shard, and the entry's position in its tree. The same event always has the same id.</param>
+/// <param name="Id">The shard, and the entry's position in its tree. It never changes, and is unique only with the source.</param>
 /// <param name="Source">The ledger's path.</param>
 /// <param name="Type">The kind of event.</param>
 /// <param name="Subject">The account, or the transaction.</param>
@@ -28,6 +28,13 @@ public sealed record LedgerEvent(
     /// <summary>The receipt of the transaction. Set only in events sent to a webhook that asks for receipts.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Receipt { get; init; }
+
+    /// <summary>
+    /// For an <see cref="ISynodEventHandler"/>, the position that this event follows: the one that the handler reported, or the cursor of
+    /// its last event since then. Null for all other readers.
+    /// </summary>
+    [JsonIgnore]
+    public string? PreviousCursor { get; init; }
 }
 
 /// <summary>The types of events.</summary>

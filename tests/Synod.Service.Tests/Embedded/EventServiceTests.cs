@@ -1,3 +1,4 @@
+using System.Data;
 using System.Threading.Channels;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -119,6 +120,19 @@ public sealed class EventServiceTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_conflict_is_unhealthy_if_no_other_instance_has_moved_the_position()
+    {
+        await OpenAsync("a", "b");
+        (_database.FailsBefore, _database.Failure) = ("b", new DBConcurrencyException());
+        using var host = await StartAsync();
+
+        await _time.Waits.ReadAsync();
+
+        Assert.Equal(HealthStatus.Unhealthy, (await HealthAsync(host)).Status);
+        await host.StopAsync();
+    }
+
+    [Fact]
     public async Task A_position_that_is_none_is_unhealthy()
     {
         await OpenAsync("a");
@@ -206,6 +220,8 @@ public sealed class EventServiceTests : IAsyncLifetime
         public string? FailsBefore { get; set; }
 
         public string? FailsAfter { get; set; }
+
+        public Exception? Failure { get; set; }
     }
 
     private sealed class Handler(Database database) : ISynodEventHandler
@@ -216,7 +232,7 @@ public sealed class EventServiceTests : IAsyncLifetime
         public Task HandleAsync(LedgerName ledger, LedgerEvent happened, CancellationToken cancellationToken)
         {
             // A time-out in the handler must not be mistaken for the application's shutdown.
-            var failure = new OperationCanceledException("The database is gone.");
+            var failure = database.Failure ?? new OperationCanceledException("The database is gone.");
             if (happened.Subject == database.FailsBefore)
             {
                 throw failure;
