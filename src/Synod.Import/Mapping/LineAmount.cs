@@ -8,6 +8,9 @@ internal abstract class LineAmount
     /// <summary>The columns that it needs.</summary>
     public abstract IEnumerable<string> Columns { get; }
 
+    /// <summary>True if the line lacks a number that it needs.</summary>
+    public virtual bool IsMissingIn(LineValues line) => false;
+
     /// <summary>Reads the incoming amount in minor units, which is negative for an outgoing one.</summary>
     public abstract bool TryRead(LineValues line, Asset asset, out BigInteger change, out string problem);
 }
@@ -20,6 +23,8 @@ internal sealed class SignedAmount(string column, bool isPositiveOut, NumberText
     public override IEnumerable<string> Columns => [column];
 
     public bool IsPositiveOut => isPositiveOut;
+
+    public override bool IsMissingIn(LineValues line) => WrittenNumber.IsEmpty(line[column]);
 
     public override bool TryRead(LineValues line, Asset asset, out BigInteger change, out string problem)
     {
@@ -37,6 +42,8 @@ internal sealed class FlaggedAmount(
 
     /// <summary>True for a net amount. It is negative if a fee exceeds the amount, and then outgoing whatever the word.</summary>
     public bool IsNet { get; init; }
+
+    public override bool IsMissingIn(LineValues line) => WrittenNumber.IsEmpty(line[column]);
 
     public override bool TryRead(LineValues line, Asset asset, out BigInteger change, out string problem)
     {

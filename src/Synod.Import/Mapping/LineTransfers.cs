@@ -20,7 +20,11 @@ internal interface ILineTransfers
 /// <param name="Account">The account whose statement it is.</param>
 /// <param name="Amount">The incoming amount in minor units; negative for an outgoing one.</param>
 /// <param name="Change">The amount less the fee, which is the change of the account's balance.</param>
-internal sealed record LineMove(IReadOnlyList<Transfer> Transfers, AccountId Account, BigInteger Amount, BigInteger Change);
+internal sealed record LineMove(IReadOnlyList<Transfer> Transfers, AccountId Account, BigInteger Amount, BigInteger Change)
+{
+    /// <summary>True if the line's amount may be in a column that the mapping does not read.</summary>
+    public bool LacksAmount { get; init; } = Transfers.Count == 0;
+}
 
 /// <summary>Transfers of version 1: rules name the account that is debited and the one that is credited. Amounts have no sign.</summary>
 internal sealed class DebitAndCredit(
@@ -69,7 +73,10 @@ internal sealed record OtherSide(IReadOnlyList<ColumnCondition> When, Template? 
 internal sealed record LineFee(FeeDocument Document, LineAmount? Net, Template To)
 {
     /// <summary>The columns whose sum is the fee, or the column of the net amount.</summary>
-    public IReadOnlyList<string> Columns { get; } = [Document.Net ?? Document.Column!, .. Document.More ?? []];
+    public IReadOnlyList<string> Columns { get; } = Document.Columns();
+
+    /// <summary>The column with the currency of each of the <see cref="Columns"/> that has one.</summary>
+    public Dictionary<string, string> Currencies { get; } = Document.Currencies ?? [];
 }
 
 /// <summary>
@@ -84,7 +91,7 @@ internal sealed class StatementTransfers(
     [
         .. account.Columns,
         .. amount.Columns,
-        .. fees.SelectMany(fee => fee.To.Columns.Concat(fee.Columns)),
+        .. fees.SelectMany(fee => fee.To.Columns.Concat(fee.Columns).Concat(fee.Currencies.Values)),
         .. rules.SelectMany(r => r.When.Select(w => w.Column).Concat(r.From?.Columns ?? []).Concat(r.To?.Columns ?? [])),
     ];
 
@@ -147,15 +154,23 @@ internal sealed class StatementTransfers(
             }
         }
 
-        return new LineMove(transfers, own, change, net);
+        return new LineMove(transfers, own, change, net)
+        {
+            LacksAmount = transfers.Count == 0 || (amount.IsMissingIn(line) && fees.All(fee => fee.Net is null)),
+        };
     }
 
-    /// <summary>Reads the account whose statement it is, and the incoming amount.</summary>
+    /// <summary>Reads the account whose statement it is, and the incoming amount, which a line with a fee may omit.</summary>
     public bool TryOwnSide(LineValues line, Asset asset, out AccountId own, out BigInteger incoming, out string problem)
     {
         incoming = default;
-        return accounts.TryName(account, line, out own, out problem) && amount.TryRead(line, asset, out incoming, out problem);
+        return accounts.TryName(account, line, out own, out problem)
+            && ((amount.IsMissingIn(line) && HasFee(line)) || amount.TryRead(line, asset, out incoming, out problem));
     }
+
+    private static bool HasMoney(string cell) => cell.AsSpan().ContainsAnyInRange('1', '9');
+
+    private bool HasFee(LineValues line) => fees.SelectMany(fee => fee.Columns).Any(column => HasMoney(line[column]));
 
     private Template? OtherOf(LineValues line, BigInteger change)
     {
@@ -180,6 +195,14 @@ internal sealed class StatementTransfers(
             if (WrittenNumber.IsEmpty(line[column]))
             {
                 continue;
+            }
+
+            if (fee.Currencies.TryGetValue(column, out var currency) && HasMoney(line[column])
+                && !WrittenNumber.IsEmpty(line[currency]) && !Currencies.IsWrittenAs(asset, line[currency]))
+            {
+                problem = $"{column}: '{line[column]}' is in {line[currency]}, but the line is in {Currencies.CodeOf(asset)}: "
+                    + "move it to a line of its own";
+                return false;
             }
 
             if (!(fee.Net?.TryRead(line, asset, out part, out problem) ?? numbers.TryRead(line, column, asset, out part, out problem)))

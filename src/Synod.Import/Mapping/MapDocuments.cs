@@ -99,10 +99,13 @@ internal sealed record DirectionDocument(
 /// <summary>A fee beside the amount: in columns of its own, or the difference between the amount and a net amount.</summary>
 internal sealed record FeeDocument(
     [property: JsonRequired] string To, string? Column = null, IReadOnlyList<string>? More = null, string? Net = null,
-    bool Negative = false, string? Taken = null)
+    bool Negative = false, string? Taken = null, Dictionary<string, string>? Currencies = null)
 {
     /// <summary>The value of <see cref="Taken"/> that refuses lines with a fee.</summary>
     public const string Unknown = "unknown";
+
+    /// <summary>The columns whose sum is the fee, or the column of the net amount.</summary>
+    public IReadOnlyList<string> Columns() => [Net ?? Column!, .. More ?? []];
 }
 
 /// <summary>The account on the other side of some lines.</summary>

@@ -163,6 +163,8 @@ internal static class MapVersion2
 
     private static LineFee FeeOf(FeeDocument fee, AmountDocument2 amount, NumberText numbers) => fee switch
     {
+        { Currencies: { } named } when named.Any(pair => pair.Value is null || !fee.Columns().Contains(pair.Key)) =>
+            throw new FormatException("a fee's 'currencies' must pair its own columns with the columns of their currencies"),
         { Column: not null, Net: null, Taken: null or FeeDocument.Unknown } => new LineFee(fee, null, AccountOf(fee.To)!),
         { Column: null, More: null, Net: { } net, Negative: false, Taken: null } when amount.Column is not null =>
             new LineFee(fee, AmountOf(amount with { Column = net }, numbers, isNet: true), AccountOf(fee.To)!),

@@ -18,6 +18,17 @@ internal static class MapWarnings
             warnings.Add($"the mapping adds '{total}' to other fees: if it is their total, they are counted twice");
         }
 
+        if (map.Currency is { } currency && new ColumnName(currency).IsOfCharge
+            && !transfers.AmountColumns.Any(column => new ColumnName(column).IsOfCharge))
+        {
+            warnings.Add($"the mapping takes '{currency}' for the currency of the amounts: if it is not, suggest a new mapping");
+        }
+        else if (transfers.Fees.Any(fee => fee.Currencies.Count == 0 && new ColumnName(fee.Columns[0]).Is(ColumnRole.Fee))
+            && header.FirstOrDefault(IsCurrencyOfFee) is { } unread && !transfers.Columns.Contains(unread))
+        {
+            warnings.Add($"the mapping does not read '{unread}': if a fee can be in another currency, suggest a new mapping");
+        }
+
         foreach (var status in map.Status.Where(status => new ColumnName(status.Column).IsOtherStatus))
         {
             warnings.Add($"the mapping leaves out lines by '{status.Column}': if that is not their own status, suggest a new mapping");
@@ -36,6 +47,9 @@ internal static class MapWarnings
 
         return warnings;
     }
+
+    private static bool IsCurrencyOfFee(string column) =>
+        new ColumnName(column) is var name && name.Is(ColumnRole.Fee) && name.Is(ColumnRole.Currency);
 
     // Accounts of different currencies stay apart anyway.
     private static async Task<string[]> TwoAccountsAsync(

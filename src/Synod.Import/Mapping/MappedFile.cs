@@ -89,7 +89,7 @@ internal sealed class MappedFile : IAsyncDisposable
         }
 
         var read = _mapper.Read(row);
-        if (read.Move is { Transfers.Count: 0 })
+        if (read.Move is { LacksAmount: true })
         {
             _unread ??= await UnreadAmounts.FindAsync(_map, Header, Rows(), _mapper);
             if (_unread.Problem(row) is { } problem)

@@ -20,7 +20,7 @@ internal sealed class UnreadAmounts((string Name, int At)[] unread, IReadOnlySet
         await foreach (var row in rows.TakeWhile(_ => describing.Count < unread.Length))
         {
             var found = unread.Select(column => column.At).Where(at => !describing.Contains(at) && HasAmount(row, at)).ToArray();
-            if (found.Length > 0 && mapper.Read(row).Move is { Transfers.Count: > 0 })
+            if (found.Length > 0 && mapper.Read(row).Move is { LacksAmount: false })
             {
                 describing.UnionWith(found);
             }

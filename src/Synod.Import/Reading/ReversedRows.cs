@@ -45,6 +45,7 @@ internal static class ReversedRows
             writer.Write(row.IsWithdrawn);
             Write(writer, row.Fields);
             Write(writer, row.References);
+            Write(writer, row.Details);
         }
 
         writer.Flush();
@@ -64,6 +65,7 @@ internal static class ReversedRows
                 LeftOut = leftOut,
                 IsWithdrawn = isWithdrawn,
                 References = ReadTexts(reader),
+                Details = ReadTexts(reader),
             });
         }
 

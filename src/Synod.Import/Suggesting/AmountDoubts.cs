@@ -186,6 +186,7 @@ internal sealed class AmountDoubts(StatementColumns columns, AmountSource source
         var fee = source.Net is { } net ? new FeeDocument(account, Net: net.Name) : new FeeDocument(
             account, source.Fees[0].Name, source.Fees.Count > 1 ? [.. source.Fees.Skip(1).Select(c => c.Name)] : null,
             Negative: source.Fees.Sum(c => c.Negative) * 2 > source.Fees.Sum(c => c.NonZero));
+        fee = columns.Currency.AddTo(fee, source);
         var hasFees = source.Fees.Any(c => c.NonZero > 0);
 
         // A file without fees does not show how later files state them. So later fees are refused, unless balances can check them.

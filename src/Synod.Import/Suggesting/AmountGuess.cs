@@ -112,7 +112,7 @@ internal sealed class AmountGuess(StatementColumns columns)
 
         // Prefers the amount in the account's currency, which is the same in all lines. The payments' own currencies may vary.
         all = Prefer(all, c => c.Says.Is(ColumnRole.Charged));
-        all = Prefer(all, c => columns.CurrencyOf(c)?.Words?.Count is null or 1);
+        all = Prefer(all, c => columns.Currency.Of(c)?.Words?.Count is null or 1);
 
         // The net amount is a candidate too, unless it differs from the gross amount by tax.
         var isTaxed = all.Any(gross => NetOf(gross) is { } net && Explains(gross, net, Numbers.Where(c => c.Says.Is(ColumnRole.Tax))));

@@ -95,7 +95,7 @@ internal sealed class ExtraDoubts(StatementColumns columns, AmountSource source,
     private Doubt Of(ColumnStudy column, string income, string expenses)
     {
         var isNegative = column.Negative * 2 > column.NonZero;
-        var deducted = new FeeDocument(expenses, column.Name, Negative: isNegative);
+        var deducted = columns.Currency.AddTo(new FeeDocument(expenses, column.Name, Negative: isNegative), source);
         var example = Sample.FirstOrDefault(row => column.NumberIn(row) != 0) is { } line
             ? $" ({column.In(line)} in line {line.Number.Grouped()})"
             : "";
@@ -105,7 +105,7 @@ internal sealed class ExtraDoubts(StatementColumns columns, AmountSource source,
             [
                 new(AnswerOption.Unrelated, column.Name, source.IsReplacedBy(column, Sample) ? LeaveOutLinesOf(column) : same => same),
                 new(AnswerOption.Deduct, column.Name, With(deducted)),
-                new(AnswerOption.Add, column.Name, With(new FeeDocument(income, column.Name, Negative: !isNegative))),
+                new(AnswerOption.Add, column.Name, With(deducted with { To = income, Negative = !isNegative })),
             ],
             With(deducted with { Taken = MapVersion2.Open }));
     }

@@ -71,9 +71,15 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
     }
 
     /// <summary>Adds the parts that do not depend on doubts: the questions of currency and dates, and remarks.</summary>
+    /// <exception cref="FormatException">Several assets are given, and no column chooses between them.</exception>
     public Suggestion Finish(Suggestion suggestion)
     {
         var (document, questions) = (suggestion.Document, new List<OpenQuestion>());
+        if (document.Currency is null && answers.Assets.Count > 1)
+        {
+            throw columns.Lacks("currency", ". Give only one --asset");
+        }
+
         if (document.Assets[0] == MapVersion2.Open)
         {
             questions.Add(new(
@@ -99,6 +105,12 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
         };
 
         suggestion = RemarkOnNumbers(document) is { } remark ? suggestion.With("transaction.amount", remark) : suggestion;
+        if (columns.All.FirstOrDefault(c => c.Name == document.Currency && !CurrencyColumns.IsCurrency(c)) is { Name: var codes })
+        {
+            suggestion = suggestion.With("currency", $"'{codes}' is read as each line's currency: give --asset for each of its codes. "
+                + $"If it is something else, add {SuggestAnswers.Typed(AnswerOption.Unrelated, codes)}.");
+        }
+
         var fees = columns.Named(ColumnRole.Fee).Count(c => c.IsMoney && !c.Says.Is(ColumnRole.Net) && c.Name != transaction.Amount.Column);
         suggestion = fees > 1 && transaction.Fee is { Column: { } total, More: null }
             ? suggestion.With("transaction.fee",
@@ -190,11 +202,14 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
     // The parts that statements and journals have in common.
     private MapDocument2 Common(AmountSource source, AmountDocument2 amount, ColumnStudy? id, ColumnStudy?[] used, out string perCurrency)
     {
-        var (date, currency) = (columns.Date, columns.CurrencyOf(source.Column.Filled > 0 ? source.Column : source.Out!));
+        var (date, currency) = (columns.Date, columns.Currency.Of(source));
         var assets = AssetsOf(source, currency);
         perCurrency = assets.Length > 1 ? $":{{{currency!.Name}}}" : "";
+
+        // A column that only --asset identifies still describes the line, so that the answer does not change the line's texts.
+        var evident = currency is not null && CurrencyColumns.IsCurrency(currency) ? currency : null;
         var described = columns.All
-            .Except([date, currency, columns.Balance, .. columns.Statuses, .. source.Columns, .. used]).OfType<ColumnStudy>()
+            .Except([date, evident, columns.Balance, .. columns.Statuses, .. source.Columns, .. used]).OfType<ColumnStudy>()
             .Where(c => (c.Filled > 0 || c.Says.Is(ColumnRole.Text)) && !c.IsRowNumber)
             .Where(c => !c.Name.AsSpan().ContainsAny('{', '}') && c.Name != "#")
             .Take(MaxMetadata).ToArray();
@@ -216,17 +231,18 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
             null, null, ignored, [], null);
     }
 
-    // An answer that is not a currency of ISO 4217 is added to those that the column has.
+    // Answers are added to the currencies that the column has, unless one of them is a currency of ISO 4217.
     private string[] AssetsOf(AmountSource source, ColumnStudy? currency)
     {
-        var words = currency is null ? null : currency.Words ?? [.. columns.Table.Sample.Select(currency.In)];
+        var words = currency is null ? null : columns.Currency.ValuesOf(currency);
         var found = words?.Select(Currencies.OnlyOneOf)
             ?? source.Columns.Append(columns.Balance).OfType<ColumnStudy>()
                 .SelectMany(c => c.Currencies.Select(Currencies.OnlyOneOf).Concat(c.Says.Words.Select(Currencies.AssetOf)));
         string[] assets = [.. found.OfType<Asset>().Distinct().Select(asset => asset.Value).Order(StringComparer.Ordinal)];
-        if (answers.Of(AnswerOption.Asset) is { } answer)
+        if (answers.Assets is [var first, ..] given)
         {
-            return currency is not null && Currencies.AssetOf(answer.Split('/')[0]) is null ? [.. assets, answer] : [answer];
+            var kept = given.Any(asset => Currencies.AssetOf(Currencies.CodeOf(asset)) is not null) ? [] : assets;
+            return currency is null ? [first.Value] : [.. kept, .. given.Select(asset => asset.Value)];
         }
 
         return assets.Length == 1 || (assets.Length > 1 && currency is not null) ? assets : [MapVersion2.Open];

@@ -6,12 +6,10 @@ internal sealed class StatementColumns
     // A bank's own references are longer than the numbers that count the entries of one statement.
     private const int MinReference = 6;
 
-    private const int MaxCurrency = 16;
-
     /// <summary>Finds the columns.</summary>
     /// <param name="isOfStatementFormat">True for camt.053, MT940 and OFX, whose columns are known.</param>
     /// <exception cref="FormatException">No column is the date.</exception>
-    public StatementColumns(StudiedTable table, bool isOfStatementFormat)
+    public StatementColumns(StudiedTable table, SuggestAnswers answers, bool isOfStatementFormat)
     {
         (Table, IsOfStatementFormat) = (table, isOfStatementFormat);
         Date = Named(ColumnRole.Date).Where(c => c.IsDate).OrderBy(IsValueDate).FirstOrDefault()
@@ -19,6 +17,7 @@ internal sealed class StatementColumns
             ?? throw Lacks("date", UnknownDate());
         Balance = Named(ColumnRole.Balance).FirstOrDefault(c => c.IsNumber && c.Says.IsBalanceAfter);
         Statuses = [.. All.Where(IsStatus)];
+        Currency = new CurrencyColumns(table, answers);
     }
 
     public StudiedTable Table { get; }
@@ -31,6 +30,8 @@ internal sealed class StatementColumns
     public ColumnStudy Date { get; }
 
     public ColumnStudy? Balance { get; }
+
+    public CurrencyColumns Currency { get; }
 
     /// <summary>The columns that say whether a line happened.</summary>
     public IReadOnlyList<ColumnStudy> Statuses { get; }
@@ -63,42 +64,6 @@ internal sealed class StatementColumns
             .. texts.Length > 0 ? texts : lasting.Where(c => !c.IsNumber && !c.Says.Is(ColumnRole.Direction)).Take(1),
             .. lasting.Where(c => c.Says.IsWholly(ColumnRole.Reference) || c.Says.IsWholly(ColumnRole.Id)),
         ];
-    }
-
-    /// <summary>The column with the currency of an amount; null for none.</summary>
-    public ColumnStudy? CurrencyOf(ColumnStudy amount)
-    {
-        var isForeign = amount.Says.Is(ColumnRole.Foreign);
-        var nearest = All
-            .Where(c => IsCurrency(c) && c.Filled * 2 >= amount.Filled && (isForeign || !c.Says.Is(ColumnRole.Foreign)))
-            .OrderByDescending(c => c.Says.Words.Intersect(amount.Says.Words).Count(word => word.Any(char.IsLetter)))
-            .ThenBy(c => c.Says.Is(ColumnRole.Currency) ? 0 : 1)
-            .ThenBy(c => c.Index == amount.Index + 1 ? 0 : Math.Abs(c.Index - amount.Index))
-            .FirstOrDefault();
-
-        // If the amount's name has its currency, as in "Amount (EUR)", a currency column belongs to another amount.
-        var isOfAnother = amount.Says.Words.Any(word => Currencies.AssetOf(word) is not null)
-            && All.Any(c => c != amount && c.IsNumber && c.Says.Is(ColumnRole.Amount));
-        return isOfAnother ? null : nearest;
-    }
-
-    /// <summary>True for a column of currencies. It may include unknown currencies, whose lines are refused.</summary>
-    public static bool IsCurrency(ColumnStudy column)
-    {
-        if (column.Filled == 0 || column.IsDate || column.IsNumber)
-        {
-            return false;
-        }
-
-        var words = column.Words?.Where(word => !WrittenNumber.IsEmpty(word)).ToArray();
-        var isCode = column.Says.Words is ["code"];
-        return column.Says.Is(ColumnRole.Currency)
-            ? words?.All(word => word.Length <= MaxCurrency) != false
-            : words is not null && !column.Says.Is(ColumnRole.Text) && (!column.Says.IsWholly(ColumnRole.Number) || isCode)
-                && words.Any(word => Currencies.AssetOf(word) is not null)
-                && words.All(word =>
-                    Currencies.AssetOf(word) is not null || (word.Length is >= 3 and <= 5 && word.All(char.IsAsciiLetterUpper)))
-                && words.Count(word => Currencies.AssetOf(word) is not null) * 2 >= words.Length;
     }
 
     private static bool IsValueDate(ColumnStudy column) => column.Says.IsWholly(ColumnRole.ValueDate);

@@ -24,7 +24,7 @@ internal static class Suggester
         var guess = await TableGuess.FindAsync(file.Readings(style), dates, file.Cancel)
             ?? throw new FormatException("no line of it has a date and an amount");
         var table = await StudiedTable.ReadAsync(guess, dates, new LineIds(scratch));
-        var columns = new StatementColumns(table, isOfStatementFormat: format is not ("csv" or "xlsx"));
+        var columns = new StatementColumns(table, answers, isOfStatementFormat: format is not ("csv" or "xlsx"));
         var draft = new MapDraft(answers, columns, new FileDocument(format, encoding, Columns: guess.HasHeader ? null : guess.Header));
         var trial = new MapTrial(columns, file.Cancel);
         var suggestion = await JournalGuess.FindAsync(draft, columns, trial)

@@ -12,8 +12,8 @@ internal sealed record AnswerOption(string Name, string Value, string Descriptio
     public static readonly AnswerOption Account =
         new("account", "NAME", $"the account that the statement belongs to. Default: {DefaultAccount}");
 
-    public static readonly AnswerOption Asset =
-        new("asset", "CODE[/SCALE]", "the currency, such as EUR or BTC/8, if the file does not state it");
+    public static readonly AnswerOption Asset = new("asset", "CODE[/SCALE]",
+        "the currency, such as EUR or BTC/8, if the file does not state it, or several between commas", Repeats: true);
 
     public static readonly AnswerOption Dates = new("dates", "dmy|mdy", "whether the day or the month comes first, if that is ambiguous");
     public static readonly AnswerOption Encoding = new("encoding", "NAME", "the file's encoding, if the detected one is wrong");
@@ -50,7 +50,8 @@ internal sealed record AnswerOption(string Name, string Value, string Descriptio
     /// <exception cref="FormatException">The option does not accept the value.</exception>
     public string Check(string text) =>
         this == Account ? AccountId.Parse(text).Value
-        : this == Asset ? (Currencies.AssetOf(text.Trim()) ?? Ledger.Asset.Parse(text)).Value
+        : this == Asset ? string.Join(
+            ',', text.Split(',', StringSplitOptions.TrimEntries).Select(one => Currencies.AssetOf(one) ?? Ledger.Asset.Parse(one)))
         : this == Category && Import.Category.Parse(text) is var category ? $"{category.Text}={category.Account}"
         : this == Encoding && TextEncodings.Of(text) is null ? throw new FormatException(
             "Unknown encoding. Use a name such as utf-8, windows-1252 or big5.")
@@ -66,6 +67,16 @@ internal sealed class SuggestAnswers(IReadOnlyList<(AnswerOption Option, string 
 
     /// <summary>The account whose statement it is.</summary>
     public string Account => Of(AnswerOption.Account) ?? AnswerOption.DefaultAccount;
+
+    /// <summary>The assets that were given.</summary>
+    /// <exception cref="FormatException">One code has two scales.</exception>
+    public IReadOnlyList<Asset> Assets =>
+    [
+        .. AllOf(AnswerOption.Asset).SelectMany(list => list.Split(',')).Distinct().Select(Asset.Parse).GroupBy(Currencies.CodeOf)
+            .Select(same => same.Count() == 1
+                ? same.First()
+                : throw new FormatException($"--asset names both {string.Join(" and ", same)}: give one of them")),
+    ];
 
     /// <summary>The options that were given and not needed, as they are typed.</summary>
     public IEnumerable<string> Unused => given.Where(answer => !_used.Contains(answer)).Select(a => Typed(a.Option, a.Value));

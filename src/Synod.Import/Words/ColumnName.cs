@@ -206,7 +206,7 @@ internal sealed class ColumnName
 
     private static readonly Phrases Holdings = new("""
         source account, bank account, sub account, subaccount, account nickname, account type, account iban, account label, card account
-        iban bban, kontobezeichnung, unterkonto, numéro de compte, número de cuenta
+        iban bban, kontobezeichnung, unterkonto, numéro de compte, número de cuenta, számlaszám
         """);
 
     private static readonly Phrases OtherSubjects = new("""
@@ -261,6 +261,9 @@ internal sealed class ColumnName
 
     /// <summary>True if numbers under this name only describe a line's money: a balance, a rate, a tax or a foreign amount.</summary>
     public bool IsBesideTheMoney => Is(ColumnRole.Balance) || Is(ColumnRole.Measure) || Is(ColumnRole.Tax) || Is(ColumnRole.Foreign);
+
+    /// <summary>True if the name speaks of a fee, a tax, or other money that comes with an amount.</summary>
+    public bool IsOfCharge => Is(ColumnRole.Fee) || Is(ColumnRole.Tax) || Is(ColumnRole.Extra);
 
     /// <summary>True if the name speaks of a total.</summary>
     public bool IsTotal => SummaryWords.IsTotal([_words]) && !Is(ColumnRole.Balance);

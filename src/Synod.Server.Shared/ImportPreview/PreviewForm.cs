@@ -40,8 +40,12 @@ internal sealed record PreviewForm(Stream File, string? Mapping, SuggestAnswers 
         static OpenApiSchema Text(string description, string? format = null) =>
             new() { Type = JsonSchemaType.String, Description = description, Format = format };
         OpenApiSchema Value(AnswerOption option) => Text($"{(own.Contains(option) ? "" : "Without a mapping: ")}{option.Description}.");
+
+        // Generated clients send the asset as one string, which can list several.
         var parts = own.UnionBy(AnswerOption.All, option => option.Name).ToDictionary(option => option.Name, IOpenApiSchema (option) =>
-            option.Repeats ? new OpenApiSchema { Type = JsonSchemaType.Array, Items = Value(option) } : Value(option));
+            option.Repeats && option != AnswerOption.Asset
+                ? new OpenApiSchema { Type = JsonSchemaType.Array, Items = Value(option) }
+                : Value(option));
         parts[FilePart] = Text("The bank's file.", "binary");
         parts[MappingPart] = Text("The mapping. If it is omitted, one is inferred from the file.");
         var form = new OpenApiSchema { Type = JsonSchemaType.Object, Properties = parts, Required = new HashSet<string> { FilePart } };
