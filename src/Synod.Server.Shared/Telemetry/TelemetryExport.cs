@@ -47,7 +47,7 @@ public static class TelemetryExport
         builder.Configuration.AddInMemoryCollection(variables);
         var telemetry = builder.Services.AddOpenTelemetry()
             .ConfigureResource(resource => Name(resource, service))
-            .WithLogging()
+            .WithLogging(configureBuilder: null, options => options.IncludeFormattedMessage = true)
             .UseOtlpExporter();
         if (hasTraces)
         {

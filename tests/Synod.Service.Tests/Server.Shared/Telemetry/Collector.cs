@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -9,23 +10,16 @@ namespace Synod.Server.Shared.Tests;
 internal sealed class Collector : IAsyncDisposable
 {
     private readonly WebApplication _app;
-    private readonly StringBuilder _traces = new();
+    private readonly ConcurrentQueue<(string Signal, string Text)> _messages = new();
 
     private Collector(WebApplication app) => _app = app;
 
     public string Url => _app.Urls.Single();
 
     /// <summary>The messages about traces, one character a byte: texts in them can be read.</summary>
-    public string Traces
-    {
-        get
-        {
-            lock (_traces)
-            {
-                return _traces.ToString();
-            }
-        }
-    }
+    public string Traces => TextOf("traces");
+
+    public string Logs => TextOf("logs");
 
     public static async Task<Collector> StartAsync()
     {
@@ -43,13 +37,8 @@ internal sealed class Collector : IAsyncDisposable
     private async Task TakeAsync(string signal, HttpRequest request)
     {
         using var reader = new StreamReader(request.Body, Encoding.Latin1);
-        var message = await reader.ReadToEndAsync();
-        if (signal == "traces")
-        {
-            lock (_traces)
-            {
-                _traces.Append(message);
-            }
-        }
+        _messages.Enqueue((signal, await reader.ReadToEndAsync()));
     }
+
+    private string TextOf(string signal) => string.Concat(_messages.Where(one => one.Signal == signal).Select(one => one.Text));
 }

@@ -1,5 +1,9 @@
 using System.Diagnostics;
 using System.Text;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using OpenTelemetry.Logs;
 using Synod.Ledger;
 
 namespace Synod.Server.Shared.Tests;
@@ -46,6 +50,22 @@ public sealed class ExportTests : IDisposable
     }
 
     [Fact]
+    public async Task A_log_message_has_its_values()
+    {
+        await using var collector = await Collector.StartAsync();
+        ExportTo(collector.Url);
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.ExportTelemetry("synod-server", hasTraces: false);
+        using var host = builder.Build();
+
+        var log = LoggerMessage.Define<int>(LogLevel.Warning, default, "Shard {Shard} is slow.");
+        log(host.Services.GetRequiredService<ILogger<ExportTests>>(), 7, null);
+        host.Services.GetRequiredService<LoggerProvider>().Shutdown();
+
+        Assert.Contains("Shard 7 is slow.", collector.Logs, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Without_the_variable_nothing_is_traced()
     {
         await PayAsync("");
@@ -63,10 +83,15 @@ public sealed class ExportTests : IDisposable
         Directory.Delete(_data, recursive: true);
     }
 
-    private async Task PayAsync(string collector)
+    private static void ExportTo(string collector)
     {
         Environment.SetEnvironmentVariable("OTEL_EXPORTER_OTLP_ENDPOINT", collector);
         Environment.SetEnvironmentVariable("OTEL_EXPORTER_OTLP_PROTOCOL", "http/protobuf");
+    }
+
+    private async Task PayAsync(string collector)
+    {
+        ExportTo(collector);
         await using var server = await SynodServer.StartAsync(
             new ServerOptions(_data, "http://127.0.0.1:0"), TextWriter.Null, CancellationToken.None);
         using var http = new HttpClient { BaseAddress = new Uri(server.Addresses.Single()) };
