@@ -42,6 +42,14 @@ public partial class QuoteTests
         Assert.All(quotes, quote => Assert.Contains(source, file => file.Contains(quote, StringComparison.Ordinal)));
     }
 
+    [Fact]
+    public void The_README_leaves_the_name_of_the_demo_ledger_to_the_console()
+    {
+        var name = Repository.Read("clients/console/demo.js").Split("DEMO = '")[1].Split('\'')[0];
+
+        Assert.DoesNotContain($"/ledgers/{name}", Repository.Read("README.md"), StringComparison.Ordinal);
+    }
+
     // A quote from the middle of a file may begin with some of the file's imports.
     private static bool IsQuoted(string quote, string file) => Imports().Matches(quote).Select(import => import.Value)
         .Append(Imports().Replace(quote, "").TrimStart('\n'))
