@@ -56,7 +56,10 @@ internal static class BodySchemas
         switch (body, name)
         {
             case ("TransferRequest", "amount"):
-                member.OneOf = [OptionalText(Patterns.Amount), Formula()];
+                // NSwag uses only the first choice that cannot be null.
+                var digits = OptionalText(Patterns.Amount);
+                digits.Type = JsonSchemaType.String;
+                member.OneOf = [digits, Formula(), new OpenApiSchema { Type = JsonSchemaType.Null }];
                 break;
             case ("Problem", "type"):
                 member.Enum = [.. ProblemType.All.Select(problem => problem.Urn).Distinct().Select(urn => (JsonNode)urn)];

@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace Synod.Server.Tests;
 
 /// <summary>Clients are generated from docs/openapi.json, and the scenarios are checked against it.</summary>
@@ -20,5 +22,21 @@ public sealed class CommittedDocumentTests
         Assert.True(
             served == await File.ReadAllTextAsync(file),
             "docs/openapi.json is outdated. Type: dotnet test tests/Synod.Service.Tests --filter CommittedDocument -e UPDATE_OPENAPI=1");
+    }
+
+    [Fact]
+    public void Null_is_a_choice_of_its_own_since_NSwag_skips_choices_that_allow_it()
+    {
+        var document = JsonNode.Parse(File.ReadAllText(Path.Combine(Checkout.Root, "docs", "openapi.json")));
+
+        Assert.NotEmpty(Choices(document));
+        Assert.Empty(Choices(document).Select(choice => choice!["type"]).OfType<JsonArray>().Select(types => types.GetPath()));
+
+        static IEnumerable<JsonNode?> Choices(JsonNode? node) => node switch
+        {
+            JsonObject all => all.SelectMany(one => Choices(one.Value)).Concat((all["oneOf"] ?? all["anyOf"])?.AsArray() ?? []),
+            JsonArray all => all.SelectMany(Choices),
+            _ => [],
+        };
     }
 }
