@@ -456,7 +456,7 @@ type LedgerEvent struct {
 	// The version of CloudEvents. Values: 1.0.
 	Specversion string `json:"specversion"`
 
-	// The shard, and the entry's position in its tree. The same event always has the same id.
+	// The shard, and the entry's position in its tree. It never changes, and is unique only with the source.
 	ID string `json:"id"`
 
 	// The ledger's path.

@@ -434,7 +434,7 @@ export interface EventData {
 export interface LedgerEvent {
   /** The version of CloudEvents. */
   specversion: '1.0';
-  /** The shard, and the entry's position in its tree. The same event always has the same id. */
+  /** The shard, and the entry's position in its tree. It never changes, and is unique only with the source. */
   id: string;
   /** The ledger's path. */
   source: string;

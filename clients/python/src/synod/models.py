@@ -522,7 +522,7 @@ class LedgerEvent:
     specversion: Literal["1.0"]
     """The version of CloudEvents."""
     id: str
-    """The shard, and the entry's position in its tree. The same event always has the same id."""
+    """The shard, and the entry's position in its tree. It never changes, and is unique only with the source."""
     source: str
     """The ledger's path."""
     type: Literal["synod.account-opened", "synod.posted", "synod.reserved", "synod.pending-posted", "synod.pending-voided", "synod.pending-expired", "synod.metadata-changed", "synod.committed"]
