@@ -58,7 +58,8 @@ public sealed class RolloutTests(ITestOutputHelper log)
 
         var broken = await apps.TryRollAsync("broken.dll");
         log.WriteLine($"With a broken image: {await payers.GoOnAsync()}, after {payers.Paid} payments");
-        Assert.Equal((1, "roll.sh: silo-0 does not start. See its log.\n"), (broken.ExitCode, broken.Error));
+        Assert.Equal(1, broken.ExitCode);
+        Assert.EndsWith("A console line of silo-0\nroll.sh: silo-0 does not start.\n", broken.Error, StringComparison.Ordinal);
         Assert.Equal(["stop 0", "start 0"], apps.Events);
 
         await payers.StopAsync();
