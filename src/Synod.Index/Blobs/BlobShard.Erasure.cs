@@ -5,10 +5,50 @@ internal sealed partial class BlobShard
 {
     /// <summary>Erases search terms from the blobs, and from this holder. Other holders drop them when they adopt the manifest.</summary>
     /// <exception cref="StoreException">Some may be left.</exception>
-    public async Task EraseTermsAsync(IReadOnlyList<TermFact> terms)
+    public Task EraseTermsAsync(IReadOnlyList<TermFact> terms)
+    {
+        var erased = RecordsOf(terms);
+        return EraseAsync(_ => Task.FromResult(erased));
+    }
+
+    /// <summary>Erases all search terms of a transaction, except some. It reads each run that covers the transaction's entry.</summary>
+    /// <exception cref="StoreException">Some may be left.</exception>
+    public Task EraseOtherTermsAsync(TransactionFact creation, IReadOnlyList<SearchTerm> kept)
+    {
+        // The record of a term differs from that of the transaction's id only in its key.
+        var ofId = FactRecord.Of(IdKey.Of(_blobs.HashKey, creation.Id), creation.Kind, creation.Index);
+        FactRecord[] lasting = [ofId, .. RecordsOf(kept.Select(term => new TermFact(term, creation.Index)))];
+        return EraseAsync(async run => [.. (await FindSameValueAsync(run, ofId)).Except(lasting)]);
+    }
+
+    private static async Task<List<FactRecord>> FindSameValueAsync(RunFile run, FactRecord sample)
+    {
+        if (sample.Position < run.Positions.First || sample.Position > run.Positions.Last)
+        {
+            return [];
+        }
+
+        using var loader = new PageLoader();
+        var found = new List<FactRecord>();
+        var bytes = new byte[RunPage.Bytes];
+        var page = 0L;
+        return await loader.ScanAsync(() =>
+        {
+            // After a missing page, the next call continues there.
+            for (; page < RunPage.RecordPages(run.Records); page++)
+            {
+                run.ReadPages(page, bytes);
+                found.AddRange(Enumerable.Range(0, RunPage.RecordsOn(page, run.Records))
+                    .Select(at => RunPage.Record(bytes, at)).Where(record => record.Value == sample.Value));
+            }
+
+            return found;
+        });
+    }
+
+    private async Task EraseAsync(Func<RunFile, Task<FactRecord[]>> erased)
     {
         // A merge that has read the old records would bring them back.
-        var erased = RecordsOf(terms);
         await StopJobsAsync();
         using var turn = await TakeTurnAsync();
         try
@@ -25,7 +65,7 @@ internal sealed partial class BlobShard
         BeginJob();
     }
 
-    private async Task<bool> TryEraseAsync(FactRecord[] erased)
+    private async Task<bool> TryEraseAsync(Func<RunFile, Task<FactRecord[]>> erased)
     {
         if (LacksBlocks)
         {
@@ -43,7 +83,7 @@ internal sealed partial class BlobShard
         var (entries, replaced) = (before.Facts.ToArray(), new List<string>());
         foreach (var (at, run) in Facts.Published.Index())
         {
-            var (entry, changed) = (entries[at], await PatchAsync(run, erased));
+            var (entry, changed) = (entries[at], await PatchAsync(run, await erased(run)));
             var pieces = changed.Offsets.Select(offset => offset / _options.PieceBytes).Distinct().ToArray();
             var file = entry.File with
             {

@@ -144,6 +144,11 @@ public sealed partial class BlobShardIndex : ISharedIndex, IAsyncDisposable
     }
 
     /// <inheritdoc/>
+    public ValueTask EraseOtherTermsAsync(
+        ShardKey shard, TransactionFact creation, IReadOnlyList<SearchTerm> kept, CancellationToken cancellationToken) =>
+        ChangeAsync(shard, held => held.EraseOtherTermsAsync(creation, kept), cancellationToken);
+
+    /// <inheritdoc/>
     public ValueTask<IReadOnlyList<StatementLine>> StatementAsync(
         ShardKey shard, AccountRef account, ulong before, int limit, CancellationToken cancellationToken)
     {

@@ -70,6 +70,13 @@ internal static class IndexEntries
         ? metadata.Pairs.Select(pair => new TermFact(SearchTerm.Of(pair), (entry as MetadataChanged)?.Creation ?? index))
         : [];
 
+    /// <summary>Every term that a transaction can have beside its metadata. A repeated erasure removes all others.</summary>
+    public static SearchTerm[] LastingTermsOf(TransactionEntry transaction) =>
+    [
+        SearchTerm.Of(transaction.Reference),
+        .. transaction.Transfers.SelectMany(transfer => new[] { SearchTerm.Of(transfer.Debit), SearchTerm.Of(transfer.Credit) }),
+    ];
+
     private static void AddMetadataTerms(List<TermFact> terms, BlockDraft draft, RebuildErasures? erasures)
     {
         foreach (var (position, _, metadata) in draft.Block.Attachments)
@@ -109,6 +116,7 @@ internal static class IndexEntries
             return;
         }
 
+        // LastingTermsOf must cover these.
         var index = effect.Index;
         AddTerm(terms, transaction.Reference, index);
         if (transaction.Agreement is not null || transaction.Additions?.Capture is not null)

@@ -183,6 +183,17 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         });
     }
 
+    /// <summary>See <see cref="ISharedIndex.EraseOtherTermsAsync"/>. Only if <see cref="IsShared"/>.</summary>
+    public async ValueTask EraseOtherTermsAsync(ShardKey shard, TransactionFact creation, IReadOnlyList<SearchTerm> kept)
+    {
+        await DrainAsync();
+        await WhileOpenAsync(async () =>
+        {
+            await ((ISharedIndex)index).EraseOtherTermsAsync(shard, creation, kept, CancellationToken.None);
+            return true;
+        });
+    }
+
     public async ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken)
     {
         await DrainAsync();

@@ -19,6 +19,14 @@ public interface ISharedIndex : IShardIndex
     /// <summary>Says whether this process only stands by for a shard. It then leaves publishing to the leader, if that publishes.</summary>
     void SetRole(ShardKey shard, bool isStandby);
 
+    /// <summary>Permanently erases search terms of a transaction whose texts are lost. It scans for them, which may take long.</summary>
+    /// <param name="creation">The transaction's id and entry.</param>
+    /// <param name="kept">Its terms that stay. All others are erased.</param>
+    /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <exception cref="StoreException">Some may be left.</exception>
+    ValueTask EraseOtherTermsAsync(
+        ShardKey shard, TransactionFact creation, IReadOnlyList<SearchTerm> kept, CancellationToken cancellationToken);
+
     /// <summary>What this process knows of a shard's home. Sends no request.</summary>
     SharedShard StateOf(ShardKey shard);
 

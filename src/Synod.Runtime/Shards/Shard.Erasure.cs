@@ -11,8 +11,8 @@ public sealed partial class Shard
     // One erasure at a time: two in the same block would only delay each other.
     private readonly SemaphoreSlim _erasing = new(1);
 
-    // Guarded by _erasing: by entry, the terms that a failed erasure may have left in a shared index. The votes may no longer have them.
-    private readonly Dictionary<ulong, TermFact[]> _termsLeft = [];
+    // Guarded by _erasing: the entries whose terms this leader has erased from a shared index. A repeat needs no scan for them.
+    private readonly HashSet<ulong> _withoutTerms = [];
 
     /// <inheritdoc/>
     public async ValueTask<MetadataErasure?> EraseMetadataAsync(MetadataOwner owner, CancellationToken cancellationToken)
@@ -88,10 +88,34 @@ public sealed partial class Shard
             await RecordAsync(new MetadataErased(owner, some).ToText());
         }
 
-        var left = await EraseEntriesAsync(entries);
+        var left = _chain.Index.IsShared && owner.Transaction is { } id
+            ? await EraseWithSharedIndexAsync(id, entries)
+            : await EraseEntriesAsync(entries);
 
         // Forces a new block. An answer from before the erasure names the newest block, and would otherwise still count as current.
         await ConfirmByRoleAsync(new Timestamp(Read(s => s.HeadTimestamp).Microseconds + 1), CancellationToken.None);
+        return left;
+    }
+
+    /// <summary>An earlier erasure may have changed the votes and missed the index. Its terms are then found by their position.</summary>
+    private async ValueTask<Unerased> EraseWithSharedIndexAsync(TransactionId id, IReadOnlyList<ulong> entries)
+    {
+        var hasLostTerms = false;
+        foreach (var entry in entries.Where(entry => !_withoutTerms.Contains(entry)))
+        {
+            hasLostTerms |= (await _blocks.OfEntryAsync(entry, CancellationToken.None)).MetadataOf(entry) is null;
+        }
+
+        var left = await EraseEntriesAsync(entries);
+        if (hasLostTerms)
+        {
+            var creation = (await _reads.PlaceOfAsync(id, CancellationToken.None))!.Creation;
+            var transaction = (TransactionEntry)(await _blocks.OfEntryAsync(creation, CancellationToken.None)).Entry(creation);
+            await _chain.Index.EraseOtherTermsAsync(
+                Key, new TransactionFact(id, TransactionFactKind.Created, creation), IndexEntries.LastingTermsOf(transaction));
+        }
+
+        _withoutTerms.UnionWith(entries);
         return left;
     }
 
@@ -123,11 +147,6 @@ public sealed partial class Shard
         if (_chain.Index.IsShared)
         {
             await _chain.Index.EraseTermsAsync(Key, terms, CancellationToken.None);
-        }
-
-        foreach (var entry in entries)
-        {
-            _termsLeft.Remove(entry);
         }
 
         return unerased;
@@ -225,16 +244,7 @@ public sealed partial class Shard
         foreach (var entry in entries)
         {
             var block = await _blocks.OfEntryAsync(entry, CancellationToken.None);
-            var found = IndexEntries.TermsOf(block.MetadataOf(entry) ?? Metadata.None, block.Entry(entry), entry);
-            if (_chain.Index.IsShared)
-            {
-                _termsLeft[entry] = [.. found.Union(_termsLeft.GetValueOrDefault(entry, []))];
-                terms.AddRange(_termsLeft[entry]);
-            }
-            else
-            {
-                terms.AddRange(found);
-            }
+            terms.AddRange(IndexEntries.TermsOf(block.MetadataOf(entry) ?? Metadata.None, block.Entry(entry), entry));
         }
 
         return [.. terms.Distinct()];

@@ -67,7 +67,7 @@ internal static class BlobBugs
                 Shard, "ChangeAsync(() => TryEraseAsync(erased))", "ChangeAsync(async () => await TryEraseAsync(erased) || true)")),
         Bug(
             "merge-outlives-an-erasure", ErasedIsGone, "A merge that has read a term before its erasure publishes it again.",
-            new SourceEdit(Shard + ".EraseTermsAsync", "await StopJobsAsync();", "_stops++;")),
+            new SourceEdit(Shard + ".EraseAsync", "await StopJobsAsync();", "_stops++;")),
         Bug(
             "rebuild-outlives-an-erasure", ErasedIsGone, "A rebuild that has read a term before its erasure publishes it again.",
             new SourceEdit(Shard, "before.Erasures + 1", "before.Erasures"),

@@ -380,6 +380,35 @@ public sealed class BlobShardTests : IDisposable
     }
 
     [SimulatedFact]
+    public async Task A_repeated_erasure_removes_the_term_that_a_leader_without_blobs_has_left_and_no_other()
+    {
+        _blobs.Options = _blobs.Options with { PageBytes = 4096, PieceBytes = 8192 };
+        var payment = Pay(1_000) with { Reference = Reference.Parse("invoice-7") };
+        var first = await StartAsync(payments: 300);
+        await first.SubmitAsync(payment);
+        await first.StopAsync();
+        var local = new Shard(Key, Identity, PortsOf(new MemoryShardIndex()), new ShardOptions(), NullLogger.Instance);
+        var loop = local.RunAsync(CancellationToken.None);
+        await local.Recovered;
+        await local.EraseMetadataAsync(new MetadataOwner(payment.Id), default);
+        local.Drain();
+        await loop;
+        var server = await StartAsync();
+        var entry = (await server.Index.FindTransactionsAsync(Key, [payment.Id], default)).Values.Single().Creation;
+        TermFact[] term = [new(SearchTerm.Of(payment.Metadata.Pairs[0]), entry)];
+        Assert.NotEmpty(Contents.With(term));
+
+        await server.Shard.EraseMetadataAsync(new MetadataOwner(payment.Id), default);
+        await server.Shard.EraseMetadataAsync(new MetadataOwner(payment.Id), default);
+
+        Assert.Empty(Contents.With(term));
+        Assert.Equal(1, Contents.Manifest!.Erasures);
+        Assert.NotEmpty(Contents.With([new(SearchTerm.Of(Pay(300).Metadata.Pairs[0]), entry - 1)]));
+        Assert.Equal([entry], (await server.Index.FindEntriesAsync(Key, SearchTerm.Of(payment.Reference), entry + 1, 1, default)).Entries);
+        Assert.True(Assert.IsType<CommandResult.Done>(await server.SubmitAsync(payment)).IsRepeat);
+    }
+
+    [SimulatedFact]
     public async Task An_erasure_during_an_outage_fails_before_it_erases_a_vote()
     {
         var server = await StartAsync(payments: 8);
@@ -421,7 +450,11 @@ public sealed class BlobShardTests : IDisposable
 
     private ShardPorts PortsOf(IShardIndex index)
     {
-        _opened.Add((BlobShardIndex)index);
+        if (index is BlobShardIndex inBlobs)
+        {
+            _opened.Add(inBlobs);
+        }
+
         return new(_acceptors ?? [Watch(_votes)], index, _signer, new SimEntropy(new SimRandom(++_starts)), Simulated.Time);
     }
 
