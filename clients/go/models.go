@@ -271,6 +271,24 @@ type GrantChange struct {
 	Pending bool `json:"pending,omitzero"`
 }
 
+// Lapse: An amount that would return to an expired grant, and so go on to its giver at once.
+type Lapse struct {
+	// The account that holds the grant. The lapse debits it.
+	Account string `json:"account"`
+
+	// The account that the lapse credits.
+	Giver string `json:"giver"`
+
+	// The asset of both accounts.
+	Asset string `json:"asset"`
+
+	// The transaction that gave the grant.
+	Transaction string `json:"transaction"`
+
+	// The amount, in minor units.
+	Amount Amount `json:"amount"`
+}
+
 // ItemResult: The outcome of one item: its entry's position, or its problem.
 type ItemResult struct {
 	// The item's id; null if it could not be read.
@@ -298,6 +316,9 @@ type ItemResult struct {
 
 	// In a preview: the effects that it would have on grants.
 	GrantChanges []GrantChange `json:"grantChanges,omitzero"`
+
+	// In a preview: the amounts that would return to expired grants and lapse at once. The balances still include them.
+	Lapses []Lapse `json:"lapses,omitzero"`
 }
 
 // BatchResults: The outcome of each item of a batch, in its order.
@@ -625,7 +646,7 @@ type JournalLine struct {
 	// The asset.
 	Asset string `json:"asset"`
 
-	// The transaction's reference; empty for none.
+	// The transaction's reference. A capture or a refund without one has that of the first transaction.
 	Reference string `json:"reference"`
 
 	// Its metadata as `key=value, key=value`; empty if it has none, or if it was erased.
@@ -826,7 +847,7 @@ type StatementLine struct {
 	// The transaction that the entry belongs to.
 	Transaction string `json:"transaction"`
 
-	// The transaction's reference; empty in an entry that ends a pending transaction or a hold.
+	// The transaction's reference. A capture or a refund without one has that of the first transaction.
 	Reference string `json:"reference"`
 
 	// The accounts that the transaction moves money to or from.
@@ -919,7 +940,7 @@ type Transaction struct {
 	// Its current status. Values: posted, pending, voided, expired.
 	Status string `json:"status"`
 
-	// The transfers that it posted or reserved.
+	// The transfers that it posted at once, or reserved. The resolution has those posted later.
 	Transfers []Transfer `json:"transfers"`
 
 	// The client's own reference; empty for none.
@@ -1602,6 +1623,9 @@ type TransactionFilter struct {
 
 	// With asset: only transactions whose accounts' positive net debits add up to this.
 	Sum *Amount `json:"sum,omitzero"`
+
+	// true: match a pending transaction that was posted by the amounts that it posted, and not those it reserved.
+	PostedAmounts bool `json:"postedAmounts,omitzero"`
 
 	// desc: as they were recorded, newest first. effective: posted transactions, by their effective date, newest first. Values:
 	// desc, effective.

@@ -111,6 +111,7 @@ public sealed partial class SynodClient
                 Query("minAmount", query.MinAmount),
                 Query("maxAmount", query.MaxAmount),
                 Query("sum", query.Sum),
+                query.PostedAmounts ? Query("postedAmounts", "true") : "",
                 query.IsByDate ? OrderQuery(StatementOrder.NewestDateFirst) : "",
                 Query("effectiveFrom", query.EffectiveFrom),
                 Query("effectiveBefore", query.EffectiveBefore),

@@ -60,6 +60,8 @@ internal sealed class Calls(SynodClient client, LedgerName ledger)
         Reference = json.Get<Reference>("reference"),
         Metadata = Commands.MetadataOf(json),
         Reversed = json.Get<bool?>("reversed"),
+        MaxAmount = json.Get<Amount?>("maxAmount"),
+        PostedAmounts = json.Get<bool?>("postedAmounts") ?? false,
     };
 
     private static GrantQuery GrantQueryOf(JsonNode? json) => new()

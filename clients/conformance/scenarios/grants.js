@@ -64,6 +64,17 @@ export default [{
     await fails(['grants.change', 'b', later], { error: 'refused', code: 'against-grant' });
   },
 }, {
+  name: 'a preview names the rest of a job that lapses, and the job is found by its posted amount',
+  async run({ gives, send }) {
+    await send('POST', '/transactions', grant('a', '30'));
+    await gives(['transactions.reserve', { ...payment('job', '30', 'ada', 'sales'), timeout: 3600 }]);
+    await gives(['grants.change', 'a', { expiresAt: 'now' }]);
+    const items = [{ post: { transaction: 'job', amounts: ['4'] } }];
+    await gives(['batch', { items, preview: true }], [{ lapses: [{ account: 'ada', giver: 'bank', transaction: 'a', amount: '26' }] }]);
+    await gives(['batch', { items }]);
+    await gives(['transactions.list', { maxAmount: '4', postedAmounts: true }], [{ id: 'job' }]);
+  },
+}, {
   name: 'a grant pays across shards',
   ledger: { shards: 4, together: 1 },
   async run({ gives, send }) {

@@ -291,6 +291,20 @@ export interface GrantChange {
   pending?: boolean | null;
 }
 
+/** An amount that would return to an expired grant, and so go on to its giver at once. */
+export interface Lapse {
+  /** The account that holds the grant. The lapse debits it. */
+  account: string;
+  /** The account that the lapse credits. */
+  giver: string;
+  /** The asset of both accounts. */
+  asset: string;
+  /** The transaction that gave the grant. */
+  transaction: string;
+  /** The amount, in minor units. */
+  amount: bigint;
+}
+
 /** The outcome of one item: its entry's position, or its problem. */
 export interface ItemResult {
   /** The item's id; null if it could not be read. */
@@ -310,6 +324,8 @@ export interface ItemResult {
   balances?: AccountBalance[] | null;
   /** In a preview: the effects that it would have on grants. */
   grantChanges?: GrantChange[] | null;
+  /** In a preview: the amounts that would return to expired grants and lapse at once. The balances still include them. */
+  lapses?: Lapse[] | null;
 }
 
 /** The outcome of each item of a batch, in its order. */
@@ -563,7 +579,7 @@ export interface JournalLine {
   currency: string;
   /** The asset. */
   asset: string;
-  /** The transaction's reference; empty for none. */
+  /** The transaction's reference. A capture or a refund without one has that of the first transaction. */
   reference: string;
   /** Its metadata as `key=value, key=value`; empty if it has none, or if it was erased. */
   text: string;
@@ -714,7 +730,7 @@ export interface StatementLine {
   kind: 'posted' | 'reserved' | 'pending-posted' | 'pending-voided' | 'pending-expired' | 'committed';
   /** The transaction that the entry belongs to. */
   transaction: string;
-  /** The transaction's reference; empty in an entry that ends a pending transaction or a hold. */
+  /** The transaction's reference. A capture or a refund without one has that of the first transaction. */
   reference: string;
   /** The accounts that the transaction moves money to or from. */
   otherSide: string[];
@@ -784,7 +800,7 @@ export interface Transaction {
   id: string;
   /** Its current status. */
   status: 'posted' | 'pending' | 'voided' | 'expired';
-  /** The transfers that it posted or reserved. */
+  /** The transfers that it posted at once, or reserved. The resolution has those posted later. */
   transfers: Transfer[];
   /** The client's own reference; empty for none. */
   reference: string;
@@ -1310,6 +1326,8 @@ export interface TransactionFilter {
   maxAmount?: bigint;
   /** With asset: only transactions whose accounts' positive net debits add up to this. */
   sum?: bigint;
+  /** true: match a pending transaction that was posted by the amounts that it posted, and not those it reserved. */
+  postedAmounts?: boolean;
   /** desc: as they were recorded, newest first. effective: posted transactions, by their effective date, newest first. */
   order?: 'desc' | 'effective';
   /** A day, month, quarter or year of the ledger, such as 2026-Q4, in place of effectiveFrom and effectiveBefore. */

@@ -67,6 +67,8 @@ internal static class BatchCommand
             change, AssetOf(result, result.Transfers?.ElementAtOrDefault(change.Transfer)), calendar))),
         .. (result.Balances ?? []).Select(one => ("  balance", (string?)
             $"{one.Account} {Texts.Money(one.Balance, one.Asset)}, available {Texts.Money(one.Available, one.Asset)}")),
+        .. (result.Lapses ?? []).Select(one => ("  lapses", (string?)
+            $"{Texts.Of(new Transfer(one.Account, one.Giver, one.Amount), one.Asset)}, since the grant {one.Transaction} has expired")),
     ];
 
     private static Asset? AssetOf(ItemResult result, Transfer? transfer) =>

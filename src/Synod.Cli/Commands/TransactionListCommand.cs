@@ -26,6 +26,7 @@ internal static class TransactionListCommand
         var least = AmountOption("--min-amount", "Only transactions that move at least this amount: 2500, or 25.00 with --asset.");
         var most = AmountOption("--max-amount", "Only transactions that move at most this amount.");
         var sum = AmountOption("--sum", "With --asset: only transactions with this total, over all their transfers.");
+        var posted = new Option<bool>("--posted-amounts") { Description = "Match the amounts that were posted, and not those reserved." };
         var dates = new PeriodOptions();
         var order = Parsed.OneOf<StatementOrder?>(
             "--order", "Sort newest first, by recording time or by effective date. Date filters imply effective.",
@@ -34,7 +35,7 @@ internal static class TransactionListCommand
         var command = new Command("list", "List transactions, newest first.")
         {
             options.Ledger, ids, search, reference, original, partOf, metadata, without, account, author, status, reversed, asset, least,
-            most, sum, dates.Period, dates.From, dates.Before, order, lines.Limit, lines.Csv.Flag, lines.Csv.Output,
+            most, sum, posted, dates.Period, dates.From, dates.Before, order, lines.Limit, lines.Csv.Flag, lines.Csv.Output,
         };
         return options.Online(command).Does(options, async session =>
         {
@@ -62,6 +63,7 @@ internal static class TransactionListCommand
                 MinAmount = MinorOf(session, session.Get(least), counts),
                 MaxAmount = MinorOf(session, session.Get(most), counts),
                 Sum = MinorOf(session, session.Get(sum), counts),
+                PostedAmounts = session.Get(posted),
                 EffectiveFrom = begin,
                 EffectiveBefore = end,
                 IsByDate = hasDates || session.Get(order) == StatementOrder.NewestDateFirst,
@@ -75,7 +77,7 @@ internal static class TransactionListCommand
 
     private static async Task ShowAsync(CommandSession session, TransactionDetails[] transactions, bool isByDate)
     {
-        var transfers = transactions.SelectMany(t => t.Transfers, (transaction, transfer) => (transaction, transfer)).ToArray();
+        var transfers = transactions.SelectMany(PostedOrReserved, (transaction, transfer) => (transaction, transfer)).ToArray();
 
         // A service of an older version does not name the assets.
         var moved = session.Output.IsJson ? null
@@ -89,10 +91,14 @@ internal static class TransactionListCommand
             [
                 calendar.ShowInList((isByDate ? t.transaction.EffectiveAt : null) ?? t.transaction.Timestamp), t.transaction.Id.Value,
                 Texts.Of(t.transaction.Status), t.transfer.Debit.Value, t.transfer.Credit.Value,
-                moved is null ? t.transfer.Amount.ToString() : Texts.Money(t.transfer.Amount, moved[i]), t.transaction.Reference,
+                moved is null ? t.transfer.Amount.ToString() : Texts.Money(t.transfer.Amount, moved[i]),
+                Texts.ReferenceOf(t.transaction.Reference, t.transaction.OriginalReference),
                 .. due.Select(_ => t.transaction.PostAt is { } date ? calendar.ShowInList(date) : ""),
             ])));
     }
+
+    private static IReadOnlyList<Transfer> PostedOrReserved(TransactionDetails transaction) =>
+        transaction.Resolution?.Transfers is { Count: > 0 } posted ? posted : transaction.Transfers;
 
     private static Option<TransactionStatus?> StatusOption() => Parsed.OneOf<TransactionStatus?>(
         "--status", "Only transactions with this status.",

@@ -65,7 +65,8 @@ internal static class WatchCommand
         // A service of an older version does not name the assets.
         var moved = transaction.Assets ?? await assets.TryOfAsync(transaction.Transfers);
         var transfers = transaction.Sides?.Select(Describe) ?? transaction.Transfers.Select((one, i) => Texts.Of(one, moved?[i]));
-        return $"{what}  {string.Join("; ", transfers)}  {transaction.Reference}".TrimEnd();
+        var reference = Texts.ReferenceOf(transaction.Reference, transaction.OriginalReference);
+        return $"{what}  {string.Join("; ", transfers)}  {reference}".TrimEnd();
     }
 
     private static string Describe(EventBalance one) => $"{Environment.NewLine}  {one.Account}  {one.Asset.ToMajor(one.Before)} -> "

@@ -67,8 +67,11 @@ internal static class Texts
     {
         var amount = asset is { } known ? Money(change.Amount, known) : change.Amount.ToString();
         var effect = change.Pending == true ? "reserved" : Of(change.Kind);
-        return $"{change.Transaction}, expiry {calendar.Show(change.ExpiresAt)}: {amount} {effect}";
+        return $"{change.Transaction}, original expiry {calendar.Show(change.ExpiresAt)}: {amount} {effect}";
     }
 
     public static string Of(GrantChangeKind kind) => kind.ToString().ToLowerInvariant();
+
+    /// <summary>A transaction's reference in a list. A capture or a refund without one shows that of the first transaction.</summary>
+    public static string ReferenceOf(string own, string? original) => own.Length > 0 ? own : original ?? "";
 }

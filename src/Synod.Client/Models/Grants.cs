@@ -72,3 +72,11 @@ public sealed record GrantChangeDetails(int Transfer, GrantChangeKind Kind, Tran
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Pending { get; init; }
 }
+
+/// <summary>An amount that would return to an expired grant, and so go on to its giver at once.</summary>
+/// <param name="Account">The account that holds the grant. The lapse debits it.</param>
+/// <param name="Giver">The account that the lapse credits.</param>
+/// <param name="Asset">The asset of both accounts.</param>
+/// <param name="Transaction">The transaction that gave the grant.</param>
+/// <param name="Amount">The amount, in minor units.</param>
+public sealed record LapseDetails(AccountId Account, AccountId Giver, Asset Asset, TransactionId Transaction, Amount Amount);

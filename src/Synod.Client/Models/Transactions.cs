@@ -7,7 +7,7 @@ namespace Synod.Client;
 /// <summary>A transaction as it is read.</summary>
 /// <param name="Id">The transaction.</param>
 /// <param name="Status">Its current status.</param>
-/// <param name="Transfers">The transfers that it posted or reserved.</param>
+/// <param name="Transfers">The transfers that it posted at once, or reserved. The resolution has those posted later.</param>
 /// <param name="Reference">The client's own reference; empty for none.</param>
 /// <param name="Metadata">The client's metadata, in its newest version; null if erased.</param>
 /// <param name="MetadataSalt">The salt of the commitment to that version, 32 bytes; null if there is none.</param>
@@ -162,6 +162,10 @@ public sealed record ItemResult(
     /// <summary>In a preview of a new item: the effects that it would have on grants. Otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<GrantChangeDetails>? GrantChanges { get; init; }
+
+    /// <summary>In a preview of a new item: the amounts in <see cref="Balances"/> that would lapse at once. Null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<LapseDetails>? Lapses { get; init; }
 }
 
 /// <summary>The results of a batch, as the API wraps them.</summary>
@@ -216,6 +220,9 @@ public sealed record TransactionQuery
 
     /// <summary>Its total in the <see cref="Asset"/>, which must be set: its accounts' net debits above zero. Null for any.</summary>
     public Amount? Sum { get; init; }
+
+    /// <summary>True to match a pending transaction that was posted by the amounts that it posted, and not those it reserved.</summary>
+    public bool PostedAmounts { get; init; }
 
     /// <summary>Only transactions effective on or after this date; null for all.</summary>
     public Timestamp? EffectiveFrom { get; init; }

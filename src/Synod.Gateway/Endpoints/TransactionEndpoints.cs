@@ -179,7 +179,8 @@ internal static class TransactionEndpoints
             filter = filter with { Heights = heights };
         }
 
-        var list = await call.AskInTurnAsync(name, new ListTransactions(filter, after, query.Limit(), query.PartOf()));
+        var list = await call.AskInTurnAsync(
+            name, new ListTransactions(filter, after, query.Limit(), query.PartOf(), query.PostedAmounts()));
         var next = list.Next is { } last ? cursors.Write(last, list.Heights) : null;
         return Answers.PrefersCsv(call.Http)
             ? Answers.Csv(

@@ -98,8 +98,8 @@ internal sealed partial class EmbeddedClient
         CheckDates(query?.EffectiveFrom, query?.EffectiveBefore);
         return new EmbeddedList<TransactionList, TransactionDetails>(
             token => PagesAsync<TransactionList, (ChainPlace Last, ValueList<ulong>? Heights)>(
-                (call, after) => call.AskAsync(
-                    ledger, new ListTransactions(filter with { Heights = after?.Heights }, after?.Last, pageSize, query?.PartOf)),
+                (call, after) => call.AskAsync(ledger, new ListTransactions(
+                    filter with { Heights = after?.Heights }, after?.Last, pageSize, query?.PartOf, query?.PostedAmounts ?? false)),
                 page => page.Next is { } last ? (last, page.Heights) : null, token),
             page => page.Transactions.Select(Details.Of),
             async (page, token) =>

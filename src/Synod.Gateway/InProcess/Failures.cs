@@ -26,6 +26,7 @@ internal static class Failures
             Transfers = preview.Transfers,
             Balances = [.. preview.Accounts.Select(Details.BalanceOf)],
             GrantChanges = Details.GrantChangesOf(preview),
+            Lapses = Details.LapsesOf(preview),
         },
         _ => Item(id, Outcomes.ProblemOf(result)!),
     };

@@ -276,6 +276,9 @@ internal sealed class QueryInput
     /// <summary>The pending transaction whose captures are asked for; null for any transaction.</summary>
     public TransactionId? PartOf() => Read<TransactionId>("partOf", TransactionId.TryParse, FieldRules.TransactionId);
 
+    /// <summary>True if the filters of transactions apply to the posted amounts.</summary>
+    public bool PostedAmounts() => Flag("postedAmounts") ?? false;
+
     /// <summary>Which events are asked for.</summary>
     public EventFilter Events() => new EventFilter(Prefix(), Kinds())
         .WithBalances(Flag("balances") ?? false, Read<BigInteger>("crosses", FieldRules.TryParseCrosses, FieldRules.Crosses));

@@ -32,6 +32,10 @@ internal sealed record ItemResultBody(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), Description("In a preview: the effects that it would have on grants.")]
     public IReadOnlyList<Client.GrantChangeDetails>? GrantChanges { get; init; }
 
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [Description("In a preview: the amounts that would return to expired grants and lapse at once. The balances still include them.")]
+    public IReadOnlyList<Client.LapseDetails>? Lapses { get; init; }
+
     public static ItemResultBody From(string id, CommandResult result) => result switch
     {
         CommandResult.Done { Place: var place } => new(id, Outcomes.StatusOf(result), place.Shard, place.Height, place.Index, null),
@@ -40,6 +44,7 @@ internal sealed record ItemResultBody(
             Transfers = preview.Transfers,
             Balances = [.. preview.Accounts.Select(Details.BalanceOf)],
             GrantChanges = Details.GrantChangesOf(preview),
+            Lapses = Details.LapsesOf(preview),
         },
         _ => From(id, Outcomes.ProblemOf(result)!),
     };

@@ -51,7 +51,7 @@ internal static class CsvTables
         ("credits", (cells, step) => cells.Amount(step.Totals.Credits, account.Asset)),
         ("balance", (cells, step) => cells.Amount(step.Totals.Closing.Balance(account.NormalSide), account.Asset)));
 
-    /// <summary>A line for each transfer of each transaction.</summary>
+    /// <summary>A line for each transfer of each transaction. The amounts of the posted ones add up to the journal.</summary>
     public static CsvTable<(TransactionView View, int Transfer)> Transactions(LedgerCalendar calendar) => new(
         ("timestamp", (cells, row) => cells.Text(row.View.CreatedIn.Timestamp.ToString())),
         ("id", (cells, row) => cells.Text(row.View.Creation.Id.Value)),
@@ -59,9 +59,8 @@ internal static class CsvTables
         ("debit", (cells, row) => cells.Text(row.View.Creation.Transfers[row.Transfer].Debit.Value)),
         ("credit", (cells, row) => cells.Text(row.View.Creation.Transfers[row.Transfer].Credit.Value)),
         ("asset", (cells, row) => cells.Text(row.View.Assets![row.Transfer].Value)),
-        ("amount", (cells, row) =>
-            cells.Amount(row.View.Creation.Transfers[row.Transfer].Amount.Value, row.View.Assets![row.Transfer])),
-        ("reference", (cells, row) => cells.Text(row.View.Creation.Reference.Value)),
+        ("amount", (cells, row) => cells.Amount(row.View.PostedOrReserved()[row.Transfer].Amount.Value, row.View.Assets![row.Transfer])),
+        ("reference", (cells, row) => cells.Text(ReferenceOf(row.View))),
         ("metadata", (cells, row) => cells.Text(TextOf(row.View.Metadata))),
         ("effectiveAt", (cells, row) => cells.Text(EffectiveDates.Find(row.View)?.ToString())),
         ("effectiveDay", (cells, row) => cells.Day(EffectiveDates.Find(row.View), calendar)),
@@ -110,6 +109,9 @@ internal static class CsvTables
         ("currency", (cells, row) => cells.Text(row.Currency)),
         ("reference", (cells, row) => cells.Text(row.Entry.Reference.Value)),
         ("text", (cells, row) => cells.Text(row.Text)));
+
+    private static string? ReferenceOf(TransactionView view) =>
+        view.Creation.Reference == default ? view.OriginalReference?.Value : view.Creation.Reference.Value;
 
     private static BigInteger Change(StatementEntry? line, Func<Totals, Amount> total) =>
         line is null ? 0 : (BigInteger)total(line.After).Value - total(line.Before).Value;

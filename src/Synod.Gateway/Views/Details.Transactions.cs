@@ -50,6 +50,9 @@ internal static partial class Details
     public static GrantChangeDetails[]? GrantChangesOf(CommandResult.Previewed preview) =>
         GrantChangesOf(preview.GrantChanges, preview.Reserves);
 
+    public static LapseDetails[]? LapsesOf(CommandResult.Previewed preview) => preview.Lapses
+        ?.Select(due => new LapseDetails(due.Account, due.Grant.Giver, due.Asset, due.Grant.Transaction, due.Grant.Left)).ToArray();
+
     private static ResolutionDetails Of(ResolutionEntry entry, EntryPlace place)
     {
         (TransactionStatus Kind, IReadOnlyList<Transfer> Transfers) end = entry switch

@@ -17,7 +17,7 @@ internal record struct RefusedSurrogate(Refusal Why);
 
 [GenerateSerializer, Immutable, Alias("synod.Previewed")]
 internal record struct PreviewedSurrogate(
-    Transfer[] Transfers, ListedAccount[] Accounts, bool IsRepeat, GrantChange[]? GrantChanges, bool IsPending);
+    Transfer[] Transfers, ListedAccount[] Accounts, bool IsRepeat, GrantChange[]? GrantChanges, bool IsPending, ListedGrant[]? Lapses);
 
 [GenerateSerializer, Immutable, Alias("synod.Failed")]
 internal record struct FailedSurrogate(Exception Why);
@@ -75,10 +75,11 @@ internal sealed class ResultConverters :
         {
             GrantChanges = surrogate.GrantChanges,
             Reserves = surrogate.IsPending,
+            Lapses = surrogate.Lapses,
         };
 
-    public PreviewedSurrogate ConvertToSurrogate(in CommandResult.Previewed value) =>
-        new([.. value.Transfers], [.. value.Accounts], value.IsRepeat, value.GrantChanges?.ToArray(), value.Reserves);
+    public PreviewedSurrogate ConvertToSurrogate(in CommandResult.Previewed value) => new(
+        [.. value.Transfers], [.. value.Accounts], value.IsRepeat, value.GrantChanges?.ToArray(), value.Reserves, value.Lapses?.ToArray());
 
     public CommandResult.Failed ConvertFromSurrogate(in FailedSurrogate surrogate) => new(surrogate.Why);
 

@@ -9,6 +9,10 @@ public sealed partial class BlockDraft
     /// <summary>The source of the ids of lapses. No id is looked up for a lapse, so clients must not be able to predict them.</summary>
     public RandomSource? Entropy { get; set; }
 
+    /// <summary>An account's expired grants that have an amount left after the entries so far. They lapse next.</summary>
+    public IEnumerable<Grant> DueGrantsOf(AccountId holder) =>
+        Overlay.Grants.Of(holder).TakeWhile(grant => grant.ExpiresAt <= Timestamp).Where(grant => !grant.Left.IsZero);
+
     /// <summary>Appends lapses in the order of expiry, until there are this many or the block is full. Returns their number.</summary>
     private int LapseDue(int limit)
     {

@@ -8,7 +8,9 @@ namespace Synod.Runtime;
 /// <param name="After">The <see cref="TransactionList.Next"/> of the page before; null for the first.</param>
 /// <param name="Limit">At most this many transactions, 1 to 1,000.</param>
 /// <param name="PartOf">Only the captures of this pending transaction; null for any transaction.</param>
-public sealed record ListTransactions(TransactionFilter Filter, ChainPlace? After, int Limit, TransactionId? PartOf = null)
+/// <param name="PostedAmounts">True to match the filter against <see cref="TransactionView.PostedOrReserved"/>.</param>
+public sealed record ListTransactions(
+    TransactionFilter Filter, ChainPlace? After, int Limit, TransactionId? PartOf = null, bool PostedAmounts = false)
     : ShardQuestion<TransactionList>, ILedgerQuestion<TransactionList>
 {
     /// <inheritdoc/>
@@ -25,5 +27,6 @@ public sealed record ListTransactions(TransactionFilter Filter, ChainPlace? Afte
         TransactionList.Merge(await ledger.AskEachAsync(this, cancellationToken), isByDate: Filter.Dates is not null, Limit);
 
     internal override ValueTask<TransactionList> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>
-        new TransactionLists(shard).ListAsync(Filter with { PartOf = PartOf }, After, Limit, cancellationToken);
+        new TransactionLists(shard).ListAsync(
+            Filter with { PartOf = PartOf, PostedAmounts = PostedAmounts }, After, Limit, cancellationToken);
 }

@@ -77,6 +77,7 @@ internal sealed record FindReferences(IReadOnlyList<TransactionId> Ids) : ShardQ
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         var creations = await shard.CreationsOfAsync(Ids, cancellationToken);
-        return [.. Ids.Select(id => creations.TryGetValue(id, out var made) ? made.Reference : default)];
+        var references = await new OriginalReferences(shard).ForLinesAsync(creations.Values, cancellationToken);
+        return [.. Ids.Select(id => references.GetValueOrDefault(id))];
     }
 }

@@ -41,6 +41,12 @@ public abstract record CommandResult
 
         /// <summary>True if it would make a pending transaction, so that its draws are only reserved.</summary>
         public bool Reserves { get; init; }
+
+        /// <summary>
+        /// The expired grants to which it would return an amount. <see cref="Accounts"/> still counts the amount left of each, which would
+        /// lapse at once. Null for none, and from an older silo.
+        /// </summary>
+        public IReadOnlyList<ListedGrant>? Lapses { get; init; }
     }
 
     /// <summary>A rule refused it, and nothing changed.</summary>

@@ -86,26 +86,28 @@ public sealed record TransactionFilter
     /// </summary>
     internal TransactionId? PartOf { get; init; }
 
+    /// <summary>True to match <see cref="TransactionView.PostedOrReserved"/>. It travels beside the filter too.</summary>
+    internal bool PostedAmounts { get; init; }
+
     /// <summary>The search term by which the index can find the transactions; null for none.</summary>
     internal SearchTerm? Term =>
         Reference != default ? SearchTerm.Of(Reference)
         : Metadata.IsEmpty ? null
         : SearchTerm.Of(Metadata.Pairs[0]);
 
-    /// <summary>True if a transaction matches, ignoring its status and metadata.</summary>
+    /// <summary>True if a transaction matches, as far as its first entry shows.</summary>
     /// <param name="entry">The entry that made it.</param>
     /// <param name="assets">The asset of each of its transfers; null if the filter has no asset.</param>
     internal bool Fits(TransactionEntry entry, ValueList<Asset>? assets) =>
         (Reference == default || entry.Reference == Reference)
         && Ids?.Contains(entry.Id) != false
         && (PartOf is null || entry.Additions?.Capture?.Reservation == PartOf)
-        && ((Account is null && Asset is null && MinAmount is null && MaxAmount is null)
-            || Enumerable.Range(0, entry.Transfers.Count).Any(i => Fits(entry.Transfers[i], assets?[i])))
-        && (Sum is not { } sum || SumOf(entry.Transfers.Where((_, i) => assets?[i] == Asset)) == sum.Value);
+        && ((PostedAmounts && entry is TransactionReserved) || Fits(entry.Transfers, assets));
 
-    /// <summary>True if the status, the reversals and the metadata of a transaction match.</summary>
+    /// <summary>True if the status, posted amounts, reversals and metadata of a transaction match. The view needs its assets.</summary>
     internal bool Fits(TransactionView view) =>
         (Status is null || view.Status == Status)
+        && (!PostedAmounts || Fits(view.PostedOrReserved(), view.Assets))
         && (Reversed is null || Reversed == view.Reversals.Count > 0)
         && Metadata.Pairs.All(pair => view.Metadata?.Pairs.Contains(pair) == true)
         && !Without.Any(key => view.Metadata?.Has(key) == true)
@@ -126,6 +128,11 @@ public sealed record TransactionFilter
     }
 
     private bool HasSearch(string text) => text.Contains(Search, StringComparison.OrdinalIgnoreCase);
+
+    private bool Fits(TransferList transfers, ValueList<Asset>? assets) =>
+        ((Account is null && Asset is null && MinAmount is null && MaxAmount is null)
+            || Enumerable.Range(0, transfers.Count).Any(i => Fits(transfers[i], assets?[i])))
+        && (Sum is not { } sum || SumOf(transfers.Where((_, i) => assets?[i] == Asset)) == sum.Value);
 
     // A part of a reservation lists the transfers that it leaves out with the amount 0.
     private bool Fits(Transfer transfer, Asset? asset) =>

@@ -225,7 +225,7 @@ public sealed record AccountVersion(AccountView? View, ulong LastEntry);
 /// <param name="After">The account's totals after it.</param>
 public sealed record StatementEntry(EntryPlace Place, Entry Entry, Totals Before, Totals After)
 {
-    /// <summary>The reference of the transaction, whichever of its entries this is.</summary>
+    /// <summary>The transaction's reference. A capture or a refund without one has that of the first transaction.</summary>
     public Reference Reference { get; init; }
 
     /// <summary>The accounts that the transaction moves money to or from, as seen from the statement's account.</summary>
@@ -291,6 +291,9 @@ public sealed record TransactionView(
         null when Creation is TransactionReserved => TransactionStatus.Pending,
         _ => TransactionStatus.Posted,
     };
+
+    /// <summary>If it is posted, the amounts that it posted itself, without its captures. Otherwise the amounts that it reserved.</summary>
+    public TransferList PostedOrReserved() => Resolution is PendingPosted posted ? posted.Transfers : Creation.Transfers;
 }
 
 /// <summary>A version of a transaction's metadata. It stood from its entry's time to that of the next version.</summary>

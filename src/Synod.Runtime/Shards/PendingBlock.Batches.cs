@@ -89,18 +89,22 @@ internal sealed partial class PendingBlock
 
         var effect = target.Effects[(int)(index - target.FirstIndex)];
         var transfers = (effect.Entry as TransactionEntry)?.Transfers ?? (effect.Entry as PendingPosted)?.Transfers;
-        var accounts = effect.Accounts.Select(account => target.AccountOf(account.Id));
-        var preview = new Preview(effect.Entry, transfers?.ToArray() ?? [], [.. accounts], IsRepeat: executed.Other is not null);
+        var accounts = effect.Accounts.Select(account => target.AccountOf(account.Id)).ToArray();
+        var lapses = accounts.SelectMany(
+            after => target.DueGrantsOf(after.Account.Id), (after, grant) => new ListedGrant(after.Account.Id, after.Account.Asset, grant));
+        var preview = new Preview(effect.Entry, transfers?.ToArray() ?? [], accounts, [.. lapses], IsRepeat: executed.Other is not null);
         return new Executed { Instead = preview };
     }
 
-    private sealed record Preview(Entry Entry, Transfer[] Transfers, (Account Account, IReadOnlyList<Hold> Holds)[] Accounts, bool IsRepeat)
+    private sealed record Preview(
+        Entry Entry, Transfer[] Transfers, (Account Account, IReadOnlyList<Hold> Holds)[] Accounts, ListedGrant[] Lapses, bool IsRepeat)
     {
         public CommandResult.Previewed On(int shard) =>
             new(Transfers, Array.ConvertAll(Accounts, after => new ListedAccount(shard, after.Account, after.Holds)), IsRepeat)
             {
                 GrantChanges = Entry.Additions?.GrantChanges?.ToArray(),
                 Reserves = Entry is TransactionReserved,
+                Lapses = Lapses.Length == 0 ? null : Lapses,
             };
     }
 }

@@ -58,7 +58,7 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
         const string Give = "transfer --debit cash --credit customers:42 --amount 5.00 --id gift --expires-at 2099-02-01";
 
         Assert.Equal(ExitCode.Usage, (await _server.RunAsync(Give + " --pending never")).Code);
-        Assert.Matches("gift, expiry 2099-02-01.*: 5.00 USD given", (await _server.RunAsync(Give)).Out);
+        Assert.Matches("gift, original expiry 2099-02-01.*: 5.00 USD given", (await _server.RunAsync(Give)).Out);
         await _server.RunAsync("transfer --debit customers:42 --credit cash --amount 2.00 --id job --pending never");
         Assert.Matches("gift, .*: 3.00 USD left, 2.00 USD reserved", (await _server.RunAsync("account show customers:42")).Out);
         Assert.Matches("grant, posted .*: 1.00 USD drawn", (await _server.RunAsync("transaction post job --amounts 1.00")).Out);
@@ -265,6 +265,31 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
         Assert.Contains("part of      p-1\n", part.Out, StringComparison.Ordinal);
         Assert.Equal("pending", (await _server.RunAsync("transaction show p-1 --json")).Json.GetProperty("status").GetString());
         Assert.Equal("2100", await BalanceAsync("customers:42"));
+    }
+
+    [Fact]
+    public async Task A_list_has_the_posted_amount_of_a_reservation_and_its_reference_for_a_capture()
+    {
+        await _server.RunAsync("transfer --debit customers:42 --credit cash --amount 10.00 --id p-1 --pending never --reference ORD-9");
+        await _server.RunAsync("transaction post p-1 --id s-1 --amounts 4.00");
+        await _server.RunAsync("transaction post p-1 --amounts 3.25");
+
+        var list = await _server.RunAsync("transaction list --asset USD/2 --max-amount 4.00 --posted-amounts");
+
+        Assert.Matches(@"s-1 .* 4\.00 USD +ORD-9 *\n.* p-1 .* 3\.25 USD +ORD-9", list.Out);
+    }
+
+    [Fact]
+    public async Task A_previewed_refund_names_the_credit_that_lapses()
+    {
+        var file = _directory.Write("refund.json", """{"items": [{"reverse": {"transaction": "job", "id": "back"}}]}""");
+        await _server.RunAsync("transfer --debit cash --credit customers:42 --amount 3.00 --id plan --expires-at 2099-02-01");
+        await _server.RunAsync("transfer --debit customers:42 --credit cash --amount 5.00 --id job");
+        await _server.RunAsync("grant change plan --expires-at now");
+
+        var preview = await _server.RunAsync("batch", file, "--preview");
+
+        Assert.Matches(@"lapses .*3\.00 USD.*, since the grant plan has expired", preview.Out);
     }
 
     [Fact]

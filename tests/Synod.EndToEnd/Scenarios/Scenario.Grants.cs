@@ -76,6 +76,23 @@ public partial class Scenario
     });
 
     [ContractFact]
+    public Task A_preview_names_the_amounts_that_lapse_at_once() => RunAsync(Feature.Rules, Together, async bank =>
+    {
+        var refund = Item("reverse", "my:job", """, "id": "my:back" """);
+        await bank.SubmitAsync(Give("my:plan", 50, "2099")).Is(201);
+        await bank.PayAsync("my:job", 30, "", "my:ada", "my:bob").Is(201);
+        await bank.PayAsync("my:order", 20, Pending, "my:ada", "my:bob").Is(201);
+        Assert.DoesNotContain("lapses", (await BatchAsync(bank, "preview", refund).Is(200, "failed=0")).Text, StringComparison.Ordinal);
+        await bank.PatchAsync("grants/my:plan", Ended).Is(200);
+
+        await BatchAsync(bank, "preview", refund).Is(200, """
+            results.0.lapses=[{"account":"my:ada","giver":"my:cash","asset":"USD/2","transaction":"my:plan","amount":"30"}]
+            """);
+        await BatchAsync(bank, "preview", Item("post", "my:order", """, "amounts": ["5"]""")).Is(200, "results.0.lapses.*.amount=15");
+        await BatchAsync(bank, "preview", refund, Item("void", "my:order")).Is(200, "results.*.lapses.*.amount=30 20");
+    });
+
+    [ContractFact]
     public Task A_grant_across_shards_goes_through_an_account_of_the_customer() =>
         RunAsync(Feature.Shards, "\"shards\": 4, \"together\": 1", async bank =>
         {

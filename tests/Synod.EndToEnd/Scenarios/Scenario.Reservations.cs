@@ -72,6 +72,29 @@ public partial class Scenario
         await bank.GetAsync(Ada).Is(200, "balance=20");
         await bank.TextAsync("transactions/my:ship-1/receipt");
         Assert.Equal("my:back-1 my:back-2 my:ship-1 my:ship-2", Sorted(await bank.FindAsync("originalReference=ORD-7")));
+        foreach (var list in new[] { "transactions", "journal", Ada + "/entries", "accounts/my:bob/entries?order=effective" })
+        {
+            var rows = await bank.CsvAsync(list);
+            Assert.Contains(rows, row => row.Contains("my:ship-2", StringComparison.Ordinal));
+            Assert.All(rows[1..], row => Assert.Contains(",ORD-7,", row, StringComparison.Ordinal));
+        }
+    });
+
+    [ContractFact]
+    public Task A_reservation_is_listed_and_found_with_the_amount_that_it_posted() => RunAsync(async bank =>
+    {
+        await bank.PayAsync("my:order", 6000, Pending).Is(201);
+        Assert.Equal("my:order", await bank.FindAsync("minAmount=6000&postedAmounts=true"));
+        await bank.PostAsync(Order + "/post", """{"amounts": ["3725"]}""").Is(201);
+
+        Assert.Contains("my:order,posted,my:cash,my:ada,USD/2,37.25,", (await bank.CsvAsync("transactions"))[1], StringComparison.Ordinal);
+        foreach (var filter in new[] { "maxAmount=3725", "asset=USD/2&sum=3725", "account=my:ada&maxAmount=3725&order=effective" })
+        {
+            Assert.Equal(("", "my:order"), (await bank.FindAsync(filter), await bank.FindAsync(filter + "&postedAmounts=true")));
+        }
+
+        Assert.Equal(("my:order", ""), (await bank.FindAsync("minAmount=6000"), await bank.FindAsync("minAmount=6000&postedAmounts=true")));
+        await bank.GetAsync("transactions?postedAmounts=yes").IsMalformed("query.postedAmounts");
     });
 
     [ContractFact]

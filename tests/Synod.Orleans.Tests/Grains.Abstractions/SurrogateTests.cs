@@ -176,7 +176,8 @@ public class SurrogateTests
         Assert.Equal((Transfer, Account, true), (preview.Transfers[0], preview.Accounts[0].Account, preview.IsRepeat));
 
         var draw = new GrantChange(0, GrantChangeKind.Drawn, Id, Noon, Account.Id, new(4));
-        preview = Travelled(preview with { GrantChanges = [draw], Reserves = true });
+        preview = Travelled(preview with { GrantChanges = [draw], Reserves = true, Lapses = [Listed] });
+        Assert.Equal(Listed, Assert.Single(preview.Lapses!));
         Assert.Equal((draw, true), (Assert.Single(preview.GrantChanges!), preview.Reserves));
     }
 

@@ -36,6 +36,18 @@ internal sealed class PlainLedger
         .OrderBy(transaction => filter.Dates is null ? transaction.Place : transaction.Dated!.Value)
         .Select(transaction => transaction.Entry.Id);
 
+    /// <summary>A transaction's own reference, or else that of the first transaction behind it.</summary>
+    public Reference LineReferenceOf(TransactionEntry entry)
+    {
+        var first = entry;
+        while (first.Parent is { } parent)
+        {
+            first = _transactions[parent].Entry;
+        }
+
+        return entry.Reference == default ? first.Reference : entry.Reference;
+    }
+
     /// <summary>The events that fit a filter, oldest first.</summary>
     public IEnumerable<(int Shard, ulong Index, EventKinds Kind)> Events(EventFilter filter) => _events
         .Where(happened => filter.Kinds.HasFlag(happened.Kind))

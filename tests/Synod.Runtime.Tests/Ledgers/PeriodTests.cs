@@ -206,7 +206,7 @@ public class PeriodTests
         var entries = await JournalAsync(server, period, limit);
         Assert.Equal(
             plain.Find(new TransactionFilter { Dates = period }).Select(id => plain.Transactions[id])
-                .Select(t => (Place: t.Dated!.Value, t.Entry.Id, t.Entry.Reference, (Metadata?)t.Metadata))
+                .Select(t => (Place: t.Dated!.Value, t.Entry.Id, plain.LineReferenceOf(t.Entry), (Metadata?)t.Metadata))
                 .OrderBy(t => (t.Place.Time, t.Place.Shard, t.Place.Index)),
             entries.Select(entry => (entry.Place, entry.Id, entry.Reference, entry.Metadata)));
 

@@ -295,7 +295,7 @@ public class ListTests
             }].Entry;
             var others = transaction.Transfers.Where(t => t.Debit == id).Select(t => t.Credit)
                 .Concat(transaction.Transfers.Where(t => t.Credit == id).Select(t => t.Debit));
-            Assert.Equal(transaction.Reference, line.Reference);
+            Assert.Equal(plain.LineReferenceOf(transaction), line.Reference);
             Assert.Equal(others.ToHashSet(), line.OtherSide.ToHashSet());
         });
     }

@@ -82,6 +82,7 @@ public class JsonTests
             "originalExpiresAt":"{{Time}}"}
             """,
         [typeof(GrantExpiryDetails)] = $$"""{"shard":0,"height":4,"index":9,"timestamp":"{{Time}}"}""",
+        [typeof(LapseDetails)] = $$"""{"account":"a","giver":"b","asset":"USD/2","transaction":"t-1","amount":"{{Most}}"}""",
         [typeof(GrantChangeDetails)] = $$"""{"transfer":1,"kind":"lapsed","transaction":"t-1","expiresAt":"{{Time}}","amount":"7"}""",
         [typeof(AccountDetails)] = $$"""
             {"id":"customers:42","asset":"USD/2","normalSide":"debit","overdraft":"unlimited","metadata":{"name":"Ada"},

@@ -64,6 +64,7 @@ __all__ = [
     "JournalFilter",
     "JournalLine",
     "JournalPage",
+    "Lapse",
     "LedgerDetails",
     "LedgerEvent",
     "LedgerFilter",
@@ -357,6 +358,22 @@ class GrantChange:
 
 
 @dataclass(kw_only=True, slots=True)
+class Lapse:
+    """An amount that would return to an expired grant, and so go on to its giver at once."""
+
+    account: str
+    """The account that holds the grant. The lapse debits it."""
+    giver: str
+    """The account that the lapse credits."""
+    asset: str
+    """The asset of both accounts."""
+    transaction: str
+    """The transaction that gave the grant."""
+    amount: Amount
+    """The amount, in minor units."""
+
+
+@dataclass(kw_only=True, slots=True)
 class ItemResult:
     """The outcome of one item: its entry's position, or its problem."""
 
@@ -377,6 +394,8 @@ class ItemResult:
     """In a preview: its accounts on its home shard, after it."""
     grant_changes: list[GrantChange] | None = None
     """In a preview: the effects that it would have on grants."""
+    lapses: list[Lapse] | None = None
+    """In a preview: the amounts that would return to expired grants and lapse at once. The balances still include them."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -669,7 +688,7 @@ class JournalLine:
     asset: str
     """The asset."""
     reference: str
-    """The transaction's reference; empty for none."""
+    """The transaction's reference. A capture or a refund without one has that of the first transaction."""
     text: str
     """Its metadata as `key=value, key=value`; empty if it has none, or if it was erased."""
 
@@ -843,7 +862,7 @@ class StatementLine:
     transaction: str
     """The transaction that the entry belongs to."""
     reference: str
-    """The transaction's reference; empty in an entry that ends a pending transaction or a hold."""
+    """The transaction's reference. A capture or a refund without one has that of the first transaction."""
     other_side: list[str]
     """The accounts that the transaction moves money to or from."""
     debit_posted: Amount
@@ -921,7 +940,7 @@ class Transaction:
     status: Literal["posted", "pending", "voided", "expired"]
     """Its current status."""
     transfers: list[Transfer]
-    """The transfers that it posted or reserved."""
+    """The transfers that it posted at once, or reserved. The resolution has those posted later."""
     reference: str
     """The client's own reference; empty for none."""
     metadata: dict[str, str] | None
@@ -1640,6 +1659,8 @@ class TransactionFilter(TypedDict, total=False):
     """Only transactions with a transfer of at most this, in minor units."""
     sum: Amount | None
     """With asset: only transactions whose accounts' positive net debits add up to this."""
+    posted_amounts: bool | None
+    """true: match a pending transaction that was posted by the amounts that it posted, and not those it reserved."""
     order: Literal["desc", "effective"] | None
     """desc: as they were recorded, newest first. effective: posted transactions, by their effective date, newest first."""
     period: str | None

@@ -12,10 +12,32 @@ internal sealed class OriginalReferences(ShardReads shard)
     public async ValueTask PrefetchAsync(IEnumerable<TransactionEntry?> entries, CancellationToken cancellationToken)
     {
         var parents = await shard.CreationsOfAsync(UnknownParentsOf(entries), cancellationToken);
-        await shard.CreationsOfAsync(UnknownParentsOf(parents.Values), cancellationToken);
+        var grandparents = await shard.CreationsOfAsync(UnknownParentsOf(parents.Values), cancellationToken);
+        foreach (var (id, creation) in grandparents.Concat(parents))
+        {
+            var reference = creation.Reference;
+            if (creation.Parent is not { } parent || _earlier.TryGetValue(parent, out reference))
+            {
+                _earlier[id] = reference;
+            }
+        }
 
         TransactionId[] UnknownParentsOf(IEnumerable<TransactionEntry?> children) =>
             [.. children.Select(child => child?.Parent).OfType<TransactionId>().Where(id => !_earlier.ContainsKey(id)).Distinct()];
+    }
+
+    /// <summary>The references for the lines of a journal or a statement: each transaction's own, or else that of its original.</summary>
+    public async ValueTask<Dictionary<TransactionId, Reference>> ForLinesAsync(
+        IReadOnlyCollection<TransactionEntry> entries, CancellationToken cancellationToken)
+    {
+        await PrefetchAsync(entries.Where(entry => entry.Reference == default), cancellationToken);
+        var references = new Dictionary<TransactionId, Reference>();
+        foreach (var entry in entries)
+        {
+            references[entry.Id] = entry.Reference == default ? await OfAsync(entry, cancellationToken) ?? default : entry.Reference;
+        }
+
+        return references;
     }
 
     /// <summary>The reference, which may be empty; null if the entry is neither a capture nor a refund.</summary>

@@ -70,14 +70,17 @@ internal sealed partial class ShardReads
 
         var places = await _chain.Index.FindTransactionsAsync(Key, [.. postings.Select(posting => posting.Id)], cancellationToken);
         await _blocks.PrefetchAsync(places.Values, cancellationToken);
+        var creations = new List<TransactionEntry>(postings.Count);
         await foreach (var (place, id, transfers) in _blocks.ReadAheadAsync(postings, p => places[p.Id].Creation, cancellationToken))
         {
             var view = await ViewAsync(await AsItWasAsync(places[id], size, cancellationToken), seen, size, cancellationToken);
             var assets = await AssetsOfAsync(view.Creation, cancellationToken);
-            entries.Add(new JournalEntry(place, id, transfers, assets, view.Creation.Reference, view.Metadata));
+            entries.Add(new JournalEntry(place, id, transfers, assets, Reference: default, view.Metadata));
+            creations.Add(view.Creation);
         }
 
-        return entries;
+        var references = await new OriginalReferences(this).ForLinesAsync(creations, cancellationToken);
+        return entries.ConvertAll(entry => entry with { Reference = references[entry.Id] });
     }
 
     /// <summary>The entries that were recorded between two places in the order of dates, oldest first.</summary>

@@ -120,10 +120,12 @@ internal sealed partial class ShardReads
         // The end of a reservation does not repeat its details.
         var creations = await CreationsOfAsync(
             [.. entries.Select(entry => entry.Entry).OfType<ResolutionEntry>().Select(end => end.Id)], cancellationToken);
+        var references = await new OriginalReferences(this).ForLinesAsync(
+            [.. entries.Select(entry => entry.Entry).OfType<TransactionEntry>(), .. creations.Values], cancellationToken);
         return entries.ConvertAll(entry => entry.Entry switch
         {
-            TransactionEntry creation => Describe(entry, account, creation.Transfers, creation.Reference),
-            ResolutionEntry { Id: var id } => Describe(entry, account, creations[id].Transfers, creations[id].Reference),
+            TransactionEntry creation => Describe(entry, account, creation.Transfers, references[creation.Id]),
+            ResolutionEntry { Id: var id } => Describe(entry, account, creations[id].Transfers, references[id]),
             HoldCommitted committed => Describe(entry, account, committed.Transfers, default),
             _ => entry,
         });

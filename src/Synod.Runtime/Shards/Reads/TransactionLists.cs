@@ -81,11 +81,10 @@ internal sealed partial class TransactionLists(ShardReads shard)
             {
                 var then = await shard.AsItWasAsync(places![id], size, cancellationToken);
                 var view = await shard.ViewAsync(then, seen, size, cancellationToken);
+                view = view with { Assets = await shard.AssetsOfAsync(view.Creation, cancellationToken) };
                 if (filter.Fits(view))
                 {
-                    var original = await originals.OfAsync(view.Creation, cancellationToken);
-                    var assets = await shard.AssetsOfAsync(view.Creation, cancellationToken);
-                    found.Add(view with { Assets = assets, OriginalReference = original });
+                    found.Add(view with { OriginalReference = await originals.OfAsync(view.Creation, cancellationToken) });
                 }
             }
 
