@@ -1,7 +1,6 @@
 // @ts-check
 // Credit that expires: the grants of an account, and a transaction's changes to grants.
 
-import { path, withQuery } from './api.js';
 import { fact, h } from './dom.js';
 import { amount, dateAndTime } from './format.js';
 import { toTransaction } from './links.js';
@@ -23,8 +22,11 @@ export const expiry = grant => [dateAndTime(grant.expiresAt), isSoon(grant) && h
 /**
  * @param {Page} page
  * @param {Api.Account} account
+ * @param {(grant: Api.ListedGrant) => Child} actionsOf
  */
-export function grants({ ledger, rights }, { id, grants: all, asset, available }) {
+export function grants({ ledger, rights }, { id, grants: all, asset, available }, actionsOf) {
+  /** @type {import('./table.js').Column<Api.Grant>[]} */
+  const actions = rights.writes ? [['Actions', '', one => actionsOf({ ...one, account: id, asset })]] : [];
   /** @param {Api.Grant[]} some */
   const leftOf = some => sum(some.map(one => one.left));
   return all && all.length > 0 && h('section', h('h2', 'Credit that expires'),
@@ -37,9 +39,9 @@ export function grants({ ledger, rights }, { id, grants: all, asset, available }
       ['Expires', 'date', expiry],
       ['Reserved', 'number quiet', one => one.reserved !== '0' && amount(one.reserved, asset)],
       ['Left', 'number', one => amount(one.left, asset)],
+      ...actions,
     ], all),
-    h('p.quiet.small', 'Payments spend these grants first, from the top. At its expiry, the rest of a grant returns to the giver. ',
-      rights.writes && h('a', { href: withQuery(path(ledger.name, 'grants'), { prefix: id }) }, 'End or extend a grant')));
+    h('p.quiet.small', 'Payments spend these grants first, from the top. At its expiry, the rest of a grant returns to the giver.'));
 }
 
 /**

@@ -5,7 +5,7 @@ import { ask, path, pause, withQuery } from './api.js';
 import { failure, h, isAbort, put } from './dom.js';
 import { amount, recent } from './format.js';
 import { kindTag, toAccount, toTransaction } from './links.js';
-import { totals } from './payment.js';
+import { total, totals } from './payment.js';
 
 const LINES = 10;
 const PAGE = 100;
@@ -94,7 +94,7 @@ async function listen({ ledger: { name: ledger }, rights }, prefix, lines, probl
 async function newest(ledger, signal) {
   /** @type {Api.TransactionList} */
   const { transactions } = await ask(withQuery(path(ledger, 'transactions'), { limit: LINES }), signal);
-  return transactions.map(one => line(one.id, one.timestamp, toTransaction(ledger, one.id), WORDS[one.status], one));
+  return transactions.map(one => line(one.id, one.timestamp, toTransaction(ledger, one.id), WORDS[one.status], one, total(one)));
 }
 
 /**
@@ -112,14 +112,15 @@ function lineOf(ledger, { type, time, subject, data: { transaction } }) {
  * @param {Child} name
  * @param {string | undefined} word
  * @param {Pick<Api.MovedTransaction, 'transfers' | 'assets' | 'sides' | 'grantChanges'> & {reverses?: string | null}} moved
+ * @param {Child} [shownTotal] In place of the transfers' total: a listed transaction may have posted less than it reserved.
  */
-function line(id, time, name, word, { transfers, assets, sides, reverses, grantChanges }) {
+function line(id, time, name, word, { transfers, assets, sides, reverses, grantChanges }, shownTotal) {
   const whole = transfers.map((one, i) => ({ ...one, asset: assets?.[i] ?? 'minor units', text: `${one.debit} → ${one.credit}` }));
   const moves = sides?.map(one => ({ ...one, text: `${one.side} ${one.account}` })) ?? whole;
   const [first] = moves;
   const about = [word, first?.text, moves.length > 1 && `and ${moves.length - 1} more`].filter(Boolean).join(' · ');
   return h('li', { 'data-id': id }, h('span.name', name, kindTag({ id, reverses, grantChanges })),
-    h('span.number', sides && first ? amount(first.amount, first.asset ?? undefined) : totals(whole)),
+    h('span.number', sides && first ? amount(first.amount, first.asset ?? undefined) : shownTotal ?? totals(whole)),
     h('span.quiet.small.name', about), h('span.quiet.small.number', recent(time)));
 }
 

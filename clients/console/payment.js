@@ -67,10 +67,14 @@ export const refundedText = (original, refunds) => [...Map.groupBy(payersOf(orig
 /** @param {Move[]} moves */
 export const totals = moves => totalsOf(moves).map(({ minor, asset }) => h('span.total', amount(minor, asset)));
 
-/** @param {Api.Transaction} transaction A reservation that was posted only in parts shows the reserved total. */
+/** @param {Api.Transaction} transaction A reservation that posted nothing itself shows its reserved total, and says so. */
 export function total(transaction) {
   const moves = movesOf(transaction);
-  return totals(moves.some(one => one.amount !== '0') ? moves : movesOf({ ...transaction, resolution: null }));
+  if (transaction.resolution === null || moves.some(one => one.amount !== '0')) {
+    return totals(moves);
+  }
+
+  return [totals(movesOf({ ...transaction, resolution: null })), ' ', h('span.unit', 'reserved')];
 }
 
 /**

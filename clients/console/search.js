@@ -16,6 +16,7 @@ const MOST_ASSETS = 4;
 const ID = /^[\w:./-]{1,128}$/;
 
 /** @typedef {{href: string, name: Child, about?: Child, tags?: Child, details?: Child}} Found */
+/** @typedef {(asset: string, minor: bigint) => Promise<Found[]>} AmountSearch */
 
 /**
  * The search field, a combobox (WAI-ARIA) whose options are links.
@@ -139,14 +140,18 @@ function questionsOf({ ledger: books, rights }, text, signal) {
     const all = { href: withQuery(path(ledger, 'transactions'), filter), name: ['All transactions with ', rest, ' …'] };
     return page.next !== null && rest ? [...found, all] : found;
   };
-  /** @param {{number: string, currency: string}} typed */
-  const byAmount = async ({ number, currency }) => {
+  /** @type {AmountSearch[]} The last finds an order by its reserved total, whatever was captured of it. */
+  const amountSearches = [
+    (asset, sum) => transactions({ asset, sum, postedAmounts: 'true' }, ['a total of ', amount(sum, asset)]),
+    (asset, minor) =>
+      transactions({ asset, minAmount: minor, maxAmount: minor, postedAmounts: 'true' }, ['a transfer of ', amount(minor, asset)]),
+    (asset, sum) => transactions({ asset, sum }),
+  ];
+  /** @type {(typed: {number: string, currency: string}, searchFor: AmountSearch) => Promise<Found[]>} */
+  const byAmount = async ({ number, currency }, searchFor) => {
     const amounts = (await assetsOf(ledger)).filter(asset => currency === '' || namesAsset(currency, asset))
       .map(asset => ({ asset, minor: parseMoney(number, asset) ?? 0n })).filter(one => one.minor > 0n);
-    return (await Promise.all(amounts.slice(0, MOST_ASSETS).flatMap(({ asset, minor }) => [
-      transactions({ asset, sum: minor }, ['a total of ', amount(minor, asset)]),
-      transactions({ asset, minAmount: minor, maxAmount: minor }, ['a transfer of ', amount(minor, asset)]),
-    ]))).flat();
+    return (await Promise.all(amounts.slice(0, MOST_ASSETS).map(({ asset, minor }) => searchFor(asset, minor)))).flat();
   };
   const isId = ID.test(text);
   const own = rights.accounts.filter(id => id.toLowerCase().includes(text.toLowerCase()));
@@ -157,7 +162,7 @@ function questionsOf({ ledger: books, rights }, text, signal) {
     // One request searches a million ids, but at first the metadata of only 10,000 accounts.
     ...isId ? rights.prefixes.map(prefix => accounts({ prefix, search: text })) : [],
     ...rights.prefixes.map(prefix => accounts({ prefix, text })),
-    ...rights.readsAll && pasted ? [byAmount(pasted)] : [],
+    ...rights.readsAll && pasted ? amountSearches.map(one => byAmount(pasted, one)) : [],
     ...rights.readsAll
       ? [transactions({ reference: text }), transactions({ originalReference: text }), transactions({ search: text }, `‘${text}’`)]
       : [],

@@ -1,11 +1,12 @@
 // @ts-check
-// The life of a payment: its reservation, captures and refunds. The page of each of these transactions shows the same timeline.
+// The life of a payment: its reservation, captures and refunds, which all show the same timeline. That of a grant has its expiry.
 
 import { ask, path, withQuery } from './api.js';
 import { h } from './dom.js';
-import { dateAndTime } from './format.js';
+import { dateAndTime, moneyText } from './format.js';
+import { isExpired } from './grants.js';
 import { isRefund, toTransaction } from './links.js';
-import { allTransactions, transactionsOf } from './lookup.js';
+import { allTransactions, existingAccounts, transactionsOf } from './lookup.js';
 import { isGrant, isLapse, movesOf, payersOf, refundedText, reversed, totalText } from './payment.js';
 
 // The API finds captures only by their reservation's reference. Without one, they are sought in the lists of the paying accounts.
@@ -37,6 +38,7 @@ export async function timeline(page, shown) {
       : stepOf(first, isLapse(first) ? 'Credit expired' : isGrant(first) ? 'Credit granted' : 'Posted'),
     ...captures.map(one => stepOf(one, 'Captured')),
     ...wasReserved(first) ? endOf(first, isComplete ? captures : null) : [],
+    ...isGrant(first) ? await grantSteps(page, first) : [],
     ...reversals.map(one => reversalStep(one, byId)),
     ...corrections.flat().map(one => stepOf(one, 'Corrected')),
   ];
@@ -106,6 +108,28 @@ function endOf(reservation, captures) {
     ...last.length > 0 ? [{ ...ended, at: effectiveAt, title: 'Captured', amount: totalText(last) }] : [],
     ...rest && payersOf(rest).length > 0 ? [{ ...ended, title: 'Released', amount }] : [],
   ];
+}
+
+/**
+ * The lapses of the grants that a transaction gave, and the present expiry of their rest. The transaction has only the original one.
+ * @param {Page} page
+ * @param {Api.Transaction} gift
+ * @returns {Promise<Step[]>}
+ */
+async function grantSteps({ ledger }, { id, transfers, grantChanges }) {
+  const holders = (grantChanges ?? []).filter(one => one.kind === 'given').map(one => transfers[one.transfer].credit);
+  const [accounts, listed] =
+    await Promise.all([existingAccounts(ledger, holders), allTransactions(ledger.name, { reference: `lapse of ${id}` })]);
+  const lapses = listed.filter(isLapse).map(one => {
+    const isEarly = one.grantChanges?.some(change => one.timestamp < change.expiresAt);
+    return { ...stepOf(one, isEarly ? 'Credit ended early' : 'Credit expired'), note: one.transfers[0].debit };
+  });
+  const rests = [...accounts.values()].flatMap(({ id: holder, asset, grants }) => (grants ?? []).filter(one => one.transaction === id)
+    .map(one => ({
+      recorded: AHEAD, at: one.expiresAt, title: isExpired(one) ? 'Has expired' : 'Will expire', amount: moneyText(one.left, asset),
+      note: one.reserved === '0' ? holder : `${holder}, with another ${moneyText(one.reserved, asset)} reserved`,
+    })));
+  return lapses.length + rests.length > 0 ? [...lapses, ...rests] : [{ recorded: AHEAD, title: 'Nothing is left' }];
 }
 
 /**

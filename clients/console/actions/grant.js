@@ -2,18 +2,24 @@
 // Changes the expiry of the grants that one transaction gave to one account.
 
 import { ask, path } from '../api.js';
+import { action } from '../dialog.js';
 import { field, h } from '../dom.js';
 import { amount, dateAndTime, dayAfter, moneyText, period, today } from '../format.js';
 import { isExpired } from '../grants.js';
 import { sum } from '../payment.js';
 import { table } from '../table.js';
 
+/** @type {(page: Page, grant: Api.ListedGrant) => Child} */
+export const grantActions = (page, grant) => !isExpired(grant) && h('div.actions',
+  action(page, 'Extend', () => extendGrant(page.ledger.name, grant), 'button.small'),
+  action(page, 'End', () => endGrant(page.ledger.name, grant), 'button.small'));
+
 /**
  * @param {string} ledger
  * @param {Api.ListedGrant} grant
  * @returns {Action}
  */
-export const extendGrant = (ledger, grant) => ({
+const extendGrant = (ledger, grant) => ({
   title: `Extend ${grant.transaction}`,
   fields: [
     field('New expiry', { name: 'expires', type: 'date', min: dayAfter(today(), 1), required: true }),
@@ -31,7 +37,7 @@ export const extendGrant = (ledger, grant) => ({
  * @param {Api.ListedGrant} grant
  * @returns {Action}
  */
-export const endGrant = (ledger, grant) => ({
+const endGrant = (ledger, grant) => ({
   title: `End ${grant.transaction}`,
   async review() {
     const all = await affected(ledger, grant);

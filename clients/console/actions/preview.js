@@ -3,10 +3,10 @@
 
 import { path, Problem, send } from '../api.js';
 import { fact, h } from '../dom.js';
-import { amount, figure, period } from '../format.js';
+import { amount, figure, moneyText, period } from '../format.js';
 import { named } from '../links.js';
 import { accountsOf } from '../lookup.js';
-import { netDebits, sidesOf } from '../payment.js';
+import { netDebits, paidBy, sidesOf } from '../payment.js';
 import { table } from '../table.js';
 
 /**
@@ -42,14 +42,16 @@ export const unlessApart = error => error instanceof Problem && error.is('batch-
  * @param {string} label
  * @param {object} item
  * @param {Expected} expected
+ * @param {(lapses: Move[]) => Child} [lead] The text above the tables.
  * @returns {Promise<Review>}
  */
-export async function reviewOf(ledger, label, item, expected) {
+export async function reviewOf(ledger, label, item, expected, lead) {
   const write = batch(ledger, [item]);
+  const results = await preview(write);
   const posted = expected.isVoided ? expected.moves.map(one => ({ ...one, amount: '0' })) : expected.moves;
   return {
     label, writes: [write], to: path(ledger, 'transactions', expected.id), expected: [expected],
-    shown: [summary(expected), await balances(ledger, posted, await preview(write))],
+    shown: [lead?.(results.flatMap(lapsesOf)), summary(expected), await balances(ledger, posted, results)],
   };
 }
 
@@ -67,24 +69,32 @@ export const summary = ({ moves, isVoided, day, reference, metadata = {} }) => [
     Object.entries(metadata).map(([key, value]) => fact(key, value))),
 ];
 
+/** @param {Api.Results['results'][number]} result The transfers that follow it at once, since it returns amounts to expired grants. */
+const lapsesOf = ({ lapses }) => (lapses ?? []).map(one => ({ ...one, debit: one.account, credit: one.giver }));
+
 /**
- * A preview has only the balances of one shard. The others are computed from the transfers.
+ * The balances after the transfers and their lapses. A preview has only those of one shard. The others are computed from the transfers.
  * @param {string} ledger
  * @param {Move[]} moves
  * @param {Api.Results['results']} results
  */
 export async function balances(ledger, moves, results) {
   const now = await accountsOf(ledger, sidesOf(moves));
-  const previewed = new Map(results.flatMap(one => one.balances ?? []).map(one => [one.account, one]));
+  const previewed = new Map(results.flatMap(result => (result.balances ?? [])
+    .map(one => [one.account, { ...one, lapsed: paidBy([one], lapsesOf(result)) }])));
   const lines = netDebits(moves).map(({ account, asset, net }) => {
     const [before, after] = [now.get(account), previewed.get(account)];
-    const computed = before && String(BigInt(before.balance) + (before.normalSide === 'debit' ? net : -net));
-    return { account, asset, before, balance: after?.balance ?? computed, available: after?.available };
+    /** @type {(minor: string, debit: bigint) => string} */
+    const debited = (minor, debit) => String(BigInt(minor) + (before?.normalSide === 'debit' ? debit : -debit));
+    const balance = after ? debited(after.balance, after.lapsed) : before && debited(before.balance, net);
+    return { account, asset, before, balance, available: after && debited(after.available, after.lapsed) };
   });
-  return table('table.stacked', [
+  const lapses = results.flatMap(lapsesOf).map(one => h('p', h('strong', moneyText(one.amount, one.asset)),
+    ` returns to the grant ${one.transaction}, which has expired. It lapses at once, from ${one.account} to ${one.giver}.`));
+  return [lapses, table('table.stacked', [
     ['Account', 'name', one => named(one.account, one.before?.metadata?.name)],
     ['Balance now', 'number quiet', one => one.before ? figure(one.before.balance, one.asset) : 'new account'],
     ['Balance after', 'number', one => one.balance ? h('strong', amount(one.balance, one.asset)) : '—'],
     ['Available after', 'number quiet', one => one.available ? figure(one.available, one.asset) : '—'],
-  ], lines);
+  ], lines)];
 }

@@ -33,10 +33,11 @@ export async function refund(ledger, original, id, rights) {
       const moves = reversed(parts);
       const returned = payersOf(paid).map(payer => ({ ...payer, net: paidBy([payer], parts) }));
       const label = returned.some(one => one.net > 0n) ? `Refund ${refundedText(paid, moves)}` : `Refund ${totalText(moves)}`;
-      const review = await reviewOf(ledger, label, { reverse }, { id, moves, day, metadata, reverses: original.id, pastOverdraft });
-      const gets = returned.map(({ account, net, asset }) => h('p.lead', account, ' gets ', h('strong', moneyText(net, asset)), ' back.'));
-      const warning = pastOverdraft && h('p', 'No overdraft is checked, so an account may go into debt.');
-      return { ...review, shown: [gets, warning, review.shown] };
+      return reviewOf(ledger, label, { reverse }, { id, moves, day, metadata, reverses: original.id, pastOverdraft }, lapses => [
+        returned.map(one =>
+          h('p.lead', one.account, ' gets ', h('strong', moneyText(one.net - paidBy([one], lapses), one.asset)), ' back.')),
+        pastOverdraft && h('p', 'No overdraft is checked, so an account may go into debt.'),
+      ]);
     },
   };
 }

@@ -4,6 +4,7 @@
 import { verifyStatement } from '../../verify/verify.js';
 import { toggleFrozen } from '../actions/account.js';
 import { newTransaction } from '../actions/book.js';
+import { grantActions } from '../actions/grant.js';
 import { ask, askText, path, withQuery } from '../api.js';
 import { chart } from '../chart.js';
 import { balanceOf, compareBalance } from '../claims.js';
@@ -38,7 +39,7 @@ export function account(page) {
   });
   return [heading, later(read.then(shown => [
     head(page, shown),
-    grants(page, shown),
+    grants(page, shown, grant => grantActions(page, grant)),
     decline(page, shown),
     later(history(here, dates, signal), 'Loading the chart …'),
     h('div.heading', h('h2', 'Postings', datesText(dates) && `, ${datesText(dates)}`), h('div.actions',

@@ -1,14 +1,14 @@
 // @ts-check
 // The grants of all accounts that have an amount left. The one that expires next is first.
 
-import { endGrant, extendGrant } from '../actions/grant.js';
+import { grantActions } from '../actions/grant.js';
 import { ask, path, withQuery } from '../api.js';
 import { downloading } from '../csv.js';
-import { action } from '../dialog.js';
 import { field, folded, form, h } from '../dom.js';
 import { amount } from '../format.js';
-import { expiry, isExpired } from '../grants.js';
-import { toAccount, toTransaction } from '../links.js';
+import { expiry } from '../grants.js';
+import { named, toAccount, toTransaction } from '../links.js';
+import { namesOf } from '../lookup.js';
 import { list } from '../table.js';
 
 /** @param {Page} page */
@@ -17,25 +17,24 @@ export function grants(page) {
   const here = path(ledger, 'grants');
   const filter = Object.fromEntries(['prefix', 'asset', 'expiresFrom', 'expiresBefore'].map(name => [name, query.get(name)]));
 
-  /** @type {import('../table.js').Column<Api.ListedGrant>[]} */
+  /** @type {import('../table.js').Column<Api.ListedGrant & {name?: string}>[]} */
   const columns = [
-    ['Account', 'name', one => toAccount(ledger, one.account)],
+    ['Account', 'name', one => named(toAccount(ledger, one.account), one.name)],
     ['Grant', '', one => toTransaction(ledger, one.transaction)],
     ['Expires', 'date', expiry],
     ['Reserved', 'number quiet', one => one.reserved !== '0' && amount(one.reserved, one.asset)],
     ['Left', 'number', one => amount(one.left, one.asset)],
   ];
   if (rights.writes) {
-    columns.push(['Actions', '', one => !isExpired(one) && h('div.actions',
-      action(page, 'Extend', () => extendGrant(ledger, one), 'button.small'),
-      action(page, 'End', () => endGrant(ledger, one), 'button.small'))]);
+    columns.push(['Actions', '', one => grantActions(page, one)]);
   }
 
   /** @param {string | null} cursor */
   const read = async cursor => {
     /** @type {Api.GrantList} */
     const answer = await ask(withQuery(here, { ...filter, cursor, limit: 50 }), signal);
-    return { items: answer.grants, next: answer.next };
+    const nameOf = await namesOf(page.ledger, answer.grants.map(one => one.account));
+    return { items: answer.grants.map(one => ({ ...one, name: nameOf(one.account) })), next: answer.next };
   };
   const empty = Object.values(filter).some(Boolean) ? 'No grant matches.' : 'No account has credit that expires.';
   return [

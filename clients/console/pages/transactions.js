@@ -13,7 +13,7 @@ import { list } from '../table.js';
 
 const MOST_TRANSFERS = 3;
 const STATES = [['', 'any'], ...['posted', 'pending', 'voided', 'expired'].map(word => [word, word])];
-const IN_FORM = ['search', 'account', 'reference', 'effectiveFrom', 'effectiveBefore', 'status', 'asset', 'sum'];
+const IN_FORM = ['search', 'account', 'reference', 'effectiveFrom', 'effectiveBefore', 'status', 'asset', 'sum', 'postedAmounts'];
 
 /** @param {Page} page */
 export function transactions(page) {
@@ -73,7 +73,7 @@ function filter({ ledger: { name: ledger }, query, open }) {
       input('Transfer amount', 'amount', { value: isExact ? money(least, asset) : null, inputmode: 'decimal' }), assets,
       input('From', 'effectiveFrom', { type: 'date' }), input('Before', 'effectiveBefore', { type: 'date' }),
       choice('Status', 'status', STATES, query.get('status')), h('button', 'Show')),
-    ...[...query.keys()].map(name => name !== 'maxAmount' || !isExact)),
+    ...[...query.keys()].map(name => name !== 'postedAmounts' && (name !== 'maxAmount' || !isExact))),
     others.length > 0 && h('p.quiet', 'More filters from the URL: ', h('code', others.map(pair => pair.join('=')).join(', '))),
   ];
 }
@@ -90,5 +90,5 @@ function exactly(transfer, sum, assets) {
   }
 
   const minor = transfer && readMoney(transfer, assets[0]);
-  return { asset: assets[0], minAmount: minor, maxAmount: minor, sum: sum && readMoney(sum, assets[0]) };
+  return { asset: assets[0], minAmount: minor, maxAmount: minor, sum: sum && readMoney(sum, assets[0]), postedAmounts: 'true' };
 }

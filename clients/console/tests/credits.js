@@ -33,7 +33,7 @@ promise('the form gives credit that expires, an account shows its grants, and a 
   await pay('job', '', { transfers: [move('ada', 'cash', 20_00)], pending: {} });
   const wallet = await read(page, '/ledgers/credits/accounts/ada');
   has(wallet, 'Expires within 30 days 10.00 EUR Expires later 50.00 EUR Never expires 100.00 EUR', '1 Mar 2099 50.00 EUR');
-  assert.match(wallet, /welcome .*?soon 20\.00 EUR 10\.00 EUR console:/);
+  assert.match(wallet, /welcome .*?soon 20\.00 EUR 10\.00 EUR Extend ?End console:/);
 
   await open.send('POST', '/ledgers/credits/transactions/job/post', { amounts: ['500'] });
   await open.send('POST', '/ledgers/credits/transactions/job/reverse', { id: 'back' });
@@ -63,6 +63,40 @@ promise('the grants of all accounts are listed by expiry, and one is extended or
   has(await user.confirm('End 50.00 EUR'), 'No grant matches.');
   const { grants } = await open.send('GET', '/ledgers/expiring/grants');
   assert.deepEqual(grants.map(one => [one.account, one.left]), [['bob', '900']]);
+});
+
+promise('an account changes only its own grants, and the page of a grant shows its present state', async ({ visit }) => {
+  const [pay, page] = [await newLedger('own-grants'), await visit(open)];
+  const user = plain(page);
+  await open.send('POST', '/ledgers/own-grants/accounts', { id: 'adam', asset: 'EUR/2', metadata: { name: 'Adam Smith' } });
+  await pay('plan', '', { transfers: [...grant(30_00, '2097').transfers, { ...move('cash', 'adam', 9_00), expiresAt: '2097' }] });
+  await pay('look-alike', '100', { reference: 'lapse of plan' });
+  await read(page, '/ledgers/own-grants/accounts/ada');
+  await user.press('End');
+  await user.confirm('End 30.00 EUR');
+  await open.send('PATCH', '/ledgers/own-grants/grants/plan', { expiresAt: '2099-03-01' });
+
+  const shown = await read(page, '/ledgers/own-grants/transactions/plan');
+  has(shown, 'Credit ended early 30.00 EUR', 'Will expire 9.00 EUR 1 Mar 2099 adam');
+  assert.doesNotMatch(shown, /look-alike/);
+  has(await user.follow('Grants'), 'adam Adam Smith plan');
+});
+
+promise('a review subtracts the credit that returns to an ended grant', async ({ visit }) => {
+  const [pay, page] = [await newLedger('returning'), await visit(open)];
+  const user = plain(page);
+  await pay('top-up', '500');
+  await pay('plan', '', grant(50_00, '2099'));
+  await pay('running', '', { transfers: [move('ada', 'cash', 20_00)], pending: {} });
+  await pay('job', '', { transfers: [move('ada', 'cash', 35_00)] });
+  await open.send('PATCH', '/ledgers/returning/grants/plan', { expiresAt: 'now' });
+
+  await read(page, '/ledgers/returning/transactions/running');
+  has(await user.press('Void'), '20.00 EUR returns to the grant plan, which has expired', '20.00 0.00 EUR 0.00');
+  await read(page, '/ledgers/returning/transactions/job');
+  await user.press('Refund');
+  await user.fill('Reason', 'The job failed');
+  has(await user.press('Review'), 'ada gets 5.00 EUR back', '30.00 EUR returns to the grant plan', '20.00 25.00 EUR 5.00');
 });
 
 promise('a payment is corrected only while the grant that paid it lasts', async ({ visit }) => {

@@ -42,6 +42,20 @@ promise('every transaction of a payment shows its reservation, captures and refu
   }
 });
 
+promise('the live activity and the search show the amount that a reservation has posted', async ({ visit }) => {
+  const [pay, page] = [await newLedger('metered'), await visit(open)];
+  await pay('job', '6000', { pending: {} });
+  await open.send('POST', '/ledgers/metered/transactions/job/post', { amounts: ['3725'] });
+  await pay('order', '900', { pending: {} });
+  await open.send('POST', '/ledgers/metered/transactions/order/post', { id: 'part' });
+  assert.match(await read(page, '/ledgers/metered'), /part 9\.00 EUR cash.* order 9\.00 EUR reserved .* job 37\.25 EUR/);
+
+  for (const typed of ['37.25', '60.00']) {
+    await page.getByRole('combobox', { name: 'Search' }).fill(typed);
+    await page.getByRole('option', { name: /^job.*37\.25/ }).waitFor();
+  }
+});
+
 promise('a timeline that cannot find all captures says so, and computes no rest', async ({ visit }) => {
   const [pay, page] = [await newLedger('buried'), await visit(open)];
   await pay('order', '900', { pending: {} });
