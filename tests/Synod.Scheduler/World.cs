@@ -37,6 +37,9 @@ public sealed class World
     /// <summary>The time since the beginning.</summary>
     public TimeSpan Now { get; private set; }
 
+    /// <summary>The part of <see cref="Now"/> in which nothing was runnable. That is all of it, unless <see cref="IsTicking"/>.</summary>
+    public TimeSpan Waited { get; private set; }
+
     /// <summary>True if time also passes at each reading of a clock, so that no two readings agree.</summary>
     public bool IsTicking { get; set; }
 
@@ -135,7 +138,9 @@ public sealed class World
             return false;
         }
 
-        Now = TimeSpan.FromTicks(Math.Max(key.At, Now.Ticks));
+        var wait = TimeSpan.FromTicks(Math.Max(0, key.At - Now.Ticks));
+        Now += wait;
+        Waited += wait;
         if (next.Owner is { IsAlive: false })
         {
             return true;

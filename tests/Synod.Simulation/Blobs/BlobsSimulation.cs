@@ -148,9 +148,10 @@ internal sealed partial class BlobsSimulation
     {
         var isNew = await holder.Index.HeightAsync(Shard, default) + 1 == block.Row.Height && !holder.Index.StateOf(Shard).LacksBlocks;
         var start = _world.Now;
+        var waited = _world.Waited;
         await holder.AppendAsync(block);
         IndexChecker.Require(
-            !isNew || _options.CacheBytes < LargeCache || _isDamaged || _world.Now == start || holder.Process.PausedUntil > start
+            !isNew || _options.CacheBytes < LargeCache || _isDamaged || _world.Waited == waited || holder.Process.PausedUntil > start
             || await holder.Index.HeightAsync(Shard, default) > block.Row.Height,
             Checkers.Progress, $"{holder.Process} has waited for the network to append block {block.Row.Height}.");
     }
