@@ -7,6 +7,7 @@ namespace Synod.Cli;
 
 /// <summary>The JSON that <c>--json</c> prints where it is not the API's own (docs/reference/cli.md).</summary>
 [JsonSourceGenerationOptions(
+    GenerationMode = JsonSourceGenerationMode.Metadata,
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(ImportReport))]
