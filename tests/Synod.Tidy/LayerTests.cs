@@ -76,28 +76,29 @@ public class LayerTests
     [Fact]
     public void An_arrow_that_points_up_is_found()
     {
-        (string Path, string Text)[] files =
+        (string Path, string Text)[] texts =
         [
             ("Ground/Stone.cs", "namespace House; class Stone { /* Roof */ string Roof => nameof(Wall); object Up() => new Roof(); }"),
             ("Walls/Wall.cs", "namespace House; class Wall(Stone stone) { Stone Below => stone; }"),
             ("Roof/Roof.cs", "namespace House; class Roof : Wall;"),
         ];
+        var files = Array.ConvertAll(texts, file => (file.Path, CSharpSyntaxTree.ParseText(file.Text)));
 
         Assert.Equal(["Ground/Stone -> Roof/Roof", "Ground/Stone -> Walls/Wall"], UpwardArrows(files, ["Ground", "Walls", "Roof"]).Order());
         Assert.Throws<InvalidOperationException>(() => UpwardArrows(files, ["Ground", "Walls"]).ToArray());
     }
 
-    private static IEnumerable<(string Path, string Text)> FilesOf(string project)
+    private static IEnumerable<(string Path, SyntaxTree Tree)> FilesOf(string project)
     {
         var folder = $"src/{project}/";
         return Repository.Files
             .Where(f => f.StartsWith(folder, StringComparison.Ordinal) && f.EndsWith(".cs", StringComparison.Ordinal))
-            .Select(f => (f[folder.Length..], Repository.Read(f)));
+            .Select(f => (f[folder.Length..], Repository.Parse(f)));
     }
 
-    private static IEnumerable<string> UpwardArrows(IEnumerable<(string Path, string Text)> files, string[] layers)
+    private static IEnumerable<string> UpwardArrows(IEnumerable<(string Path, SyntaxTree Tree)> files, string[] layers)
     {
-        var trees = files.Select(f => CSharpSyntaxTree.ParseText(f.Text, path: f.Path)).ToArray();
+        var trees = files.Select(f => f.Tree.WithFilePath(f.Path)).ToArray();
         var types = trees
             .SelectMany(
                 tree => tree.GetRoot().DescendantNodes().Where(IsOutermostType), (tree, type) => (Name: NameOf(type), tree.FilePath))

@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Synod.Tidy;
@@ -37,7 +36,7 @@ public partial class PortabilityTests
     {
         var formatted =
             from file in Source.Where(f => !f.StartsWith("src/Synod.Cli/", StringComparison.Ordinal))
-            from hole in CSharpSyntaxTree.ParseText(Repository.Read(file)).GetRoot().DescendantNodes().OfType<InterpolationSyntax>()
+            from hole in Repository.Parse(file).GetRoot().DescendantNodes().OfType<InterpolationSyntax>()
             where hole.FormatClause is { } format && FormatWithSeparators().IsMatch(format.FormatStringToken.Text)
             where hole.Ancestors().OfType<InvocationExpressionSyntax>().FirstOrDefault()?.ToString().Contains("Invariant") != true
             select $"{file}: {hole}";

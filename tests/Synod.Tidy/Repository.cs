@@ -1,11 +1,16 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.IO.Enumeration;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
 
 namespace Synod.Tidy;
 
 /// <summary>The checkout that the tests were built from.</summary>
 internal static class Repository
 {
+    private static readonly ConcurrentDictionary<string, Lazy<SyntaxTree>> Trees = [];
+
     public static string Root => Checkout.Root;
 
     /// <summary>Every file that the root's .gitignore lets through, with / between folders.</summary>
@@ -13,6 +18,10 @@ internal static class Repository
         [.. ListFiles("", [".git", .. Read(".gitignore").Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(l => l.TrimEnd('/'))])];
 
     public static string Read(string path) => File.ReadAllText(Path.Combine(Root, path));
+
+    /// <summary>A file of C#, parsed once for all tests.</summary>
+    public static SyntaxTree Parse(string path) => Trees.GetOrAdd(
+        path, _ => new(() => CSharpSyntaxTree.ParseText(Read(path), new(documentationMode: DocumentationMode.None)))).Value;
 
     public static (int ExitCode, string Output) Run(string program, params string[] arguments)
     {

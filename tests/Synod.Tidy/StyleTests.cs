@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Synod.Tidy;
@@ -47,7 +46,7 @@ public partial class StyleTests
     {
         var long_ =
             from file in CodeFiles
-            from function in CSharpSyntaxTree.ParseText(Repository.Read(file)).GetRoot().DescendantNodes()
+            from function in Repository.Parse(file).GetRoot().DescendantNodes(MayHoldLongFunction)
             where function is BaseMethodDeclarationSyntax or AccessorDeclarationSyntax or LocalFunctionStatementSyntax
             where !IsPlainSwitch(function)
             let lines = LinesOf(function)
@@ -98,6 +97,12 @@ public partial class StyleTests
             .Where(f => Regex.IsMatch(Repository.Read(f), @"Thread\.Slee[p]|Task\.Dela[y]\("));
 
         Assert.Empty(sleepy);
+    }
+
+    private static bool MayHoldLongFunction(SyntaxNode node)
+    {
+        var lines = node.GetLocation().GetLineSpan();
+        return lines.EndLinePosition.Line - lines.StartLinePosition.Line >= MaxLines;
     }
 
     // A function that is only a switch reads as a table, at any length.

@@ -1,7 +1,7 @@
 namespace Synod.Gateway.Tests;
 
 /// <summary>A malformed request is refused with the place of its error. The scenarios test well-formed requests.</summary>
-public sealed class MalformedTests
+public sealed class MalformedTests(SharedBank bank) : IClassFixture<SharedBank>
 {
     private const string Payment = """{"id": "t", "transfers": [{"debit": "cash", "credit": "customers:42", "amount": """;
 
@@ -98,13 +98,11 @@ public sealed class MalformedTests
         await AssertRefusedAsync("GET transactions?search=" + new string('a', 257), null, "query.search");
     }
 
-    private static async Task AssertRefusedAsync(string request, string? body, string paths)
+    private async Task AssertRefusedAsync(string request, string? body, string paths)
     {
-        await using var host = await GatewayHost.StartAsync();
-        await host.OpenBankAsync();
         using var message = new HttpRequestMessage(new HttpMethod(request.Split(' ')[0]), "/v1/ledgers/bank/" + request.Split(' ')[1]);
         message.Content = body is null ? null : new StringContent(body, System.Text.Encoding.UTF8, "application/json");
 
-        Assert.Equal(paths.Split(' '), await (await host.Client.SendAsync(message)).MalformedAsync());
+        Assert.Equal(paths.Split(' '), await (await bank.Host.Client.SendAsync(message)).MalformedAsync());
     }
 }

@@ -6,7 +6,7 @@ using Synod.Runtime;
 namespace Synod.Gateway.Tests;
 
 /// <summary>docs/reference/api/errors.md: every outcome of the ledger, and what the client sees of it.</summary>
-public class ProblemTests(QuietHost quiet) : IClassFixture<QuietHost>
+public class ProblemTests(QuietHost quiet, SharedBank refusing) : IClassFixture<QuietHost>, IClassFixture<SharedBank>
 {
     private const string Transactions = "/v1/ledgers/bank/transactions";
     private const string Transaction = """{"id":"t-1","transfers":[{"debit":"cash","credit":"customers:42","amount":"1"}]}""";
@@ -53,8 +53,7 @@ public class ProblemTests(QuietHost quiet) : IClassFixture<QuietHost>
     [InlineData(RefusalCode.Undecided, 503, "transaction-undecided")]
     public async Task Refusals_have_a_type_each(RefusalCode code, int status, string type, string advice = "")
     {
-        await using var host = await GatewayHost.StartAsync();
-        await host.OpenBankAsync();
+        var host = refusing.Host;
         host.Ledgers.Answer = new CommandResult.Refused(new Refusal(code, "Because."));
         var response = await host.PostAsync(Transactions, Transaction);
         var problem = await response.ProblemAsync(status, type);
