@@ -142,7 +142,7 @@ internal sealed class GrainAccess(ClusterPorts ports, IOptions<DedicatedSiloOpti
         yield return Rights.GetOrAdd(
             context.InterfaceMethod, method => method.GetCustomAttribute<TakesAttribute>()?.Right ?? Right.Administer);
         if (context.Request.GetArgumentCount() > 0
-            && context.Request.GetArgument(0) is IReadOnlyList<Command> commands and not TransactionBatch { HasOptions: false }
+            && context.Request.GetArgument(0) is IReadOnlyList<Command> commands and not TransactionBatch { ArePostings: true }
             && commands.Any(command => command is SubmitTransaction { PastOverdraft: true } or ReverseTransaction { PastOverdraft: true }))
         {
             yield return Right.PastOverdraft;

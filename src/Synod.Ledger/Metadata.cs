@@ -1,4 +1,6 @@
+using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
 using System.Text;
 using System.Text.Json;
@@ -22,23 +24,28 @@ public sealed class Metadata : IEquatable<Metadata>
     /// <summary>The most bytes of all pairs together, in binary form.</summary>
     public const int MaxBytes = 4_096;
 
-    private readonly KeyValuePair<string, string>[] _pairs;
+    // The binary form, which goes from the parser to the block and the index unchanged. Strings are made only on demand.
+    private readonly byte[] _bytes;
+    private KeyValuePair<string, string>[]? _pairs;
 
-    private Metadata(KeyValuePair<string, string>[] pairs, int size) => (_pairs, Size) = (pairs, size);
+    // Boxed, since nearly all metadata has none.
+    private readonly StrongBox<(Hash256 Commitment, int Size)>? _seal;
+
+    private Metadata(byte[] bytes, StrongBox<(Hash256, int)>? seal = null) => (_bytes, _seal) = (bytes, seal);
 
     /// <summary>Metadata without pairs.</summary>
-    public static Metadata None { get; } = new([], 0);
+    public static Metadata None { get; } = new([0, 0]);
 
     /// <summary>The pairs, sorted by the bytes of their keys, each key once.</summary>
     [DataMember(IsRequired = true)]
     public IReadOnlyList<KeyValuePair<string, string>> Pairs
     {
-        get => _pairs;
+        get => _pairs ??= DecodePairs();
 
         // Newtonsoft.Json fills a property's initial value, which is usually the shared None. Without a setter it would drop the pairs.
         private init
         {
-            if (!value.SequenceEqual(_pairs))
+            if (!value.SequenceEqual(Pairs))
             {
                 throw new SerializationException("To read stored metadata, call AddSynodSerialization() on the silo's services.");
             }
@@ -46,15 +53,19 @@ public sealed class Metadata : IEquatable<Metadata>
     }
 
     /// <summary>True if there are no pairs.</summary>
-    public bool IsEmpty => Size == 0 && Seal is null;
+    public bool IsEmpty => Count == 0 && _seal is null;
 
     /// <summary>The length of the binary form; 0 for empty metadata.</summary>
-    internal int Size { get; }
+    internal int Size => _seal?.Value.Size ?? (Count == 0 ? 0 : _bytes.Length);
 
-    internal ReadOnlySpan<KeyValuePair<string, string>> Span => _pairs;
+    /// <summary>The number of pairs.</summary>
+    internal int Count => BinaryPrimitives.ReadUInt16BigEndian(_bytes);
+
+    /// <summary>The binary form: the number of pairs, and the pairs.</summary>
+    internal ReadOnlySpan<byte> Bytes => _bytes;
 
     /// <summary>The commitment and the length of metadata whose pairs are not known, as in an order; null for all other metadata.</summary>
-    internal (Hash256 Commitment, int Size)? Seal { get; private init; }
+    internal (Hash256 Commitment, int Size)? Seal => _seal?.Value;
 
     /// <summary>
     /// Creates metadata from pairs in any order. False, with the broken rule in <paramref name="problem"/>, if they are too many
@@ -63,17 +74,14 @@ public sealed class Metadata : IEquatable<Metadata>
     public static bool TryCreate(
         IEnumerable<KeyValuePair<string, string>> pairs, [NotNullWhen(true)] out Metadata? metadata, out string problem)
     {
-        metadata = null;
-        var sorted = pairs.ToArray();
-        Array.Sort(sorted, static (x, y) => CompareUtf8(x.Key, y.Key));
-        problem = Problem(sorted, out var size);
-        if (problem.Length > 0)
+        ArgumentNullException.ThrowIfNull(pairs);
+        var builder = new MetadataBuilder(stackalloc byte[MetadataBuilder.UsualBytes]);
+        foreach (var (key, value) in pairs)
         {
-            return false;
+            builder.Add(key, value);
         }
 
-        metadata = sorted.Length == 0 ? None : new Metadata(sorted, size);
-        return true;
+        return builder.TryBuild(out metadata, out problem);
     }
 
     /// <summary>Why some texts cannot be the keys of metadata, a sentence; null if they can.</summary>
@@ -82,64 +90,46 @@ public sealed class Metadata : IEquatable<Metadata>
         ArgumentNullException.ThrowIfNull(keys);
         return keys.Count > MaxPairs
             ? $"There are at most {MaxPairs} keys."
-            : keys.Select(key => Problem([new(key ?? "", "")], out _)).FirstOrDefault(problem => problem.Length > 0);
+            : keys.Select(key => TryCreate([new(key ?? "", "")], out _, out var problem) ? null : problem).OfType<string>().FirstOrDefault();
     }
 
     /// <summary>True if a pair has this key.</summary>
     public bool Has(string key) => Pairs.Any(pair => pair.Key == key);
 
     /// <inheritdoc/>
-    public bool Equals(Metadata? other) => other is not null && Seal == other.Seal && Pairs.SequenceEqual(other.Pairs);
+    public bool Equals(Metadata? other) => other is not null && Seal == other.Seal && Bytes.SequenceEqual(other.Bytes);
 
     /// <inheritdoc/>
     public override bool Equals(object? obj) => Equals(obj as Metadata);
 
     /// <inheritdoc/>
-    public override int GetHashCode() => Pairs.Count == 0 ? 0 : HashCode.Combine(Pairs.Count, Pairs[0], Pairs[^1]);
+    public override int GetHashCode()
+    {
+        var hash = default(HashCode);
+        hash.AddBytes(_bytes);
+        return hash.ToHashCode();
+    }
+
+    /// <summary>The metadata of pairs that are valid and sorted, in binary form.</summary>
+    internal static Metadata OfChecked(int count, ReadOnlySpan<byte> pairs) => count == 0 ? None : new([0, (byte)count, .. pairs]);
 
     /// <summary>Metadata of which only the commitment and the length are known.</summary>
-    internal static Metadata Sealed(Hash256 commitment, int size) => new([], size) { Seal = (commitment, size) };
+    internal static Metadata Sealed(Hash256 commitment, int size) => new(None._bytes, new((commitment, size)));
 
     /// <summary>True if they are equal, or if one is sealed and the other is not empty.</summary>
     internal bool MayEqual(Metadata other) => (Seal ?? other.Seal) is null ? Equals(other) : !IsEmpty && !other.IsEmpty;
 
-    private static string Problem(KeyValuePair<string, string>[] sorted, out int bytes)
+    private KeyValuePair<string, string>[] DecodePairs()
     {
-        bytes = sizeof(ushort);
-        if (sorted.Length > MaxPairs)
+        var pairs = new KeyValuePair<string, string>[Count];
+        var next = 0;
+        foreach (var pair in new Utf8Pairs(this))
         {
-            return $"Metadata has at most {MaxPairs} pairs.";
+            pairs[next++] = new(Encoding.UTF8.GetString(pair.Key), Encoding.UTF8.GetString(pair.Value));
         }
 
-        for (var i = 0; i < sorted.Length; i++)
-        {
-            var (key, value) = sorted[i];
-            if (!WellFormedText.IsValid(key) || !WellFormedText.IsValid(value))
-            {
-                return "Metadata must be well-formed Unicode.";
-            }
-
-            var keyBytes = Encoding.UTF8.GetByteCount(key);
-            if (keyBytes is 0 or > MaxKeyBytes)
-            {
-                return $"A key of the metadata has 1 to {MaxKeyBytes} bytes.";
-            }
-
-            if (i > 0 && key == sorted[i - 1].Key)
-            {
-                return $"The metadata has the key '{key}' twice.";
-            }
-
-            bytes += 4 + keyBytes + Encoding.UTF8.GetByteCount(value);
-        }
-
-        return bytes > MaxBytes ? $"Metadata has at most {MaxBytes} bytes." : "";
+        return pairs;
     }
-
-    // Compares UTF-8, whose order is that of code points. UTF-16 has another, since surrogates sort below U+E000.
-    private static int CompareUtf8(string x, string y) => !x.AsSpan().ContainsAnyInRange('\uD800', '\uFFFF')
-        ? string.CompareOrdinal(x, y)
-        : Encoding.UTF8.GetBytes(x).AsSpan().SequenceCompareTo(Encoding.UTF8.GetBytes(y));
 }
 
 /// <summary>Metadata as a JSON object of strings. JSON's null is C#'s null: metadata that was erased.</summary>
@@ -175,9 +165,9 @@ public sealed class MetadataConverter : JsonConverter<Metadata>
         ArgumentNullException.ThrowIfNull(writer);
         ArgumentNullException.ThrowIfNull(value);
         writer.WriteStartObject();
-        foreach (var (key, text) in value.Pairs)
+        foreach (var pair in new Utf8Pairs(value))
         {
-            writer.WriteString(key, text);
+            writer.WriteString(pair.Key, pair.Value);
         }
 
         writer.WriteEndObject();

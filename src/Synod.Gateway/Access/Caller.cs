@@ -117,7 +117,7 @@ internal sealed class Caller(string name, ValueList<Permission> may, bool hasTok
             return;
         }
 
-        if (transactions is not TransactionBatch { HasOptions: false } && transactions.Any(transaction => transaction.PastOverdraft))
+        if (transactions is not TransactionBatch { ArePostings: true } && transactions.Any(transaction => transaction.PastOverdraft))
         {
             Require(Right.PastOverdraft, ledger);
         }

@@ -107,7 +107,7 @@ internal static class FieldRules
         }
 
         var before = errors.Count;
-        var pairs = new List<KeyValuePair<string, string>>();
+        var pairs = new MetadataBuilder(stackalloc byte[MetadataBuilder.UsualBytes]);
         var count = 0;
         while (json.Read() && json.TokenType == JsonTokenType.PropertyName)
         {
@@ -116,9 +116,9 @@ internal static class FieldRules
             {
                 json.Skip();
             }
-            else if (ReadPair(ref json, errors, removed) is { } pair)
+            else if (TryReadPair(ref json, errors, removed, out var key, out var value))
             {
-                pairs.Add(pair);
+                pairs.Add(key, value);
             }
         }
 
@@ -132,7 +132,7 @@ internal static class FieldRules
             return Ledger.Metadata.None;
         }
 
-        if (Ledger.Metadata.TryCreate(pairs, out var metadata, out var problem))
+        if (pairs.TryBuild(out var metadata, out var problem))
         {
             return metadata;
         }
@@ -141,31 +141,39 @@ internal static class FieldRules
         return Ledger.Metadata.None;
     }
 
-    private static KeyValuePair<string, string>? ReadPair(ref Utf8JsonReader json, InputErrors errors, List<string>? removed)
+    private static bool TryReadPair(
+        scoped ref Utf8JsonReader json, InputErrors errors, List<string>? removed, out ReadOnlySpan<byte> key, out ReadOnlySpan<byte> value)
     {
-        if (!StrictJson.TryGetText(ref json, errors, "A key", out var key))
+        value = default;
+        if (!StrictJson.TryGetText(ref json, errors, "A key", out key))
         {
             json.Skip();
-            return null;
+            return false;
+        }
+
+        json.Read();
+        if (json.TokenType == JsonTokenType.String && !json.ValueIsEscaped)
+        {
+            value = json.ValueSpan;
+            return true;
         }
 
         var name = Encoding.UTF8.GetString(key);
         using var place = errors.At(name);
-        json.Read();
         if (json.TokenType == JsonTokenType.Null && removed is not null)
         {
             removed.Add(name);
-            return null;
+            return false;
         }
 
         if (json.TokenType != JsonTokenType.String)
         {
             errors.Add($"A metadata value must be a string, not {StrictJson.KindOf(in json)}.");
             json.Skip();
-            return null;
+            return false;
         }
 
-        return StrictJson.TryGetText(ref json, errors, "This string", out var value) ? new(name, Encoding.UTF8.GetString(value)) : null;
+        return StrictJson.TryGetText(ref json, errors, "This string", out value);
     }
 
     /// <summary>Reads a limit for balances: see <see cref="Crosses"/>.</summary>

@@ -59,6 +59,16 @@ internal sealed class OrderedKeys(SipKey key, int count) : IDisposable
         ArrayPool<int>.Shared.Return(_places);
     }
 
+    /// <summary>Replaces the size of each bucket of a counting sort by the position at which it begins.</summary>
+    public static void ToStarts(Span<int> sizes)
+    {
+        var sum = 0;
+        foreach (ref var place in sizes)
+        {
+            (place, sum) = (sum, sum + place);
+        }
+    }
+
     // A counting sort by the first bits. Keys are uniformly distributed, so that few are then out of place, and by only a step or two.
     private void SortByFirstBits(ReadOnlySpan<IdKey> unordered)
     {
@@ -71,12 +81,7 @@ internal sealed class OrderedKeys(SipKey key, int count) : IDisposable
             next[(int)(one.High >> (64 - bits))]++;
         }
 
-        var sum = 0;
-        foreach (ref var place in next)
-        {
-            (place, sum) = (sum, sum + place);
-        }
-
+        ToStarts(next);
         for (var i = 0; i < unordered.Length; i++)
         {
             var at = next[(int)(unordered[i].High >> (64 - bits))]++;

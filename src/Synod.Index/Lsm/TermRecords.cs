@@ -1,6 +1,6 @@
+using System.Buffers;
+using System.Buffers.Text;
 using System.Numerics;
-using System.Text;
-using System.Text.Unicode;
 
 namespace Synod.Index;
 
@@ -15,6 +15,9 @@ internal sealed class TermRecords(SipKey key)
     // Enough for the term of any account, of which each transaction across shards has one.
     private const int UsualSize = 192;
 
+    // A section sign, the digits of a part, and a space.
+    private const int MaxPrefixSize = 2 + 20 + 1;
+
     private FactRecord[] _records = [];
 
     /// <summary>The part of the tree that an entry belongs to: a search looks up one part at a time.</summary>
@@ -27,12 +30,15 @@ internal sealed class TermRecords(SipKey key)
     public IdKey KeyOf(SearchTerm term, ulong part)
     {
         // Ids begin with ASCII and this text does not, so a term never has the key of a transaction.
-        Span<byte> text = stackalloc byte[UsualSize];
-        var (high, low) = SipHash128.Hash(
-            key,
-            Utf8.TryWrite(text, $"\u00a7{part} {term.Text}", out var length)
-                ? text[..length]
-                : Encoding.UTF8.GetBytes($"\u00a7{part} {term.Text}"));
+        var size = MaxPrefixSize + term.Utf8.Length;
+        Span<byte> text = size <= UsualSize ? stackalloc byte[UsualSize] : new byte[size];
+        var mark = "\u00a7"u8;
+        mark.CopyTo(text);
+        Utf8Formatter.TryFormat(part, text[mark.Length..], out var digits);
+        var prefix = mark.Length + digits + 1;
+        text[prefix - 1] = (byte)' ';
+        term.Utf8.Span.CopyTo(text[prefix..]);
+        var (high, low) = SipHash128.Hash(key, text[..(prefix + term.Utf8.Length)]);
         return new IdKey(high, low);
     }
 
@@ -52,15 +58,48 @@ internal sealed class TermRecords(SipKey key)
             _records = new FactRecord[BitOperations.RoundUpToPowerOf2((uint)count)];
         }
 
-        var added = _records.AsSpan(facts.Length, terms.Count);
-        for (var i = 0; i < added.Length; i++)
+        var unsorted = ArrayPool<FactRecord>.Shared.Rent(terms.Count);
+        for (var i = 0; i < terms.Count; i++)
         {
             var (term, entry) = terms[i];
-            added[i] = FactRecord.Of(KeyOf(term, PartOf(entry)), TransactionFactKind.Created, entry);
+            unsorted[i] = FactRecord.Of(KeyOf(term, PartOf(entry)), TransactionFactKind.Created, entry);
         }
 
-        added.Sort();
+        var added = _records.AsSpan(facts.Length, terms.Count);
+        Sort(unsorted.AsSpan(0, terms.Count), added);
+        ArrayPool<FactRecord>.Shared.Return(unsorted);
         FactRecord.Merge(facts.Span, added, _records.AsSpan(0, count));
         return _records.AsMemory(0, count);
+    }
+
+    // A stable counting sort by the keys' first bits, which are uniform. Most buckets then have one key, whose entries came in order.
+    private static void Sort(ReadOnlySpan<FactRecord> records, Span<FactRecord> sorted)
+    {
+        var bits = BitOperations.Log2((uint)records.Length) + 1;
+        var rented = ArrayPool<int>.Shared.Rent(1 << bits);
+        var next = rented.AsSpan(0, 1 << bits);
+        next.Clear();
+        foreach (ref readonly var record in records)
+        {
+            next[(int)(record.Key.High >> (64 - bits))]++;
+        }
+
+        OrderedKeys.ToStarts(next);
+        foreach (ref readonly var record in records)
+        {
+            sorted[next[(int)(record.Key.High >> (64 - bits))]++] = record;
+        }
+
+        for (var i = 1; i < sorted.Length; i++)
+        {
+            if (sorted[i].IsBefore(sorted[i - 1]))
+            {
+                var bucket = (int)(sorted[i].Key.High >> (64 - bits));
+                sorted[(bucket == 0 ? 0 : next[bucket - 1])..next[bucket]].Sort();
+                i = next[bucket];
+            }
+        }
+
+        ArrayPool<int>.Shared.Return(rented);
     }
 }

@@ -44,7 +44,7 @@ public static class BlockCodec
             writer.U32(position);
             writer.Bytes(saltBytes);
             writer.U16(metadata.IsEmpty ? throw new ArgumentException("An attachment is empty.", nameof(block)) : metadata.Size);
-            MetadataCodec.Write(ref writer, metadata);
+            writer.Bytes(metadata.Bytes);
         }
 
         return bytes;

@@ -72,7 +72,7 @@ internal sealed class BlockEntries : IReadOnlyList<Entry>
         : EntryCodec.DateOfPosting(_bytes[index].Span);
 
     /// <summary>The reference of a posting; empty for none.</summary>
-    public Reference ReferenceOfPosting(int index) => EntryCodec.ReferenceOfPosting(_bytes[index].Span);
+    public ReadOnlySpan<byte> ReferenceOfPosting(int index) => EntryCodec.ReferenceOfPosting(_bytes[index].Span);
 
     /// <summary>The postings as columns over the block's bytes, by their positions; null if there are none.</summary>
     public TransactionBatch? ToBatch()

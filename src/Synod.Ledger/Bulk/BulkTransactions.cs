@@ -127,7 +127,7 @@ public static class BulkTransactions
         }
         else
         {
-            MetadataCodec.Write(ref writer, transaction.Metadata);
+            writer.Bytes(transaction.Metadata.Bytes);
         }
     }
 }

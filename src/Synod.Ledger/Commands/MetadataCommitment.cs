@@ -46,7 +46,7 @@ public static class MetadataCommitment
     {
         writer.U8(Domain);
         writer.Bytes(salt);
-        MetadataCodec.Write(ref writer, metadata);
+        writer.Bytes(metadata.Bytes);
     }
 }
 

@@ -12,9 +12,7 @@ public static class MetadataCodec
             throw new ArgumentException("Empty metadata has no binary form.", nameof(metadata));
         }
 
-        var writer = new ByteWriter(stackalloc byte[512]);
-        Write(ref writer, metadata);
-        return writer.Written.ToArray();
+        return metadata.Bytes.ToArray();
     }
 
     /// <summary>Reads metadata.</summary>
@@ -35,36 +33,18 @@ public static class MetadataCodec
             throw reader.Fault($"it has {count} pairs");
         }
 
-        var pairs = new KeyValuePair<string, string>[count];
+        var pairs = new MetadataBuilder(stackalloc byte[MetadataBuilder.UsualBytes]);
         for (var i = 0; i < count; i++)
         {
-            pairs[i] = new(reader.Str16(), reader.Str16());
+            pairs.Add(reader.Bytes16(), reader.Bytes16());
         }
 
-        if (!Metadata.TryCreate(pairs, out var metadata, out var problem))
+        if (!pairs.TryBuild(out var metadata, out var problem))
         {
             throw reader.Fault(problem);
         }
 
-        // The pairs must have been sorted: another order would be another encoding of the same map.
-        for (var i = 0; i < count; i++)
-        {
-            if (metadata.Pairs[i].Key != pairs[i].Key)
-            {
-                throw reader.Fault("its keys are not in order");
-            }
-        }
-
-        return metadata;
-    }
-
-    internal static void Write(ref ByteWriter writer, Metadata metadata)
-    {
-        writer.U16(metadata.Span.Length);
-        foreach (var (key, value) in metadata.Span)
-        {
-            writer.Str16(key);
-            writer.Str16(value);
-        }
+        // Another order would be another encoding of the same map.
+        return pairs.WasUnsorted ? throw reader.Fault("its keys are not in order") : metadata;
     }
 }

@@ -111,11 +111,8 @@ public static partial class EntryCodec
     }
 
     /// <summary>The reference of a posting; empty for none.</summary>
-    internal static Reference ReferenceOfPosting(ReadOnlySpan<byte> entry)
-    {
-        var reference = FromReference(entry);
-        return BinaryPrimitives.ReadUInt16BigEndian(reference) == 0 ? default : new ByteReader(reference, "an entry").Reference();
-    }
+    internal static ReadOnlySpan<byte> ReferenceOfPosting(ReadOnlySpan<byte> entry) =>
+        new ByteReader(FromReference(entry), "an entry").Bytes16();
 
     /// <summary>True if a posting has a commitment to metadata.</summary>
     internal static bool HasMetadata(ReadOnlySpan<byte> posting) => TailOf(posting)[0] != 0;

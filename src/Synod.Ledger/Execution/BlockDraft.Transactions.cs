@@ -26,7 +26,7 @@ public sealed partial class BlockDraft
         TransactionBatch transactions, int number, History history, MetadataSalt salt, out ulong index, out Outcome? other)
     {
         var metadata = transactions.MetadataOf(number);
-        var commitment = metadata.Pairs.Count == 0 ? default : MetadataCommitment.Of(metadata, salt);
+        var commitment = metadata.Count == 0 ? default : MetadataCommitment.Of(metadata, salt);
         return TryExecute(transactions, number, history, (salt, commitment), out index, out other);
     }
 

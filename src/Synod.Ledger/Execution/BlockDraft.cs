@@ -314,7 +314,7 @@ public sealed partial class BlockDraft
             return false;
         }
 
-        if (metadata.Pairs.Count > 0)
+        if (metadata.Count > 0)
         {
             _attachments.Add(new Attachment(EntryCount, salt, metadata));
         }
@@ -485,6 +485,6 @@ public readonly record struct EntryEffect
     /// <param name="step">The step, whose names live as long as the block.</param>
     public bool IsPlainStep(out PlainStep step) => _entries.IsPlainStep(_position, out step);
 
-    /// <summary>The reference of a <see cref="IsPosting">posting</see>; empty for none.</summary>
-    public Reference ReferenceOfPosting() => _entries.ReferenceOfPosting(_position);
+    /// <summary>The reference of a <see cref="IsPosting">posting</see>, in UTF-8; empty for none.</summary>
+    public ReadOnlySpan<byte> ReferenceOfPosting() => _entries.ReferenceOfPosting(_position);
 }

@@ -47,7 +47,8 @@ public readonly record struct Reference : ITextValue<Reference>
     }
 
     /// <summary>True if the bytes, as UTF-8, are a reference.</summary>
-    internal static bool IsValid(ReadOnlySpan<byte> utf8) => Utf8.IsValid(utf8) && TryParse(Encoding.UTF8.GetString(utf8), out _);
+    internal static bool IsValid(ReadOnlySpan<byte> utf8) =>
+        utf8.Length <= MaxBytes && Utf8.IsValid(utf8) && !utf8.ContainsAnyInRange<byte>(0, 0x1f) && !utf8.Contains<byte>(0x7f);
 
     /// <summary>Reads a reference.</summary>
     /// <exception cref="FormatException">The text cannot be a reference.</exception>

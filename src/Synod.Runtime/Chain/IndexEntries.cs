@@ -3,6 +3,9 @@ namespace Synod.Runtime;
 /// <summary>Computes the index records for a block's entries.</summary>
 internal static class IndexEntries
 {
+    // A reference and two pairs, for an entry with metadata.
+    private const int UsualTerms = 3;
+
     /// <param name="row">The block itself.</param>
     /// <param name="draft">The block as it was executed.</param>
     /// <param name="lookUp">The index's answer about the block's transactions; null if it was not asked.</param>
@@ -13,13 +16,17 @@ internal static class IndexEntries
         var facts = new List<TransactionFact>(draft.EntryCount);
         var lines = new List<EntryLines>(draft.EntryCount);
         var past = new CorrectedPast(draft.Timestamp, draft.DatedCount);
-        var terms = new List<TermFact>();
+        var terms = new List<TermFact>(UsualTerms * draft.Block.Attachments.Count);
+        var texts = new TermTexts();
         foreach (var effect in draft.Effects)
         {
             if (effect.IsPosting(out var id))
             {
                 facts.Add(new TransactionFact(id, TransactionFactKind.Created, effect.Index));
-                AddTerm(terms, effect.ReferenceOfPosting(), effect.Index);
+                if (effect.ReferenceOfPosting() is { IsEmpty: false } reference)
+                {
+                    terms.Add(new TermFact(texts.OfReference(reference), effect.Index));
+                }
             }
             else if (effect.IsPlainStep(out var step))
             {
@@ -52,7 +59,7 @@ internal static class IndexEntries
             }
         }
 
-        AddMetadataTerms(terms, draft, erasures);
+        AddMetadataTerms(terms, texts, draft, erasures);
         return new IndexedBlock(row, facts, lines, draft.Tiles)
         {
             LookUp = lookUp,
@@ -66,9 +73,8 @@ internal static class IndexEntries
     /// The search terms of an entry's metadata. The terms of every version lead to the transaction's own entry, and stay when a later
     /// version drops them: a search checks every entry that it finds. Accounts are not searched for by their metadata.
     /// </summary>
-    public static IEnumerable<TermFact> TermsOf(Metadata metadata, Entry entry, ulong index) => entry is TransactionEntry or MetadataChanged
-        ? metadata.Pairs.Select(pair => new TermFact(SearchTerm.Of(pair), (entry as MetadataChanged)?.Creation ?? index))
-        : [];
+    public static IEnumerable<TermFact> TermsOf(Metadata metadata, Entry entry, ulong index) =>
+        TargetOf(entry, index) is { } target ? metadata.Pairs.Select(pair => new TermFact(SearchTerm.Of(pair), target)) : [];
 
     /// <summary>Every term that a transaction can have beside its metadata. A repeated erasure removes all others.</summary>
     public static SearchTerm[] LastingTermsOf(TransactionEntry transaction) =>
@@ -77,7 +83,9 @@ internal static class IndexEntries
         .. transaction.Transfers.SelectMany(transfer => new[] { SearchTerm.Of(transfer.Debit), SearchTerm.Of(transfer.Credit) }),
     ];
 
-    private static void AddMetadataTerms(List<TermFact> terms, BlockDraft draft, RebuildErasures? erasures)
+    private static ulong? TargetOf(Entry entry, ulong index) => entry is TransactionEntry ? index : (entry as MetadataChanged)?.Creation;
+
+    private static void AddMetadataTerms(List<TermFact> terms, TermTexts texts, BlockDraft draft, RebuildErasures? erasures)
     {
         foreach (var (position, _, metadata) in draft.Block.Attachments)
         {
@@ -87,15 +95,15 @@ internal static class IndexEntries
                 continue;
             }
 
-            if (!effect.IsPosting(out _))
+            var target = effect.IsPosting(out _) ? effect.Index : TargetOf(effect.Entry, effect.Index);
+            if (target is null)
             {
-                terms.AddRange(TermsOf(metadata, effect.Entry, effect.Index));
                 continue;
             }
 
-            for (var i = 0; i < metadata.Pairs.Count; i++)
+            foreach (var pair in new Utf8Pairs(metadata))
             {
-                terms.Add(new TermFact(SearchTerm.Of(metadata.Pairs[i]), effect.Index));
+                terms.Add(new TermFact(texts.OfPair(pair.Key, pair.Value), target.Value));
             }
         }
     }

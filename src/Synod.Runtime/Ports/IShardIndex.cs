@@ -278,26 +278,6 @@ public readonly record struct AccountLine(AccountRef Account, StatementLine Line
 /// <param name="Place">Its number in the order in which the shard's accounts were opened, from 0.</param>
 public readonly record struct AccountRef(AccountId Id, int Place);
 
-/// <summary>A search term of an entry. Different terms may have the same text: a search checks every entry that it finds.</summary>
-/// <param name="Text">The index stores a hash of it.</param>
-public readonly record struct SearchTerm(string Text)
-{
-    /// <summary>The client's own reference.</summary>
-    public static SearchTerm Of(Reference reference) => new("reference " + reference.Value);
-
-    /// <summary>A pair of the metadata.</summary>
-    public static SearchTerm Of(KeyValuePair<string, string> pair) => new($"metadata {pair.Key}={pair.Value}");
-
-    /// <summary>An account of another shard: those of the shard itself have statements.</summary>
-    public static SearchTerm Of(AccountId account) => new("account " + account.Value);
-
-    /// <summary>An entry that states the balance of an account.</summary>
-    public static SearchTerm OfBalance(AccountId account) => new("balance " + account.Value);
-
-    /// <summary>An entry that states the balance of an account at a date whose books are closed.</summary>
-    public static SearchTerm OfClosedBalance(AccountId account, Timestamp before) => new($"closed {account} {before}");
-}
-
 /// <summary>A search term of an entry.</summary>
 /// <param name="Index">The position in the tree of the entry that made the transaction, which may be in an earlier block.</param>
 public readonly record struct TermFact(SearchTerm Term, ulong Index);

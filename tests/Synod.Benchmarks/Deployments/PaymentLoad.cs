@@ -9,6 +9,7 @@ internal enum LoadKind
     Shards,
     Ledgers,
     Batches,
+    BinaryBatches,
     ShardBatches,
     Transfers,
 
@@ -35,6 +36,7 @@ internal sealed record PaymentLoad(string Name, LoadPlan Plan, BodyKind Body = B
         LoadKind.Shards => new("64 connections, four shards", Many with { Shards = 4, CrossShardPercent = 75 }),
         LoadKind.Ledgers => new("64 connections, 64 ledgers", Many with { Ledgers = 64, Accounts = 30 }),
         LoadKind.Batches => new("Batches of 4,000", Batches),
+        LoadKind.BinaryBatches => new("Batches of 4,000, binary", Batches, BodyKind.Binary),
         LoadKind.ShardBatches => new("Batches of 4,000, four shards", Batches with { Shards = 4, CrossShardPercent = 75 }),
         LoadKind.Transfers => new("Batches of 4,000 plain transfers, binary", Batches with { IsReal = false }, BodyKind.Binary),
         _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "This load has no payments."),

@@ -13,6 +13,22 @@ public class MetadataTests
     }
 
     [Fact]
+    public void Pairs_of_any_size_and_order_come_back_sorted_and_a_repeated_key_is_found()
+    {
+        var random = new Random(1);
+        for (var count = 1; count < Metadata.MaxPairs; count++)
+        {
+            var pairs = Enumerable.Range(0, count).Select(i => (Key: $"k{i}", new string('é', random.Next(1_800 / count)))).ToArray();
+            random.Shuffle(pairs);
+
+            var read = MetadataCodec.Decode(MetadataCodec.Encode(Make.MetadataOf(pairs)));
+
+            Assert.Equal(pairs.OrderBy(pair => pair.Key, StringComparer.Ordinal), read.Pairs.Select(pair => (pair.Key, pair.Value)));
+            Assert.Equal($"The metadata has the key '{pairs[0].Key}' twice.", Problem([.. pairs, (pairs[0].Key, "")]));
+        }
+    }
+
+    [Fact]
     public void No_pairs_and_no_metadata_are_the_same_thing()
     {
         Assert.Same(Metadata.None, Make.MetadataOf());
