@@ -28,7 +28,7 @@ public sealed partial class CreditGuideTests : IAsyncLifetime
                 "breakage|drawn|13000", "breakage|given|10000", "breakage|returned|10000",
                 "plans|drawn|10800", "plans|given|45200", "plans|lapsed|5500", "plans|returned|1000",
             ],
-            await _bank.QueryAsync(queries[1]));
+            (await _bank.QueryAsync(queries[1])).Select(row => row.Split("2099-01|")[1]));
 
         await _bank.PassToAsync("2099-02-01");
         Assert.Equal("ada 20, bob 20, cora 100, eve 92, kim 100, lee 70, max 0, sam 0", await CreditsAsync());
@@ -57,6 +57,19 @@ public sealed partial class CreditGuideTests : IAsyncLifetime
             "transfer --id usage --debit late:credits --credit sales --amount 10.00 --effective 2099-01-31");
 
         Assert.Equal("corrected 60, late 90, paid 100", await CreditsAsync());
+    }
+
+    [Fact]
+    public async Task An_extension_of_the_allowance_leaves_the_rollover_as_it_is()
+    {
+        await FollowAsync(BlocksOf("sh")[..3]);
+
+        await _bank.RunAsync("grant change plan-bob-01 --expires-at 2099-02-08");
+
+        await _bank.PassToAsync("2099-02-07");
+        Assert.Equal("ada 20, bob 40", await CreditsAsync());
+        await _bank.PassToAsync("2099-02-28");
+        Assert.Equal("ada 20, bob 20", await CreditsAsync());
     }
 
     private static string[] BlocksOf(string language) =>
