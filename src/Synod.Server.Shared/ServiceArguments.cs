@@ -82,7 +82,7 @@ internal sealed class ServiceArguments(OptionMaker make)
 
     private readonly Option<int?> _maxFormat = make.AtLeast(
         "--max-format",
-        "Refuse features that would raise the store's format above this, so that a rollback stays possible: 6 for version 1.5, 5 for 1.4. "
+        "Refuse features that would raise the store's format above this, so that a rollback stays possible: 7 for version 1.6, 6 for 1.5. "
         + "Among silos the lowest counts. Default: no limit.",
         StoreFormats.MinLimit);
 

@@ -26,7 +26,7 @@ internal static class PromoteCommand
         {
             Description = "Declare the original signing key lost. Verifiers reject the new key until it is added to their trusted keys.",
         };
-        var maxFormat = FormatOptions.MaxFormat("Do not raise the store's format above this: 6 for version 1.5, 5 for 1.4.");
+        var maxFormat = FormatOptions.MaxFormat("Do not raise the store's format above this: 7 for version 1.6, 6 for 1.5.");
         var command = new Command("promote", "Promote a read replica to replace a service that is permanently gone.")
         {
             data, key, lost, maxFormat,

@@ -40,7 +40,7 @@ internal static class RestoreCommand
             Description = "Take over the origin and signing key of the original service, which must never serve again. "
                 + "Also pass --after-loss or --nothing-lost. Omit --replace for a restore drill.",
         };
-        var maxFormat = FormatOptions.MaxFormat("Refuse a backup that needs a store format above this: 6 for version 1.5, 5 for 1.4.");
+        var maxFormat = FormatOptions.MaxFormat("Refuse a backup that needs a store format above this: 7 for version 1.6, 6 for 1.5.");
         var command = new Command("restore", "Restore a backup to a new store: a directory, a cluster of nodes or Azure tables.")
         {
             data, tables.Stores, tables.ServiceId, acceptors, key, withKey, replace, maxFormat,

@@ -24,6 +24,9 @@ internal sealed partial class AuditBooks
     // The accounts from whose grants the current entry draws.
     private readonly HashSet<AccountId> _drawnFrom = [];
 
+    // How much the current entry adds to the amounts left of each account's grants.
+    private readonly Dictionary<AccountId, BigInteger> _granted = [];
+
     // The time of the current entry.
     private Timestamp _now;
 
@@ -41,6 +44,7 @@ internal sealed partial class AuditBooks
     {
         _takenFrom.Clear();
         _drawnFrom.Clear();
+        _granted.Clear();
         _now = entry.Timestamp;
         if (entry is GrantExpiryChanged changed)
         {
@@ -64,7 +68,8 @@ internal sealed partial class AuditBooks
 
     /// <summary>Checks an entry after it is booked: grants do not count towards the overdraft of permanent money.</summary>
     private string? PermanentMoneyProblem(Entry entry) =>
-        _takenFrom.Count == 0 || entry.Additions?.IsPastOverdraft == true ? null : _takenFrom.Where(LacksPermanentMoney)
+        _takenFrom.Count == 0 || entry.Additions?.IsPastOverdraft == true ? null : _takenFrom
+            .Where(id => LacksPermanentMoney(id) && !RaisesPermanentMoney(entry, id))
             .Select(id => $"The permanent money of the account '{id}' passes its overdraft.").FirstOrDefault();
 
     /// <summary>True if the current entry debits only grants of an account, so that its overdraft does not apply.</summary>
@@ -72,6 +77,20 @@ internal sealed partial class AuditBooks
 
     private bool LacksPermanentMoney(AccountId id) => _grants.TryGetValue(id, out var grants)
         && !_accounts[id].Allows(grants.Aggregate(_accounts[id].Range.Lowest, (rest, grant) => rest - grant.Left));
+
+    // Only accounts with grants come here, and their normal side is credit.
+    private bool RaisesPermanentMoney(Entry entry, AccountId id)
+    {
+        if (entry is not TransactionPosted { Transfers: var transfers })
+        {
+            return false;
+        }
+
+        var gain = SumOf(transfers.Where(one => one.Credit == id)) - SumOf(transfers.Where(one => one.Debit == id));
+        return gain >= 0 && gain > _granted.GetValueOrDefault(id);
+    }
+
+    private static BigInteger SumOf(IEnumerable<Transfer> some) => some.Aggregate(BigInteger.Zero, (sum, one) => sum + one.Amount.Value);
 
     private string? DueProblem(TransferList transfers, Timestamp time) => transfers
         .Where(transfer => !transfer.Amount.IsZero && GrantsOf(transfer.Debit).FirstOrDefault(grant => grant.Left > 0)?.Expiry <= time)
@@ -127,8 +146,6 @@ internal sealed partial class AuditBooks
         var debits = leg.Transfers.GroupBy(transfer => transfer.Debit);
         _takenFrom.UnionWith(debits.Where(ofOne => SumOf(ofOne) > SumOf(credits[ofOne.Key])).Select(ofOne => ofOne.Key));
         return null;
-
-        static BigInteger SumOf(IEnumerable<Transfer> some) => some.Aggregate(BigInteger.Zero, (sum, one) => sum + one.Amount.Value);
     }
 
     private string? Undo(TransactionEntry entry, ValueList<GrantChange> stated)
@@ -237,7 +254,9 @@ internal sealed partial class AuditBooks
     {
         var grant = TakeOut(new GrantName(holder, change.Transaction, change.ExpiresAt, change.Giver));
         BigInteger amount = change.Amount.Value;
+        var before = grant.Left;
         grant.Net += left * amount;
+        _granted[holder] = _granted.GetValueOrDefault(holder) + grant.Left - before;
         grant.Reserved += reserved * amount;
         PutBack(grant);
         return grant;

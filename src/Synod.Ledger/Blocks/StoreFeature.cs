@@ -57,6 +57,13 @@ public sealed record StoreFeature(int Format, string Name)
     public static StoreFeature SkippedSourceInLeg { get; } =
         new(StoreFormats.WithSkippedSourcesInLegs, "a total that skips a closed or frozen source on another shard");
 
+    /// <summary>A posting that takes from an account past its overdraft, and gives it more.</summary>
+    internal static StoreFeature LoweredDebt { get; } =
+        new(StoreFormats.WithLoweredDebts, "a transaction that takes from an account in debt and gives it more");
+
+    /// <summary>A reversal of the transaction that restored a grant.</summary>
+    internal static StoreFeature RepeatedChargeback { get; } = new(StoreFormats.WithRepeatedChargebacks, "a reversal of a restored grant");
+
     /// <summary>
     /// The refusal of a command that older programs cannot even read, in a draft whose <see cref="BlockDraft.MaxFormat"/> is too low. It
     /// never reaches a client: the leader answers with the reason for that limit.

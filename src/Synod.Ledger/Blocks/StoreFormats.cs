@@ -10,7 +10,7 @@ public static class StoreFormats
     public const int First = 1;
 
     /// <summary>The newest format that this program reads.</summary>
-    public const int Newest = 7;
+    public const int Newest = 8;
 
     /// <summary>The lowest limit that an operator can set. Blocks raise a store up to this format without a check.</summary>
     public const int MinLimit = 5;
@@ -50,6 +50,17 @@ public static class StoreFormats
 
     /// <summary>The first format whose programs poll timers, and write change rows.</summary>
     public const int WithTimers = 7;
+
+    /// <summary>The first format whose programs accept a transaction that debits an account in debt, and lowers that debt.</summary>
+    internal const int WithLoweredDebts = 8;
+
+    /// <summary>The first format whose programs reverse the transaction that restored a grant.</summary>
+    internal const int WithRepeatedChargebacks = 8;
+
+    /// <summary>
+    /// The format whose rules a consortium ledger keeps. Its members upgrade independently, and must all compute the same block.
+    /// </summary>
+    internal const int OfConsortiumRules = 7;
 
     private const int Second = 2;
     private const int Third = 3;

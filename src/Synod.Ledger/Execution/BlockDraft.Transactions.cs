@@ -169,9 +169,14 @@ public sealed partial class BlockDraft
             return null;
         }
 
-        var refusal = Overlay.StageNew(TransfersOf(transactions, number));
-        accounts = refusal is null ? Overlay.Accounts.Commit() : default;
-        return refusal;
+        if (Overlay.StageNew(TransfersOf(transactions, number)) is { } refusal)
+        {
+            return refusal;
+        }
+
+        NoteStagedFeature();
+        accounts = Overlay.Accounts.Commit();
+        return null;
     }
 
     // Valid until the next call.

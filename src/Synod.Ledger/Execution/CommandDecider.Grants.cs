@@ -10,7 +10,7 @@ internal readonly ref partial struct CommandDecider
             return Decision.Refused(Refusals.TransactionNotFound(change.Id));
         }
 
-        var given = GiftsOf(known.Creation).Select(gift => gift.Key);
+        var given = GiftsOf(known.Creation);
         GrantKey[] selected = [.. given.Where(key => change.Account is null || key.Holder == change.Account).Distinct()];
         if (selected.Length == 0)
         {
@@ -45,21 +45,33 @@ internal readonly ref partial struct CommandDecider
             : Decision.Try(new GrantExpiryChanged(Time, change.Id, expiry, new ValueList<ChangedGrant>(moved)));
     }
 
-    /// <summary>The grants that a transaction gave, with the number of each transfer.</summary>
-    private static IEnumerable<(int Transfer, GrantKey Key)> GiftsOf(TransactionEntry? entry) =>
-        entry?.Additions?.GrantChanges?.Where(change => change.Kind == GrantChangeKind.Given)
-            .Select(gift => (gift.Transfer, GrantKey.Of(entry.Transfers[gift.Transfer].Credit, Grant.Of(gift))))
+    /// <summary>The grants that a transaction gave.</summary>
+    private static IEnumerable<GrantKey> GiftsOf(TransactionEntry entry) =>
+        entry.Additions?.GrantChanges?.Where(change => change.Kind == GrantChangeKind.Given)
+            .Select(gift => GrantKey.Of(entry.Transfers[gift.Transfer].Credit, Grant.Of(gift)))
         ?? [];
 
-    /// <summary>The numbers of a transaction's transfers that gave a grant which has expired.</summary>
+    /// <summary>
+    /// True if a change gives a grant, or restores it: the transfer comes from the giver, and returns its whole amount to the grant.
+    /// </summary>
+    private static bool IsGift(GrantChange change, Transfer transfer) => change.Kind == GrantChangeKind.Given
+        || (change.Kind == GrantChangeKind.Returned && change.Giver == transfer.Debit && change.Amount == transfer.Amount);
+
+    /// <summary>The numbers of a transaction's transfers that gave or restored a grant which has expired.</summary>
     private HashSet<int> ExpiredGiftsOf(KnownTransaction? original)
     {
         var expired = new HashSet<int>();
-        foreach (var (transfer, key) in GiftsOf(original?.Creation))
+        if (original?.Creation is not { Additions.GrantChanges: { } changes } entry)
         {
-            if (overlay.Grants.ExpiryOf(key) <= Time)
+            return expired;
+        }
+
+        foreach (var change in changes)
+        {
+            var transfer = entry.Transfers[change.Transfer];
+            if (IsGift(change, transfer) && overlay.Grants.ExpiryOf(GrantKey.Of(transfer.Credit, Grant.Of(change))) <= Time)
             {
-                expired.Add(transfer);
+                expired.Add(change.Transfer);
             }
         }
 
@@ -102,7 +114,8 @@ internal readonly ref partial struct CommandDecider
             return Decision.Refused(refusal);
         }
 
-        if (original.Creation.Original is null || entry.Additions?.GrantChanges is null)
+        if (original.Creation.Original is null
+            || entry.Additions?.GrantChanges?.Any(change => change.Kind == GrantChangeKind.Returned) != true)
         {
             return TryWith(agreement, entry, reverse.Metadata);
         }
@@ -134,7 +147,8 @@ internal readonly ref partial struct CommandDecider
                 continue;
             }
 
-            if (byTransfer[i].Any(change => change.Kind is GrantChangeKind.Returned or GrantChangeKind.Lapsed))
+            var transfer = refund.Original[i];
+            if (byTransfer[i].Any(change => change.Kind != GrantChangeKind.Drawn && !IsGift(change, transfer)))
             {
                 return GrantRefusals.Irreversible(original.Creation.Id, i);
             }
@@ -145,7 +159,7 @@ internal readonly ref partial struct CommandDecider
             }
 
             // The transfer's amount consists of its changes in order, and then permanent money. Refunds undo it from its end.
-            var end = refund.Original[i].Amount.Value - refund.Before[i].Value;
+            var end = transfer.Amount.Value - refund.Before[i].Value;
             var start = end - refund.Now[i].Value;
             var at = UInt128.Zero;
             foreach (var change in byTransfer[i])
@@ -155,7 +169,7 @@ internal readonly ref partial struct CommandDecider
                 at += change.Amount.Value;
                 if (from < to)
                 {
-                    var kind = change.Kind == GrantChangeKind.Given ? GrantChangeKind.Drawn : GrantChangeKind.Returned;
+                    var kind = change.Kind == GrantChangeKind.Drawn ? GrantChangeKind.Returned : GrantChangeKind.Drawn;
                     changes.Add(change with { Transfer = number, Kind = kind, Amount = new Amount(to - from) });
                 }
             }

@@ -23,7 +23,7 @@ internal static class Explanations
             : "";
         var has = $"Account '{account.Id}' has {Money(available, account.Asset)} available{overdraft}";
 
-        // An account that is past its overdraft cannot pay even if the same transaction gives it more.
+        // An account that is past its overdraft may be refused although the transaction takes nothing from it on balance.
         return needed > 0
             ? $"{has}, and this transaction needs {Money(needed, account.Asset)}.{grants}"
             : $"{has}, and would be past its overdraft after this transaction.{grants}";

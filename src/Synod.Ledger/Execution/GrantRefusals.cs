@@ -66,6 +66,10 @@ internal static class GrantRefusals
             Held = isHeld ? id : null,
         };
 
+    public static Refusal NoRepeatedChargebackYet(TransactionId original) => Against(
+        $"'{original}' restored a grant, and its reversal needs store format 8, which the service cannot use yet. Repeat the request "
+        + "once all processes are upgraded and run without --max-format.");
+
     // The following refusals apply only while the store must stay in format 6.
     public static Refusal GivesAndDraws() => Against(
         $"A transaction that gives a grant and also debits an account that has grants {NeedsFormat}. Use an atomic batch.");

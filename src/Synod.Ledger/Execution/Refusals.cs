@@ -29,6 +29,14 @@ internal static class Refusals
         Explanation = Explanations.InsufficientFunds(account, shortfall),
     };
 
+    /// <summary>Completes the refusal of a transaction that lowers a debt, where the rules of format 7 apply.</summary>
+    public static Refusal WithAdviceToNet(Refusal refusal, bool isConsortium)
+    {
+        var advice = " Give it only the net amount, and take nothing from it: "
+            + (isConsortium ? "a consortium ledger takes nothing from an account in debt." : "the service cannot use store format 8 yet.");
+        return refusal with { Detail = refusal.Detail + advice, Explanation = refusal.Explanation + advice };
+    }
+
     public static Refusal Overflow(AccountId id, string side, bool isHeld) =>
         new(RefusalCode.Overflow, $"The {side} of the account '{id}', posted and pending, would pass 2^128 - 1.")
         {

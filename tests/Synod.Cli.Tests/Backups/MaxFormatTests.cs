@@ -126,6 +126,25 @@ public sealed class MaxFormatTests : IDisposable
         Assert.Equal((7, 7), (await FormatAsync(replica.Url), await FormatAsync(restored.Url)));
     }
 
+    [Theory]
+    [InlineData(7)]
+    [InlineData(8)]
+    public async Task A_second_chargeback_is_advised_and_accepted_only_with_format_8(int limit)
+    {
+        await using var server = await RunningServer.StartAsync(Options with { MaxFormat = limit });
+        await OpenBankAsync(server.Url, shards: 1, _scratch["trust"]);
+        foreach (var line in new[] { OpenHolder, Grant, "transaction reverse grant --id dispute", "transaction reverse dispute --id won" })
+        {
+            await RunAsync(server.Url, line);
+        }
+
+        var refused = await TryAsync(server.Url, "transaction reverse grant --id second");
+        var advised = await TryAsync(server.Url, "transaction reverse won --id second");
+
+        Assert.Equal(limit == 8, refused.Error.Contains("'won'", StringComparison.Ordinal));
+        Assert.Equal((limit == 7, limit), (advised.Code == ExitCode.Refused, await FormatAsync(server.Url)));
+    }
+
     private static async Task<int> FormatAsync(string url, string key = "") =>
         (await TryAsync(url, "status --json", key)).Json.GetProperty("format").GetInt32();
 }

@@ -400,8 +400,12 @@ public sealed class LedgerModel : IModel<LedgerState, Operation, Answer>
 
         // Checks only accounts whose balance a transfer lowers: an account past its limit may still receive money, or pay an amount of 0.
         var isPast = !isPastOverdraft && transfers.Any(t => !t.Amount.IsZero
-            && (IsPastLimit(after, t.Debit, NormalSide.Credit) || IsPastLimit(after, t.Credit, NormalSide.Debit)));
+            && (Lacks(t.Debit, NormalSide.Credit) || Lacks(t.Credit, NormalSide.Debit)));
         return isPast ? (null, RefusalCode.InsufficientFunds) : (after, default);
+
+        // An account past its limit may also pay less than the same posting gives it.
+        bool Lacks(AccountId id, NormalSide side) =>
+            IsPastLimit(after, id, side) && Find(after, id)!.Totals.Balance(side) <= Find(state, id)!.Totals.Balance(side);
     }
 
     private bool Refuses(LedgerState state, AccountId id, NormalSide lowered) => Find(state, id)! is var account

@@ -80,6 +80,27 @@ public sealed class FormatGateTests : IAsyncLifetime, IDisposable
         Assert.Equal((7, "-5"), (_format.Declared, await server.BalanceAsync("a")));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_seller_in_debt_sells_on_any_shard_once_no_older_node_runs(bool isApart)
+    {
+        var server = await StartWithLastSourceAsync(AccountStatus.Open);
+        var seller = isApart ? Last : First;
+        await SubmitAsync(server, Pay("debt", seller, "world", 90) with { PastOverdraft = true });
+        var sale = Pay("sale", "world", seller, 50);
+        sale = sale with { Transfers = [.. sale.Transfers, .. Pay("fee", seller, Payee, 5).Transfers] };
+
+        _format.PassingChecks = 0;
+        Assert.Equal((RefusalCode.InsufficientFunds, 2), (CodeOf(await SubmitAsync(server, sale)), _format.Declared));
+
+        _format.PassingChecks = int.MaxValue;
+        Assert.IsType<CommandResult.Previewed>((await server.SubmitBatchAsync(Bank, [sale], atomic: false, preview: true, default))[0]);
+        Assert.Equal(2, _format.Declared);
+        Assert.IsType<CommandResult.Done>(await SubmitAsync(server, sale));
+        Assert.Equal((8, isApart ? "-45" : "-35"), (_format.Declared, await server.BalanceAsync(seller)));
+    }
+
     [Fact]
     public async Task The_log_names_the_entry_that_raises_an_early_format()
     {

@@ -63,6 +63,17 @@ public sealed partial class OrderTests : IDisposable
     }
 
     [Fact]
+    public void A_sale_of_an_account_in_debt_is_refused_as_members_of_version_1_6_refuse_it()
+    {
+        Commit(Acme, Pay("acme:debt", "acme:cash", "acme:mint", 90) with { PastOverdraft = true });
+        var net = Pay("acme:sale", "acme:mint", "acme:cash", 50);
+        var sale = net with { Transfers = [.. net.Transfers, .. Pay("fee", "acme:cash", "bolt:cash", 5).Transfers] };
+
+        Assert.Equal(RefusalCode.InsufficientFunds, RefusalOf(OrderOf(Acme, sale)));
+        Assert.Null(RefusalOf(OrderOf(Acme, net)));
+    }
+
+    [Fact]
     public void A_member_cannot_touch_what_is_anothers_nor_make_money()
     {
         Command[] forbidden =

@@ -53,7 +53,7 @@ internal sealed partial class Client
 
     /// <summary>
     /// Reads each holder, and spends all its grants and all that its overdraft allows. Then one holder goes into debt, and spends a new
-    /// grant in full. No rule may refuse any of that.
+    /// grant in full. It pays a fee out of a sale, and the grant is charged back twice. No rule may refuse any of that.
     /// </summary>
     public void RunLastSpending(Wallets wallets) => _process.Run(async () =>
     {
@@ -71,8 +71,16 @@ internal sealed partial class Client
 
         var debtor = wallets.Holders[0];
         await DoAsync(Payment(debtor, wallets.Shop, 30) with { PastOverdraft = true });
-        await DoAsync(Payment(wallets.Givers[0], debtor, 50) with { Expiries = [new(0, wallets.AfterTheRun)] });
+        var grant = Payment(wallets.Givers[0], debtor, 50) with { Expiries = [new(0, wallets.AfterTheRun)] };
+        await DoAsync(grant);
         await DoAsync(Payment(debtor, wallets.Shop, 50));
+        await DoAsync(new SubmitTransaction(
+            NewId(), new Transfer(wallets.Bank, debtor, new Amount(10)), new Transfer(debtor, wallets.Shop, new Amount(1))));
+
+        var (chargeback, won) = (NewId(), NewId());
+        await DoAsync(new ReverseTransaction(chargeback, grant.Id) { PastOverdraft = true });
+        await DoAsync(new ReverseTransaction(won, chargeback));
+        await DoAsync(new ReverseTransaction(NewId(), won) { PastOverdraft = true });
         IsDone = true;
     });
 }

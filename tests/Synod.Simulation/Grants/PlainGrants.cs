@@ -244,14 +244,16 @@ public sealed class PlainGrants(PlainBooks books)
         var start = BigInteger.Zero;
         foreach (var (_, kind, grant, size) in original.Changes.Where(change => change.Transfer == undone))
         {
+            // A whole transfer that returns from the giver has restored the grant, and counts as a gift.
+            var (payer, _, whole) = original.Transfers[undone];
+            var isGift = kind == GrantChangeKind.Given || (kind == GrantChangeKind.Returned && payer == grant.Giver && size == whole.Value);
             Require(
-                refund is TransactionPosted && kind is GrantChangeKind.Given or GrantChangeKind.Drawn,
+                refund is TransactionPosted && (isGift || kind == GrantChangeKind.Drawn),
                 () => $"{refund.Id} is pending, or reverses a return or a lapse.");
             var part = BigInteger.Min(to, start + size) - BigInteger.Max(from, start);
             if (part > 0)
             {
-                changes.Add(
-                    kind == GrantChangeKind.Given ? TakeBack(refund, transfer, grant, part) : Return(refund, transfer, grant, part));
+                changes.Add(isGift ? TakeBack(refund, transfer, grant, part) : Return(refund, transfer, grant, part));
             }
 
             start += size;

@@ -49,7 +49,7 @@ internal sealed class AuditedDraws
                 continue;
             }
 
-            var isFinal = _parts[i].Any(part => part.Change?.Kind is GrantChangeKind.Returned or GrantChangeKind.Lapsed);
+            var isFinal = _parts[i].Any(part => part.Change is { } made && IsFinal(made));
             if (isFinal || (_parts[i].Count > 0 && refund is TransactionReserved))
             {
                 return false;
@@ -76,4 +76,12 @@ internal sealed class AuditedDraws
 
         return expected.SequenceEqual(refund.Additions?.GrantChanges ?? Enumerable.Empty<GrantChange>());
     }
+
+    // A return can be undone only if it is a whole transfer from the grant's giver.
+    private bool IsFinal(GrantChange change) => change.Kind switch
+    {
+        GrantChangeKind.Lapsed => true,
+        GrantChangeKind.Returned => (change.Giver, change.Amount) != (_posted[change.Transfer].Debit, _posted[change.Transfer].Amount),
+        _ => false,
+    };
 }

@@ -16,7 +16,7 @@ internal sealed partial class BlockOverlay
     /// </param>
     private Refusal? Use(StoreFeature feature, Refusal olderRefusal)
     {
-        if (feature.Format > MaxFormat)
+        if (feature.Format > MaxFormat || (Members is not null && feature.Format > StoreFormats.OfConsortiumRules))
         {
             return olderRefusal;
         }

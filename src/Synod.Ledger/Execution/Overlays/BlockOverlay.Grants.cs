@@ -86,9 +86,13 @@ internal sealed partial class BlockOverlay
             return GrantRefusals.Due(transfer.Debit, due);
         }
 
-        if (entry is TransactionPosted { Reverses: not null } && listed is [{ Kind: GrantChangeKind.Drawn } reversed])
+        if (entry is TransactionPosted { Reverses: { } original } && listed is [{ Kind: GrantChangeKind.Drawn } reversed])
         {
-            return StageReversal(number, transfer, Grants.Find(transfer.Debit, reversed), IsPastOverdraft(entry));
+            // An original that did not give the grant has restored it.
+            var tooNew = original == reversed.Transaction
+                ? null
+                : Use(StoreFeature.RepeatedChargeback, GrantRefusals.NoRepeatedChargebackYet(original));
+            return tooNew ?? StageReversal(number, transfer, Grants.Find(transfer.Debit, reversed), IsPastOverdraft(entry));
         }
 
         var permanent = entry is { Original: null } ? Draw(number, transfer, entry is TransactionReserved) : transfer.Amount.Value;

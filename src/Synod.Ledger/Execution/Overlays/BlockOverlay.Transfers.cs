@@ -1,3 +1,5 @@
+using System.Numerics;
+
 namespace Synod.Ledger;
 
 /// <content> The rules for postings, reservations, holds and aborted attempts (docs/internals/cross-shard.md). </content>
@@ -46,10 +48,20 @@ internal sealed partial class BlockOverlay
             if (!isPastOverdraft && !account.HasFunds(isPending))
             {
                 var lacking = account.ToAccount();
-                var refusal = Refusals.InsufficientFunds(lacking, account.ShortfallOf(isPending), account.MayHaveFunds(isPending));
+                var shortfall = account.ShortfallOf(isPending);
+                var refusal = Refusals.InsufficientFunds(lacking, shortfall, account.MayHaveFunds(isPending));
                 if (account.IsCoveredByGrants && Use(StoreFeature.DrawInDebt, refusal) is null)
                 {
                     continue;
+                }
+
+                if (LowersDebt(account, gain: -shortfall.Needed))
+                {
+                    refusal = Refusals.WithAdviceToNet(refusal, isConsortium: Members is not null);
+                    if (Use(StoreFeature.LoweredDebt, refusal) is null)
+                    {
+                        continue;
+                    }
                 }
 
                 Lacking = account.MayHaveFundsWithoutReservations(isPending)
@@ -61,6 +73,11 @@ internal sealed partial class BlockOverlay
 
         return null;
     }
+
+    /// <summary>True if the staged entry raises an account's permanent money, and does not lower its available amount.</summary>
+    /// <param name="gain">The change of its available amount. Pending income is not available, so a reservation never passes.</param>
+    private bool LowersDebt(StagedAccount account, BigInteger gain) =>
+        gain >= 0 && gain > (BigInteger)account.Granted - Grants.Of(account.Id).Left;
 
     private StagedAccount? Stage(AccountId id)
     {

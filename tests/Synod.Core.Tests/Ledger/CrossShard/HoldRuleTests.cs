@@ -61,8 +61,12 @@ public class HoldRuleTests
     {
         Shard.Have(Make.Post("past", Make.Move(B2, B, 10)) with { PastOverdraft = true });
         Transfer[] enough = [Make.Move(A, B2, 13), Make.Move(B2, C, 3)];
-        Expect(RefusalCode.InsufficientFunds, mayPass: false, Leg("u", Make.Move(A, B2, 12), Make.Move(B2, C, 3)));
+        Expect(RefusalCode.InsufficientFunds, mayPass: false, Leg("u", Make.Move(A, B2, 3), Make.Move(B2, C, 3)));
         Expect(RefusalCode.InsufficientFunds, mayPass: false, TestLedger.Leg(Make.Reserve("u", null, enough), 1));
+
+        // Before format 8 it must pay off the whole debt.
+        Shard.Draft.MaxFormat = 7;
+        Expect(RefusalCode.InsufficientFunds, mayPass: false, Leg("u", Make.Move(A, B2, 12), Make.Move(B2, C, 3)));
         _ledger.Run(Make.Post("t", enough));
         _ledger.Next().SettleAll();
 

@@ -30,7 +30,7 @@ public class ExplanationTests
         Assert.Equal(
             "Account 'b' has -30.00 USD available with an overdraft of 10.00 USD, "
             + "and would be past its overdraft after this transaction.",
-            Refused(Make.Post("t", Make.Move("b", "world", 1), Make.Move("world", "b", 2))).Explanation);
+            Refused(Make.Post("t", Make.Move("b", "world", 2), Make.Move("world", "b", 2))).Explanation);
     }
 
     [Fact]

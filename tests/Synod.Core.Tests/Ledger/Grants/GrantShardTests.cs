@@ -61,12 +61,15 @@ public sealed class GrantShardTests : IDisposable
     }
 
     [Fact]
-    public void A_leg_that_pays_off_a_debt_may_pass_on_the_rest_and_the_audit_agrees()
+    public void A_leg_that_lowers_a_debt_may_pass_on_the_rest_and_the_audit_agrees()
     {
         _ledger[0].Have(Make.Post("debt", Make.Move(A, World, 45)) with { PastOverdraft = true }, Give("B", 7, 100, to: A, from: World));
 
-        Assert.Equal(RefusalCode.InsufficientFunds, _ledger[0].Refusal(Leg(Make.Post("t", Make.Move(B, A, 20), Make.Move(A, B, 16)), 0)));
+        Assert.Equal(RefusalCode.InsufficientFunds, _ledger[0].Refusal(Leg(Make.Post("t", Make.Move(B, A, 20), Make.Move(A, B, 20)), 0)));
         _ledger.Prepare(Make.Post("t", Make.Move(B, A, 20), Make.Move(A, B, 15)), 0);
+        Assert.Equal(6, _ledger[0].Draft.StoreFormat);
+        _ledger.Prepare(Make.Post("u", Make.Move(B, A, 20), Make.Move(A, B, 16)), 0);
+        Assert.Equal(8, _ledger[0].Draft.StoreFormat);
         Assert.Equal("B 7/0, = 2", _ledger[0].Wallet(A));
     }
 
