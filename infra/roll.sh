@@ -162,6 +162,7 @@ deploy() {
     warnBackupAge="${SYNOD_WARN_BACKUP_AGE-}" \
     sleepAfter="${SYNOD_SLEEP_AFTER-}" \
     maxFormat="${SYNOD_MAX_FORMAT-}" \
+    strict="${SYNOD_STRICT:-false}" \
     store="$SYNOD_STORE" \
     environmentName="$AZURE_ENV_NAME" \
     containerAppsEnvironmentName="$AZURE_CONTAINER_APPS_ENVIRONMENT_NAME" \

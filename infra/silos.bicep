@@ -64,6 +64,10 @@ param sleepAfter string
 @description('The store format above which features are refused, so that a rollback stays possible; empty for no limit.')
 param maxFormat string
 
+@description('Whether the silos refuse ambiguous requests.')
+@allowed(['true', 'false'])
+param strict string
+
 param environmentName string
 param containerAppsEnvironmentName string
 param identityName string
@@ -189,6 +193,7 @@ resource silo 'Microsoft.App/containerApps@2025-01-01' = {
             { name: 'SYNOD_DELETION_GRACE', value: '30d' }
             { name: 'SYNOD_SLEEP_AFTER', value: sleepAfter }
             { name: 'SYNOD_MAX_FORMAT', value: maxFormat }
+            { name: 'SYNOD_STRICT', value: strict }
             { name: 'SYNOD_LOG', value: 'text' }
           ]
           probes: [

@@ -60,6 +60,7 @@ const (
 	ErrBatchApart              Code = "batch-apart"
 	ErrAgainstChart            Code = "against-chart"
 	ErrAgainstGrant            Code = "against-grant"
+	ErrAmbiguousRequest        Code = "ambiguous-request"
 	ErrChartChanged            Code = "chart-changed"
 	ErrOverloaded              Code = "overloaded"
 	ErrHeadersTooLarge         Code = "headers-too-large"

@@ -20,6 +20,9 @@ tlsSecret: ''
 # Refuses features that would raise the store's format above this, so that a rollback stays possible. At least 5, or 0 for no limit.
 maxFormat: 0
 
+# Refuses ambiguous requests (docs/reference/api/strict.md). Recommended for a new service.
+strict: false
+
 # More options of `synod serve`, such as [--log, json], and more variables, as a container has them.
 args: []
 env: []

@@ -39,11 +39,15 @@ public sealed record SynodLedgerOptions
     /// </summary>
     public int? MaxFormat { get; init; }
 
+    /// <summary>True to refuse ambiguous requests (docs/reference/api/strict.md). Otherwise the log warns once of each kind.</summary>
+    public bool Strict { get; init; }
+
     /// <summary>How the injected <see cref="ISynodClient"/> behaves.</summary>
     public SynodClientOptions Client { get; init; } = new();
 
     /// <summary>The limits of the HTTP API, for an application that maps it.</summary>
     public GatewayOptions Gateway { get; init; } = new();
 
-    internal ShardOptions ToShardOptions() => new() { DeletionGrace = DeletionGrace, SleepAfter = SleepAfter, MaxFormat = MaxFormat };
+    internal ShardOptions ToShardOptions() =>
+        new() { DeletionGrace = DeletionGrace, SleepAfter = SleepAfter, MaxFormat = MaxFormat, Strict = Strict };
 }

@@ -155,4 +155,7 @@ public enum RefusalCode
 
     /// <summary>The transaction breaks a rule for credits that expire.</summary>
     AgainstGrant,
+
+    /// <summary>The service is strict, and the request probably means something else than its sender intends.</summary>
+    AmbiguousRequest,
 }

@@ -46,11 +46,15 @@ public sealed class SynodSiloOptions
     /// </summary>
     public int? MaxFormat { get; set; }
 
+    /// <summary>True to refuse ambiguous requests (docs/reference/api/strict.md). Otherwise the log warns once of each kind.</summary>
+    public bool Strict { get; set; }
+
     /// <summary>Keeps the votes in another kind of store. Packages call this, such as <c>UseAzureTables</c>; the last call wins.</summary>
     /// <param name="open">Opens the store, once, when the silo starts.</param>
     public void UseStore(SiloStoreOpener open) => _open = open ?? throw new ArgumentNullException(nameof(open));
 
-    internal ShardOptions ToShardOptions() => new() { DeletionGrace = DeletionGrace, SleepAfter = SleepAfter, MaxFormat = MaxFormat };
+    internal ShardOptions ToShardOptions() =>
+        new() { DeletionGrace = DeletionGrace, SleepAfter = SleepAfter, MaxFormat = MaxFormat, Strict = Strict };
 
     internal async Task<Store> OpenAsync(int siloPort, CancellationToken cancellationToken) =>
         _open is null ? await DirectoryStore.OpenForSiloAsync(Data, Acceptors, Origin) : await _open(this, siloPort, cancellationToken);

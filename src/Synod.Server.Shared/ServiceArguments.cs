@@ -86,6 +86,9 @@ internal sealed class ServiceArguments(OptionMaker make)
         + "Among silos the lowest counts. Default: no limit.",
         StoreFormats.MinLimit);
 
+    private readonly Option<bool> _strict = make.Flag(
+        "--strict", "Refuse ambiguous requests, such as an empty object as an amount. Recommended for new services. Set it on all silos.");
+
     private readonly Option<LogFormat> _log = make.Format("--log", "The log format: text or JSON.");
 
     /// <summary>The options, in the order of the help text.</summary>
@@ -93,7 +96,7 @@ internal sealed class ServiceArguments(OptionMaker make)
     [
         _publicUrl, _certificate, _certificateKey, _privateWebhooks, _firstKey, _issuer, _audience, _permissionsClaim, _noConsole,
         _consoleClientId, _consoleScope, _rateLimit, _transactionRate, _maxReaders, _witnesses, _indexBlobs, _indexCacheMib,
-        _warnDiskFree, _warnBackupAge, _deletionGrace, _sleepAfter, _maxFormat, _log,
+        _warnDiskFree, _warnBackupAge, _deletionGrace, _sleepAfter, _maxFormat, _strict, _log,
     ];
 
     /// <summary>Adds their values to other options.</summary>
@@ -125,6 +128,7 @@ internal sealed class ServiceArguments(OptionMaker make)
             DeletionGrace = parsed.GetValue(_deletionGrace) ?? others.DeletionGrace,
             SleepAfter = parsed.GetValue(_sleepAfter),
             MaxFormat = parsed.GetValue(_maxFormat),
+            Strict = parsed.GetValue(_strict),
             Log = parsed.GetValue(_log),
         };
 }

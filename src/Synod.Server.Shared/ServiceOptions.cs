@@ -74,11 +74,15 @@ public abstract record ServiceOptions
     /// </summary>
     public int? MaxFormat { get; init; }
 
+    /// <summary>True to refuse ambiguous requests (docs/reference/api/strict.md). Otherwise the log warns once of each kind.</summary>
+    public bool Strict { get; init; }
+
     /// <summary>True if the process only follows another service.</summary>
     public virtual bool IsFollower => false;
 
     /// <summary>True to let webhooks send to private addresses, and over http.</summary>
     public bool AllowsPrivateWebhooks { get; init; }
 
-    internal ShardOptions ToShardOptions() => new() { DeletionGrace = DeletionGrace, SleepAfter = SleepAfter, MaxFormat = MaxFormat };
+    internal ShardOptions ToShardOptions() =>
+        new() { DeletionGrace = DeletionGrace, SleepAfter = SleepAfter, MaxFormat = MaxFormat, Strict = Strict };
 }

@@ -63,6 +63,7 @@ export type ProblemCode =
   | 'batch-apart'
   | 'against-chart'
   | 'against-grant'
+  | 'ambiguous-request'
   | 'chart-changed'
   | 'overloaded'
   | 'headers-too-large'

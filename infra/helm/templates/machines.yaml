@@ -93,6 +93,9 @@ spec:
             - --max-format
             - {{ quote . }}
             {{- end }}
+            {{- if .Values.strict }}
+            - --strict
+            {{- end }}
             {{- range .Values.args }}
             - {{ quote . }}
             {{- end }}

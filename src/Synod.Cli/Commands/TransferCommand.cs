@@ -130,8 +130,10 @@ internal sealed class TransferAmount
         }
 
         var (share, parts) = session.Get(_share) ?? (1, 1);
-        var formula = new Formula(
-            0, share, parts, session.Get(_of) ?? debit, most is null ? null : await MinorAsync(most));
+        var formula = new Formula(0, share, parts, session.Get(_of) ?? debit, most is null ? null : await MinorAsync(most))
+        {
+            Omitted = session.Get(_of) is null ? FormulaOmission.Account : FormulaOmission.None,
+        };
         return (Amount.Zero, new ValueList<Formula>([formula]));
 
         TypedAmount? One(Option<TypedAmount[]> option) => session.Get(option) is [var typed, ..] ? typed : null;

@@ -81,7 +81,9 @@ internal sealed record TransactionRequest(
 
         foreach (var formula in command.Formulas ?? new ValueList<Formula>([]))
         {
-            transfers[formula.Transfer] = transfers[formula.Transfer] with { Amount = new RequestedAmount(default, formula) };
+            // Only the debited account can be left out.
+            var sent = formula.Of == command.Transfers[formula.Transfer].Debit ? formula : formula with { Omitted = FormulaOmission.None };
+            transfers[formula.Transfer] = transfers[formula.Transfer] with { Amount = new RequestedAmount(default, sent) };
         }
 
         foreach (var (number, time) in command.Expiries ?? [])
@@ -183,7 +185,11 @@ internal sealed class RequestedAmountConverter : JsonConverter<RequestedAmount>
 
         writer.WriteStartObject();
         writer.WriteString("share", formula.ShareText);
-        writer.WriteString("of", formula.Of.Value);
+        if (formula.Omitted == FormulaOmission.None)
+        {
+            writer.WriteString("of", formula.Of.Value);
+        }
+
         if (formula.AtMost is { } most)
         {
             writer.WriteString("atMost", most.ToString());

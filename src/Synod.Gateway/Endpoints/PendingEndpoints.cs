@@ -24,7 +24,7 @@ internal static class PendingEndpoints
                     ProblemType.LedgerNotFound, ProblemType.TransactionNotFound, ProblemType.TransactionConflict, ProblemType.NotPending,
                     ProblemType.AlreadyPosted, ProblemType.AlreadyVoided, ProblemType.AlreadyExpired,
                     ProblemType.AmountExceedsPending, ProblemType.EffectiveInFuture, ProblemType.EffectiveBeforeOriginal,
-                    ProblemType.PeriodClosed, ProblemType.LedgerConflict, ProblemType.OutcomeUnknown,
+                    ProblemType.PeriodClosed, ProblemType.LedgerConflict, ProblemType.OutcomeUnknown, ProblemType.AmbiguousRequest,
                 ],
             });
         routes.MapPost("/v1/ledgers/{ledger}/transactions/{id}/void", VoidAsync)
@@ -64,8 +64,12 @@ internal static class PendingEndpoints
     {
         var (name, transaction) = (call.Path.Ledger(ledger), call.Path.Transaction(id));
         var command = await call.ReadObjectAsync((ref json, errors) => ObjectInput.ReadPost(ref json, errors, call.Dates, transaction));
-        var result = await call.SendAsync(new SubmitOne("post-pending", name, command));
-        return await TransactionEndpoints.AnswerAsync(call, name, (command as CapturePending)?.Id ?? transaction, result);
+        var capture = (command as CapturePending)?.Id;
+
+        // Posting all that remains moves the same money with or without an id.
+        var hasIgnoredKey = command is not PostPending { Amounts: null, Total: null } && HeaderInput.HasKeyOtherThan(call.Http, capture);
+        var result = await call.SendAsync(new SubmitOne("post-pending", name, command) { HasIgnoredKey = hasIgnoredKey });
+        return await TransactionEndpoints.AnswerAsync(call, name, capture ?? transaction, result);
     }
 
     private static async Task<IResult> VoidAsync(string ledger, string id, GatewayCall call)

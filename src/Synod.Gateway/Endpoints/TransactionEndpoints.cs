@@ -41,7 +41,7 @@ internal static class TransactionEndpoints
                     ProblemType.NothingToMove, ProblemType.FormulasApart, ProblemType.AccountFrozen, ProblemType.AccountClosed,
                     ProblemType.EffectiveInFuture, ProblemType.PeriodClosed, ProblemType.OutOfBounds, ProblemType.AgainstChart,
                     ProblemType.ShardFull, ProblemType.LedgerConflict, ProblemType.Undecided, ProblemType.OutcomeUnknown,
-                    ProblemType.AgainstGrant, ProblemType.LimitReached, ProblemType.UpgradeIncomplete,
+                    ProblemType.AgainstGrant, ProblemType.LimitReached, ProblemType.UpgradeIncomplete, ProblemType.AmbiguousRequest,
                 ],
             });
         routes.MapGet(Route, ListAsync).Produces<TransactionPage>().Document(new()

@@ -27,6 +27,10 @@ internal static partial class HeaderInput
         return null;
     }
 
+    /// <summary>True if <c>Idempotency-Key</c> is present, and holds anything but this id.</summary>
+    public static bool HasKeyOtherThan(HttpContext httpContext, TransactionId? id) =>
+        httpContext.Request.Headers.ContainsKey(IdempotencyKey) && (id is null || ReadKey(httpContext, new InputErrors()) != id);
+
     /// <summary>
     /// True if <c>Accept</c> names the other type, and does not prefer JSON. A header that names neither is not refused.
     /// </summary>

@@ -340,7 +340,9 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
             }
         }
 
-        return formula;
+        return fields.Has(Of)
+            ? formula
+            : formula with { Omitted = fields.Has(Share) || fields.Has(AtMost) ? FormulaOmission.Account : FormulaOmission.All };
     }
 
     private static Bound ReadBound(ref Utf8JsonReader json, InputErrors errors)

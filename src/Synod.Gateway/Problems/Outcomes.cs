@@ -178,6 +178,7 @@ internal static class Outcomes
         RefusalCode.OutOfBounds => ProblemType.OutOfBounds,
         RefusalCode.AgainstChart => ProblemType.AgainstChart,
         RefusalCode.AgainstGrant => ProblemType.AgainstGrant,
+        RefusalCode.AmbiguousRequest => ProblemType.AmbiguousRequest,
         RefusalCode.ChartChanged => ProblemType.ChartChanged,
         RefusalCode.BatchApart => ProblemType.BatchApart,
         RefusalCode.TooLarge => ProblemType.TooLarge,

@@ -122,6 +122,8 @@ internal sealed record ProblemType(int Status, string Name, string Title, bool W
 
     public static ProblemType AgainstGrant { get; } = new(422, "against-grant", "The rules for credits that expire do not allow this.");
 
+    public static ProblemType AmbiguousRequest { get; } = new(422, "ambiguous-request", "A strict service needs a plainer request.");
+
     public static ProblemType ChartChanged { get; } = new(409, "chart-changed", "The chart of accounts was changed meanwhile.");
     public static ProblemType Overloaded { get; } = new(429, "overloaded", "Too much is waiting: slow down.", WaitingHelps: true);
     public static ProblemType HeadersTooLarge { get; } = new(431, "headers-too-large", "The request's headers are too large.");
@@ -150,7 +152,8 @@ internal sealed record ProblemType(int Status, string Name, string Title, bool W
         UnsupportedMediaType, UnknownAccount, AssetMismatch, InsufficientFunds, Overflow, NotPending, AlreadyPosted, AlreadyVoided,
         AlreadyExpired, AmountExceedsPending, NotPosted, AlreadyReversed, AmountExceedsOriginal, EffectiveInFuture, PeriodClosed,
         AccountChanged, AccountFrozen, AccountClosed, AccountNotEmpty, NothingToMove, FormulasApart, ShardFull, MetadataChanged,
-        LimitReached, EffectiveBeforeOriginal, BooksOpen, OutOfBounds, BatchApart, AgainstChart, AgainstGrant, ChartChanged, Overloaded,
+        LimitReached, EffectiveBeforeOriginal, BooksOpen, OutOfBounds, BatchApart, AgainstChart, AgainstGrant, AmbiguousRequest,
+        ChartChanged, Overloaded,
         HeadersTooLarge, InternalError, NoQuorum, Fenced, Standby, Starting, Draining, Stopped, Clock, Follower, Undecided, NotWitnessed,
         OutcomeUnknown,
     ];

@@ -45,8 +45,16 @@ internal sealed record SubmitOne(string Kind, LedgerName Name, Command Command) 
 {
     public override int Charged => 1;
 
+    /// <summary>True for a posting whose sender may take its idempotency key for the id of a capture.</summary>
+    public bool HasIgnoredKey { get; init; }
+
     public async ValueTask<CommandResult> RunAsync(ILedgerService ledgers, CancellationToken cancellationToken)
     {
+        if (HasIgnoredKey && await ledgers.CheckIgnoredKeyAsync(Name, Command, cancellationToken) is { } refusal)
+        {
+            return new CommandResult.Refused(refusal);
+        }
+
         var results = await ledgers.SubmitAsync(Name, [Command], cancellationToken);
         return await RefundAdvice.AddAsync(ledgers, Name, Command, results[0], cancellationToken);
     }

@@ -7,7 +7,7 @@ namespace Synod.Grains;
 internal sealed class ClusterLedgers(
     IGrainFactory grains, ShardOptions options, ClusterPorts ports, ShardLocations places, SiloReadiness readiness, SiloShards shards,
     SiloReport report, ClusterReport cluster, ClusterWrites writes, ClusterLag lag, SiloFencing fencing, FormatGate format,
-    ILogger<GrainShard> log, ILogger<LedgerDeletions> deletionLog)
+    ILogger<GrainShard> log, ILogger<LedgerDeletions> deletionLog, ILogger<AmbiguityGuard> ambiguityLog)
     : LedgerService
 {
     private readonly ConcurrentDictionary<LedgerName, OpenLedger> _open = new();
@@ -42,6 +42,8 @@ internal sealed class ClusterLedgers(
         AddSleep(await cluster.ReadAsync(cancellationToken)) with { Format = await format.TryReadAsync() };
 
     protected override FormatGate Format => format;
+
+    protected override AmbiguityGuard Ambiguities { get; } = new(options.Strict, ambiguityLog);
 
     protected override ICheckpointSigner Signer => ports.Signer;
 

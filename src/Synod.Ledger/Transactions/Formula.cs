@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Numerics;
+using System.Text.Json.Serialization;
 
 namespace Synod.Ledger;
 
@@ -45,6 +46,17 @@ public readonly record struct Formula(int Transfer, ulong Share, ulong Parts, Ac
     public string ShareText => Parts == 1
         ? Share.ToString(CultureInfo.InvariantCulture)
         : string.Create(CultureInfo.InvariantCulture, $"{Share}/{Parts}");
+
+    /// <summary>The fields that its sender left to their defaults, for a strict service to check. No entry records them.</summary>
+    [JsonIgnore]
+    public FormulaOmission Omitted { get; init; }
+
+    /// <summary>True if both compute the same amount. A retry may spell its formula differently.</summary>
+    public bool Equals(Formula other) =>
+        Transfer == other.Transfer && Share == other.Share && Parts == other.Parts && Of == other.Of && AtMost == other.AtMost;
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(Transfer, Share, Parts, Of, AtMost);
 
     /// <summary>
     /// Computes the amounts of a transaction in order, each from the balances after the earlier transfers.
@@ -162,4 +174,17 @@ public readonly record struct Formula(int Transfer, ulong Share, ulong Parts, Ac
 
         return new TransferList(asked);
     }
+}
+
+/// <summary>The fields that the sender of a formula left out.</summary>
+public enum FormulaOmission
+{
+    /// <summary>It names its account.</summary>
+    None,
+
+    /// <summary>It names no account, and so reads the debited one.</summary>
+    Account,
+
+    /// <summary>It has no field with a value, and so empties the debited account.</summary>
+    All,
 }

@@ -80,6 +80,9 @@ public sealed record ShardOptions
     /// </summary>
     public int? MaxFormat { get; init; }
 
+    /// <summary>True to refuse ambiguous requests (docs/reference/api/strict.md). Otherwise the log warns once of each kind.</summary>
+    public bool Strict { get; init; }
+
     /// <summary>The reaction when another proposer has taken over.</summary>
     public WhenDeposed WhenDeposed { get; init; } = WhenDeposed.Retire;
 }

@@ -67,6 +67,12 @@ public partial interface ILedgerService
     /// <summary>For a read replica, false while it has no source to copy some ledger from; null for a service.</summary>
     bool? IsFollowing => null;
 
+    /// <summary>
+    /// Checks a <see cref="PostPending"/> or <see cref="CapturePending"/> that came with an idempotency key which is not its id. Returns
+    /// the refusal of a strict service, or null if the command may be submitted.
+    /// </summary>
+    ValueTask<Refusal?> CheckIgnoredKeyAsync(LedgerName ledger, Command posting, CancellationToken cancellationToken) => default;
+
     /// <summary>The timeline in which this process reads a ledger now.</summary>
     Proofs.Timeline TimelineOf(LedgerName ledger) => Proofs.Timeline.First;
 

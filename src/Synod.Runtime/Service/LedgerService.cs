@@ -178,14 +178,20 @@ public abstract partial class LedgerService : ILedgerService
     public virtual ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
         LedgerName ledger, IReadOnlyList<Command> commands, CancellationToken cancellationToken) =>
         AnswerAsync(() => ledger != LedgerName.Directory && FindOpen(ledger) is { } open && FeatureOf(commands) is null
+            && !AmbiguityGuard.Concerns(commands)
             ? open.SubmitAsync(commands, cancellationToken)
-            : FindAndSubmitAsync(ledger, commands, cancellationToken));
+            : FindAndSubmitAsync(ledger, commands, atomic: false, preview: false, cancellationToken));
 
     /// <inheritdoc/>
     public virtual ValueTask<IReadOnlyList<CommandResult>> SubmitBatchAsync(
         LedgerName ledger, IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken) =>
-        AnswerAsync(async () => await (await PrepareForAsync(ledger, commands, cancellationToken))
-            .SubmitBatchAsync(commands, atomic, preview, cancellationToken));
+        AnswerAsync(() => FindAndSubmitAsync(ledger, commands, atomic, preview, cancellationToken));
+
+    /// <inheritdoc/>
+    public ValueTask<Refusal?> CheckIgnoredKeyAsync(LedgerName ledger, Command posting, CancellationToken cancellationToken) =>
+        AnswerAsync(async () => Ambiguities is { } guard
+            ? await guard.CheckIgnoredKeyAsync(await FindBooksAsync(ledger, cancellationToken), posting, cancellationToken)
+            : null);
 
     /// <inheritdoc/>
     public virtual ValueTask<MetadataErasure?> EraseMetadataAsync(
@@ -198,6 +204,9 @@ public abstract partial class LedgerService : ILedgerService
 
     /// <summary>The gate of the store's format; null for a service that never raises it.</summary>
     protected virtual FormatGate? Format => null;
+
+    /// <summary>The guard against ambiguous requests; null for a service that takes no commands.</summary>
+    protected virtual AmbiguityGuard? Ambiguities => null;
 
     /// <summary>A ledger that is open here; null if it is not, whether or not there is one.</summary>
     protected abstract LedgerShards? FindOpen(LedgerName name);
@@ -257,8 +266,13 @@ public abstract partial class LedgerService : ILedgerService
     }
 
     private async ValueTask<IReadOnlyList<CommandResult>> FindAndSubmitAsync(
-        LedgerName ledger, IReadOnlyList<Command> commands, CancellationToken cancellationToken) =>
-        await (await PrepareForAsync(ledger, commands, cancellationToken)).SubmitAsync(commands, cancellationToken);
+        LedgerName name, IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken)
+    {
+        var ledger = await PrepareForAsync(name, commands, cancellationToken);
+        return Ambiguities is { } guard && AmbiguityGuard.Concerns(commands)
+            ? await guard.SubmitAsync(ledger, commands, atomic, preview, cancellationToken)
+            : await ledger.SubmitBatchAsync(commands, atomic, preview, cancellationToken);
+    }
 
     /// <summary>The newest feature for which an older leader could not read one of the commands; null for none.</summary>
     private static StoreFeature? FeatureOf(IReadOnlyList<Command> commands)

@@ -54,6 +54,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
             Peers = new OtherServers(this),
         };
         _format.LogWarnings();
+        Ambiguities = new AmbiguityGuard(options.Strict, logs.CreateLogger<AmbiguityGuard>());
         _alarms = options.SleepAfter is null ? null : new AlarmWatch(ports.Store, options, _clock, ports.Time);
         _directory = NewShard(ShardKey.Directory, new ShardLayout(1));
         _quorum = new AcceptorCheck(ports.Store, options.AcceptorTimeout, ports.Time, number => _repair?.Lost.GetValueOrDefault(number));
@@ -132,6 +133,9 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
 
     /// <summary>All awake shards, the directory's first.</summary>
     public IEnumerable<Shard> Shards => OpenShards.Where(shard => !shard.IsInTransition);
+
+    /// <inheritdoc/>
+    protected override AmbiguityGuard Ambiguities { get; }
 
     /// <inheritdoc/>
     protected override ICheckpointSigner Signer => _ports.Signer;

@@ -69,6 +69,16 @@ public sealed class ChartTests : IDisposable
     }
 
     [FactIf(Has.Kubernetes)]
+    public async Task The_machines_are_strict_only_on_request()
+    {
+        var strict = await Chart.RenderAsync("--set", "strict=true");
+        var usual = await Chart.RenderAsync();
+
+        Assert.Contains("--strict", strict.Machines.Text("template.spec.containers"), StringComparison.Ordinal);
+        Assert.DoesNotContain("--strict", usual.Machines.Text("template.spec.containers"), StringComparison.Ordinal);
+    }
+
+    [FactIf(Has.Kubernetes)]
     public async Task The_machines_and_their_restore_get_a_limit_of_the_format_only_if_one_is_set()
     {
         var limited = await Chart.RenderAsync("--set", "maxFormat=6,backup.claim=b,restore.folder=old");

@@ -17,6 +17,7 @@ __all__ = [
     "AlreadyPosted",
     "AlreadyReversed",
     "AlreadyVoided",
+    "AmbiguousRequest",
     "AmountExceedsOriginal",
     "AmountExceedsPending",
     "AssetMismatch",
@@ -285,6 +286,10 @@ class AgainstGrant(Refused):
     """The problem `against-grant`."""
 
 
+class AmbiguousRequest(Refused):
+    """The problem `ambiguous-request`."""
+
+
 class ChartChanged(Refused):
     """The problem `chart-changed`."""
 
@@ -349,6 +354,7 @@ BY_CODE: dict[str, type[Refused]] = {
     "batch-apart": BatchApart,
     "against-chart": AgainstChart,
     "against-grant": AgainstGrant,
+    "ambiguous-request": AmbiguousRequest,
     "chart-changed": ChartChanged,
     "headers-too-large": HeadersTooLarge,
 }

@@ -43,6 +43,7 @@ public class ProblemTests(QuietHost quiet, SharedBank refusing) : IClassFixture<
     [InlineData(RefusalCode.OutOfBounds, 422, "out-of-bounds")]
     [InlineData(RefusalCode.AgainstChart, 422, "against-chart")]
     [InlineData(RefusalCode.AgainstGrant, 422, "against-grant")]
+    [InlineData(RefusalCode.AmbiguousRequest, 422, "ambiguous-request")]
     [InlineData(RefusalCode.ChartChanged, 409, "chart-changed", "Read it again, and repeat your change.")]
     [InlineData(RefusalCode.LedgerSealed, 409, "ledger-sealed")]
     [InlineData(RefusalCode.GracePeriod, 409, "grace-period")]

@@ -1,0 +1,140 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Synod.Gateway.Tests;
+
+namespace Synod.Embedded.Tests;
+
+/// <summary>docs/reference/api/strict.md, on a real store. Requests are JSON with single quotes.</summary>
+public sealed class StrictTests : IDisposable
+{
+    private const string Ambiguous = "422 ambiguous-request";
+    private const string Half = "{'amounts': ['30']}";
+
+    private readonly Scratch _directory = new();
+    private readonly LogSink _log = new();
+    private HttpClient _http = null!;
+
+    public void Dispose()
+    {
+        _directory.Dispose();
+        _log.Dispose();
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(4)]
+    public async Task Ambiguous_requests_are_refused_and_their_plain_spellings_work(int shards)
+    {
+        await using var app = await StartAsync(isStrict: true, shards);
+
+        Assert.Equal(Ambiguous, await PostAsync("/transactions/order/post", Half, key: "ship-1"));
+        Assert.Equal(Ambiguous, await PostAsync("/transactions/order/post", "{'total': '30'}", key: "no id"));
+        Assert.Equal(Ambiguous, await PostAsync("/transactions/order/post", "{'id': 'ship-1'}", key: "ship-2"));
+        Assert.Equal("201", await PostAsync("/transactions/order/post", "{'id': 'ship-1', 'amounts': ['30']}", key: "\"ship-1\""));
+        Assert.Equal("201", await PostAsync("/transactions/order/post", "{}", key: "rest"));
+
+        // The chart would open the account "sold".
+        string[] refused =
+        [
+            Pay("t", "ada", "{}"), Pay("t", "ada", "{'share': null}"), Pay("t", "bank", "{'atMost': '5'}"), Total("t", "bank", "ada"),
+            Total("t", "sold", "ada"),
+        ];
+        foreach (var body in refused)
+        {
+            Assert.Equal((body, Ambiguous), (body, await PostAsync("/transactions", body)));
+        }
+
+        Assert.Equal("201", await PostAsync("/transactions", Pay("interest", "bank", "{'share': '1/10', 'of': 'bank'}")));
+        Assert.Equal("201", await PostAsync("/transactions", Total("rest-by-card", "ada", "bank")));
+        Assert.Equal("201", await PostAsync("/transactions", Pay("t", "ada", "{'share': '1'}")));
+    }
+
+    [Fact]
+    public async Task An_ambiguous_item_fails_alone_unless_its_batch_is_atomic()
+    {
+        await using var app = await StartAsync(isStrict: true);
+        var (before, empty, after) = (Pay("a", "ada", "'1'"), Pay("b", "ada", "{}"), Pay("c", "ada", "'1'"));
+        var items = $"'items': [{{'submit': {before}}}, {{'submit': {empty}}}, {{'submit': {after}}}]";
+
+        Assert.Equal(Ambiguous + " item 1", await PostAsync("/batches", $"{{{items}, 'atomic': true}}"));
+        Assert.Equal("200 201 422 201", await PostAsync("/batches", $"{{{items}, 'preview': true}}"));
+        Assert.Equal("207 201 422 201", await PostAsync("/transactions", $"[{before}, {empty}, {after}]"));
+
+        const string Open = "{'open': {'id': 'new', 'asset': 'EUR/2', 'normalSide': 'debit'}}";
+        await SendAsync(HttpMethod.Put, "/chart", "{'rules': []}");
+        Assert.Equal("200 201 422", await PostAsync("/batches", $"{{'items': [{Open}, {{'submit': {Total("d", "new", "ada")}}}]}}"));
+    }
+
+    [Fact]
+    public async Task By_default_each_kind_is_logged_once_and_its_retries_outlast_the_switch_to_strict()
+    {
+        (string Path, string Body, string? Key)[] requests =
+        [
+            ("/transactions/order/post", "{'id': 'ship', 'amounts': ['1']}", "other"), ("/transactions", Pay("a", "ada", "{}"), null),
+            ("/transactions/order/post", Half, "last"), ("/transactions", Total("b", "bank", "ada"), null),
+            ("/transactions", Pay("c", "ada", "{}"), null), ("/transactions", Pay("d", "bank", "{'share': '1'}"), null),
+        ];
+
+        foreach (var isStrict in new[] { false, true })
+        {
+            await using var app = await StartAsync(isStrict);
+            foreach (var (path, body, key) in requests)
+            {
+                Assert.Equal((body, isStrict ? "200" : "201"), (body, await PostAsync(path, body, key)));
+            }
+        }
+
+        Assert.Collection(
+            _log.Lines.Select(line => line.Text).Where(message => message.Contains("--strict", StringComparison.Ordinal)),
+            key => Assert.Contains("Idempotency-Key", key, StringComparison.Ordinal),
+            empty => Assert.Contains("""{"share": "1"}""", empty, StringComparison.Ordinal),
+            side => Assert.Contains("normal side debit", side, StringComparison.Ordinal));
+    }
+
+    private static string Pay(string id, string debit, string amount, string credit = "sales", string more = "") =>
+        $"{{'id': '{id}', 'transfers': [{{'debit': '{debit}', 'credit': '{credit}', 'amount': {amount}}}]{more}}}";
+
+    private static string Total(string id, string first, string last) =>
+        $"{{'id': '{id}', 'total': '5', 'transfers': [{{'debit': '{first}', 'credit': 'sales'}}, "
+        + $"{{'debit': '{last}', 'credit': 'sales'}}]}}";
+
+    // Ada has 100, of which "order" reserves 60.
+    private async Task<TestApplication> StartAsync(bool isStrict, int shards = 1)
+    {
+        var app = await TestApplication.StartAsync(services => services.AddSingleton<ILoggerProvider>(_log)
+            .AddSynodLedger(new SynodLedgerOptions { Data = _directory.Data, Strict = isStrict }));
+        _http = app.Http;
+        await SendAsync(HttpMethod.Put, "", $"{{'shards': {shards}}}");
+        await SendAsync(HttpMethod.Put, "/chart", """
+            {'rules': [{'accounts': 'bank', 'asset': 'EUR/2', 'normalSide': 'debit'},
+                       {'accounts': 'sold', 'asset': 'EUR/2', 'normalSide': 'debit'}, {'accounts': '*', 'asset': 'EUR/2'}]}
+            """);
+        await PostAsync("/transactions", Pay("top-up", "bank", "'100'", credit: "ada"));
+        Assert.Matches("^20[01]$", await PostAsync("/transactions", Pay("order", "ada", "'60'", more: ", 'pending': {}")));
+        return app;
+    }
+
+    private Task<string> PostAsync(string path, string body, string? key = null) => SendAsync(HttpMethod.Post, path, body, key);
+
+    // Returns the status, and then the problem or the status of each item.
+    private async Task<string> SendAsync(HttpMethod method, string path, string body, string? key = null)
+    {
+        using var request = new HttpRequestMessage(method, "/v1/ledgers/shop" + path);
+        request.Content = new StringContent(body.Replace('\'', '"'), Encoding.UTF8, "application/json");
+        if (key is not null)
+        {
+            request.Headers.Add("Idempotency-Key", key);
+        }
+
+        using var response = await _http.SendAsync(request);
+        var json = JsonNode.Parse(await response.Content.ReadAsStringAsync())!;
+        string?[] words =
+        [
+            $"{(int)response.StatusCode}", json["type"]?.ToString().Split(':')[^1], json["item"] is { } item ? $"item {item}" : null,
+            .. json["results"]?.AsArray().Select(result => $"{result!["status"]}") ?? [],
+        ];
+        return string.Join(' ', words.OfType<string>());
+    }
+}
