@@ -15,7 +15,7 @@ internal record struct SubmitTransactionSurrogate(
 internal record struct BoundSurrogate(AccountId Account, Amount? AtLeast, Amount? AtMost);
 
 [GenerateSerializer, Immutable, Alias("synod.Formula")]
-internal record struct FormulaSurrogate(int Transfer, ulong Share, ulong Parts, AccountId Of, Amount? AtMost);
+internal record struct FormulaSurrogate(int Transfer, ulong Share, ulong Parts, AccountId Of, Amount? AtMost, FormulaOmission Omitted);
 
 /// <param name="Bytes">The transactions in the form of <see cref="BulkTransactions"/>.</param>
 [GenerateSerializer, Immutable, Alias("synod.TransactionBatch")]
@@ -106,9 +106,10 @@ internal sealed class CommandConverters :
     public BoundSurrogate ConvertToSurrogate(in Bound value) => new(value.Account, value.AtLeast, value.AtMost);
 
     public Formula ConvertFromSurrogate(in FormulaSurrogate surrogate) =>
-        new(surrogate.Transfer, surrogate.Share, surrogate.Parts, surrogate.Of, surrogate.AtMost);
+        new(surrogate.Transfer, surrogate.Share, surrogate.Parts, surrogate.Of, surrogate.AtMost) { Omitted = surrogate.Omitted };
 
-    public FormulaSurrogate ConvertToSurrogate(in Formula value) => new(value.Transfer, value.Share, value.Parts, value.Of, value.AtMost);
+    public FormulaSurrogate ConvertToSurrogate(in Formula value) =>
+        new(value.Transfer, value.Share, value.Parts, value.Of, value.AtMost, value.Omitted);
 
     public TransactionBatch ConvertFromSurrogate(in TransactionBatchSurrogate surrogate) => BulkTransactions.Read(surrogate.Bytes);
 
