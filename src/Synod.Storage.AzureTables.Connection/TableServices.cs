@@ -25,6 +25,9 @@ public static partial class TableServices
     // out stay in its queue. Without a limit, a silo that joins under load would not get through for a minute.
     private const int ConnectionsToEmulator = 8;
 
+    // A request whose answer is lost must not hold one of those connections for ever.
+    private static readonly TimeSpan EmulatorGrace = TimeSpan.FromSeconds(30);
+
     /// <summary>Shared by the process, since each instance fetches and caches its own tokens.</summary>
     internal static readonly Lazy<TokenCredential> Credential = new(() => new DefaultAzureCredential());
 
@@ -53,7 +56,7 @@ public static partial class TableServices
                 throw Wrong(fault);
             }
 
-            var options = Options(address, policy, transport ?? Network(address));
+            var options = Options(address, policy, transport ?? Network(address, keepsConnections: address.IsLoopback));
             return isAddress ? new TableServiceClient(address, Credential.Value, options) : new TableServiceClient(text, options);
         }
         catch (Exception error) when (error is FormatException or ArgumentException or InvalidOperationException)
@@ -101,17 +104,18 @@ public static partial class TableServices
         : host.EndsWith(".usgovcloudapi.net", StringComparison.OrdinalIgnoreCase) ? TableAudience.AzureGovernment
         : TableAudience.AzurePublicCloud;
 
-    internal static HttpClientTransport Network(Uri address)
+    internal static HttpClientTransport Network(Uri address, bool keepsConnections = false)
     {
 #pragma warning disable CA2000 // The transport owns it, and lives as long as the process.
-        return new HttpClientTransport(new HttpClient(new SocketsHttpHandler
+        var sockets = new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
             UseProxy = !address.IsLoopback,
             PooledConnectionLifetime = SocketLifetime,
             MaxConnectionsPerServer = address.IsLoopback ? ConnectionsToEmulator : int.MaxValue,
-        })
-        { Timeout = Timeout.InfiniteTimeSpan });
+        };
+        HttpMessageHandler handler = keepsConnections ? new EmulatorHandler(sockets, ConnectionsToEmulator, EmulatorGrace) : sockets;
+        return new HttpClientTransport(new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan });
 #pragma warning restore CA2000
     }
 

@@ -53,6 +53,43 @@ public sealed class TableServicesTests
         Assert.Contains(words, error.Message, StringComparison.Ordinal);
         Assert.DoesNotContain(Key, error.ToString(), StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task A_request_that_is_given_up_keeps_its_connection_and_one_that_waits_is_never_sent()
+    {
+        using var emulator = new TcpListener(IPAddress.Loopback, 0);
+        emulator.Start();
+        using var http = new HttpClient(new EmulatorHandler(new SocketsHttpHandler { UseProxy = false }, 1, Timeout.InfiniteTimeSpan))
+        {
+            BaseAddress = new Uri($"http://{emulator.LocalEndpoint}"),
+            Timeout = Timeout.InfiniteTimeSpan,
+        };
+        using var giveUp = new CancellationTokenSource();
+        var sent = http.GetAsync("/sent", giveUp.Token);
+        using var connection = await emulator.AcceptTcpClientAsync();
+        using var reader = new StreamReader(connection.GetStream());
+        Assert.Equal("GET /sent HTTP/1.1", await reader.ReadLineAsync());
+        var waiting = http.GetAsync("/waiting", giveUp.Token);
+
+        await giveUp.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(sent, waiting));
+        var next = http.GetStringAsync("/next");
+        await AnswerAsync("late");
+
+        Assert.Equal("GET /next HTTP/1.1", await reader.ReadLineAsync());
+        await AnswerAsync("next");
+        Assert.Equal("next", await next);
+
+        async Task AnswerAsync(string body)
+        {
+            while (await reader.ReadLineAsync() is { Length: > 0 })
+            {
+            }
+
+            await connection.GetStream().WriteAsync(Encoding.ASCII.GetBytes($"HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\n{body}"));
+        }
+    }
+
     [Fact]
     public async Task An_emulator_gets_eight_connections_however_much_it_is_asked()
     {
