@@ -103,9 +103,9 @@ internal sealed class BackupScope
     private static async Task<BackupScope> ReadAllHeadsAsync(
         IStoreAcceptors store, BackupMark mark, TimeProvider time, AlarmDamage damage, CancellationToken stop)
     {
-        // Until a sweep is done, a ledger may have grown above its head without an alarm.
+        // Until a sweep has woken it, a ledger may have grown above its head without an alarm.
         var rows = new StoreAlarms(store, StoreAlarms.ListTimeout, time) { OnDamage = damage.Add };
-        if (await rows.ReadNoteAsync<SweepNote>(SweepNote.Name, stop) is not { IsDone: true })
+        if (await rows.ReadNoteAsync<SweepNote>(SweepNote.Name, stop) is not { } sweep || !sweep.IsValid() || !sweep.HasEnded())
         {
             return AllAfter(damage, next: null);
         }
@@ -114,6 +114,7 @@ internal sealed class BackupScope
         // whose leader is replaced during the read.
         var recent = await ReadChangesAsync(store, mark.Since, time, damage, stop);
         var awake = recent?.Awake ?? (await rows.ReadDueAsync(default, stop)).Select(alarm => alarm.Ledger).ToHashSet();
+        awake = awake.Concat(sweep.Left.Select(name => LedgerName.Parse(name))).ToHashSet();
         var heads = new List<SleepingHead>(recent?.Heads ?? []);
         var page = await rows.ReadHeadsAsync(null, stop);
         while (page.Length > 0)

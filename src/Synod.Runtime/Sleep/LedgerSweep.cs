@@ -30,7 +30,10 @@ internal sealed class LedgerSweep(
     // The position of another process's sweep, and when it was first seen here; null if none is due.
     private (string? After, long Since)? _seen;
 
-    /// <summary>Why the sweep does not end; null if nothing holds it up.</summary>
+    // Once only failed ledgers are left, their retries take turns with the weekly check.
+    private bool _hasRetried;
+
+    /// <summary>Why some ledgers are not swept; null if none has failed.</summary>
     public string? Trouble { get; private set; }
 
     /// <summary>Takes the next step, if there is one.</summary>
@@ -49,6 +52,15 @@ internal sealed class LedgerSweep(
             return await KeepDoneAsync(note, set, stop);
         }
 
+        if (note.HasPassedAll && _hasRetried)
+        {
+            // Reset first, so that a check that throws does not end the retries.
+            _hasRetried = false;
+            var pause = await KeepDoneAsync(note, set, stop);
+            _hasRetried = pause is not null;
+            return pause ?? TimeSpan.Zero;
+        }
+
         // The note comes first, since it lets other processes start without opening all ledgers.
         if (ReferenceEquals(note, fresh))
         {
@@ -62,7 +74,7 @@ internal sealed class LedgerSweep(
 
         // A ledger that fails must not hold up the others. So it is tried again at the end, unless too many fail.
         var isFull = note.Left.Length >= LedgersPerSecond;
-        var listed = isFull ? [] : await ListAsync(NameOf(note.After), LedgersPerSecond, stop);
+        var listed = isFull || note.HasPassedAll ? [] : await ListAsync(NameOf(note.After), LedgersPerSecond, stop);
         string[] page = [.. listed.Select(ledger => ledger.Name.Value)];
         if (page.Length > 0)
         {
@@ -72,7 +84,8 @@ internal sealed class LedgerSweep(
         }
 
         var left = await VisitAsync(note.Left, note.Key, stop);
-        await AdvanceAsync(note, note with { Left = left, IsDone = !isFull && left.Length == 0 }, set, stop);
+        await AdvanceAsync(note, note with { Left = left, HasPassedAll = !isFull, IsDone = !isFull && left.Length == 0 }, set, stop);
+        _hasRetried = true;
         return left.Length > 0 ? RetryPause : TimeSpan.Zero;
     }
 
@@ -80,7 +93,7 @@ internal sealed class LedgerSweep(
     /// <remarks>A running sweep ends first. Otherwise widespread damage would set it back again and again.</remarks>
     public async Task RestartForDamageAsync(CancellationToken stop)
     {
-        if (watch.Sweep is { IsDone: true } done && watch.Findings.DamageIds.Except(done.Damage).Any())
+        if (watch.Sweep is { } done && done.HasEnded() && watch.Findings.DamageIds.Except(done.Damage).Any())
         {
             await AdvanceAsync(done, NewNote(done.Origin, done.Key), watch.Store.Plan.Set, stop);
         }
@@ -90,7 +103,7 @@ internal sealed class LedgerSweep(
     public string? FindStall(ShardSigner? signer, TimeProvider time)
     {
         var note = watch.Sweep;
-        if (signer is null || (note is { IsDone: true } && note.IsOf(signer)))
+        if (signer is null || (note is not null && note.HasEnded() && note.IsOf(signer)))
         {
             _seen = null;
             return null;
@@ -114,7 +127,7 @@ internal sealed class LedgerSweep(
         CheckedAt = Timestamp.From(watch.Time.GetUtcNow()).Microseconds,
     };
 
-    /// <summary>Renews the note of a sweep that is done, and checks the next page of ledgers if the weekly check is due.</summary>
+    /// <summary>Renews the note of a sweep that has ended, and checks the next page of ledgers if the weekly check is due.</summary>
     private async Task<TimeSpan?> KeepDoneAsync(SweepNote note, int set, CancellationToken stop)
     {
         _written ??= (set, note);

@@ -15,7 +15,11 @@ internal sealed record SweepNote(string Origin, string Key)
     /// <summary>The ledgers up to that name that have failed.</summary>
     public string[] Left { get; init; } = [];
 
+    /// <summary>True once every ledger has woken.</summary>
     public bool IsDone { get; init; }
+
+    /// <summary>True once only the ledgers in <see cref="Left"/> remain. Version 1.6 takes such a sweep for a running one.</summary>
+    public bool HasPassedAll { get; init; }
 
     /// <summary>The time of a recent block of any ledger, in microseconds. A start reads it, since the busiest ledger may sleep.</summary>
     public long NewestBlock { get; init; }
@@ -35,8 +39,12 @@ internal sealed record SweepNote(string Origin, string Key)
         && Left.All(IsName) && (After is null || IsName(After)) && (CheckedAfter is null || IsName(CheckedAfter))
         && IsTime(NewestBlock) && IsTime(CheckedAt);
 
+    /// <summary>True if the alarms and heads of all ledgers can be trusted, except those of <see cref="Left"/>.</summary>
+    public bool HasEnded() => IsDone || HasPassedAll;
+
     /// <summary>True if the other note is of the same sweep, at the same position.</summary>
-    public bool IsAt(SweepNote other) => (Origin, Key, After, IsDone) == (other.Origin, other.Key, other.After, other.IsDone);
+    public bool IsAt(SweepNote other) =>
+        (Origin, Key, After, IsDone, HasEnded()) == (other.Origin, other.Key, other.After, other.IsDone, other.HasEnded());
 
     public bool IsOf(ShardSigner signer) => Origin == signer.Origin && Key == Convert.ToBase64String(signer.Key.Span);
 
