@@ -93,7 +93,7 @@ internal sealed class BackupCommand
         }
         catch (StoreException e)
         {
-            session.Output.Note("The ledgers are backed up, but 'synod status' will not show this backup: " + e.Message);
+            session.Output.Note("The copied blocks are saved, but 'synod status' will not show this backup: " + e.Message);
         }
     }
 
@@ -172,8 +172,13 @@ internal sealed class BackupCommand
 
         if (run.Faults.Count > 0)
         {
-            // A continuous backup outlasts an outage of the acceptors.
-            var mayPass = session.Has(_every) && run.LacksMajority;
+            // A continuous backup outlasts an outage of the acceptors, and faults that concern only some ledgers.
+            var mayPass = session.Has(_every) && (run.LacksMajority || run.IsOfThisStore);
+            if (mayPass && !run.LacksMajority)
+            {
+                await NoteAsync(session, reader.BackupNote, completed: null, $"The last backup is incomplete. {run.Faults[0]}");
+            }
+
             throw new CliException(mayPass ? ExitCode.Unavailable : ExitCode.VerificationFailed, string.Join('\n', run.Faults));
         }
 

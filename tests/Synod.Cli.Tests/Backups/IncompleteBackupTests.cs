@@ -120,6 +120,23 @@ public sealed class IncompleteBackupTests : BackedUpBank
     }
 
     [Fact]
+    public async Task A_continuous_backup_outlasts_a_damaged_ledger_and_notes_it()
+    {
+        await Server.StopAsync();
+        await Rot.RowAsync(Data, acceptor: 1, slot: 2);
+        using var stop = new CancellationTokenSource();
+        using var messages = new StringWriter();
+
+        var host = new CliHost { Out = messages, Error = messages, Clock = new Pauses(() => { }, stop.Cancel) };
+        var code = await SynodCli.RunAsync(CliRun.Split(BackUp + " --every 1h"), host, stop.Token);
+
+        Assert.True(code == (int)ExitCode.Interrupted, messages.ToString());
+        Assert.Null(await Note.ReadAsync(default));
+        Assert.Contains("bank/0", await Note.ReadWarningAsync(default), StringComparison.Ordinal);
+        await DoAsync(BackUp, ExitCode.VerificationFailed, "bank/0");
+    }
+
+    [Fact]
     public async Task A_run_keeps_a_revocation_that_the_store_has_lost()
     {
         await Server.StopAsync();
