@@ -102,7 +102,7 @@ public static class SynodCli
             AuditCommand.Build(options),
             new BackupCommand().Build(options),
             RestoreCommand.Build(options),
-            MendCommand.Build(options),
+            new MendCommand().Build(options),
             new IndexCommands().Build(options),
             PromoteCommand.Build(options),
             EraseCommand.Build(options),

@@ -1,3 +1,4 @@
+using System.CommandLine;
 using Synod.Client;
 using Synod.Hosting;
 using Synod.Runtime;
@@ -5,70 +6,121 @@ using Synod.Storage.Sqlite;
 
 namespace Synod.Cli;
 
-/// <summary><c>synod mend</c>: damaged blocks of a data directory, from a backup or a read replica, and its damaged alarms.</summary>
-internal static class MendCommand
+/// <summary><c>synod mend</c>: a store's damaged blocks, from a backup or a read replica, and a data directory's damaged alarms.</summary>
+internal sealed class MendCommand
 {
-    public static Command Build(CommonOptions options)
+    private readonly TablesOption _tables = new();
+    private readonly ObjectStoreOptions _places = new();
+
+    private readonly Option<string> _data = Parsed.Option(
+        "--data", "DIR", "The data directory to repair. Its server or read replica may be running.", Parsed.Path);
+
+    private readonly Option<string> _from = Parsed.Option(
+        "--from", "PLACE|URL", "For damaged blocks: a backup's folder or bucket, or the URL of a read replica or of its source.",
+        ObjectStoreOptions.Parse);
+
+    private readonly Option<LedgerName?> _ledger = Parsed.Option<LedgerName?>(
+        "--ledger", "NAME", "Skip the blocks of all other ledgers.", text => LedgerName.Parse(text));
+
+    public Command Build(CommonOptions options) => new Command(
+        "mend", "Repair a store's blocks from a backup or a read replica, and a data directory's alarms. Servers may keep running.")
     {
-        var data = Parsed.Required(
-            "--data", "DIR", "The data directory to repair. Its server or read replica may be running.", Parsed.Path);
-        var from = Parsed.Option(
-            "--from", "PLACE|URL", "For damaged blocks: a backup's folder or bucket, or the URL of a read replica or of its source.",
-            ObjectStoreOptions.Parse);
-        var places = new ObjectStoreOptions();
-        var command = new Command("mend", "Repair a data directory: its alarms, and its blocks from a backup or a read replica.")
+        _data, _tables.Stores, _tables.ServiceId, _ledger, _from, _places.S3Endpoint, _places.Addressing, _places.Blobs, options.ApiKey,
+        options.Timeout,
+    }.Does(options, RunAsync);
+
+    private async Task RunAsync(CommandSession session)
+    {
+        var location = _tables.Locate(session, session.Get(_data))
+            ?? throw CliException.Usage("Give the store to repair: either --data for a directory, or --store for Azure tables.");
+        string? from = session.Get(_from);
+        var isServed = Uri.TryCreate(from, UriKind.Absolute, out var url) && url.Scheme is "http" or "https";
+        using var place = from is null || isServed ? null : _places.Open(session, from);
+        using var backup = place is null ? null : new BackupBlocks(place);
+        var source = new Source(place, backup, isServed ? session.ClientOf([url!]) : null, session.Cancel);
+        var report = location switch
         {
-            data, from, places.S3Endpoint, places.Addressing, places.Blobs, options.ApiKey, options.Timeout,
+            StoreOnNodes => throw CliException.Usage(
+                "This is a cluster node, which repairs its votes from the other nodes. If a majority lacks a block, restore a backup."),
+            StoreOnTables tables => await MendTablesAsync(session, tables, source),
+            _ => await MendDirectoryAsync(session, session.Get(_data), source),
         };
-        return command.Does(options, async session =>
+        session.Output.Result(report, CliJson.Default.RepairReport, console => console.WriteFields(
+            ("blocks", Texts.Number(report.Blocks)), ("votes mended", Texts.Number(report.Mended)),
+            ("tables recreated", Texts.Number(report.RecreatedTables))));
+    }
+
+    private async Task<RepairReport> MendTablesAsync(CommandSession session, StoreOnTables location, Source source)
+    {
+        var store = await location.OpenAsync(session.Cancel);
+        return await MendVotesAsync(session, source, store.Sets, store.Access, index: null, (store.Checkpoints, store.Origin));
+    }
+
+    private async Task<RepairReport> MendDirectoryAsync(CommandSession session, string path, Source source)
+    {
+        // The reader refuses a directory without a store. It also supplies the index: a writer's index would fence a running server.
+        await using var reader = SqliteStoreReader.Open(path);
+        await using var store = SqliteStoreDirectory.OpenAnyOrCreate(path, null, null, session.Host.Clock);
+        var tables = SqliteSlotStore.MendAlarms([.. store.Acceptors.Select(acceptor => acceptor.Store).OfType<SqliteSlotStore>()]);
+        var report = await MendVotesAsync(session, source, store.Sets, reader.Keys, reader.Index, checkpoints: null);
+        return report with { RecreatedTables = tables };
+    }
+
+    private async Task<RepairReport> MendVotesAsync(
+        CommandSession session, Source source, StoreAcceptors store, IAccessStore keys, IShardIndex? index,
+        (ICheckpointLog Log, string Origin)? checkpoints)
+    {
+        // While a change of the acceptors waits for a damaged ledger, the other chains go on in the next set.
+        var plan = store.Plan;
+        var holders = plan.Stage == ChangeStage.Binding ? plan.All : plan.Acceptors;
+        var entropy = new CryptographicEntropy();
+        var run = new RepairFromCopy(VotesOf(holders), index, source.FindBlockAsync, entropy, session.Cancel)
         {
-            string? source = session.Get(from);
-            var isServed = Uri.TryCreate(source, UriKind.Absolute, out var url) && url.Scheme is "http" or "https";
-            using var place = source is null || isServed ? null : places.Open(session, source);
-            using var backup = place is null ? null : new BackupBlocks(place);
-            var follower = isServed ? session.ClientOf([url!]) : null;
-            if (NodeDirectory.Describe(session.Get(data)) is not null)
+            Checkpoints = checkpoints,
+            FindHeadAsync = ledger => HeadEvidence.FindAsync(store, ledger, session.Host.Clock, session.Cancel),
+        };
+        try
+        {
+            await run.RunAsync(session.Get(_ledger));
+        }
+        catch (LedgerNotFoundException e)
+        {
+            throw CliException.Usage(e.Message);
+        }
+
+        var keyLog = new KeyLogRepair(VotesOf(plan.Acceptors), entropy, session.Cancel);
+        await keyLog.RunAsync(keys, source.ReadKeys);
+        if (run.Faults.Append(keyLog.Problem).OfType<string>().ToArray() is { Length: > 0 } faults)
+        {
+            throw new CliException(ExitCode.VerificationFailed, string.Join('\n', faults));
+        }
+
+        return run.Report with { Mended = run.Report.Mended + keyLog.Mended };
+
+        ISlotStore?[] VotesOf(IEnumerable<AcceptorPlace> places) => [.. places.Select(place => store.VotesOf(place.Number))];
+    }
+
+    /// <summary>The backup or the service that <c>--from</c> names, if any.</summary>
+    private sealed class Source(IObjectStore? place, BackupBlocks? backup, SynodClient? service, CancellationToken cancellationToken)
+    {
+        public AccessKeys? ReadKeys() => place is not null && SegmentWriter.IsSegmented(place) ? SavedKeys.Read(place) : null;
+
+        public async Task<ReadOnlyMemory<byte>?> FindBlockAsync(ShardKey shard, ulong height)
+        {
+            if (backup is not null)
             {
-                throw CliException.Usage(
-                    "This is a cluster node, which repairs its votes from the other nodes. If a majority lacks a block, restore a backup.");
+                return backup.Find(shard, height);
             }
 
-            // The reader refuses a directory without a store. It also supplies the index: a writer's index would fence a running server.
-            await using var reader = SqliteStoreReader.Open(session.Get(data));
-            await using var store = SqliteStoreDirectory.OpenAnyOrCreate(session.Get(data), null, null, session.Host.Clock);
-            var (votes, entropy) = (store.Acceptors.Select(acceptor => (ISlotStore?)acceptor.Store).ToArray(), new CryptographicEntropy());
-            var tables = SqliteSlotStore.MendAlarms([.. votes.OfType<SqliteSlotStore>()]);
-            var run = new RepairFromCopy(votes, reader.Index, FindCopyAsync, entropy, session.Cancel);
-            await run.RunAsync();
-            var keyLog = new KeyLogRepair(votes, entropy, session.Cancel);
-            await keyLog.RunAsync(reader.Keys, () => place is not null && SegmentWriter.IsSegmented(place) ? SavedKeys.Read(place) : null);
-            if (run.Faults.Append(keyLog.Problem).OfType<string>().ToArray() is { Length: > 0 } faults)
+            if (service is null)
             {
-                throw new CliException(ExitCode.VerificationFailed, string.Join('\n', faults));
+                throw CliException.Usage($"No acceptor has block {height} of {shard}. Name a backup or a read replica with --from.");
             }
 
-            var report = run.Report with { Mended = run.Report.Mended + keyLog.Mended, RecreatedTables = tables };
-            session.Output.Result(report, CliJson.Default.RepairReport, console => console.WriteFields(
-                ("blocks", Texts.Number(report.Blocks)), ("votes mended", Texts.Number(report.Mended)),
-                ("tables recreated", Texts.Number(tables))));
-
-            async Task<ReadOnlyMemory<byte>?> FindCopyAsync(ShardKey shard, ulong height)
-            {
-                if (backup is not null)
-                {
-                    return backup.Find(shard, height);
-                }
-
-                if (follower is null)
-                {
-                    throw CliException.Usage($"No acceptor has block {height} of {shard}. Name a backup or a read replica with --from.");
-                }
-
-                return await follower.FindBlockAsync(shard.Ledger, shard.Number, height, session.Cancel) is { } block
-                    ? block
-                    : default(ReadOnlyMemory<byte>?);
-            }
-        });
+            return await service.FindBlockAsync(shard.Ledger, shard.Number, height, cancellationToken) is { } block
+                ? block
+                : default(ReadOnlyMemory<byte>?);
+        }
     }
 
     /// <summary>Reads each shard of a backup once, from its first block on.</summary>

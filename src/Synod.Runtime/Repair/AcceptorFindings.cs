@@ -123,7 +123,7 @@ internal sealed class AcceptorFindings(int number)
             ? $"Acceptor {number} is lost. Its record of slot {slot} of {shard} is damaged, and that slot is still open. {Replace}"
             : $"Acceptor {number} has {Votes(_unmended.Count)} damaged, first in slot {slot} of {shard}, and "
                 + (isAlone
-                    ? "there is no other acceptor. Run 'synod mend' to repair a data directory from a backup or a read replica."
+                    ? "there is no other acceptor. Run 'synod mend' to repair it from a backup or a read replica."
                     : "no majority of the others shows the block now (docs/operate/repair.md).");
         return !_unmended.Keys.Any(record => record.Shard == ReplicatedValue.KeyLog) ? warning : warning
             + " The key log is damaged: repair it before a restart, or the next process may accept no API key. 'synod mend' needs a "

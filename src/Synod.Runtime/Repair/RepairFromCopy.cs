@@ -12,12 +12,17 @@ internal sealed record RepairReport(long Blocks, long Mended)
     public int RecreatedTables { get; init; }
 }
 
+/// <summary>A ledger's newest block when it last fell asleep.</summary>
+/// <param name="IsCurrent">True if the alarms show that no leader has proposed a block since.</param>
+internal sealed record StoredHead(ulong Height, Hash256 Hash, bool IsCurrent);
+
 /// <summary>
-/// Writes damaged records anew where no majority of other acceptors can (docs/operate/repair.md). The index, or the next block, names the
-/// hash of each chosen block, so a copy can come from anywhere.
+/// Writes damaged records anew where no majority of other acceptors can (docs/operate/repair.md). The index, a later block, a checkpoint
+/// or a stored head names the hash of each chosen block, so a copy can come from anywhere.
 /// </summary>
 /// <remarks>
 /// Each shard's whole chain is executed. That checks a copy's entries against its header, and finds the erasures that the copy has missed.
+/// A chain is never shortened: a damaged record that may have held a block is replaced by that block, or stays.
 /// </remarks>
 /// <param name="acceptors">The votes of each acceptor; null for one that is lost.</param>
 /// <param name="index">The index; null if it cannot be read.</param>
@@ -28,18 +33,33 @@ internal sealed class RepairFromCopy(
     IReadOnlyList<ISlotStore?> acceptors, IShardIndex? index, Func<ShardKey, ulong, Task<ReadOnlyMemory<byte>?>> copyOf,
     IEntropy entropy, CancellationToken cancellationToken)
 {
+    private const string NoHash = "Its record is damaged or lost, and no later block, checkpoint, stored head or index names its hash. "
+        + "If the ledger still answers, try again after its next block.";
+
     private readonly List<string> _faults = [];
+
+    /// <summary>The checkpoints beside the votes, and the prefix of the store's origins; null for a store without them.</summary>
+    public (ICheckpointLog Log, string Origin)? Checkpoints { get; init; }
+
+    /// <summary>Reads a ledger's stored head; null if it has none.</summary>
+    public Func<LedgerName, Task<StoredHead?>> FindHeadAsync { get; init; } = _ => Task.FromResult<StoredHead?>(null);
 
     /// <summary>Why shards were not repaired.</summary>
     public IReadOnlyList<string> Faults => _faults;
 
     public RepairReport Report { get; private set; } = new(0, 0);
 
-    /// <summary>Repairs all shards.</summary>
-    public async Task RunAsync()
+    /// <summary>Repairs the directory, and the shards of one ledger or of all.</summary>
+    /// <exception cref="LedgerNotFoundException">The directory does not list that ledger.</exception>
+    public async Task RunAsync(LedgerName? only = null)
     {
         var directory = await MendAsync(ShardKey.Directory);
-        foreach (var ledger in directory.Ledgers.Values)
+        if (only is { } name && name != LedgerName.Directory && _faults.Count == 0 && !directory.Ledgers.ContainsKey(name))
+        {
+            throw new LedgerNotFoundException(name.Value);
+        }
+
+        foreach (var ledger in directory.Ledgers.Values.Where(ledger => only is null || ledger.Name == only))
         {
             var deletion = directory.DeletionOf(ledger.Name);
             for (var number = 0; number < ledger.Shards; number++)
@@ -51,49 +71,82 @@ internal sealed class RepairFromCopy(
 
     private static bool HasHash(ReadOnlyMemory<byte> block, Hash256 hash) => BlockCodec.TryReadHash(block, out var found) && found == hash;
 
+    private static Vote? FindVote(AcceptorRecord[] records, Hash256? hash) => records.Select(record => record.State?.Vote)
+        .Where(vote => vote is not null && hash is { } wanted && HasHash(vote.Value, wanted)).MaxBy(vote => vote!.Ballot);
+
+    private static bool HasDamage(AcceptorRecord[] records) => Array.Exists(records, record => record.IsDamaged);
+
     private async Task<ShardState> MendAsync(ShardKey shard)
     {
         var state = new ShardState(shard);
-        var erased = new RecordedErasures();
-        var mends = new List<(Slot Slot, ReadOnlyMemory<byte> Block, AcceptorRecord[] Records)>();
-        var records = await ReadAsync(shard, new Slot(1));
         try
         {
-            for (var slot = new Slot(1); ; slot = slot.Next)
-            {
-                var above = await ReadAsync(shard, slot.Next);
-                if (await HashOfAsync(shard, slot, records, above) is not { } hash)
-                {
-                    break;
-                }
-
-                var kept = records.Select(record => record.State?.Vote).Where(vote => vote is not null && HasHash(vote.Value, hash))
-                    .MaxBy(vote => vote!.Ballot);
-                var bytes = kept?.Value ?? await CopyAsync(shard, slot, hash);
-                var decoded = BlockCodec.Decode(bytes);
-                state.Commit(state.Replay(decoded));
-                erased.Add(decoded);
-                if (Array.FindAll(records, record => record.IsDamaged || kept is null) is { Length: > 0 } faulty)
-                {
-                    mends.Add((slot, bytes, faulty));
-                }
-
-                (records, Report) = (above, Report with { Blocks = Report.Blocks + 1 });
-            }
+            await MendAsync(state, await FindCheckpointAsync(shard));
         }
         catch (Exception e) when (e is FormatException or BlockRefusedException)
         {
             // No record of this shard is repaired: the later blocks were not executed, and may record erasures.
             _faults.Add($"{shard}, block {state.Height + 1}: {e.Message}");
-            return state;
-        }
-
-        foreach (var (slot, block, faulty) in mends)
-        {
-            await WriteAsync(shard, slot, erased.ApplyTo(block), faulty);
         }
 
         return state;
+    }
+
+    private async Task MendAsync(ShardState state, Checkpoint? signed)
+    {
+        var shard = state.Key;
+        var erased = new RecordedErasures();
+        var mends = new List<(Slot Slot, ReadOnlyMemory<byte> Block, AcceptorRecord[] Records)>();
+        var reader = new RecordReader([.. acceptors.OfType<ISlotStore>()], shard, cancellationToken);
+        var records = await reader.NextAsync();
+        var slot = new Slot(1);
+        for (var isProven = true; ; slot = slot.Next)
+        {
+            var above = await reader.NextAsync();
+            var isDecided = slot.Number <= signed?.Height || Array.Exists(above, record => record.IsDamaged || record.State is not null);
+            var hash = await FindNamedHashAsync(shard, slot, above);
+            if ((isDecided || hash is not null) && FindVote(records, hash) is null)
+            {
+                // A running leader may have filled the slot since it was read.
+                records = await ReadAsync(shard, slot);
+            }
+
+            var head = hash is null && HasDamage(records) ? await FindHeadAsync(shard.Ledger) : null;
+            hash ??= FindNewestHash(slot, records, signed, head);
+
+            // A block without a known hash is proven by a later one, since each names its predecessor.
+            if (hash is null && !(slot.Number < signed?.Height || HasDamage(above)))
+            {
+                var isPromise = !isDecided && head == new StoredHead(state.Height, state.HeadHash, IsCurrent: true);
+                var isLost = isDecided && Array.TrueForAll(records, record => record.State?.Vote is null);
+                if (!isPromise && (HasDamage(records) || isLost || !isProven))
+                {
+                    throw new FormatException(NoHash);
+                }
+
+                break;
+            }
+
+            isProven = hash is not null;
+            var bytes = FindVote(records, hash)?.Value ?? await CopyAsync(shard, slot, hash);
+            var decoded = BlockCodec.Decode(bytes);
+            state.Commit(state.Replay(decoded));
+            erased.Add(decoded);
+            var isKept = FindVote(records, state.HeadHash) is not null;
+            if (Array.FindAll(records, record => record.IsDamaged || !isKept) is { Length: > 0 } faulty)
+            {
+                mends.Add((slot, bytes, faulty));
+            }
+
+            (records, Report) = (above, Report with { Blocks = Report.Blocks + 1 });
+        }
+
+        foreach (var mend in mends)
+        {
+            await WriteAsync(shard, mend.Slot, erased.ApplyTo(mend.Block), mend.Records);
+        }
+
+        await WriteAsync(shard, slot, block: null, Array.FindAll(records, record => record.IsDamaged));
     }
 
     // A copy may still have the blocks of a deleted ledger. They must not come back.
@@ -109,8 +162,20 @@ internal sealed class RepairFromCopy(
         }
     }
 
-    /// <summary>The hash of the block that is chosen in a slot; null at the end of the chain.</summary>
-    private async Task<Hash256?> HashOfAsync(ShardKey shard, Slot slot, AcceptorRecord[] records, AcceptorRecord[] above)
+    private async Task<Checkpoint?> FindCheckpointAsync(ShardKey shard)
+    {
+        if (Checkpoints is not var (log, origin) || await log.FindAsync(shard, cancellationToken) is not { } stored)
+        {
+            return null;
+        }
+
+        // A checkpoint under another origin is left from before a restore.
+        var checkpoint = SignedCheckpoint.Read(stored.Note);
+        return checkpoint?.Origin == new ShardOrigin(origin, shard).ToString() ? checkpoint : null;
+    }
+
+    /// <summary>The hash that the index or the next block names for a slot's block; null if neither does.</summary>
+    private async Task<Hash256?> FindNamedHashAsync(ShardKey shard, Slot slot, AcceptorRecord[] above)
     {
         if (index is not null && await index.BlockAsync(shard, slot.Number, cancellationToken) is { } row)
         {
@@ -118,55 +183,51 @@ internal sealed class RepairFromCopy(
         }
 
         // The index of a running server lacks its newest blocks.
-        if (above.Select(record => record.State?.Vote).OfType<Vote>().FirstOrDefault() is { } next)
-        {
-            return BlockCodec.FindHeader(next.Value.Span)?.Previous;
-        }
-
-        var states = records.Select(record => record.State).Concat(acceptors.Where(votes => votes is null).Select(_ => default(SlotState)));
-        return Quorum.FindChosen([.. states]) is { } chosen ? BlockCodec.FindHeader(chosen.Value.Span)?.Hash()
-            : Array.Exists(records, record => record.IsDamaged) ? throw new FormatException(
-                "Its record is damaged, and neither the index nor the next block names its hash. If a server runs, stop it and try again.")
-            : null;
+        var next = above.Select(record => record.State?.Vote).OfType<Vote>().FirstOrDefault();
+        return next is null ? null : BlockCodec.FindHeader(next.Value.Span)?.Previous;
     }
 
-    private async Task<ReadOnlyMemory<byte>> CopyAsync(ShardKey shard, Slot slot, Hash256 hash) =>
-        await copyOf(shard, slot.Number) is not { } copy ? throw new FormatException("No acceptor has it, and neither has the copy.")
-        : HasHash(copy, hash) ? copy
-        : throw new FormatException($"No acceptor has it, and the copy has another block than that with the hash {hash}.");
+    /// <summary>The hash of a block that has no readable successor; null if nothing shows that one is chosen in the slot.</summary>
+    private Hash256? FindNewestHash(Slot slot, AcceptorRecord[] records, Checkpoint? signed, StoredHead? head)
+    {
+        var states = records.Select(record => record.State).Concat(acceptors.Where(votes => votes is null).Select(_ => default(SlotState)));
+        if (Quorum.FindChosen([.. states]) is { } chosen)
+        {
+            return BlockCodec.FindHeader(chosen.Value.Span)?.Hash();
+        }
+
+        if (signed?.Height == slot.Number)
+        {
+            return signed.BlockHash;
+        }
+
+        return head?.Height == slot.Number ? head.Hash : null;
+    }
+
+    private async Task<ReadOnlyMemory<byte>> CopyAsync(ShardKey shard, Slot slot, Hash256? hash)
+    {
+        var copy = await copyOf(shard, slot.Number) ?? throw new FormatException("No acceptor has it, and neither has the copy.");
+        return hash is not { } wanted || HasHash(copy, wanted)
+            ? copy
+            : throw new FormatException($"No acceptor has it, and the copy has another block than that with the hash {hash}.");
+    }
 
     private Task<AcceptorRecord[]> ReadAsync(ShardKey shard, Slot slot) =>
         Task.WhenAll(acceptors.OfType<ISlotStore>().Select(votes => AcceptorRecord.ReadAsync(votes, shard, slot, cancellationToken)));
 
-    private async Task WriteAsync(ShardKey shard, Slot slot, ReadOnlyMemory<byte> block, AcceptorRecord[] records)
+    /// <summary>Replaces records by a vote for a block; for null, by a promise alone.</summary>
+    private async Task WriteAsync(ShardKey shard, Slot slot, ReadOnlyMemory<byte>? block, AcceptorRecord[] records)
     {
         // A damaged record has lost its promise. A ballot above all rounds keeps rejecting the late requests that it rejected.
         var ballot = new Ballot(Ballot.AboveAllRounds, Shard.DrawProposerId(entropy));
         foreach (var record in records)
         {
             // A conflict says that a server has written the record since.
-            var state = new SlotState(ballot, new Vote(ballot, block));
+            var state = new SlotState(ballot, block is { } value ? new Vote(ballot, value) : null);
             if ((await record.Votes.WriteAsync(shard, slot, state, record.Version, cancellationToken)).Written)
             {
                 Report = Report with { Mended = Report.Mended + 1 };
             }
-        }
-    }
-}
-
-/// <summary>One acceptor's record of a slot. The state is null if it is missing or damaged.</summary>
-internal sealed record AcceptorRecord(ISlotStore Votes, SlotState? State, SlotVersion Version, bool IsDamaged)
-{
-    public static async Task<AcceptorRecord> ReadAsync(ISlotStore votes, ShardKey shard, Slot slot, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var stored = await votes.ReadAsync(shard, slot, cancellationToken);
-            return new(votes, stored?.State, stored?.Version ?? SlotVersion.None, IsDamaged: false);
-        }
-        catch (CorruptRecordException e) when (e.Record is { } damaged)
-        {
-            return new(votes, null, damaged.Version, IsDamaged: true);
         }
     }
 }

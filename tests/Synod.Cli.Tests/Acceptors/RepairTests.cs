@@ -157,6 +157,11 @@ public sealed class RepairTests : IDisposable
         var mend = await CliRun.Of(["mend", "--data", _scratch.Data]);
         Assert.Equal(ExitCode.Usage, mend.Code);
         Assert.Contains("block 3 of bank/0. Name a backup or a read replica with --from.", mend.Error, StringComparison.Ordinal);
+
+        await OkAsync("mend", "--data", _scratch.Data, "--ledger", "synod");
+        var unknown = await CliRun.Of(["mend", "--data", _scratch.Data, "--ledger", "bnak"]);
+        Assert.Equal(ExitCode.Usage, unknown.Code);
+        Assert.Contains("There is no ledger 'bnak'.", unknown.Error, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -169,6 +174,17 @@ public sealed class RepairTests : IDisposable
         Assert.Equal(ExitCode.Usage, mend.Code);
         Assert.Contains(words, mend.Error, StringComparison.Ordinal);
         Assert.False(Directory.Exists(_scratch["none"]));
+    }
+
+    [Theory]
+    [InlineData("mend --from backup")]
+    [InlineData("mend --data data --store connection")]
+    public async Task Exactly_one_store_must_be_named(string line)
+    {
+        var mend = await CliRun.Of(CliRun.Split(line), CliRun.NoNetwork);
+
+        Assert.Equal(ExitCode.Usage, mend.Code);
+        Assert.Contains("either --data", mend.Error, StringComparison.Ordinal);
     }
 
     private static async Task<CliRun> OkAsync(params string[] line)

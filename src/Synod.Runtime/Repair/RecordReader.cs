@@ -1,0 +1,51 @@
+using Synod.Consensus;
+
+namespace Synod.Runtime;
+
+/// <summary>Reads the acceptors' records of a shard from its first slot on, many in one request, and past damage and gaps.</summary>
+internal sealed class RecordReader(ISlotStore[] acceptors, ShardKey shard, CancellationToken cancellationToken)
+{
+    private const int SlotsAtOnce = 64;
+
+    private readonly Queue<StoredSlot>[] _ahead = Array.ConvertAll(acceptors, _ => new Queue<StoredSlot>());
+    private ulong _last;
+
+    /// <summary>Each acceptor's record of the next slot.</summary>
+    public Task<AcceptorRecord[]> NextAsync()
+    {
+        var slot = new Slot(++_last);
+        return Task.WhenAll(acceptors.Zip(_ahead, (votes, ahead) => ReadAsync(votes, ahead, slot)));
+    }
+
+    private async Task<AcceptorRecord> ReadAsync(ISlotStore votes, Queue<StoredSlot> ahead, Slot slot)
+    {
+        if (ahead.Count == 0)
+        {
+            foreach (var sound in await VoteDigests.ReadSoundAsync(votes, shard, slot, SlotsAtOnce, cancellationToken))
+            {
+                ahead.Enqueue(sound);
+            }
+        }
+
+        return ahead.TryDequeue(out var stored)
+            ? new AcceptorRecord(votes, stored.State, stored.Version, IsDamaged: false)
+            : await AcceptorRecord.ReadAsync(votes, shard, slot, cancellationToken);
+    }
+}
+
+/// <summary>One acceptor's record of a slot. The state is null if it is missing or damaged.</summary>
+internal sealed record AcceptorRecord(ISlotStore Votes, SlotState? State, SlotVersion Version, bool IsDamaged)
+{
+    public static async Task<AcceptorRecord> ReadAsync(ISlotStore votes, ShardKey shard, Slot slot, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var stored = await votes.ReadAsync(shard, slot, cancellationToken);
+            return new(votes, stored?.State, stored?.Version ?? SlotVersion.None, IsDamaged: false);
+        }
+        catch (CorruptRecordException e) when (e.Record is { } damaged)
+        {
+            return new(votes, null, damaged.Version, IsDamaged: true);
+        }
+    }
+}
