@@ -243,7 +243,7 @@ internal sealed partial class ShardGrain(
         var confirmed = ConfirmedHeight.Receive();
         try
         {
-            await shard.Recovered.WaitAsync(options.SubmitTimeout, ports.Time, cancellationToken);
+            await shard.Started.WaitAsync(options.SubmitTimeout, ports.Time, cancellationToken);
         }
         catch (TimeoutException)
         {

@@ -16,20 +16,26 @@ internal sealed record ShardLag(ShardKey Shard, string Silo, ulong Height, ulong
 
     /// <summary>Finds the lags in the reports of all silos.</summary>
     /// <param name="holdersOf">The addresses of a shard's leader and of its standby.</param>
-    /// <remarks>A shard that has just woken has none. Otherwise steady wakings would hold up a rolling update for ever.</remarks>
+    /// <remarks>
+    /// A shard that has just woken has none, and neither has one that needs an operator. Otherwise steady wakings, or one ledger's damage,
+    /// would hold up a rolling update for ever.
+    /// </remarks>
     public static ShardLag[] In(IReadOnlyList<ProcessStatus> reports, Func<ShardKey, IEnumerable<string>> holdersOf) =>
     [
         .. from report in reports
-           from held in report.Followed.Select(one => (one.Key, one.Height, HasJustWoken: false))
-               .Concat(report.Led.Select(led => (led.Key, led.Height, led.HasJustWoken)))
-           group (report.Name, held.Height, held.HasJustWoken) by held.Key into shard
-           where !shard.Any(one => one.HasJustWoken)
+           from held in report.Followed.Select(one => (one.Key, one.Height, IsExempt: report.AwaitingRepair.Contains(one.Key)))
+               .Concat(report.Led.Select(led => (led.Key, led.Height, IsExempt: led.HasJustWoken || IsStoppedLedger(led))))
+           group (report.Name, held.Height, held.IsExempt) by held.Key into shard
+           where !shard.Any(one => one.IsExempt)
            let tip = shard.Max(one => one.Height)
            from silo in holdersOf(shard.Key)
            let height = shard.FirstOrDefault(one => one.Name == silo).Height
            where tip - height > MaxBlocksBehind
            select new ShardLag(shard.Key, silo, height, tip, reports.Any(one => one.Name == silo && one.Version is not null)),
     ];
+
+    private static bool IsStoppedLedger(LedShard led) =>
+        led.Key != ShardKey.Directory && led.Unavailable?.Reason == UnavailableReason.Stopped;
 }
 
 /// <summary>Decides for which lags a silo's startup probe waits. Calls of <see cref="Note"/> must not overlap.</summary>

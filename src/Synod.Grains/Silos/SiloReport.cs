@@ -50,6 +50,7 @@ internal sealed class SiloReport(
             Disk = ports.Index.Disk,
             Led = shards.LedStatus,
             Followed = [.. shards.FollowedHere.Select(standby => (standby.Key, standby.Height))],
+            AwaitingRepair = [.. shards.FollowedHere.Where(standby => standby.AwaitsRepair).Select(standby => standby.Key)],
         };
 
     public void Dispose() => _gauge?.Dispose();

@@ -22,7 +22,7 @@ internal record struct Trouble(UnavailableReason Reason, string Message)
 }
 
 [GenerateSerializer, Immutable, Alias("synod.Followed")]
-internal record struct FollowedSurrogate(LedgerName Ledger, int Shard, ulong Height);
+internal record struct FollowedSurrogate(LedgerName Ledger, int Shard, ulong Height, bool AwaitsRepair);
 
 [GenerateSerializer, Immutable, Alias("synod.LedShard")]
 internal record struct LedShardSurrogate(
@@ -45,13 +45,12 @@ internal sealed class StatusConverters : IConverter<ProcessStatus, ProcessStatus
         Disk = surrogate.DiskPath is { } path ? new DiskSpace(path, surrogate.FreeBytes) : null,
         Led = surrogate.Led,
         Followed = [.. surrogate.Followed.Select(followed => (new ShardKey(followed.Ledger, followed.Shard), followed.Height))],
+        AwaitingRepair = [.. surrogate.Followed.Where(one => one.AwaitsRepair).Select(one => new ShardKey(one.Ledger, one.Shard))],
     };
 
     public ProcessStatusSurrogate ConvertToSurrogate(in ProcessStatus value) => new(
         value.Name, Trouble.Of(value.Unavailable), value.Version, [.. value.Acceptors], value.Disk?.Path, value.Disk?.FreeBytes ?? 0,
-        [.. value.Led],
-        [.. value.Followed.Select(followed => new FollowedSurrogate(followed.Key.Ledger, followed.Key.Number, followed.Height))],
-        [.. value.Warnings], [.. value.Mending],
+        [.. value.Led], FollowedIn(value), [.. value.Warnings], [.. value.Mending],
         value.Copies is var (acceptors, survive, verdict) ? new([.. acceptors.Select(one => one.Number)], survive, verdict) : null,
         [.. value.Witnessed]);
 
@@ -66,4 +65,10 @@ internal sealed class StatusConverters : IConverter<ProcessStatus, ProcessStatus
     public LedShardSurrogate ConvertToSurrogate(in LedShard value) => new(
         value.Key.Ledger, value.Key.Number, Trouble.Of(value.Unavailable), value.Height, value.Timestamp, value.AheadOfClock,
         value.Waiting, value.HasJustWoken, value.Hash);
+
+    private static FollowedSurrogate[] FollowedIn(ProcessStatus status) =>
+    [
+        .. status.Followed.Select(
+            one => new FollowedSurrogate(one.Key.Ledger, one.Key.Number, one.Height, status.AwaitingRepair.Contains(one.Key))),
+    ];
 }

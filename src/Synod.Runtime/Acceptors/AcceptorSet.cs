@@ -58,7 +58,7 @@ public sealed class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan ti
         cancellationToken.ThrowIfCancellationRequested();
         if (proposer.Phase is ProposerPhase.Preparing or ProposerPhase.Accepting)
         {
-            throw new NoQuorumException(failures);
+            throw NoQuorum(failures);
         }
 
         return proposer.Phase;
@@ -73,7 +73,7 @@ public sealed class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan ti
         cancellationToken.ThrowIfCancellationRequested();
         if (answers.Count(answer => answer.Answer is not null) < Quorum.Majority(Count))
         {
-            throw new NoQuorumException([.. answers.Select(answer => answer.Failure).OfType<Exception>()]);
+            throw NoQuorum([.. answers.Select(answer => answer.Failure).OfType<Exception>()]);
         }
 
         return [.. answers.Select(answer => answer.Answer)];
@@ -149,7 +149,7 @@ public sealed class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan ti
         cancellationToken.ThrowIfCancellationRequested();
         if (answers.Count(a => a is not null) < Quorum.Majority(Count))
         {
-            throw new NoQuorumException(failures) { IsOfRead = true };
+            throw NoQuorum(failures, isOfRead: true);
         }
 
         return answers;
@@ -192,10 +192,13 @@ public sealed class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan ti
         // Damage is final: a retry would not find the vote either.
         if (failures.TrueForAll(failure => failure is CorruptRecordException))
         {
-            throw new CorruptRecordException(string.Join(" ", failures.Select(failure => failure.Message)), failures[0]);
+            throw new CorruptRecordException(string.Join(" ", failures.Select(failure => failure.Message)), failures[0])
+            {
+                DamagedVote = (CorruptRecordException)failures[0],
+            };
         }
 
-        throw new NoQuorumException(failures);
+        throw NoQuorum(failures);
     }
 
     /// <summary>
@@ -219,6 +222,14 @@ public sealed class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan ti
     public ValueTask<IReadOnlyList<byte[]>?> FindPartsAsync(
         IReadOnlyList<ValueParts> parts, Func<IReadOnlyList<byte[]>, bool> areWanted, CancellationToken cancellationToken) =>
         FindAsync((acceptor, token) => acceptor.ReadPartsAsync(parts, token), areWanted, [], cancellationToken);
+
+    private NoQuorumException NoQuorum(List<Exception> failures, bool isOfRead = false)
+    {
+        var spare = Count - Quorum.Majority(Count);
+        var damaged = failures.OfType<CorruptRecordException>().ToArray();
+        var isDueToDamage = failures.Count > spare && failures.Count - damaged.Length <= spare;
+        return new NoQuorumException(failures) { IsOfRead = isOfRead, Damage = isDueToDamage ? damaged[0] : null };
+    }
 
     private StoreException Lost(int position) => new($"Acceptor {Numbers[position]} is lost.");
 

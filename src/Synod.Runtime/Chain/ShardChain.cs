@@ -47,6 +47,9 @@ internal sealed partial class ShardChain(
     // Used by the loop only: the newest snapshot that was loaded or begun.
     private (ulong Height, ulong TreeSize) _snapshot;
 
+    // Used by the loop only: the newest block of a snapshot, while its votes cannot be read.
+    private (ulong Height, Hash256 Hash)? _unreadHead;
+
     /// <inheritdoc cref="TrailingSnapshots.Trouble"/>
     public string? SnapshotTrouble => _snapshots.Trouble;
 
@@ -101,6 +104,12 @@ internal sealed partial class ShardChain(
     /// <exception cref="CorruptRecordException">The index and the acceptors do not belong together.</exception>
     public async ValueTask<ulong> LoadAsync(CancellationToken cancellationToken)
     {
+        if (_unreadHead is var (height, hash))
+        {
+            // Throws until the votes are repaired. That may take days, and decoding the snapshot for each try would be costly.
+            await FindBlockAsync(height, hash, cancellationToken);
+        }
+
         await Index.HoldAsync();
         _shared?.SetRole(shard, IsStandby);
         _indexHeight = await Index.HeightAsync(shard, cancellationToken);
@@ -139,7 +148,9 @@ internal sealed partial class ShardChain(
             return _state.Height;
         }
 
+        _unreadHead = (state.Height, state.HeadHash);
         await RequireHeadAsync(state, cancellationToken);
+        _unreadHead = null;
         lock (_lock)
         {
             _state = state;

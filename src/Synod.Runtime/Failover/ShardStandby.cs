@@ -55,6 +55,7 @@ public sealed class ShardStandby
     // Written by the loop, read by any thread: the timestamp at which it last caught up; null before that, and after a failure.
     private volatile StrongBox<long>? _caughtUp;
     private volatile bool _hasEnded;
+    private volatile bool _awaitsRepair;
 
     /// <summary>A standby that has read nothing yet.</summary>
     public ShardStandby(ShardKey key, ShardPorts ports, ShardOptions options, ILogger log)
@@ -82,8 +83,12 @@ public sealed class ShardStandby
     public LedgerCensus Census => Chain.Read(LedgerCensus.In);
 
     /// <summary>True while it cannot read the votes or write its index, or is far behind. One that has ended permanently is not.</summary>
+    /// <remarks>Neither is one that <see cref="AwaitsRepair"/>.</remarks>
     public bool IsBehind =>
-        !_hasEnded && !_isResting && (_caughtUp is not { } at || _time.GetElapsedTime(at.Value) > 1.5 * MaxPause);
+        !_hasEnded && !_isResting && !_awaitsRepair && (_caughtUp is not { } at || _time.GetElapsedTime(at.Value) > 1.5 * MaxPause);
+
+    /// <summary>True while a damaged vote keeps it from reading on. No other process could read that vote either.</summary>
+    public bool AwaitsRepair => _awaitsRepair;
 
     /// <summary>True if a leader can continue from the chain; false if it must be loaded again.</summary>
     internal bool IsSound => _isLoaded && !_isBroken;
@@ -171,6 +176,7 @@ public sealed class ShardStandby
                 }
 
                 (_trouble, _caughtUp) = (null, new(_time.GetTimestamp()));
+                _awaitsRepair = false;
             }
             catch (UnavailableException e) when (e.Reason == UnavailableReason.Deleted)
             {
@@ -182,7 +188,12 @@ public sealed class ShardStandby
                 (pause, _caughtUp) = (MaxPause, null);
                 Forget();
                 _trouble = $"The standby of {Key} cannot keep up now, so a failover would be slow. {e.Message}";
-                _log.LogWarning("The standby of {Shard} cannot keep up now: {Reason}", Key, e.Message);
+                if (!_awaitsRepair)
+                {
+                    _log.LogWarning("The standby of {Shard} cannot keep up now: {Reason}", Key, e.Message);
+                }
+
+                _awaitsRepair = VoteDamage.Find(Key, e) is not null;
             }
             catch (Exception e)
             {
@@ -277,7 +288,8 @@ public sealed class ShardStandby
         }
     }
 
-    private static bool IsPassing(Exception e) => e is NoQuorumException or (StoreException and not CorruptRecordException);
+    private bool IsPassing(Exception e) =>
+        e is NoQuorumException or (StoreException and not CorruptRecordException) || VoteDamage.Find(Key, e) is not null;
 
     private static TimeSpan Longer(TimeSpan pause) => pause * 2 > MaxPause ? MaxPause : pause * 2;
 

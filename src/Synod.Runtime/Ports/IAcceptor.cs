@@ -57,6 +57,9 @@ public sealed class NoQuorumException(IReadOnlyList<Exception> failures)
     /// <summary>True if the request that failed was a read of a majority's votes.</summary>
     internal bool IsOfRead { get; init; }
 
+    /// <summary>A damaged record, if a majority would have answered without damage; otherwise null.</summary>
+    internal CorruptRecordException? Damage { get; init; }
+
     private static string Describe(IReadOnlyList<Exception> failures) =>
         "No majority of acceptors answers: " + string.Join(" ", failures.Select(f => f.Message).Distinct());
 }

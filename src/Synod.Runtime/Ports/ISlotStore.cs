@@ -142,6 +142,9 @@ public sealed class CorruptRecordException(string message, Exception? inner = nu
 
     /// <summary>True if the damage says nothing about the store's other shards, so that a server starts without this one.</summary>
     internal bool IsOfOneShard { get; init; }
+
+    /// <summary>An acceptor's damaged record, if that is why a block was not found; otherwise null.</summary>
+    internal CorruptRecordException? DamagedVote { get; init; }
 }
 
 /// <summary>Is told of a vote that an acceptor has stored. It must return at once.</summary>

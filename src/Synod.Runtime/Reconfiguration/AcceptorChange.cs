@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Synod.Consensus;
 using Synod.Proofs;
@@ -26,6 +27,9 @@ public sealed class AcceptorChange(
     private const int ChainsPerBatch = 256;
 
     private readonly ReplicatedValue _keyLog = new(ReplicatedValue.KeyLog, store, entropy, time);
+
+    // The shards that the running pass has left out because they need an operator, each with the reason.
+    private readonly ConcurrentDictionary<ShardKey, string> _damaged = new();
 
     // In the change that _change identifies: the last settled slot of each chain, and the last old slot of each shard that is bound.
     private Dictionary<ShardKey, ulong> _settled = [];
@@ -197,6 +201,7 @@ public sealed class AcceptorChange(
             slots += await SettleAsync(plan, [new Target(text, await text.MoveAsync(plan, cancellationToken))], cancellationToken);
         }
 
+        _damaged.Clear();
         var targets = await MoveAllAsync(plan, cancellationToken);
         _total = targets.Aggregate(0UL, (sum, target) => sum + target.Last.Slot);
 
@@ -207,9 +212,38 @@ public sealed class AcceptorChange(
             slots += await SettleAsync(plan, group, cancellationToken);
         }
 
+        ThrowIfAnyIsDamaged();
         return slots;
 
         ulong SlotsLeft(Target target) => target.Last.Slot - Math.Min(target.Last.Slot, _settled.GetValueOrDefault(target.Chain.Key));
+    }
+
+    /// <summary>Does some work on a chain. Damage only leaves its shard out of the pass, so that the others get their copies.</summary>
+    private async Task ContainAsync(ShardKey chain, Func<Task> work)
+    {
+        try
+        {
+            await work();
+        }
+        catch (Exception e) when (
+            chain.Ledger != LedgerName.Directory && e is UnavailableException or NoQuorumException or CorruptRecordException)
+        {
+            var reason = $"It waits for the ledger '{chain.Ledger}'. {e.Message}";
+            if (e is not (CorruptRecordException or UnavailableException { Reason: UnavailableReason.Stopped }))
+            {
+                throw new StoreException(reason, e);
+            }
+
+            _damaged[chain] = reason;
+        }
+    }
+
+    private void ThrowIfAnyIsDamaged()
+    {
+        if (_damaged.Values.Min(StringComparer.Ordinal) is { } first)
+        {
+            throw new StoreException(_damaged.Count == 1 ? first : $"{first} ({_damaged.Count - 1} more of this kind.)");
+        }
     }
 
     private async Task<List<Target>> MoveAllAsync(AcceptorPlan plan, CancellationToken cancellationToken)
@@ -231,7 +265,7 @@ public sealed class AcceptorChange(
 
         async Task MoveBatchAsync()
         {
-            var moved = await Workers.RunAsync(batch, ChainsAtOnce, chain => MoveAsync(plan, chain, cancellationToken), cancellationToken);
+            Target[] moved = [.. (await Workers.RunAsync(batch, ChainsAtOnce, TryMoveAsync, cancellationToken)).OfType<Target>()];
             foreach (var target in moved.Where(target => plan.Stage == ChangeStage.Binding && target.Chain is MovingShard))
             {
                 _bound[target.Chain.Key] = target.Last;
@@ -239,6 +273,13 @@ public sealed class AcceptorChange(
 
             targets.AddRange(moved);
             batch.Clear();
+        }
+
+        async Task<Target?> TryMoveAsync(IMovingChain chain)
+        {
+            Target? target = null;
+            await ContainAsync(chain.Key, async () => target = await MoveAsync(plan, chain, cancellationToken));
+            return target;
         }
     }
 
@@ -258,9 +299,10 @@ public sealed class AcceptorChange(
         var copies = await Task.WhenAll(targets.Select(target => BeginAsync(plan, target, cancellationToken)));
         Array.ForEach(copies, copy => _settled[copy.Key] = copy.Settled);
         var before = Sum();
-        while (Array.FindAll(copies, copy => !copy.IsDone) is [_, ..] open && store.Plan.Revision == plan.Revision)
+        while (Array.FindAll(copies, copy => !copy.IsDone && !_damaged.ContainsKey(copy.Key)) is [_, ..] open
+            && store.Plan.Revision == plan.Revision)
         {
-            await Task.WhenAll(open.Select(copy => copy.StepAsync(plan, cancellationToken)));
+            await Task.WhenAll(open.Select(copy => ContainAsync(copy.Key, () => copy.StepAsync(plan, cancellationToken))));
             foreach (var copy in open)
             {
                 _settled[copy.Key] = copy.Settled;

@@ -205,7 +205,14 @@ public sealed partial class Follower : LedgerService
         foreach (var info in List.Read(state => ListIn(state, loadsAll ? state.LedgersByAge : state.SpreadLedgers)))
         {
             using var use = await _open.UseAsync(info);
-            await (use?.Ledger.LoadAsync() ?? default);
+            try
+            {
+                await (use?.Ledger.LoadAsync() ?? default);
+            }
+            catch (Exception e) when (VoteDamage.Find(new ShardKey(info.Name, 0), e) is not null)
+            {
+                // The other copies go on. This one is read again by its loop and its readers, which report the damage.
+            }
         }
 
         await LoadDeletedAsync();

@@ -159,15 +159,29 @@ public abstract partial class LedgerService : ILedgerService
     /// <inheritdoc/>
     public ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) => AnswerAsync(async () =>
     {
-        // Opening waits for a ledger that is being created. Its shards would refuse, and fail the request for all ledgers.
-        var ledgers = await ListAwakeAsync(cancellationToken);
-        var opened = await Task.WhenAll(ledgers.Where(one => !one.IsDeleted).Select(OpenAsync)).WaitAsync(cancellationToken);
-        var shards = opened.SelectMany(ledger => ledger.Shards).Prepend(Directory).ToArray();
-
         // Read first, since one shard's acceptance ends the doubts of all shards of its process.
-        var heads = await Task.WhenAll(shards.Select(shard => shard.HeadAsync(cancellationToken).AsTask()));
-        var steps = await Task.WhenAll(shards.Select(shard => shard.AcceptClockAsync(cancellationToken).AsTask()));
-        return heads.Select(head => -head.AheadOfClock).Where(behind => behind > ShardClock.Tolerance).Concat(steps).Max();
+        var ledgers = await ListAwakeAsync(cancellationToken);
+        var read = await Task.WhenAll(ledgers.Where(one => !one.IsDeleted).Select(ReadClocksAsync)).WaitAsync(cancellationToken);
+        var clocks = read.SelectMany(shards => shards).Prepend(await ReadClockAsync(Directory)).ToArray();
+        var steps = await Task.WhenAll(clocks.Select(clock => clock.Shard.AcceptClockAsync(cancellationToken).AsTask()));
+        return clocks.Select(clock => clock.Behind).Where(behind => behind > ShardClock.Tolerance).Concat(steps).Max();
+
+        async Task<(IShard Shard, TimeSpan Behind)[]> ReadClocksAsync(LedgerInfo ledger)
+        {
+            try
+            {
+                // Opening waits for a ledger that is being created. Its shards would refuse, and fail the request for all ledgers.
+                return await Task.WhenAll((await OpenAsync(ledger)).Shards.Select(ReadClockAsync));
+            }
+            catch (UnavailableException e) when (e.Reason == UnavailableReason.Stopped)
+            {
+                // A ledger that needs an operator must not hold up the others.
+                return [];
+            }
+        }
+
+        async Task<(IShard Shard, TimeSpan Behind)> ReadClockAsync(IShard shard) =>
+            (shard, -(await shard.HeadAsync(cancellationToken)).AheadOfClock);
     });
 
     /// <inheritdoc/>

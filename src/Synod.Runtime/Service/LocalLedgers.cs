@@ -182,7 +182,12 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         {
             try
             {
-                recovered.Add(new(shard.Key, await shard.Recovered.WaitAsync(cancellationToken)));
+                // A shard that waits for the repair of a vote must not hold up the others.
+                await shard.Started.WaitAsync(cancellationToken);
+                if (shard.IsRecovered)
+                {
+                    recovered.Add(new(shard.Key, await shard.Recovered));
+                }
             }
             catch (UnavailableException e) when (e.InnerException is CorruptRecordException { IsOfOneShard: true })
             {
@@ -316,7 +321,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         }
         else
         {
-            await Task.WhenAll(ledger.Shards.Select(s => s.Recovered));
+            await Task.WhenAll(ledger.Shards.Select(s => s.Started));
         }
 
         return ledger.Router;

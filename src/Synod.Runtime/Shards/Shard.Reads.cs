@@ -34,8 +34,10 @@ public sealed partial class Shard
     /// <summary>A page of the directory's deletions whose newest step is after a position of its tree.</summary>
     public DeletionSteps DeletionsAfter(ulong position) => Read(state => DeletionSteps.In(state, position));
 
-    /// <summary>The damage that reads of the shard have found.</summary>
-    public IReadOnlyList<ShardDamage> Damage => _chain.Index.Damage.All;
+    /// <summary>The damage that the shard's loop and its reads have found.</summary>
+    public IReadOnlyList<ShardDamage> Damage => _life.Damage is { } blocking
+        ? [blocking, .. _chain.Index.Damage.All.Where(found => found.Block != blocking.Block)]
+        : _chain.Index.Damage.All;
 
     /// <summary>How far the shard's time is ahead of this node's clock; less than 0 if it is behind.</summary>
     public TimeSpan AheadOfClock => Unavailable is null ? Role.ReadClock().Ahead : TimeSpan.Zero;

@@ -13,7 +13,8 @@ public sealed partial class Shard
     public bool IsInTransition => Sleep is { } sleep && (sleep.IsClosed || IsDeposed || IsWaking);
 
     /// <summary>True once the shard's loop has ended in any way.</summary>
-    internal bool HasEnded => Unavailable is { Reason: not (UnavailableReason.Starting or UnavailableReason.NoQuorum) };
+    internal bool HasEnded =>
+        Unavailable is { Reason: not (UnavailableReason.Starting or UnavailableReason.NoQuorum) } && _life.Damage is null;
 
     /// <summary>True if the shard has ended because another process leads it.</summary>
     internal bool IsDeposed => Unavailable is { Reason: UnavailableReason.Standby or UnavailableReason.Fenced };

@@ -88,6 +88,9 @@ public sealed partial class Shard : IShard, ILeadership
     /// <summary>Completes when the shard first answers; faults if it never will.</summary>
     public Task<ShardRecovery> Recovered => _life.Recovered;
 
+    /// <summary>Like <see cref="Recovered"/>, but it also completes when the shard finds that a vote must be repaired first.</summary>
+    public Task Started => _life.Started;
+
     /// <summary>Null while the shard answers; otherwise why it does not. A shard that only fails to write still answers reads.</summary>
     public UnavailableException? Unavailable => _life.Unavailable;
 
@@ -95,6 +98,7 @@ public sealed partial class Shard : IShard, ILeadership
     public string? Failure =>
         _life.Unavailable
             is { InnerException: NoQuorumException or (StoreException { IsOfBlobs: false } and not CorruptRecordException) } why
+            && VoteDamage.Find(Key, why.InnerException) is null
             ? $"{Key} failed there: {why.Message}"
             : null;
 

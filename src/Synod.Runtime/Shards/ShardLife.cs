@@ -12,6 +12,7 @@ internal sealed class ShardLife(
     private const long NoTurn = long.MinValue;
 
     private readonly TaskCompletionSource<ShardRecovery> _recovered = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // Written by the loop, read by any thread.
     private volatile UnavailableException? _unavailable =
@@ -32,6 +33,14 @@ internal sealed class ShardLife(
 
     /// <summary>Completes when the shard first answers; faults if it never will.</summary>
     public Task<ShardRecovery> Recovered => _recovered.StayOnScheduler();
+
+    /// <inheritdoc cref="Shard.Started"/>
+    public Task Started => _started.StayOnScheduler();
+
+    /// <summary>The damaged vote for whose repair the shard waits; null if there is none.</summary>
+    public ShardDamage? Damage => _unavailable is { } why && VoteDamage.Find(key, why.InnerException) is { } vote
+        ? new ShardDamage(key, vote.Record?.Slot.Number ?? chain.Read(state => state.Height + 1), why.Message)
+        : null;
 
     /// <summary>True once the shard has read its whole chain.</summary>
     public bool IsRecovered => _unavailable is null || _recovered.Task.IsCompletedSuccessfully;
@@ -111,6 +120,7 @@ internal sealed class ShardLife(
         {
             // Silos that start together may depose each other. That must not count against the first command, however late it comes.
             _failures = 0;
+            _started.TrySetResult();
             log.LogInformation("{Shard} is at block {Height}, {Entries} entries.", key, state.Height, state.TreeSize);
         }
         else
@@ -131,11 +141,26 @@ internal sealed class ShardLife(
     /// <summary>Fails all waiting callers, and refuses new ones until the next recovery. Given a head, reads go on.</summary>
     public void Suspend(UnavailableReason reason, Exception why, ReadOnlyHead? readOnly = null)
     {
-        var unavailable = new UnavailableException(reason, why.Message, why);
-        _readOnly = readOnly;
-        _unavailable = unavailable;
-        mailbox.FailAll(unavailable, Unknown(why.Message).Why);
+        Refuse(new UnavailableException(reason, why.Message, why), readOnly);
         log.LogWarning("{Shard} does not answer: {Reason}", key, why.Message);
+    }
+
+    /// <summary>Suspends the shard after a failure that is <see cref="VoteDamage"/>, and waits before the next recovery.</summary>
+    public async ValueTask AwaitRepairAsync(Exception why, ReadOnlyHead? readOnly, CancellationToken cancellationToken)
+    {
+        var message = $"The ledger '{key.Ledger}' is unavailable until a damaged vote is repaired, such as with 'synod mend'. "
+            + why.Message;
+        if (Damage is null)
+        {
+            log.LogError("{Reason}", message);
+        }
+
+        // An open turn would count as a stall of this process.
+        EndTurn();
+        CountFailure();
+        Refuse(new UnavailableException(UnavailableReason.Stopped, message, why), readOnly);
+        _started.TrySetResult();
+        await BackOffAsync(cancellationToken);
     }
 
     /// <summary>Waits before the next recovery. The token only shortens the wait.</summary>
@@ -187,9 +212,11 @@ internal sealed class ShardLife(
         mailbox.Close(why);
         mailbox.FailAll(why, inDoubt ?? Unknown(why.Message).Why);
         _recovered.TrySetException(why);
+        _started.TrySetException(why);
 
         // Marks the exception as observed, since the recovery may have no waiter.
         _ = _recovered.Task.Exception;
+        _ = _started.Task.Exception;
     }
 
     /// <inheritdoc cref="ILeadership.ThrowIfUnavailable"/>
@@ -214,6 +241,13 @@ internal sealed class ShardLife(
     /// <summary>The result of a command that the loop has taken and cannot answer.</summary>
     public static CommandResult.Failed Unknown(string why) => new(new OutcomeUnknownException(
         why + " The command may still take effect. Repeat it with the same id to learn the outcome."));
+
+    private void Refuse(UnavailableException why, ReadOnlyHead? readOnly)
+    {
+        _readOnly = readOnly;
+        _unavailable = why;
+        mailbox.FailAll(why, Unknown(why.Message).Why);
+    }
 
     // Random, between the pause and twice the pause, so that two leaders that deposed each other do not collide again.
     private TimeSpan Backoff()

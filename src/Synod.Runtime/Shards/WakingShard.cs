@@ -107,7 +107,7 @@ internal sealed class WakingShard(Shard first, Func<CancellationToken, Task<Shar
     {
         try
         {
-            await shard.Recovered.WaitAsync(timeout, time, cancellationToken);
+            await shard.Started.WaitAsync(timeout, time, cancellationToken);
         }
         catch (Exception e) when (e is TimeoutException or UnavailableException)
         {

@@ -29,6 +29,14 @@ public sealed class ShardLagTests
     public void A_leader_that_still_reads_the_chain_lags() => Assert.Equal("a", Assert.Single(Lags(Following("b", 9_000))).Silo);
 
     [Fact]
+    public void A_shard_that_waits_for_a_repair_has_no_lag()
+    {
+        var stopped = new LedShard(Key, new UnavailableException(UnavailableReason.Stopped, "Damaged."), 0, default, default, 0);
+        Assert.Empty(Lags(Following("b", 0) with { AwaitingRepair = [Key] }));
+        Assert.Empty(ShardLag.In([new("a", null) { Led = [stopped] }, Following("b", 5_000)], _ => ["a", "b"]));
+    }
+
+    [Fact]
     public void A_start_waits_neither_for_a_silent_silo_nor_after_it_has_passed()
     {
         var (startup, silent) = (new StartupLag(_time), Lags(new ProcessStatus("b", null) { Version = null }));

@@ -82,6 +82,34 @@ public sealed class SleepingChangeTests : IAsyncLifetime, IAsyncDisposable
         Assert.Equal(16, atOnce);
     }
 
+    [Theory]
+    [InlineData(ChangeStage.Copying)]
+    [InlineData(ChangeStage.Binding)]
+    public async Task A_damaged_ledger_is_named_and_the_others_are_copied_meanwhile(ChangeStage stage)
+    {
+        var server = await StartAsleepAsync();
+        _store.BeforePlan = plan =>
+        {
+            if (plan.Stage == stage)
+            {
+                Flip();
+            }
+        };
+
+        await _store.RequestChangeAsync([1], 1);
+        await Simulated.AdvanceAsync(60 * Second);
+
+        Assert.Equal(stage, _store.Plan.Stage);
+        Assert.Contains("waits for the ledger 'tenant-10'", Assert.Single(server.Troubles).Text, StringComparison.Ordinal);
+        Assert.All(Tenants[1..], tenant => Assert.NotNull(_store[2].Peek(new ShardKey(tenant, 0), 2)?.Vote));
+        Assert.Equal(stage == ChangeStage.Binding ? Tenants.Length - 1 : 0, _wakings.Count);
+        Flip();
+        await _store.UntilDoneAsync();
+        await AssertNewSetIsWholeAsync(server);
+
+        void Flip() => _store[1].FlipBit(new ShardKey(Tenants[0], 0), new Slot(2), -1);
+    }
+
     private async Task<LocalLedgers> StartAsleepAsync()
     {
         var server = await _store.StartAsync(_store.Open(Second));

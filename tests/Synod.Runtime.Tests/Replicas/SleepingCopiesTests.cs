@@ -351,6 +351,27 @@ public sealed class SleepingCopiesTests : IAsyncDisposable
         Assert.True(hint.Doubts(7));
     }
 
+    [Fact]
+    public async Task A_damaged_copy_is_named_and_keeps_no_other_from_starting()
+    {
+        var wide = new ShardKey(LedgerName.Parse("wide"), 1);
+        await StartAsync();
+        await Server.CreateLedgerAsync(wide.Ledger, 2, default);
+        await Simulated.AdvanceAsync(Idle);
+        await StopAsync();
+        _votes.FlipBit(wide, new Slot(1), -1);
+
+        // A promotion must still fail.
+        var stopped = await LoadAsync([]);
+        await Assert.ThrowsAsync<UnavailableException>(stopped.ListCopiedAsync);
+        await stopped.EndAsync();
+        await FollowAsync();
+        await PayAsync("after");
+
+        Assert.Equal("1", await _follower.BalanceAsync("a", ReadConsistency.Local));
+        Assert.Contains(_follower.Troubles, trouble => trouble.Text.Contains("wide/1", StringComparison.Ordinal));
+    }
+
     private async Task<LocalLedgers> ServeAsync(IReadOnlyList<ISlotStore?> stores, IShardIndex index)
     {
         var ports = new LocalPorts(

@@ -99,11 +99,11 @@ public class RecoveryTests
     }
 
     [Fact]
-    public async Task A_start_whose_newest_block_is_damaged_in_all_copies_ends_with_the_reason()
+    public async Task A_start_whose_directory_has_its_newest_block_damaged_in_all_copies_ends_with_the_reason()
     {
         await using var machine = new Machine();
         await (await machine.StartWithBankAsync()).DrainAsync();
-        machine.Stores[0].FlipBit(BankShard, new Slot(2), -1);
+        machine.Stores[0].FlipBit(ShardKey.Directory, new Slot(2), -1);
 
         var refused = await Assert.ThrowsAsync<UnavailableException>(machine.StartAsync);
 

@@ -77,6 +77,10 @@ internal sealed class MemberRole : IShardRole
                 await _life.LoadAsync(cancellationToken);
                 await TakePartAsync(cancellationToken);
             }
+            catch (Exception e) when (VoteDamage.Find(Key, e) is not null && !cancellationToken.IsCancellationRequested)
+            {
+                await _life.AwaitRepairAsync(e, readOnly: null, cancellationToken);
+            }
             catch (Exception e) when (ShardLife.IsTransient(e) && !cancellationToken.IsCancellationRequested)
             {
                 _life.CountFailure();

@@ -85,6 +85,10 @@ internal sealed partial class PaxosRole(Shard shard, ShardParts parts, ShardProp
                 Retire(e);
                 return;
             }
+            catch (Exception e) when (VoteDamage.Find(Key, e) is not null && !cancellationToken.IsCancellationRequested)
+            {
+                await _life.AwaitRepairAsync(e, PrepareReadsAfter(e), cancellationToken);
+            }
             catch (Exception e) when (ShardLife.IsTransient(e) && !cancellationToken.IsCancellationRequested)
             {
                 await AwaitRetryAsync(e, cancellationToken);
