@@ -30,7 +30,7 @@ groups:
         expr: max by (shard, block) (synod_shard_damage) > 0
         annotations:
           summary: "{{ $labels.shard }}: {{ $labels.block }} is damaged and cannot be read"
-          action: "synod status says which file, and what to do."
+          action: "synod status says where; docs/operate/runbooks.md has the repair."
       - alert: SynodWebhookFailing
         expr: sum by (status) (synod_webhooks) > 0
         for: 5m

@@ -28,7 +28,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
 
     [Fact]
     public void Every_part_has_its_test() => Assert.Equal(
-        [File, DataDisk, Machine, Account, Home, Majority, Site],
+        [DamagedLedgerTests.Heading, File, DataDisk, Machine, Account, Home, Majority, Site],
         Runbook.SectionsOf("runbooks.md").Where(section => section.Lines.Length > 0).Select(section => section.Heading));
 
     [FactIf(Has.Azurite)]
