@@ -533,7 +533,7 @@ public sealed class SleepingCopiesTests : IAsyncDisposable
             if (shard != ShardKey.Directory)
             {
                 _waking.Add($"{kind} {shard.Ledger}");
-                await Task.Delay(Delay, Simulated.Time, token);
+                await (Delay > TimeSpan.Zero ? Simulated.PassAsync(Delay) : Task.CompletedTask);
             }
 
             return await server.AskAsync(shard.Ledger, question, token);
