@@ -97,20 +97,20 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
         }
 
         CheckTogether(ref fields, errors, isPending: pending is not null, isDated: effectiveAt is not null);
-        var options = TransactionOptions.Of(pending, metadata, isPastOverdraft, _formulas.Count > 0 ? new([.. _formulas]) : null);
+        var options = TransactionOptions.Of(pending, Metadata.None, isPastOverdraft, _formulas.Count > 0 ? new([.. _formulas]) : null);
         var isExtended = total is not null || bounds is not null || _expiries is not null;
         if (isExtended)
         {
             var expiries = _expiries is null ? null : new ValueList<TransferExpiry>(_expiries);
             options = (options ?? new(null, Metadata.None)) with { Total = total, Bounds = bounds, Expiries = expiries };
         }
-        else if (key is null && !errors.Any && _transactions.TryAdd(id, reference, options, effectiveAt))
+        else if (key is null && !errors.Any && _transactions.TryAdd(id, reference, options, effectiveAt, metadata))
         {
             return null;
         }
 
         var known = fields.TransactionId(Id, id, key);
-        if (!errors.Any && _transactions.TryAdd(known.AsSpan(), reference, options, effectiveAt) && isExtended)
+        if (!errors.Any && _transactions.TryAdd(known.AsSpan(), reference, options, effectiveAt, metadata) && isExtended)
         {
             CheckNewest(ref fields);
         }

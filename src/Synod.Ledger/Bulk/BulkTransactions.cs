@@ -187,8 +187,8 @@ public ref struct BulkTransactionReader
             throw _reader.Fault("a reservation in it has a date");
         }
 
-        var options = TransactionOptions.Of(pending, metadata, additions);
-        _transactions.Add(transfers, reference, options, additions?.EffectiveAt);
+        var options = TransactionOptions.Of(pending, Metadata.None, additions);
+        _transactions.Add(transfers, reference, options, additions?.EffectiveAt, metadata);
         return true;
     }
 

@@ -17,6 +17,7 @@ public sealed class DrawnSalts(RandomSource random)
     private byte[] _salts = [];
     private Hash256[] _commitments = [];
     private byte[] _inputs = [];
+    private ReadOnlyMemory<byte>[] _rows = [];
 
     /// <summary>The salt and the commitment of a transaction that has metadata.</summary>
     internal (MetadataSalt Salt, Hash256 Commitment) Of(TransactionBatch transactions, int number)
@@ -34,7 +35,12 @@ public sealed class DrawnSalts(RandomSource random)
 
     private void Draw(TransactionBatch transactions, int count)
     {
-        _salts = new byte[count * MetadataSalt.Size];
+        if (_rows.Length != count)
+        {
+            _salts = new byte[count * MetadataSalt.Size];
+            _rows = new ReadOnlyMemory<byte>[count];
+        }
+
         random(_salts);
         var writer = new ByteWriter(_inputs);
         Span<int> ends = stackalloc int[count + 1];
@@ -50,12 +56,11 @@ public sealed class DrawnSalts(RandomSource random)
             _inputs = writer.Written.ToArray();
         }
 
-        var inputs = new ReadOnlyMemory<byte>[count];
         for (var row = 0; row < count; row++)
         {
-            inputs[row] = _inputs.AsMemory(ends[row]..ends[row + 1]);
+            _rows[row] = _inputs.AsMemory(ends[row]..ends[row + 1]);
         }
 
-        _commitments = Hash256.OfEach(inputs);
+        _commitments = Hash256.OfEach(_rows);
     }
 }

@@ -20,19 +20,23 @@ public sealed class TransactionBatch : IReadOnlyList<SubmitTransaction>
     private readonly TransactionOptions?[]? _options;
     private readonly Timestamp?[]? _dates;
 
+    // The metadata of transactions without other options, which saves each an object; null if there is none.
+    private readonly Metadata?[]? _metadata;
+
     // An index of the transactions by the hashes of their ids, built at the first search.
     private RowHashes? _ids;
     private bool? _arePostings;
 
     internal TransactionBatch(
-        byte[] bytes, BytesAt[] places, int count, TransactionOptions?[]? options = null, Timestamp?[]? dates = null) =>
-        (_bytes, _places, Count, _options, _dates) = (bytes, places, count, options, dates);
+        byte[] bytes, BytesAt[] places, int count, TransactionOptions?[]? options = null, Timestamp?[]? dates = null,
+        Metadata?[]? metadata = null) =>
+        (_bytes, _places, Count, _options, _dates, _metadata) = (bytes, places, count, options, dates, metadata);
 
     /// <inheritdoc/>
     public int Count { get; }
 
     /// <summary>True if any of the transactions has options.</summary>
-    public bool HasOptions => _options is not null;
+    public bool HasOptions => _options is not null || _metadata is not null;
 
     /// <summary>True if any of the transactions has a computed amount.</summary>
     public bool HasFormulas => _options is not null && Array.Exists(_options, options => options?.Formulas is not null);
@@ -75,16 +79,16 @@ public sealed class TransactionBatch : IReadOnlyList<SubmitTransaction>
     }
 
     /// <summary>The options of a transaction; null for none.</summary>
-    public TransactionOptions? OptionsOf(int index) => _options?[index];
+    public TransactionOptions? OptionsOf(int index) => _options?[index] ?? TransactionOptions.Of(null, MetadataOf(index));
 
     /// <summary>A transaction's effective date; null for the time of its recording.</summary>
     public Timestamp? DateOf(int index) => _dates?[index];
 
     /// <summary>True if a transaction is one transfer and has no options. It may have a reference and a date.</summary>
-    public bool IsPlainTransfer(int index) => OptionsOf(index) is null && TransfersOf(index).Count == 1;
+    public bool IsPlainTransfer(int index) => _options?[index] is null && _metadata?[index] is null && TransfersOf(index).Count == 1;
 
     /// <summary>True if a transaction has no option but metadata: it posts given amounts at once, and within the overdrafts.</summary>
-    public bool IsPosting(int index) => OptionsOf(index) is null
+    public bool IsPosting(int index) => _options?[index] is null
         or { Pending: null, PastOverdraft: false, Formulas: null, Total: null, Bounds: null, Expiries: null, Metadata.Seal: null };
 
     /// <summary>A transaction's first transfer, whose names live as long as the batch.</summary>
@@ -99,7 +103,8 @@ public sealed class TransactionBatch : IReadOnlyList<SubmitTransaction>
     public TransactionBatch Select(ReadOnlySpan<int> numbers)
     {
         return new TransactionBatch(
-            _bytes, Select(_places, numbers)!, numbers.Length, Select(_options, numbers), Select(_dates, numbers));
+            _bytes, Select(_places, numbers)!, numbers.Length, Select(_options, numbers), Select(_dates, numbers),
+            Select(_metadata, numbers));
     }
 
     private static T[]? Select<T>(T[]? column, ReadOnlySpan<int> numbers)
@@ -229,7 +234,7 @@ public sealed class TransactionBatch : IReadOnlyList<SubmitTransaction>
     /// <summary>False for an entry of a block that is not in the columns: see <see cref="BlockEntries.ToBatch"/>.</summary>
     internal bool Has(int index) => _places[index].End > 0;
 
-    internal Metadata MetadataOf(int index) => OptionsOf(index)?.Metadata ?? Metadata.None;
+    internal Metadata MetadataOf(int index) => _metadata?[index] ?? _options?[index]?.Metadata ?? Metadata.None;
 
     /// <summary>The bytes of a transaction's id, transfers and reference.</summary>
     internal ReadOnlySpan<byte> BytesOf(int index) => BytesAt(_places[index]);

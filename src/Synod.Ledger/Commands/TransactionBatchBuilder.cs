@@ -13,6 +13,7 @@ public sealed class TransactionBatchBuilder(int capacity)
     private BytesAt[] _places = new BytesAt[Math.Max(capacity, 1)];
     private TransactionOptions?[]? _options;
     private Timestamp?[]? _dates;
+    private Metadata?[]? _metadata;
     private int _length;
 
     // The transfers of the current transaction.
@@ -59,8 +60,10 @@ public sealed class TransactionBatchBuilder(int capacity)
     /// <param name="reference">The client's own reference.</param>
     /// <param name="options">Its options; null for none.</param>
     /// <param name="effectiveAt">The effective date; null for the time of its recording. A reservation has none.</param>
+    /// <param name="metadata">Its metadata, if the options have none. Passed here, it needs no object of options.</param>
     public bool TryAdd(
-        ReadOnlySpan<byte> id, Reference reference = default, TransactionOptions? options = null, Timestamp? effectiveAt = null)
+        ReadOnlySpan<byte> id, Reference reference = default, TransactionOptions? options = null, Timestamp? effectiveAt = null,
+        Metadata? metadata = null)
     {
         var transfers = _transfers.AsSpan(0, _transfersLength);
         var count = _transferCount;
@@ -76,7 +79,7 @@ public sealed class TransactionBatchBuilder(int capacity)
         writer.U16(count);
         writer.Bytes(transfers);
         writer.Str16(reference.Value);
-        Add(writer.Length, options, effectiveAt);
+        Add(writer.Length, options, effectiveAt, metadata);
         return true;
     }
 
@@ -94,7 +97,7 @@ public sealed class TransactionBatchBuilder(int capacity)
     }
 
     /// <summary>Returns the batch. Nothing may be added afterwards.</summary>
-    public TransactionBatch Build() => new(_bytes, _places, Count, _options, _dates);
+    public TransactionBatch Build() => new(_bytes, _places, Count, _options, _dates, _metadata);
 
     /// <summary>Adds a transfer whose bytes are well-formed to the current transaction.</summary>
     internal void AddTransfer(ReadOnlySpan<byte> transfer)
@@ -109,16 +112,23 @@ public sealed class TransactionBatchBuilder(int capacity)
     /// <param name="options">Its options; null for none.</param>
     /// <param name="effectiveAt">The effective date; null for the time of its recording.</param>
     internal void Add(
-        ReadOnlySpan<byte> transfers, ReadOnlySpan<byte> reference, TransactionOptions? options, Timestamp? effectiveAt)
+        ReadOnlySpan<byte> transfers, ReadOnlySpan<byte> reference, TransactionOptions? options, Timestamp? effectiveAt,
+        Metadata? metadata = null)
     {
         var room = Room(ref _bytes, _length, transfers.Length + reference.Length);
         transfers.CopyTo(room);
         reference.CopyTo(room[transfers.Length..]);
-        Add(transfers.Length + reference.Length, options, effectiveAt);
+        Add(transfers.Length + reference.Length, options, effectiveAt, metadata);
     }
 
-    private void Add(int size, TransactionOptions? options, Timestamp? effectiveAt)
+    private void Add(int size, TransactionOptions? options, Timestamp? effectiveAt, Metadata? metadata)
     {
+        metadata = metadata is { IsEmpty: false } ? metadata : null;
+        if (options is not null && metadata is not null)
+        {
+            (options, metadata) = (options with { Metadata = metadata }, null);
+        }
+
         if (Count == _places.Length)
         {
             Array.Resize(ref _places, 2 * Count);
@@ -132,6 +142,11 @@ public sealed class TransactionBatchBuilder(int capacity)
         if (effectiveAt is not null || _dates is not null)
         {
             Set(ref _dates, effectiveAt);
+        }
+
+        if (metadata is not null || _metadata is not null)
+        {
+            Set(ref _metadata, metadata);
         }
 
         _places[Count++] = new BytesAt(_length, _length + size);
@@ -153,7 +168,9 @@ public sealed class TransactionBatchBuilder(int capacity)
     {
         if (bytes.Length - length < size)
         {
-            Array.Resize(ref bytes, Math.Max(checked(length + size), 2 * bytes.Length));
+            var larger = GC.AllocateUninitializedArray<byte>(Math.Max(checked(length + size), 2 * bytes.Length));
+            bytes.AsSpan(0, length).CopyTo(larger);
+            bytes = larger;
         }
 
         return bytes.AsSpan(length, size);

@@ -35,7 +35,8 @@ internal sealed class RoutedBatch
                 (routed._isAcross ??= new bool[transactions.Count])[i] = true;
             }
 
-            if (transactions.OptionsOf(i) is { Formulas: not null } or { Total: not null } or { Bounds: not null }
+            var options = transactions.IsPosting(i) ? null : transactions.OptionsOf(i);
+            if (options is { Formulas: not null } or { Total: not null } or { Bounds: not null }
                 || routed.ShardOf(transactions.IdOf(i)) != home)
             {
                 return null;
