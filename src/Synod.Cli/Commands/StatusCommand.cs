@@ -7,6 +7,7 @@ namespace Synod.Cli;
 internal static class StatusCommand
 {
     private const string Ready = "ready";
+    private const string Stopped = "stopped";
 
     // With more shards than this, only those in trouble are listed.
     private const int MaxShards = 80;
@@ -26,7 +27,7 @@ internal static class StatusCommand
     internal static void Print(IAnsiConsole console, ServiceDetails status)
     {
         console.WriteFields([
-            ("service", status.Status + (status.Following == false ? ", but it is not following any source" : "")),
+            ("service", status.Status + ScopeOf(status) + (status.Following == false ? ", but it is not following any source" : "")),
             ("copies", status.Copies?.Verdict),
             ("backup", status.LastBackup?.ToString() ?? "none recorded"),
             ("format", status.Format is { } format ? Texts.Number(format) : null),
@@ -46,6 +47,21 @@ internal static class StatusCommand
                 process.Disk is { } disk ? SizeOf(disk.FreeBytes) : "", process.Disk?.Path ?? "",
             }));
         PrintShards(console, status.Shards);
+    }
+
+    // The service's status is that of its worst part, which may be a single tenant's ledger.
+    private static string ScopeOf(ServiceDetails status)
+    {
+        var failing = status.Shards.Where(shard => shard.Status != Ready).ToArray();
+        var isContained = status.Status == Stopped && status.Processes.All(process => process.Status == Ready)
+            && Array.TrueForAll(failing, shard => shard.Status == Stopped && shard.Ledger != LedgerName.Directory);
+        var ledgers = failing.Select(shard => shard.Ledger).Distinct().ToArray();
+        if (!isContained || ledgers.Length == 0)
+        {
+            return "";
+        }
+
+        return ledgers is [var only] ? $" only for the ledger '{only}'" : $" only for {Texts.Number(ledgers.Length)} ledgers";
     }
 
     private static void PrintShards(IAnsiConsole console, IReadOnlyList<ShardDetails> shards)

@@ -30,6 +30,17 @@ public sealed class StatusOfManyShardsTests
         Assert.Equal("shards  3,000 ready; --json lists all", lines[^1]);
     }
 
+    [Theory]
+    [InlineData("t1", "stopped only for the ledger 't1'")]
+    [InlineData("t2", "stopped only for 2 ledgers")]
+    [InlineData("synod", "stopped")]
+    public void The_first_line_says_if_only_some_ledgers_have_stopped(string second, string status)
+    {
+        var lines = Print([Shard(0), Stopped(1), Stopped(2) with { Ledger = LedgerName.Parse(second), Shard = 1 }], "stopped");
+
+        Assert.Matches($"^service +{status}$", lines[0]);
+    }
+
     private static ShardDetails Shard(int number) => new(LedgerName.Parse($"t{number}"), 0, "ready", null, "server", 6, null, 0, 0, []);
 
     private static ShardDetails Stopped(int number) => Shard(number) with { Status = "stopped", Reason = $"t{number} is damaged." };
@@ -37,12 +48,12 @@ public sealed class StatusOfManyShardsTests
     private static IEnumerable<string> ShardsIn(string[] lines) =>
         lines.Select(line => line.Split(' ')[0]).Where(word => word.EndsWith("/0", StringComparison.Ordinal));
 
-    private static string[] Print(ShardDetails[] shards)
+    private static string[] Print(ShardDetails[] shards, string status = "ready")
     {
         using var text = new StringWriter();
         var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(text), Ansi = AnsiSupport.No });
         console.Profile.Width = 140;
-        StatusCommand.Print(console, new ServiceDetails("ready", null, [], [], shards));
+        StatusCommand.Print(console, new ServiceDetails(status, null, [], [], shards));
         return text.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
     }
 }
