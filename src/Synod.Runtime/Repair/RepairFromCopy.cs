@@ -117,8 +117,11 @@ internal sealed class RepairFromCopy(
             // A block without a known hash is proven by a later one, since each names its predecessor.
             if (hash is null && !(slot.Number < signed?.Height || HasDamage(above)))
             {
-                var isPromise = !isDecided && head == new StoredHead(state.Height, state.HeadHash, IsCurrent: true);
-                var isLost = isDecided && Array.TrueForAll(records, record => record.State?.Vote is null);
+                // An alarm can be lost unnoticed. So a block in another acceptor or in the copy outweighs the alarms.
+                var hasNoVote = Array.TrueForAll(records, record => record.State?.Vote is null);
+                var isPromise = !isDecided && hasNoVote && head == new StoredHead(state.Height, state.HeadHash, IsCurrent: true)
+                    && await copyOf(shard, slot.Number) is null;
+                var isLost = isDecided && hasNoVote;
                 if (!isPromise && (HasDamage(records) || isLost || !isProven))
                 {
                     throw new FormatException(NoHash);

@@ -180,6 +180,9 @@ public sealed class Fencing(
                 .Select(full => $"The ledger {full.Shard.Ledger} has reached the limit of {KnownFollower.MostOfLedger} known read "
                     + "replicas. A new one is recorded only after another was silent for a month, and cannot fence this service until "
                     + "then."),
+            .. FindStoppedOldest().Select(shard =>
+                $"The ledger '{shard.Key.Ledger}' has the list of read replicas, and has stopped. Until its repair, a promoted replica may "
+                + "not fence this service. If one was promoted, stop this service."),
         ]);
     }
 
@@ -203,11 +206,18 @@ public sealed class Fencing(
             .Where(chain => chain is { Shard.Number: 0, Signers.Members: null } && chain.Shard != ShardKey.Directory),
     ];
 
+    private LedgerInfo? FindOldestLedger() => Held.Select(chain => chain.Read(state => LedgerCensus.OpenByAge(state).FirstOrDefault()))
+        .FirstOrDefault(ledger => ledger is not null);
+
+    // The oldest ledger's first shard, if it has stopped in this process and no other ledger has its notes.
+    private IEnumerable<Shard> FindStoppedOldest() => LedgersMaySleep && FindOldestLedger() is { } oldest
+        ? led().Where(shard => shard.Key == new ShardKey(oldest.Name, 0) && shard.Unavailable?.Reason == UnavailableReason.Stopped)
+        : [];
+
     // The settings of the oldest ledger, unless this process holds it, or others that stand for it.
     private async Task<IReadOnlyList<Setting>> ReadOldestAsync(ChainSummary[] held, CancellationToken cancellationToken)
     {
-        var oldest = Held.Select(chain => chain.Read(state => LedgerCensus.OpenByAge(state).FirstOrDefault()))
-            .FirstOrDefault(ledger => ledger is not null);
+        var oldest = FindOldestLedger();
         try
         {
             return oldest is not null && !Array.Exists(held, ledger => ledger.Shard.Ledger == oldest.Name)

@@ -189,7 +189,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
                     recovered.Add(new(shard.Key, await shard.Recovered));
                 }
             }
-            catch (UnavailableException e) when (e.InnerException is CorruptRecordException { IsOfOneShard: true })
+            catch (UnavailableException e) when (e.InnerException is CorruptRecordException damage && MayStartWithout(shard, damage))
             {
                 // The log, the status and the shard's responses name the damage.
             }
@@ -344,6 +344,15 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     // noticed it.
     private static bool ConcernsAll(UnavailableException? why) =>
         why is { Reason: UnavailableReason.NoQuorum or UnavailableReason.Fenced or UnavailableReason.Standby };
+
+    // An index that is ahead of the votes fails the start: the whole store may have been set back, with its revocations of API keys.
+    // One that cannot be read says nothing about the votes.
+    private bool MayStartWithout(Shard shard, CorruptRecordException damage)
+    {
+        var hasDamagedIndex = shard.Damage.Any(found => found.Block is null);
+        var isNeededForFencing = _options.SleepAfter is not null && shard.Key.Ledger == Census.OldestOpen?.Name;
+        return damage.IsOfOneShard || (hasDamagedIndex && !isNeededForFencing && Census.Count > 1);
+    }
 
     // A shard to which nothing is written does not notice by itself that another process has taken over.
     private async Task<UnavailableException?> ConfirmLeadershipAsync()

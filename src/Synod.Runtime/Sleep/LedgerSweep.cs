@@ -33,6 +33,9 @@ internal sealed class LedgerSweep(
     // Once only failed ledgers are left, their retries take turns with the weekly check.
     private bool _hasRetried;
 
+    // The last name that was visited beyond the position of a full note.
+    private (SweepNote Note, string After)? _ahead;
+
     /// <summary>Why some ledgers are not swept; null if none has failed.</summary>
     public string? Trouble { get; private set; }
 
@@ -70,6 +73,7 @@ internal sealed class LedgerSweep(
             }
 
             await WriteAsync(note, set, stop);
+            _ahead = null;
         }
 
         // A ledger that fails must not hold up the others. So it is tried again at the end, unless too many fail.
@@ -86,6 +90,11 @@ internal sealed class LedgerSweep(
         var left = await VisitAsync(note.Left, note.Key, stop);
         await AdvanceAsync(note, note with { Left = left, HasPassedAll = !isFull, IsDone = !isFull && left.Length == 0 }, set, stop);
         _hasRetried = true;
+        if (left.Length >= LedgersPerSecond)
+        {
+            return await VisitAheadAsync(note, stop);
+        }
+
         return left.Length > 0 ? RetryPause : TimeSpan.Zero;
     }
 
@@ -155,6 +164,22 @@ internal sealed class LedgerSweep(
 
         await AdvanceAsync(note, note with { CheckedAfter = page[^1].Name.Value }, set, stop);
         return TimeSpan.FromSeconds((double)page.Count / LedgersPerSecond);
+    }
+
+    /// <summary>Wakes a page of the ledgers beyond a note that has no room for more failures, so that their timed work runs.</summary>
+    /// <remarks>The note keeps its position, since it vouches for each earlier ledger that it does not list.</remarks>
+    private async Task<TimeSpan> VisitAheadAsync(SweepNote note, CancellationToken stop)
+    {
+        var after = _ahead is { } ahead && ahead.Note.IsAt(note) ? ahead.After : note.After;
+        string[] page = [.. (await ListAsync(NameOf(after), LedgersPerSecond, stop)).Select(ledger => ledger.Name.Value)];
+        if (page.Length == 0)
+        {
+            return RetryPause;
+        }
+
+        var failed = await VisitAsync(page, note.Key, stop);
+        _ahead = (note, page[^1]);
+        return failed.Length < page.Length ? TimeSpan.FromSeconds(1) : RetryPause;
     }
 
     private async Task<IReadOnlyList<LedgerInfo>> ListAsync(LedgerName? after, int limit, CancellationToken stop)

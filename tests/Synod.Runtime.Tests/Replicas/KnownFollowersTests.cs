@@ -149,6 +149,30 @@ public class KnownFollowersTests
     }
 
     [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 1)]
+    public async Task Fencing_warns_while_the_only_ledger_with_the_notes_is_damaged(bool sleeps, int warnings)
+    {
+        await using var machine = new Machine { Clock = Simulated.Time };
+        await (await machine.StartWithBankAsync()).DrainAsync();
+        machine.Stores[0].FlipBit(BankShard, new(2), -1);
+        var server = await machine.StartAsync();
+        var fencing = new Fencing(
+            "test", new SilentFollowers(), () => server.Shards, () => [], _ => Task.FromResult<LedgerService>(server), NullLogger.Instance)
+        {
+            LedgersMaySleep = sleeps,
+        };
+
+        await fencing.AskAsync(default);
+        Assert.Equal(warnings, fencing.Troubles.Count(trouble => trouble.Text.Contains("'bank' has the list", StringComparison.Ordinal)));
+
+        machine.Stores[0].FlipBit(BankShard, new(2), -1);
+        await Simulated.AdvanceAsync(TimeSpan.FromMinutes(1));
+        await fencing.AskAsync(default);
+        Assert.Empty(fencing.Troubles);
+    }
+
+    [Theory]
     [InlineData("a b")]
     [InlineData("b a")]
     [InlineData("c b a")]

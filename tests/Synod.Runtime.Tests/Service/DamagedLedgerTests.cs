@@ -129,6 +129,64 @@ public sealed class DamagedLedgerTests
     }
 
     [Fact]
+    public async Task The_sweep_wakes_the_ledgers_behind_more_damaged_ones_than_its_note_holds()
+    {
+        await using var machine = NewMachine(sleeps: true);
+        var server = await FillAsync(machine);
+        ShardKey[] damaged = [.. Enumerable.Range(0, 200).Select(number => new ShardKey(LedgerName.Parse($"a{number}"), 0))];
+        await Task.WhenAll(damaged.Select(shard => server.CreateLedgerAsync(shard.Ledger, 1, default).AsTask()));
+        await machine.CrashAsync();
+        var votes = machine.Stores[0];
+        votes.Alarms.Lose();
+        Array.ForEach(damaged, shard => votes.FlipBit(shard, new Slot(1), -1));
+
+        // Every retry throws, which is slow.
+        machine.Options = machine.Options with { BackoffMin = Minute, BackoffMax = Minute };
+        await machine.StartAsync();
+        await Simulated.AdvanceAsync(Minute / 2);
+
+        Assert.NotNull(await votes.Alarms.FindHeadAsync(Zoo, default));
+        Assert.False((await BackupScope.ReadAsync(StoreAcceptors.Fixed(machine.Stores), null, Simulated.Time, default)).UsesHeads);
+    }
+
+    [Fact]
+    public async Task A_server_starts_without_a_ledger_whose_index_is_damaged()
+    {
+        await using var machine = NewMachine(sleeps: false);
+        await (await FillAsync(machine)).DrainAsync();
+        machine.Index.Damaged = BankShard;
+
+        var server = await machine.StartAsync();
+
+        Assert.Equal(UnavailableReason.Stopped, (await Assert.ThrowsAsync<UnavailableException>(() => server.BalanceAsync("a"))).Reason);
+        Assert.StartsWith("The index of bank/0 is damaged", Assert.Single(server.Warnings), StringComparison.Ordinal);
+        Assert.Null(await server.CheckAsync(default));
+        Assert.IsType<CommandResult.Done>(Assert.Single(await server.SubmitAsync(Zoo, [Pay("other", "world", "a", 1)], default)));
+    }
+
+    [Fact]
+    public async Task A_damaged_index_fails_the_start_if_fencing_needs_its_ledger()
+    {
+        await using var machine = NewMachine(sleeps: true);
+        await (await FillAsync(machine)).DrainAsync();
+        machine.Index.Damaged = new ShardKey(LedgerName.Parse("oldest"), 0);
+
+        Assert.Contains("checksum", (await Assert.ThrowsAsync<UnavailableException>(machine.StartAsync)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Lost_votes_fail_the_start_because_the_whole_store_may_have_been_set_back()
+    {
+        await using var machine = NewMachine(sleeps: false);
+        await (await FillAsync(machine)).DrainAsync();
+        machine.Stores[0].Forget(BankShard, new Slot(3));
+
+        var refusal = await Assert.ThrowsAsync<UnavailableException>(machine.StartAsync);
+
+        Assert.Contains("Votes were lost", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Its_deletion_names_it_and_holds_up_no_other()
     {
         await using var machine = NewMachine(sleeps: true);
@@ -189,6 +247,34 @@ public sealed class DamagedLedgerTests
         }
 
         var repair = await MendAsync(machine, CopyOf(machine));
+
+        Assert.StartsWith("bank/0, block 4: Its record is damaged", Assert.Single(repair.Faults), StringComparison.Ordinal);
+        Assert.Equal(0, repair.Report.Mended);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task A_block_in_the_copy_or_in_a_minority_outweighs_a_lost_alarm(int acceptors)
+    {
+        await using var machine = NewMachine(sleeps: true, acceptors);
+        var server = await FillAsync(machine);
+        var asleep = await HeadEvidence.FindAsync(StoreAcceptors.Fixed(machine.Stores), Bank, Simulated.Time, default);
+        Assert.True(asleep is { Height: 3, IsCurrent: true });
+        await server.SubmitOneAsync(Pay("second", "world", "a", 1));
+        await server.WhenIdleAsync();
+        await machine.CrashAsync();
+        var copy = acceptors == 1 ? machine.Stores[0].Peek(BankShard, 4)!.Vote!.Value : default(ReadOnlyMemory<byte>?);
+        foreach (var votes in machine.Stores.Take(2))
+        {
+            votes.FlipBit(BankShard, new Slot(4), -1);
+        }
+
+        var repair = new RepairFromCopy(machine.Stores, index: null, (_, _) => Task.FromResult(copy), new SeededEntropy(9), default)
+        {
+            FindHeadAsync = _ => Task.FromResult<StoredHead?>(asleep),
+        };
+        await repair.RunAsync();
 
         Assert.StartsWith("bank/0, block 4: Its record is damaged", Assert.Single(repair.Faults), StringComparison.Ordinal);
         Assert.Equal(0, repair.Report.Mended);

@@ -35,8 +35,12 @@ internal sealed class FaultyShardIndex : IShardIndex, ILateCheckpoints, IDropNot
     /// <summary>True for the index of an older program, which has nothing to find transactions by.</summary>
     public bool IsOlder { get; set; }
 
-    public async ValueTask<ulong> HeightAsync(ShardKey shard, CancellationToken cancellationToken) =>
-        Math.Min(WholeUpTo, await _rows.HeightAsync(shard, cancellationToken));
+    /// <summary>A shard whose part of the index cannot be opened; null for none.</summary>
+    public ShardKey? Damaged { get; set; }
+
+    public async ValueTask<ulong> HeightAsync(ShardKey shard, CancellationToken cancellationToken) => shard == Damaged
+        ? throw new CorruptRecordException("A page does not match its checksum.")
+        : Math.Min(WholeUpTo, await _rows.HeightAsync(shard, cancellationToken));
 
     public async ValueTask AppendAsync(ShardKey shard, IndexedBlock block, CancellationToken cancellationToken)
     {
