@@ -37,7 +37,8 @@ internal sealed class EventMerge
         while (_read.Length > 1 && !await TryFillAsync(start, cancellationToken));
 
         var merged = SortedPage<LedgerEvent, ChainPlace>.Merge(
-            [.. _read.Select(page => new SortedPage<LedgerEvent, ChainPlace>(page.Events, page.Last))], PlaceOf, OldestFirst, _limit);
+            [.. _read.Select(page => new SortedPage<LedgerEvent, ChainPlace>(page.Events, page.Last))], PlaceOf, OldestFirst, _limit,
+            PageSize.Of);
 
         // Events after the page's end are read again for the next page.
         var next = _read.Select(page =>
@@ -68,6 +69,12 @@ internal sealed class EventMerge
     /// <summary>Divides entries among the shards whose answers end before a full page would, the earliest first.</summary>
     private List<(int Shard, int Allowance)> PlanRound(int budget)
     {
+        if (_read.SelectMany(page => page.Events).Sum(PageSize.Of) >= 2 * PageSize.Max)
+        {
+            // Twice a page, since some of these events are after the page's end.
+            return [];
+        }
+
         var last = _read.SelectMany(page => page.Events).OrderBy(PlaceOf, OldestFirst).ElementAtOrDefault(_limit - 1);
         var limiting = Shards
             .Where(shard => _read[shard].Last is { } end && (last is null || OldestFirst.Compare(end, PlaceOf(last)) < 0))

@@ -58,10 +58,11 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
             return page with { Heights = new([seen.Height]) };
         }
 
+        var limit = Math.Min(Limit, shard.PageRoom / PageSize.OfRow);
         var (found, searched, lookedAt, last) = (new List<ListedAccount>(), 0, 0, 0);
         foreach (var place in accounts.Places(prefix, After))
         {
-            if (found.Count == Limit || lookedAt == ShardReads.MaxLookedAt || searched == AccountSearch.MaxSearched)
+            if (found.Count == limit || lookedAt == ShardReads.MaxLookedAt || searched == AccountSearch.MaxSearched)
             {
                 return PageOf(searched == 0 ? After : accounts.IdAt(last));
             }

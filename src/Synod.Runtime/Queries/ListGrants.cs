@@ -30,7 +30,7 @@ public sealed record ListGrants(GrantFilter Filter, GrantPlace? After, int Limit
         var pages = await ledger.AskEachAsync(this, cancellationToken);
         var merged = SortedPage<ListedGrant, GrantPlace>.Merge(
             [.. pages.Select(page => new SortedPage<ListedGrant, GrantPlace>(page.Grants, page.Next))], GrantPlace.Of, GrantPlace.Order,
-            Limit);
+            Limit, _ => PageSize.OfRow);
         return new GrantList(merged.Items, merged.Next);
     }
 
@@ -42,6 +42,7 @@ public sealed record ListGrants(GrantFilter Filter, GrantPlace? After, int Limit
         var start = new GrantPlace(JustBefore(Filter.ExpiresFrom ?? default));
         var last = After is { } after && after.ExpiresAt > start.ExpiresAt ? after : start;
         var found = new List<ListedGrant>();
+        var limit = Math.Min(Limit, shard.PageRoom / PageSize.OfRow);
         for (var read = 0; read < MaxHolders; read++)
         {
             if (shard.Read(state => NextHolder(state, last, first)) is not var (expiry, holder) || expiry >= Filter.ExpiresBefore)
@@ -58,9 +59,9 @@ public sealed record ListGrants(GrantFilter Filter, GrantPlace? After, int Limit
 
             found.AddRange(shard.Read(state => GrantsOf(state, holder, expiry))
                 .Where(grant => GrantPlace.Order.Compare(GrantPlace.Of(grant), last) > 0).OrderBy(GrantPlace.Of, GrantPlace.Order));
-            if (found.Count > Limit)
+            if (found.Count > limit)
             {
-                return new GrantList(found.GetRange(0, Limit), GrantPlace.Of(found[Limit - 1]));
+                return new GrantList(found.GetRange(0, limit), GrantPlace.Of(found[limit - 1]));
             }
 
             last = new GrantPlace(expiry, holder);

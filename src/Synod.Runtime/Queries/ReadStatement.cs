@@ -76,8 +76,14 @@ internal sealed record FindReferences(IReadOnlyList<TransactionId> Ids) : ShardQ
     internal override async ValueTask<IReadOnlyList<Reference>> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
-        var creations = await shard.CreationsOfAsync(Ids, cancellationToken);
-        var references = await new OriginalReferences(shard).ForLinesAsync(creations.Values, cancellationToken);
-        return [.. Ids.Select(id => references.GetValueOrDefault(id))];
+        var references = new List<Reference>(Ids.Count);
+        foreach (var some in Ids.Chunk(ChosenBlocks.ReadAhead))
+        {
+            var creations = await shard.CreationsOfAsync(some, cancellationToken);
+            var found = await new OriginalReferences(shard).ForLinesAsync(creations.Values, cancellationToken);
+            references.AddRange(some.Select(id => found.GetValueOrDefault(id)));
+        }
+
+        return references.ToArray();
     }
 }

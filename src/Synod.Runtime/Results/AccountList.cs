@@ -35,7 +35,7 @@ public sealed record AccountList(IReadOnlyList<ListedAccount> Accounts, AccountI
     internal static AccountList Merge(IReadOnlyList<AccountList> pages, int limit)
     {
         var sorted = pages.Select(page => new SortedPage<ListedAccount, AccountId>(page.Accounts, page.Next)).ToArray();
-        var merged = SortedPage<ListedAccount, AccountId>.Merge(sorted, account => account.Account.Id, ById, limit);
+        var merged = SortedPage<ListedAccount, AccountId>.Merge(sorted, account => account.Account.Id, ById, limit, PageSize.Of);
         return new AccountList(merged.Items, merged.Next) { Heights = ListedBlocks.Of([.. pages.Select(page => page.Heights)]) };
     }
 }

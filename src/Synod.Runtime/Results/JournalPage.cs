@@ -13,7 +13,7 @@ public sealed record JournalPage(IReadOnlyList<JournalEntry> Entries, ChainPlace
     internal static JournalPage Merge(IReadOnlyList<JournalPage> pages, int limit)
     {
         var sorted = pages.Select(page => new SortedPage<JournalEntry, ChainPlace>(page.Entries, page.Next)).ToArray();
-        var merged = SortedPage<JournalEntry, ChainPlace>.Merge(sorted, entry => entry.Place, OldestFirst, limit);
+        var merged = SortedPage<JournalEntry, ChainPlace>.Merge(sorted, entry => entry.Place, OldestFirst, limit, PageSize.Of);
         return new JournalPage(merged.Items, merged.Next, pages.SelectMany(page => page.Heights).ToArray());
     }
 }

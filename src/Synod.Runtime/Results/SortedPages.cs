@@ -13,15 +13,22 @@ internal sealed record SortedPage<T, TPlace>(IReadOnlyList<T> Items, TPlace? Nex
     /// <param name="order">The order of places.</param>
     /// <param name="limit">The maximum number of results.</param>
     public static SortedPage<T, TPlace> Merge(
-        IReadOnlyCollection<SortedPage<T, TPlace>> pages, Func<T, TPlace> placeOf, IComparer<TPlace> order, int limit)
+        IReadOnlyCollection<SortedPage<T, TPlace>> pages, Func<T, TPlace> placeOf, IComparer<TPlace> order, int limit,
+        Func<T, long> sizeOf)
     {
         var ends = pages.Where(page => page.Next is not null).Select(page => page.Next!.Value).Order(order).Take(1).ToArray();
         var items = pages.SelectMany(page => page.Items)
             .Where(item => ends.Length == 0 || order.Compare(placeOf(item), ends[0]) <= 0)
             .OrderBy(placeOf, order)
             .ToArray();
-        return items.Length > limit
-            ? new SortedPage<T, TPlace>(items[..limit], placeOf(items[limit - 1]))
+        var count = 0;
+        for (var size = 0L; count < Math.Min(items.Length, limit) && size < PageSize.Max; count++)
+        {
+            size += sizeOf(items[count]);
+        }
+
+        return items.Length > count
+            ? new SortedPage<T, TPlace>(items[..count], placeOf(items[count - 1]))
             : new SortedPage<T, TPlace>(items, ends.Length == 0 ? null : ends[0]);
     }
 }

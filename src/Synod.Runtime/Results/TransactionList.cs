@@ -158,7 +158,8 @@ public sealed record TransactionList(IReadOnlyList<TransactionView> Transactions
     {
         var sorted = pages.Select(page => new SortedPage<TransactionView, ChainPlace>(page.Transactions, page.Next)).ToArray();
         var merged = SortedPage<TransactionView, ChainPlace>.Merge(
-            sorted, view => isByDate ? ChainPlace.DatedOf(view) : ChainPlace.Of(view.CreatedIn), Comparer<ChainPlace>.Default, limit);
+            sorted, view => isByDate ? ChainPlace.DatedOf(view) : ChainPlace.Of(view.CreatedIn), Comparer<ChainPlace>.Default, limit,
+            PageSize.Of);
         return new TransactionList(merged.Items, merged.Next) { Heights = ListedBlocks.Of([.. pages.Select(page => page.Heights)]) };
     }
 }

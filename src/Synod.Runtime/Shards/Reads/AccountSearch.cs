@@ -16,6 +16,9 @@ internal sealed class AccountSearch(ShardReads shard, AccountsById accounts, Acc
     private readonly TrigramFilter _text = TrigramFilter.Of([filter.Text]);
     private readonly TrigramFilter _pairs = TrigramFilter.Of(filter.Metadata);
 
+    // The part of the page's size that the matches so far have left.
+    private long _room = shard.PageRoom;
+
     /// <summary>The matches after an id, among the next <see cref="ShardReads.MaxLookedAt"/> candidates at most.</summary>
     public async ValueTask<AccountList> ReadAsync(AccountId? after, int limit, CancellationToken cancellationToken)
     {
@@ -29,7 +32,7 @@ internal sealed class AccountSearch(ShardReads shard, AccountsById accounts, Acc
         AccountId? next = null;
         foreach (var place in accounts.Places(filter.Prefix, after))
         {
-            if (found.Count >= limit || candidates == ShardReads.MaxLookedAt || searched == MaxSearched)
+            if (found.Count >= limit || _room <= 0 || candidates == ShardReads.MaxLookedAt || searched == MaxSearched)
             {
                 next = searched == 0 ? after : accounts.IdAt(last);
                 break;
@@ -60,7 +63,12 @@ internal sealed class AccountSearch(ShardReads shard, AccountsById accounts, Acc
         }
 
         found.AddRange(await MatchesAsync(unread, cancellationToken));
-        return found.Count > limit ? new AccountList(found[..limit], found[limit - 1].Account.Id) : new AccountList(found, next);
+        if (found.Count > limit)
+        {
+            return new AccountList(found[..limit], found[limit - 1].Account.Id);
+        }
+
+        return new AccountList(found, _room <= 0 ? found[^1].Account.Id : next);
     }
 
     // Null if the account can be ruled out without a read.
@@ -87,7 +95,7 @@ internal sealed class AccountSearch(ShardReads shard, AccountsById accounts, Acc
     // Reads in the order of the chain, so that each block is read once, and answers in the order of the candidates.
     private async ValueTask<IEnumerable<ListedAccount>> MatchesAsync(List<Candidate> candidates, CancellationToken cancellationToken)
     {
-        var matches = new ListedAccount?[candidates.Count];
+        var matches = new SortedList<int, ListedAccount>();
         var order = Enumerable.Range(0, candidates.Count).OrderBy(i => candidates[i].Position);
         await foreach (var i in shard.Blocks.ReadAheadAsync(order, i => candidates[i].Position, cancellationToken))
         {
@@ -98,10 +106,22 @@ internal sealed class AccountSearch(ShardReads shard, AccountsById accounts, Acc
             if (filter.Metadata.Pairs.All(pairs.Contains) && (isTextInId || pairs.Any(HasText)))
             {
                 matches[i] = shard.AccountsOf([accounts.IdAt(place)])[0] with { Metadata = metadata };
+                _room -= PageSize.Of(matches[i]);
+                DropBeyondPage(matches);
             }
         }
 
-        return matches.OfType<ListedAccount>();
+        return matches.Values;
+    }
+
+    // Drops the last match for as long as the page is full without it.
+    private void DropBeyondPage(SortedList<int, ListedAccount> matches)
+    {
+        while (_room + PageSize.Of(matches.Values[^1]) <= 0)
+        {
+            _room += PageSize.Of(matches.Values[^1]);
+            matches.RemoveAt(matches.Count - 1);
+        }
     }
 
     // In the same upper case as the filters, so that a search finds the same with and without them.

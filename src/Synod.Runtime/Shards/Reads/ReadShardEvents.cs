@@ -33,16 +33,20 @@ internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit
         var events = new List<LedgerEvent>();
         var originals = new OriginalReferences(shard);
         var budget = shard.BeginPage();
-        while (next < end && events.Count < Limit && !budget.IsSpent)
+        long room = shard.PageRoom;
+        while (next < end && events.Count < Limit && !budget.IsSpent && room > 0)
         {
             var candidates = new List<EntryInBlock>();
-            for (; next < end && candidates.Count < Limit - events.Count && !budget.IsSpent; next++)
+            for (var held = 0L; next < end && candidates.Count < Limit - events.Count && !budget.IsSpent && held < room; next++)
             {
                 var found = new EntryInBlock(next, await shard.Blocks.OfEntryAsync(next, cancellationToken));
                 budget.Count(found.Block);
                 if (Filter.Takes(LedgerEvent.KindOf(found.Entry)))
                 {
                     candidates.Add(found);
+
+                    // The size of an earlier transaction is not known yet, so a round reads only one prefetch of them.
+                    held += Footprint.Of(found.Entry) + (found.Transaction is null ? 0 : (room / ChosenBlocks.ReadAhead) + 1);
                 }
 
                 last = ChainPlace.Of(found.Block.Place(shard.Key.Number, next));
@@ -58,6 +62,14 @@ internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit
                 if (balances is null || Filter.Fits(happened.Kind, balances))
                 {
                     events.Add(await DescribeAsync(happened with { Balances = balances }, shard, originals, cancellationToken));
+                    room -= PageSize.Of(events[^1]);
+                }
+
+                if (room <= 0)
+                {
+                    next = happened.Place.Index + 1;
+                    last = ChainPlace.Of(happened.Place);
+                    break;
                 }
             }
         }

@@ -67,7 +67,8 @@ internal sealed partial class ShardReads
         var hasRecorded = await recordedOnes.MoveNextAsync();
         var entries = new List<StatementEntry>(limit);
         var next = 0;
-        while (entries.Count < limit && (hasRecorded || next < dated.Count))
+        var size = 0L;
+        while (entries.Count < limit && size < PageSize.Max && (hasRecorded || next < dated.Count))
         {
             StatementEntry line;
             if (hasRecorded && (next == dated.Count || dated[next].At.IsBefore(PlaceOf(recordedOnes.Current))))
@@ -88,12 +89,14 @@ internal sealed partial class ShardReads
             var earlier = Less(totals, line);
             entries.Add(line with { Before = earlier, After = totals });
             totals = earlier;
+            size += PageSize.Of(line);
         }
 
         var firstTooEarly = entries.FindIndex(line => line.Entry.EffectiveAt < dates.From);
         var inRange = firstTooEarly < 0 ? entries : entries[..firstTooEarly];
-        var hasMore = firstTooEarly < 0 && (hasRecorded || next < dated.Count);
-        var page = head.Page(await DescribeAsync(head.Account.Id, inRange, cancellationToken), hasMore ? entries[^1].Place.Index : null);
+        var described = await DescribeAsync(head.Account.Id, inRange, cancellationToken);
+        var hasMore = described.Count < inRange.Count || (firstTooEarly < 0 && (hasRecorded || next < dated.Count));
+        var page = head.Page(described, hasMore ? described[^1].Place.Index : null);
         return dates == default ? page : page with { Period = await PeriodAsync(head, dates, cancellationToken) };
     }
 
@@ -154,7 +157,7 @@ internal sealed partial class ShardReads
 
             var lines = await _chain.Index.StatementAsync(Key, account, before, atOnce + 1, cancellationToken);
             hasMore = lines.Count > atOnce;
-            await foreach (var line in LinesAsync(lines, Math.Min(atOnce, lines.Count), cancellationToken))
+            await foreach (var line in LinesAsync(lines, Enumerable.Range(0, Math.Min(atOnce, lines.Count)), cancellationToken))
             {
                 before = line.Place.Index;
                 if (line.Entry.EffectiveAt != line.Entry.Timestamp)

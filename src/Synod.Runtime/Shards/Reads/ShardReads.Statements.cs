@@ -30,8 +30,8 @@ internal sealed partial class ShardReads
         // page's oldest entry, and shows whether there is more.
         var end = Math.Min(before, head.Size);
         var lines = await _chain.Index.StatementAsync(Key, head.Named, end, limit + 1, cancellationToken);
-        var entries = await EntriesOfAsync(head.Account.Id, lines, Math.Min(limit, lines.Count), cancellationToken);
-        return head.Page(entries, lines.Count > limit ? lines[limit - 1].Index : null);
+        var entries = await EntriesOfAsync(head.Account.Id, lines, Enumerable.Range(0, Math.Min(limit, lines.Count)), cancellationToken);
+        return head.Page(entries, lines.Count > entries.Count ? entries[^1].Place.Index : null);
     }
 
     /// <summary>The oldest entries from a position of the tree on, oldest first.</summary>
@@ -42,9 +42,9 @@ internal sealed partial class ShardReads
         // starting totals.
         var end = Math.Min(await _chain.Index.StatementEndAsync(Key, head.Named, from, limit + 1, cancellationToken), head.Size);
         var lines = await _chain.Index.StatementAsync(Key, head.Named, end, limit + 2, cancellationToken);
-        var entries = await EntriesOfAsync(head.Account.Id, lines, lines.Count(line => line.Index >= from), cancellationToken);
-        entries.Reverse();
-        return entries.Count > limit ? head.Page(entries[..limit], entries[limit].Place.Index) : head.Page(entries, null);
+        var count = lines.Count(line => line.Index >= from);
+        var entries = await EntriesOfAsync(head.Account.Id, lines, Enumerable.Range(0, count).Reverse().Take(limit), cancellationToken);
+        return head.Page(entries, count > entries.Count ? lines[count - 1 - entries.Count].Index : null);
     }
 
     /// <summary>An entry's effect on each of these accounts that has a statement line of it on this shard.</summary>
@@ -74,26 +74,32 @@ internal sealed partial class ShardReads
         return new(changes);
     }
 
-    /// <summary>The entries of an account's newest lines, newest first.</summary>
-    /// <param name="lines">The lines, and if there is one, the line before them.</param>
-    /// <param name="count">How many of the lines are wanted.</param>
+    /// <summary>The entries of an account's lines, until they fill a page.</summary>
+    /// <param name="lines">The lines, newest first, and if there is one, the line before them.</param>
+    /// <param name="wanted">The numbers of the wanted lines, in the order of the page.</param>
     /// <param name="cancellationToken">Stops the reading.</param>
     private async ValueTask<List<StatementEntry>> EntriesOfAsync(
-        AccountId account, IReadOnlyList<StatementLine> lines, int count, CancellationToken cancellationToken)
+        AccountId account, IReadOnlyList<StatementLine> lines, IEnumerable<int> wanted, CancellationToken cancellationToken)
     {
-        var entries = new List<StatementEntry>(count);
-        await foreach (var line in LinesAsync(lines, count, cancellationToken))
+        var entries = new List<StatementEntry>();
+        var size = 0L;
+        await foreach (var line in LinesAsync(lines, wanted, cancellationToken))
         {
             entries.Add(line);
+            size += PageSize.Of(line);
+            if (size >= PageSize.Max)
+            {
+                break;
+            }
         }
 
         return await DescribeAsync(account, entries, cancellationToken);
     }
 
     private async IAsyncEnumerable<StatementEntry> LinesAsync(
-        IReadOnlyList<StatementLine> lines, int count, [EnumeratorCancellation] CancellationToken cancellationToken)
+        IReadOnlyList<StatementLine> lines, IEnumerable<int> wanted, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await foreach (var i in _blocks.ReadAheadAsync(Enumerable.Range(0, count), i => lines[i].Index, cancellationToken))
+        await foreach (var i in _blocks.ReadAheadAsync(wanted, i => lines[i].Index, cancellationToken))
         {
             // The next line in the list is the older one, and has the totals before this entry.
             var (index, after) = lines[i];
@@ -103,7 +109,7 @@ internal sealed partial class ShardReads
         }
     }
 
-    /// <summary>Adds the details of their transactions to an account's lines.</summary>
+    /// <summary>Adds the details of their transactions to an account's lines. Lines after a full page are dropped.</summary>
     private async ValueTask<List<StatementEntry>> DescribeAsync(
         AccountId account, List<StatementEntry> entries, CancellationToken cancellationToken)
     {
@@ -117,18 +123,33 @@ internal sealed partial class ShardReads
             }
         }
 
-        // The end of a reservation does not repeat its details.
-        var creations = await CreationsOfAsync(
-            [.. entries.Select(entry => entry.Entry).OfType<ResolutionEntry>().Select(end => end.Id)], cancellationToken);
-        var references = await new OriginalReferences(this).ForLinesAsync(
-            [.. entries.Select(entry => entry.Entry).OfType<TransactionEntry>(), .. creations.Values], cancellationToken);
-        return entries.ConvertAll(entry => entry.Entry switch
+        var described = new List<StatementEntry>(entries.Count);
+        var size = 0L;
+        foreach (var some in entries.Chunk(ChosenBlocks.ReadAhead))
         {
-            TransactionEntry creation => Describe(entry, account, creation.Transfers, references[creation.Id]),
-            ResolutionEntry { Id: var id } => Describe(entry, account, creations[id].Transfers, references[id]),
-            HoldCommitted committed => Describe(entry, account, committed.Transfers, default),
-            _ => entry,
-        });
+            // The end of a reservation does not repeat its details.
+            var creations = await CreationsOfAsync(
+                [.. some.Select(line => line.Entry).OfType<ResolutionEntry>().Select(end => end.Id)], cancellationToken);
+            var references = await new OriginalReferences(this).ForLinesAsync(
+                [.. some.Select(line => line.Entry).OfType<TransactionEntry>(), .. creations.Values], cancellationToken);
+            foreach (var line in some)
+            {
+                described.Add(line.Entry switch
+                {
+                    TransactionEntry creation => Describe(line, account, creation.Transfers, references[creation.Id]),
+                    ResolutionEntry { Id: var id } => Describe(line, account, creations[id].Transfers, references[id]),
+                    HoldCommitted committed => Describe(line, account, committed.Transfers, default),
+                    _ => line,
+                });
+                size += PageSize.Of(described[^1]);
+                if (size >= PageSize.Max)
+                {
+                    return described;
+                }
+            }
+        }
+
+        return described;
     }
 
     private static StatementEntry Describe(StatementEntry entry, AccountId account, TransferList transfers, Reference reference) =>

@@ -40,6 +40,9 @@ internal sealed partial class ShardReads
     /// <summary>The chain's blocks.</summary>
     public ChosenBlocks Blocks => _blocks;
 
+    /// <summary>This shard's part of the <see cref="PageSize"/> of a list of all shards.</summary>
+    public int PageRoom => PageSize.OfShard(_chain.Read(s => s.Shards));
+
     /// <summary>Starts the time of a page.</summary>
     public PageBudget BeginPage() => new(_time);
 

@@ -37,12 +37,14 @@ internal sealed partial class TransactionLists(ShardReads shard)
         var originals = new OriginalReferences(shard);
         var found = new List<TransactionView>();
         var fitting = new List<TransactionEntry>();
+        var fittingSize = 0L;
         var lookedAt = 0;
         ChainPlace last = default;
         var budget = BudgetFor(filter);
+        long room = filter.Ids is null ? shard.PageRoom : PageSize.Max;
         await foreach (var (place, creation) in OrderedCandidatesAsync(filter, after, size, limit + 1, cancellationToken))
         {
-            var isSpent = lookedAt == mostLookedAt || budget is { IsSpent: true };
+            var isSpent = lookedAt == mostLookedAt || budget is { IsSpent: true } || room <= 0;
             if (isSpent || found.Count + fitting.Count == limit)
             {
                 await AddFittingAsync();
@@ -58,9 +60,10 @@ internal sealed partial class TransactionLists(ShardReads shard)
             if (creation is { } entry && await FitsAsync(filter, entry, originals, cancellationToken) is { } made)
             {
                 fitting.Add(made);
+                fittingSize += Footprint.Of(made);
             }
 
-            if (fitting.Count == ChosenBlocks.ReadAhead)
+            if (fitting.Count == ChosenBlocks.ReadAhead || fittingSize >= room)
             {
                 await AddFittingAsync();
             }
@@ -71,28 +74,40 @@ internal sealed partial class TransactionLists(ShardReads shard)
 
         TransactionList PageOf(ChainPlace? next) => new(found, next) { Heights = new([seen.Height]) };
 
-        // Looks up several transactions at once, while their blocks are still cached. Status and metadata are known only after that.
         async ValueTask AddFittingAsync()
         {
-            var places = fitting.Count == 0 ? null : await shard.PlacesOfAsync(fitting.ConvertAll(made => made.Id), cancellationToken);
-            await shard.Blocks.PrefetchAsync(places?.Values ?? [], cancellationToken);
-            await originals.PrefetchAsync(fitting, cancellationToken);
-            foreach (var id in fitting.Select(made => made.Id))
-            {
-                var then = await shard.AsItWasAsync(places![id], size, cancellationToken);
-                var view = await shard.ViewAsync(then, seen, size, cancellationToken);
-                view = view with { Assets = await shard.AssetsOfAsync(view.Creation, cancellationToken) };
-                if (filter.Fits(view))
-                {
-                    found.Add(view with { OriginalReference = await originals.OfAsync(view.Creation, cancellationToken) });
-                }
-            }
-
+            var views = await ViewsAsync(fitting, filter, (seen, size), originals, cancellationToken);
+            found.AddRange(views);
+            room -= views.Sum(PageSize.Of);
             fitting.Clear();
+            fittingSize = 0;
         }
     }
 
-    // Callers that name their transactions expect all of them on one page.
+    // Looks up several transactions at once, while their blocks are still cached. Status and metadata are known only after that.
+    private async ValueTask<List<TransactionView>> ViewsAsync(
+        List<TransactionEntry> fitting, TransactionFilter filter, (Seen Seen, ulong Size) listed, OriginalReferences originals,
+        CancellationToken cancellationToken)
+    {
+        var views = new List<TransactionView>();
+        var places = fitting.Count == 0 ? null : await shard.PlacesOfAsync(fitting.ConvertAll(made => made.Id), cancellationToken);
+        await shard.Blocks.PrefetchAsync(places?.Values ?? [], cancellationToken);
+        await originals.PrefetchAsync(fitting, cancellationToken);
+        foreach (var id in fitting.Select(made => made.Id))
+        {
+            var then = await shard.AsItWasAsync(places![id], listed.Size, cancellationToken);
+            var view = await shard.ViewAsync(then, listed.Seen, listed.Size, cancellationToken);
+            view = view with { Assets = await shard.AssetsOfAsync(view.Creation, cancellationToken) };
+            if (filter.Fits(view))
+            {
+                views.Add(view with { OriginalReference = await originals.OfAsync(view.Creation, cancellationToken) });
+            }
+        }
+
+        return views;
+    }
+
+    // Callers that name their transactions expect all of them on one page, however slow the store is.
     private PageBudget? BudgetFor(TransactionFilter filter) =>
         filter.Ids is null && filter.Reference == default && filter.OriginalReference == default ? shard.BeginPage() : null;
 
