@@ -56,7 +56,7 @@ internal sealed record SubmitOne(string Kind, LedgerName Name, Command Command) 
         }
 
         var results = await ledgers.SubmitAsync(Name, [Command], cancellationToken);
-        return await RefundAdvice.AddAsync(ledgers, Name, Command, results[0], cancellationToken);
+        return await new RefundAdvice(ledgers, Name).AddAsync(Command, results[0], cancellationToken);
     }
 
     public override void Check(InputErrors errors)

@@ -32,11 +32,12 @@ internal sealed record SubmitBatch(LedgerName Name, IReadOnlyList<Command> Items
     public async ValueTask<IReadOnlyList<CommandResult>> RunAsync(ILedgerService ledgers, CancellationToken cancellationToken)
     {
         var results = (await ledgers.SubmitBatchAsync(Name, Items, IsAtomic, IsPreview, cancellationToken)).ToArray();
+        var advice = new RefundAdvice(ledgers, Name);
         for (var i = 0; i < results.Length; i++)
         {
             if (results[i] is CommandResult.Refused { Why.Item: var faulty } && (faulty ?? i) == i)
             {
-                results[i] = await RefundAdvice.AddAsync(ledgers, Name, Items[i], results[i], cancellationToken);
+                results[i] = await advice.AddAsync(Items[i], results[i], cancellationToken);
             }
         }
 

@@ -19,6 +19,7 @@ public sealed partial class LedgerShards
     {
         var found = new SortedDictionary<int, (TransactionId Id, int Home, TransferList Transfers)>();
         var refunds = new Dictionary<int, Command>();
+        var originals = new Dictionary<TransactionId, TransactionView?>();
         for (var i = 0; i < commands.Count; i++)
         {
             if (routes[i].Answer is not null || TransactionRouter.NewId(commands[i]) is not { } id)
@@ -28,7 +29,7 @@ public sealed partial class LedgerShards
 
             IReadOnlyList<Transfer>? transfers = (commands[i] as SubmitTransaction)?.Transfers;
             if (commands[i] is ReverseTransaction reverse
-                && await RefundAsync(shards[routes[i].Shard], reverse, cancellationToken) is { } refund)
+                && await RefundAsync(shards[routes[i].Shard], reverse, originals, cancellationToken) is { } refund)
             {
                 // The decided amounts must equal the held ones, even if other refunds come in between.
                 refunds.Add(i, reverse with { Amounts = refund.Now, IsRest = reverse.Amounts is null });
@@ -53,11 +54,20 @@ public sealed partial class LedgerShards
     }
 
     // Null if nothing, or less than the requested amount, is left to undo. The home then reports the reason.
-    private static async ValueTask<Refund?> RefundAsync(IShard home, ReverseTransaction reverse, CancellationToken cancellationToken) =>
-        await home.FindTransactionAsync(reverse.Reverses, ReadConsistency.Local, cancellationToken) is { } known
-        && Reversal.PostedBy(known.Creation, known.Resolution) is { } posted
+    private static async ValueTask<Refund?> RefundAsync(
+        IShard home, ReverseTransaction reverse, Dictionary<TransactionId, TransactionView?> originals, CancellationToken cancellationToken)
+    {
+        // Each original is read once, since that read walks all of its refunds.
+        if (!originals.TryGetValue(reverse.Reverses, out var known))
+        {
+            known = await home.FindTransactionAsync(reverse.Reverses, ReadConsistency.Local, cancellationToken);
+            originals.Add(reverse.Reverses, known);
+        }
+
+        return known is not null && Reversal.PostedBy(known.Creation, known.Resolution) is { } posted
             ? Refund.After(posted, known.RefundedAmounts, reverse.Amounts)
             : null;
+    }
 
     private async Task<CommandResult> RunAsync(CrossShardTransaction transaction, Command command)
     {
