@@ -74,7 +74,10 @@ public static class SynodLedgerServices
         services.TryAddSingleton<ILedgerHost, LedgerHost>();
         services.AddSingleton(provider => provider.GetRequiredService<ILedgerHost>().Ledgers);
         services.AddSingleton<ISynodClient>(provider => new EmbeddedClient(
-            provider.GetRequiredService<ILedgerHost>(), OptionsOf(provider).Client, OptionsOf(provider).Gateway));
+            provider.GetRequiredService<ILedgerHost>(), OptionsOf(provider).Client, OptionsOf(provider).Gateway)
+        {
+            Memory = provider.GetRequiredService<MemoryBudget>(),
+        });
         return services.AddHostedService<LedgerOpening>();
     }
 

@@ -22,6 +22,8 @@ public static class GatewayServices
         services.AddSingleton(options);
         services.TryAddSingleton(TimeProvider.System);
         services.AddSingleton<BodyLimits>();
+        services.TryAddSingleton(provider =>
+            MemoryBudget.ForWrites(provider.GetRequiredService<GatewayOptions>().Memory, provider.GetRequiredService<TimeProvider>()));
         services.AddSingleton<AnswerTurns>();
         services.AddSingleton<RequestLimits>();
         services.AddSingleton<RequestRates>();

@@ -54,6 +54,9 @@ public sealed partial class StartingLedgers : ILedgerService
     /// <inheritdoc/>
     public Proofs.Timeline TimelineOf(LedgerName ledger) => Ledgers.TimelineOf(ledger);
 
+    /// <inheritdoc/>
+    public bool MaySpanShards(LedgerName ledger) => _opened?.MaySpanShards(ledger) ?? true;
+
     // A fresh exception for each caller: an exception object is not to be thrown twice at once.
     private UnavailableException Closed => new(_why.Reason, _why.Message, _why);
 

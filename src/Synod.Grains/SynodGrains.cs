@@ -31,6 +31,8 @@ public static class SynodGrains
         silo.AddGrainDirectory(ComputedDirectory.Name, (services, _) => services.GetRequiredService<ComputedDirectory>());
         silo.Services.AddSingleton<IGrainDirectoryResolver>(services => services.GetRequiredService<ComputedDirectory>());
         LocationCache.AddTo(silo.Services);
+        silo.Services.TryAddSingleton(MemoryBudget.ForWrites(MemoryBudget.Heap, ClusterPorts.SiloTime));
+        silo.Services.AddSingleton<LeaderMemory>();
         silo.Services.AddSingleton<SiloShards>();
         silo.Services.AddSingleton<SiloReadiness>();
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, SlotStorage>();

@@ -18,7 +18,8 @@ internal sealed class PrivateGateway : IDisposable
     private readonly GatewayPipeline _pipeline = new();
 
     public PrivateGateway(
-        ClusterLedgers ledgers, ClusterPorts ports, ILoggerFactory logs, IHostApplicationLifetime silo, GatewayOptions? options = null)
+        ClusterLedgers ledgers, ClusterPorts ports, MemoryBudget memory, ILoggerFactory logs, IHostApplicationLifetime silo,
+        GatewayOptions? options = null)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore();
@@ -28,7 +29,7 @@ internal sealed class PrivateGateway : IDisposable
         }
 
         // Not as a guest, which leaves access control to its host.
-        builder.Services.AddRouting().AddSingleton(logs).AddSingleton<ILedgerService>(ledgers)
+        builder.Services.AddRouting().AddSingleton(logs).AddSingleton(memory).AddSingleton<ILedgerService>(ledgers)
             .AddSynodGateway((options ?? new GatewayOptions()) with { IsGuest = false, HasConsole = false });
         _app = builder.Build();
         _pipeline.Attach(_app);

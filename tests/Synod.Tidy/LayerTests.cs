@@ -20,8 +20,8 @@ public class LayerTests
         ],
         ["Synod.Runtime"] =
         [
-            "Time", "Ports", "Results", "Acceptors", "Chain", "Failover", "Shards", "Nodes", "Backup", "Repair", "CrossShard", "Ledgers",
-            "Reconfiguration", "Queries", "Webhooks", "Sleep", "Service", "Access", "Replicas",
+            "Time", "Ports", "Results", "Acceptors", "Chain", "Failover", "Shards", "Nodes", "Backup", "Repair", "CrossShard", "Memory",
+            "Ledgers", "Reconfiguration", "Queries", "Webhooks", "Sleep", "Service", "Access", "Replicas",
         ],
         ["Synod.Hosting"] = ["Files", "Keys", "Process", "."],
         ["Synod.Index"] = ["Segments", "Lsm", "Statements", "Corrections", ".", "Blobs"],

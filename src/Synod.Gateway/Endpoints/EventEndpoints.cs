@@ -143,7 +143,7 @@ internal sealed class EventStream(
     // False if there is no memory left for a large page. The stream then ends, and its client comes back with the last id that it got.
     private async Task<bool> TrySendAsync(HttpContext httpContext, ArrayBufferWriter<byte> text)
     {
-        using var lease = new BodyLease(GatewayParts.BodiesOf(httpContext));
+        using var lease = GatewayParts.BodiesOf(httpContext).Lease(BodyLimits.LedgerOf(httpContext));
         if (text.WrittenCount > BodyLimits.SmallBody && !lease.TryGrowTo(text.Capacity))
         {
             GatewayTelemetry.CountProblem(ProblemType.Overloaded.Name);

@@ -43,7 +43,7 @@ internal sealed class FastPath(
         // As on the general path, a request over the rate limit is not parsed, and takes no place among those that work.
         var isCounted = body.IsCompleted && body.Buffer.IsSingleSegment && rates.TryCount(httpContext, caller);
         var transaction = isCounted ? Read(body.Buffer.FirstSpan, httpContext) : null;
-        if (transaction is not null && limits.Working.AttemptAcquire() is { IsAcquired: true } permit)
+        if (transaction is not null && IsUncounted(ledger, transaction) && limits.Working.AttemptAcquire() is { IsAcquired: true } permit)
         {
             request.BodyReader.AdvanceTo(body.Buffer.End);
             return SubmitAsync(httpContext, new SubmitMany(TransactionEndpoints.Kind, ledger, transaction), caller, author, permit);
@@ -85,6 +85,11 @@ internal sealed class FastPath(
         StrictJson.Read(body, errors, reader.Read);
         return errors.Any || dates.NeedsCalendar ? null : reader.End();
     }
+
+    // The first estimate spares nearly all payments the lookup of their ledger.
+    private bool IsUncounted(LedgerName ledger, IReadOnlyList<Command> transaction) =>
+        MemoryCosts.Of(transaction, maySpanShards: true) <= MemoryBudget.Uncounted
+        || MemoryCosts.Of(transaction, ledgers.MaySpanShards(ledger)) <= MemoryBudget.Uncounted;
 
     // Excludes requests with an Expect header: reading the body sends "100 Continue", which a refused request must not get.
     private bool IsSmallSubmission(HttpRequest request, out LedgerName ledger)

@@ -5,6 +5,9 @@ namespace Synod.Gateway;
 /// <summary>The context of one HTTP request: its inputs, their errors, and the mediator that takes it to the ledger.</summary>
 internal sealed class GatewayCall : LedgerCall
 {
+    // A body of up to this many bytes is parsed without a permit.
+    private const int ShortBody = 2 << 10;
+
     private readonly GatewayParts _parts;
 
     public GatewayCall(HttpContext httpContext)
@@ -42,6 +45,8 @@ internal sealed class GatewayCall : LedgerCall
     /// <summary>True once the host has begun to stop.</summary>
     public bool IsStopping => _parts.Stopping.IsCancellationRequested;
 
+    private RequestMemory Memory => field ??= new RequestMemory(Http, _parts);
+
     /// <summary>Creates the call for the current request. Minimal APIs use this to bind a handler's parameter.</summary>
     public static ValueTask<GatewayCall?> BindAsync(HttpContext context) => ValueTask.FromResult<GatewayCall?>(new GatewayCall(context));
 
@@ -58,8 +63,8 @@ internal sealed class GatewayCall : LedgerCall
             throw Shard.OnlyFollows;
         }
 
-        _parts.Limits.Charge(Http, Caller, (request as LedgerCommand)?.Charged ?? 0);
-        return _parts.Mediator.Send(request, Http.RequestAborted);
+        var bytes = (request as LedgerCommand)?.MemoryIn(_parts.Ledgers) ?? 0;
+        return bytes > MemoryBudget.Uncounted ? ReserveAndSendAsync(request, bytes) : ChargeAndSendAsync(request);
     }
 
     /// <summary>Asks for something that may be large, in the request's <see cref="Turn"/>.</summary>
@@ -118,17 +123,22 @@ internal sealed class GatewayCall : LedgerCall
     {
         Errors.ThrowIfAny();
         using var body = await ReadBodyAsync(reader.BodyTypes);
-        var submission = Submission<T>.Read(body, _parts.Options, reader);
-        return await LearnCalendarAsync() ? Submission<T>.Read(body, _parts.Options, reader) : submission;
+        var submission = await ParseAsync(body, Read);
+        Memory.Count(submission.Malformed);
+        return await LearnCalendarAsync() ? await ParseAsync(body, Read) : submission;
+
+        Submission<T> Read() => Submission<T>.Read(body, _parts.Options, reader);
     }
 
     /// <summary>Reads a body that is one object or empty. Its faults are added to the errors.</summary>
     public async Task<T> ReadObjectAsync<T>(JsonValueReader<T> read)
     {
         using var body = await ReadBodyAsync(BodyTypes.Json);
-        var result = StrictJson.Read(body.Format == BodyFormat.None ? "{}"u8 : body.Bytes.Span, Errors, read);
+        var result = await ParseAsync(body, Read);
         Errors.ThrowIfAny();
-        return await LearnCalendarAsync() ? StrictJson.Read(body.Bytes.Span, Errors, read)! : result!;
+        return await LearnCalendarAsync() ? await ParseAsync(body, Read) : result;
+
+        T Read() => StrictJson.Read(body.Format == BodyFormat.None ? "{}"u8 : body.Bytes.Span, Errors, read)!;
     }
 
     /// <summary>
@@ -146,10 +156,43 @@ internal sealed class GatewayCall : LedgerCall
         return true;
     }
 
+    private async ValueTask<T> ParseAsync<T>(RequestBody body, Func<T> parse)
+    {
+        if (body.Raw.Length <= ShortBody)
+        {
+            return parse();
+        }
+
+        var permits = _parts.Limits.Parsing.Of(BodyLimits.LedgerOf(Http));
+        await permits.WaitAsync(Http.RequestAborted);
+        try
+        {
+            ThrowIfRevoked();
+            return parse();
+        }
+        finally
+        {
+            permits.Release();
+        }
+    }
+
+    private async Task<T> ReserveAndSendAsync<T>(IRunnable<T> request, long bytes)
+    {
+        await Memory.ReserveAsync(bytes);
+        ThrowIfRevoked();
+        return await ChargeAndSendAsync(request);
+    }
+
+    private Task<T> ChargeAndSendAsync<T>(IRunnable<T> request)
+    {
+        _parts.Limits.Charge(Http, Caller, (request as LedgerCommand)?.Charged ?? 0);
+        return _parts.Mediator.Send(request, Http.RequestAborted);
+    }
+
     private async Task<RequestBody> ReadBodyAsync(BodyTypes types)
     {
         // A caller can hold back the end of a body until after the revocation of its key.
-        var body = await RequestBody.ReadAsync(Http, _parts.Bodies, types);
+        var body = await Memory.ReadBodyAsync(types);
         if (Http.Features.Get<KeyCheck>()?.Invoke() is { } problem)
         {
             body.Dispose();

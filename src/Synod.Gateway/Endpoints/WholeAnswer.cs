@@ -43,7 +43,7 @@ internal sealed class WholeAnswer(ReadOnlyMemory<byte> bytes, string type, int s
         var lease = GatewayParts.BodiesOf(httpContext).Lease(httpContext);
         if (!MayRefuse(httpContext.Request))
         {
-            lease.GrowTo(held);
+            lease.ForceTo(held);
         }
         else if (!lease.TryGrowTo(held))
         {

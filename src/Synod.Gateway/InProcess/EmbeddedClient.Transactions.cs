@@ -97,7 +97,7 @@ internal sealed partial class EmbeddedClient
             async call =>
             {
                 var done = Outcomes.Done(command is SubmitTransaction submit
-                    ? (await call.Ledgers.SubmitAsync(ledger, ColumnsOf([submit]), cancellationToken))[0]
+                    ? (await call.SendAsync(new SubmitMany(TransactionEndpoints.Kind, ledger, ColumnsOf([submit]))))[0]
                     : await call.SendAsync(new SubmitOne(TransactionEndpoints.Kind, ledger, command)));
                 var view = FreshTransaction.Find(done) ?? await call.ReadBackAsync(ledger, id, done);
                 return new Written<TransactionDetails>(!done.IsRepeat, Details.Of(view));
@@ -123,7 +123,7 @@ internal sealed partial class EmbeddedClient
                 var isSound = problems is null || Array.TrueForAll(problems, problem => problem is null);
                 var sound = isSound ? asked : [.. asked.Where((_, i) => problems![i] is null)];
                 IReadOnlyList<CommandResult> results = sound.Count == 0 ? [] : await AskAsync(
-                    call => call.Ledgers.SubmitAsync(ledger, prepare(sound), cancellationToken).AsTask(), cancellationToken);
+                    call => call.SendAsync(new SubmitMany(TransactionEndpoints.Kind, ledger, prepare(sound))), cancellationToken);
                 if (problems is null)
                 {
                     return new BatchResults(results, i => idOf(asked, i));

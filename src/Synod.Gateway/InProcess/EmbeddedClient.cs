@@ -14,6 +14,9 @@ namespace Synod.Embedded;
 /// <param name="gateway">Where webhooks may be sent.</param>
 internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOptions options, GatewayOptions gateway) : ISynodClient
 {
+    /// <summary>The memory for writes, which a host shares with its gateway.</summary>
+    public MemoryBudget Memory { get; init; } = MemoryBudget.ForWrites(gateway.Memory, options.Clock);
+
     public Task<Written<LedgerSummary>> CreateLedgerAsync(LedgerName name, int shards, CancellationToken cancellationToken) =>
         CreateLedgerAsync(new CreateLedger(name, shards), cancellationToken);
 
@@ -105,7 +108,7 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
             SynodException failure;
             try
             {
-                return await ask(new DirectCall(await host.OpenedAsync(cancellationToken), cancellationToken));
+                return await ask(new DirectCall(await host.OpenedAsync(cancellationToken), Memory, cancellationToken));
             }
             catch (Exception e) when (Failures.Of(e) is { } known)
             {
@@ -125,10 +128,20 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
     private RetrySchedule Begin() => new(options.Retry, options.Clock, options.Jitter);
 
     /// <summary>One attempt. Its requests bypass the mediator.</summary>
-    private sealed class DirectCall(ILedgerService ledgers, CancellationToken cancellationToken) : LedgerCall
+    private sealed class DirectCall(ILedgerService ledgers, MemoryBudget memory, CancellationToken cancellationToken) : LedgerCall
     {
         public ILedgerService Ledgers => ledgers;
 
-        public override Task<T> SendAsync<T>(IRunnable<T> request) => request.RunAsync(ledgers, cancellationToken).AsTask();
+        public override async Task<T> SendAsync<T>(IRunnable<T> request)
+        {
+            if (request is not LedgerCommand command)
+            {
+                return await request.RunAsync(ledgers, cancellationToken);
+            }
+
+            using var lease = memory.Lease(command.Name);
+            await lease.GrowToAsync(command.MemoryIn(ledgers), cancellationToken);
+            return await request.RunAsync(ledgers, cancellationToken);
+        }
     }
 }

@@ -7,7 +7,8 @@ namespace Synod.Gateway;
 /// Collects all errors in one object, not just the first. The current location is a stack, so that a path is built only for an error.
 /// Fields are read in their order of arrival, but errors are reported in the API's order of fields.
 /// </summary>
-internal sealed class InputErrors
+/// <param name="limit">How many errors are listed. The others are only counted.</param>
+internal sealed class InputErrors(int limit = InputErrors.Max)
 {
     /// <summary>The most errors that are reported: a small request must not have a huge answer.</summary>
     public const int Max = 32;
@@ -23,12 +24,12 @@ internal sealed class InputErrors
     public bool Any => Count > 0;
 
     /// <summary>Adds an error at the current location.</summary>
-    public void Add(string message) => AddAt(Path(), message);
+    public void Add(string message) => AddAt(Count < limit ? Path() : "", message);
 
     /// <summary>Adds an error outside the body.</summary>
     public void AddAt(string path, string message)
     {
-        if (_items.Count == Max)
+        if (Count == limit)
         {
             _untold++;
             return;

@@ -15,7 +15,7 @@ internal sealed class RequestBody : IDisposable
     // largest allowed body.
     private byte[] _array;
     private BodyRegion? _region;
-    private BodyLease? _lease;
+    private MemoryLease? _lease;
     private int _length;
 
     private RequestBody(BodyFormat format, BodyLimits limits, byte[] array) => (Format, _limits, _array) = (format, limits, array);

@@ -20,6 +20,12 @@ internal readonly record struct MalformedItem(int Index, string? Id, Problem Pro
 /// <summary>Rules for submissions of any kind.</summary>
 internal static class Submission
 {
+    /// <summary>How many malformed items of a request list all their errors. Each later one lists its first.</summary>
+    public const int MaxExplained = 100;
+
+    /// <summary>Collects the errors of an item that follows a number of malformed ones.</summary>
+    public static InputErrors ErrorsAfter(int malformed) => new(malformed < MaxExplained ? InputErrors.Max : 1);
+
     /// <exception cref="ProblemException">There are none, or too many.</exception>
     public static void CheckCount(long count, GatewayOptions options, bool areTogether = false)
     {
@@ -89,7 +95,7 @@ internal sealed record Submission<T>(SubmissionShape Shape, IReadOnlyList<T> Com
                 else if (reader.Read(ref json, wrong) is var id && wrong.Any)
                 {
                     malformed.Add(new MalformedItem(items, id, Problem.Malformed(wrong.ToList())));
-                    wrong = new InputErrors();
+                    wrong = Submission.ErrorsAfter(malformed.Count);
                 }
             }
 
@@ -120,7 +126,7 @@ internal sealed record Submission<T>(SubmissionShape Shape, IReadOnlyList<T> Com
                 // The object may have been read completely, with the error after it.
                 reader.Undo(before);
                 malformed.Add(new MalformedItem(i, id, Problem.Malformed(errors.ToList())));
-                errors = new InputErrors();
+                errors = Submission.ErrorsAfter(malformed.Count);
             }
         }
 

@@ -9,7 +9,8 @@ public sealed record GatewayOptions
     /// <summary>
     /// The most memory that the large bodies of all requests and answers under way may take together; over it the answer is 429
     /// <c>overloaded</c>. Bodies of up to 16 KiB do not count. It is at least two megabytes, and at least <see cref="MaxBodyBytes"/>.
-    /// The limit is capped at a quarter of the process's memory, but never below these minimums.
+    /// The limit is capped at a quarter of the process's memory, but never below these minimums. One ledger gets at most half of it,
+    /// and one body at a time may exceed it.
     /// </summary>
     public long MaxBodyBytesTogether { get; init; } = 256 * 1024 * 1024;
 
@@ -61,7 +62,7 @@ public sealed record GatewayOptions
     internal string? PublicUrl { get; init; }
 
     /// <summary>The most memory of the process's heap: its own limit, or that of its container or machine.</summary>
-    internal long Memory { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+    internal long Memory { get; init; } = MemoryBudget.Heap;
 
     /// <summary>How many searches and other scans of a ledger run at the same time. The other processors are left to payments.</summary>
     internal int MaxScans { get; init; } = Math.Max(1, Environment.ProcessorCount / 2);

@@ -21,8 +21,8 @@ internal sealed class AnswerTurns(GatewayOptions options, TimeProvider time)
     private readonly TimeProvider _time = time;
 
     // One ledger gets three quarters of the turns at most, so that the readers of one that hangs leave some to the others and to the
-    // metrics. Ledgers are hashed to a fixed number of shares, since callers choose the names.
-    private readonly SemaphoreSlim[] _shares = [.. Enumerable.Range(0, 64).Select(_ => new SemaphoreSlim(CountOf(options) * 3 / 4))];
+    // metrics.
+    private readonly LedgerPermits _shares = new(CountOf(options) * 3 / 4);
 
     /// <summary>Creates a request's turn, not yet taken. The turn ends when the response starts: its memory is counted by then.</summary>
     public Turn For(HttpContext httpContext)
@@ -38,8 +38,6 @@ internal sealed class AnswerTurns(GatewayOptions options, TimeProvider time)
     }
 
     private static int CountOf(GatewayOptions options) => (int)Math.Max(2, options.Memory / MemoryPerTurn);
-
-    private SemaphoreSlim ShareOf(LedgerName ledger) => _shares[ledger.Value.Aggregate(0, (hash, c) => ((hash * 31) + c) % _shares.Length)];
 
     /// <summary>The turn of one request. A request that waits for news takes it once for each read.</summary>
     internal sealed class Turn(AnswerTurns turns, CancellationToken aborted) : IDisposable
@@ -59,7 +57,7 @@ internal sealed class AnswerTurns(GatewayOptions options, TimeProvider time)
                 _scan = new Lease(turns._time, turns._scans.Release);
             }
 
-            var share = turns.ShareOf(ledger);
+            var share = turns._shares.Of(ledger);
             await share.WaitAsync(aborted);
             try
             {

@@ -15,10 +15,12 @@ namespace Synod.Gateway;
 /// <param name="Turns">Limits how many large answers are made at once.</param>
 /// <param name="Limits">The limits of requests.</param>
 /// <param name="Time">Measures waits.</param>
+/// <param name="Memory">The memory for writes.</param>
+/// <param name="Ledgers">The ledgers, for the estimates of that memory.</param>
 /// <param name="Stopping">Cancelled when the host begins to stop: requests that only wait have to end then.</param>
 internal sealed record GatewayParts(
     IMediator Mediator, GatewayOptions Options, BodyLimits Bodies, AnswerTurns Turns, RequestLimits Limits, TimeProvider Time,
-    CancellationToken Stopping)
+    MemoryBudget Memory, ILedgerService Ledgers, CancellationToken Stopping)
 {
     /// <summary>Resolves the parts from the host's services.</summary>
     public static GatewayParts From(IServiceProvider services) => new(
@@ -28,6 +30,8 @@ internal sealed record GatewayParts(
         services.GetRequiredService<AnswerTurns>(),
         services.GetRequiredService<RequestLimits>(),
         services.GetRequiredService<TimeProvider>(),
+        services.GetRequiredService<MemoryBudget>(),
+        services.GetRequiredService<ILedgerService>(),
         services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping);
 
     /// <summary>The parts of a request's endpoint; null if the endpoint is not part of the API.</summary>

@@ -17,6 +17,9 @@ internal sealed class RequestLimits(GatewayOptions options, AccessControl access
     /// <summary>Lets a few requests of each key or token pass the queues, which other callers may keep full with slow requests.</summary>
     public PermitPool Reserve { get; } = new(pool: 0, reserve: options.MaxConcurrentRequests);
 
+    /// <summary>Parsing holds a thread, and errors that are not counted yet. One ledger gets as many processors for it as scans.</summary>
+    public LedgerPermits Parsing { get; } = new(options.MaxScans);
+
     /// <summary>The refusal of a request that finds a queue full.</summary>
     public Problem TooMany { get; } = new(
         ProblemType.Overloaded,

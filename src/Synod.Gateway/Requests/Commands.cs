@@ -36,6 +36,8 @@ internal sealed record SubmitMany(string Kind, LedgerName Name, IReadOnlyList<Co
 {
     public override int Charged => Commands.Count;
 
+    public override long MemoryIn(ILedgerService ledgers) => MemoryCosts.Of(Commands, ledgers.MaySpanShards(Name));
+
     public ValueTask<IReadOnlyList<CommandResult>> RunAsync(ILedgerService ledgers, CancellationToken cancellationToken) =>
         ledgers.SubmitAsync(Name, Commands, cancellationToken);
 }
@@ -47,6 +49,8 @@ internal sealed record SubmitOne(string Kind, LedgerName Name, Command Command) 
 
     /// <summary>True for a posting whose sender may take its idempotency key for the id of a capture.</summary>
     public bool HasIgnoredKey { get; init; }
+
+    public override long MemoryIn(ILedgerService ledgers) => MemoryCosts.Of([Command], ledgers.MaySpanShards(Name));
 
     public async ValueTask<CommandResult> RunAsync(ILedgerService ledgers, CancellationToken cancellationToken)
     {

@@ -27,6 +27,9 @@ internal abstract record LedgerCommand(string Kind, LedgerName Name) : LedgerReq
     /// <summary>How many items count against the caller's rate.</summary>
     public virtual int Charged => 0;
 
+    /// <summary>The bytes to reserve before it is submitted.</summary>
+    public virtual long MemoryIn(ILedgerService ledgers) => 0;
+
     public override void Check(InputErrors errors)
     {
         if (Name == LedgerName.Directory)

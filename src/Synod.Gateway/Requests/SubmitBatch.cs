@@ -6,6 +6,8 @@ internal sealed record SubmitBatch(LedgerName Name, IReadOnlyList<Command> Items
 {
     public override int Charged => Items.Count;
 
+    public override long MemoryIn(ILedgerService ledgers) => MemoryCosts.Of(Items, ledgers.MaySpanShards(Name), IsAtomic || IsPreview);
+
     public override void Check(InputErrors errors)
     {
         base.Check(errors);

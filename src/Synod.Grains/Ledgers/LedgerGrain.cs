@@ -15,6 +15,8 @@ internal abstract class LedgerGrain : FrontGrain, ILedgerGrain
 
     private Webhooks Webhooks => _service.Webhooks!;
 
+    private MemoryBudget Memory => field ??= ServiceProvider.GetRequiredService<MemoryBudget>();
+
     protected LedgerGrain(ILedgerService service) => _service = service;
 
     public Task<LedgerCreation> CreateAsync(int shards, CancellationToken cancellationToken) =>
@@ -35,14 +37,27 @@ internal abstract class LedgerGrain : FrontGrain, ILedgerGrain
 
     // As an array: apps with an older version of the packages know no other form.
     public async Task<IReadOnlyList<CommandResult>> SubmitAsync(
-        IReadOnlyList<Command> commands, CancellationToken cancellationToken) =>
-        ExtendedOptions.AreIn(commands)
-            ? throw new ArgumentException($"Totals, bounds, expiries and PostAt need {nameof(SubmitBatchAsync)}.", nameof(commands))
-            : (await _service.SubmitAsync(Name, commands, cancellationToken)).ToArray();
+        IReadOnlyList<Command> commands, CancellationToken cancellationToken)
+    {
+        if (ExtendedOptions.AreIn(commands))
+        {
+            throw new ArgumentException($"Totals, bounds, expiries and PostAt need {nameof(SubmitBatchAsync)}.", nameof(commands));
+        }
+
+        var name = Name;
+        using var lease = Memory.Lease(name);
+        await ReserveAsync(lease, commands, MemoryCosts.Of(commands, _service.MaySpanShards(name)), cancellationToken);
+        return (await _service.SubmitAsync(name, commands, cancellationToken)).ToArray();
+    }
 
     public async Task<IReadOnlyList<CommandResult>> SubmitBatchAsync(
-        IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken) =>
-        (await _service.SubmitBatchAsync(Name, commands, atomic, preview, cancellationToken)).ToArray();
+        IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken)
+    {
+        var name = Name;
+        using var lease = Memory.Lease(name);
+        await ReserveAsync(lease, commands, MemoryCosts.Of(commands, _service.MaySpanShards(name), atomic || preview), cancellationToken);
+        return (await _service.SubmitBatchAsync(name, commands, atomic, preview, cancellationToken)).ToArray();
+    }
 
     public Task<AccountView?> FindAccountAsync(
         AccountId id, AsOf? asOf, ReadConsistency consistency, CancellationToken cancellationToken) =>
@@ -201,6 +216,18 @@ internal abstract class LedgerGrain : FrontGrain, ILedgerGrain
             .TryParsePeriod(month.ToString("yyyy-MM", CultureInfo.InvariantCulture), out _, out var end)
             ? (await _service.AskAsync(Name, new ProveClosedBalance(id, end, MayState: true), cancellationToken))!.Receipt
             : throw new ArgumentOutOfRangeException(nameof(month), "The ledger's calendar has no such month.");
+
+    // Only a small command waits. The commands are in memory already, where any number of calls could wait uncounted.
+    private static Task ReserveAsync(MemoryLease lease, IReadOnlyList<Command> commands, long bytes, CancellationToken cancellationToken)
+    {
+        if (commands.Count == 1 && Footprint.Of(commands, 0) <= MemoryBudget.Uncounted)
+        {
+            return lease.GrowToAsync(bytes, cancellationToken);
+        }
+
+        lease.GrowTo(bytes);
+        return Task.CompletedTask;
+    }
 
     private ValueTask<LedgerCalendar> ReadCalendarAsync(CancellationToken cancellationToken) =>
         _service.ReadCalendarAsync(Name, cancellationToken);

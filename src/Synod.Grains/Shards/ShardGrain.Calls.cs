@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using Orleans.Concurrency;
 
 namespace Synod.Grains;
@@ -5,6 +6,8 @@ namespace Synod.Grains;
 /// <content>The calls that the shard answers.</content>
 internal sealed partial class ShardGrain
 {
+    private LeaderMemory Memory => field ??= ServiceProvider.GetRequiredService<LeaderMemory>();
+
     public async Task<Immutable<IReadOnlyList<CommandResult>>> SubmitAsync(
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
     {
@@ -25,6 +28,14 @@ internal sealed partial class ShardGrain
         if (refusal is null && _shard!.Sleep is { IsClosed: true })
         {
             refusal = FallingAsleep;
+        }
+
+        // Steps across shards are not refused, since other shards hold money for them. Their coordinator has counted them.
+        var isBatch = commands is not StepBatch && commands.Count > 1 && (areColumns || commands[0] is not CrossShardCommand);
+        using var lease = refusal is null && isBatch ? Memory.Commands.Lease(_shard!.Key.Ledger) : null;
+        if (lease is not null && !lease.TryGrowTo(MemoryCosts.Of(commands, maySpanShards: false, validity.IsAtomic || validity.IsPreview)))
+        {
+            refusal = Memory.Commands.Exhausted;
         }
 
         // A result, not an exception, which the sender would take for a lost answer.
@@ -131,6 +142,9 @@ internal sealed partial class ShardGrain
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
         try
         {
+            var ledger = (_shard ?? throw RefuseAsDeleted()).Key.Ledger;
+            using var lease = Memory.Pages.Lease(ledger);
+            await lease.GrowToAsync(MemoryCosts.OfPage(silo.Find(ledger)?.Shards ?? 1), either.Token);
             return await AnswerAsync(question, either.Token);
         }
         catch (OperationCanceledException) when (late.IsCancellationRequested)

@@ -6,6 +6,9 @@ namespace Synod.Runtime;
 /// </summary>
 internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, ChosenBlocks blocks)
 {
+    /// <summary>The <see cref="Footprint"/> of earlier transactions above which a leader takes fewer commands into a block.</summary>
+    public const int MaxBytes = 8 << 20;
+
     /// <summary>Reads the facts of earlier blocks that a batch of commands needs.</summary>
     /// <param name="state">
     /// The state that they will be executed on. The index may be ahead of it if a newer leader shares the index. Those later entries are
@@ -13,9 +16,12 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
     /// </param>
     /// <param name="ahead">The facts that were read ahead for the leading commands; null for none.</param>
     /// <param name="cancellationToken">Stops the reading.</param>
+    /// <param name="maxBytes">The limit of the transactions' <see cref="Footprint"/>.</param>
     /// <returns>The facts, and the index's answer.</returns>
+    /// <exception cref="HistoryTooLargeException">The transactions exceed the limit.</exception>
     public async ValueTask<(History History, IReadOnlyDictionary<TransactionId, TransactionPlace> LookUp)> ForAsync(
-        IReadOnlyList<TakenCommands> commands, ShardState state, LookAhead? ahead, CancellationToken cancellationToken)
+        IReadOnlyList<TakenCommands> commands, ShardState state, LookAhead? ahead, CancellationToken cancellationToken,
+        long maxBytes = long.MaxValue)
     {
         var places = await PlacesAsync(commands, ahead, cancellationToken);
         var transactions = new Dictionary<TransactionId, KnownTransaction>(places.Count);
@@ -28,6 +34,11 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
         foreach (var (id, place) in places.Where(p => p.Value.Creation < state.TreeSize).OrderBy(p => p.Value.Creation))
         {
             transactions[id] = await LoadAsync(Before(place, state.TreeSize), cancellationToken);
+            maxBytes -= FootprintOf(transactions[id]);
+            if (maxBytes < 0)
+            {
+                throw new HistoryTooLargeException(transactions.Count - 1);
+            }
         }
 
         TransactionId[] related = [.. transactions.Values.SelectMany(RelatedTo).Distinct()];
@@ -127,6 +138,9 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
 
         return aborts;
     }
+
+    private static long FootprintOf(KnownTransaction known) =>
+        Footprint.Of(known.Creation) + Footprint.Of(known.Resolution) + Footprint.Of(known.NewestMetadata);
 
     // A refund that is still reserved may get its date now, which is compared with that of its original.
     private static IEnumerable<TransactionId> RelatedTo(KnownTransaction known) =>
@@ -311,4 +325,11 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
         ReversedBy = place.ReversedBy < size ? place.ReversedBy : null,
         Changed = place.Changed < size ? place.Changed : null,
     };
+}
+
+/// <summary>The earlier transactions that some commands name are too large to be in memory together.</summary>
+internal sealed class HistoryTooLargeException(int fitting) : Exception($"Only {fitting} of the earlier transactions fit into memory.")
+{
+    /// <summary>How many of them did fit.</summary>
+    public int Fitting { get; } = fitting;
 }

@@ -126,9 +126,10 @@ internal sealed class WaitingCommands(IReadOnlyList<Command> commands, Validity 
     {
         lock (_lock)
         {
+            var needsMoreBlocks = first + results.Length < Count;
             for (var i = 0; i < results.Length; i++)
             {
-                if (_results.TryAnswer(first + i, results[i]))
+                if (_results.TryAnswer(first + i, needsMoreBlocks ? results[i].WithoutBlock() : results[i]))
                 {
                     _answered++;
                 }

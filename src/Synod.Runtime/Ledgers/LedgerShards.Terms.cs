@@ -14,8 +14,7 @@ public sealed partial class LedgerShards
             for (var losses = 1; FindLeftOver(results) is [_, ..] left && time.GetElapsedTime(start) < options.SubmitTimeout; losses++)
             {
                 await Task.Delay(IdRegister.PauseAfter(losses, options), time, cancellationToken);
-                var again = await SubmitInOneTermAsync(
-                    commands is TransactionBatch batch ? batch.Select(left) : left.Select(i => commands[i]).ToArray(), cancellationToken);
+                var again = await SubmitInOneTermAsync(Select(commands, left), cancellationToken);
                 var all = results.ToArray();
                 for (var i = 0; i < left.Length; i++)
                 {

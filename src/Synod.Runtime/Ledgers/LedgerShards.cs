@@ -58,7 +58,7 @@ public sealed partial class LedgerShards(
             ThrowIfStep(commands);
         }
 
-        return shards is [var only] ? only.SubmitAsync(commands, cancellationToken) : SubmitToSeveralAsync(commands, cancellationToken);
+        return shards is [var only] ? only.SubmitAsync(commands, cancellationToken) : SubmitInSlicesAsync(commands, cancellationToken);
     }
 
     // Clients may not submit these: steps of transactions come from other shards, and settings and stated balances from services.
@@ -119,11 +119,7 @@ public sealed partial class LedgerShards(
         IReadOnlyList<Command> commands, CancellationToken cancellationToken)
     {
         // Checked before any id is claimed: a malformed command cannot be routed, and a shard's exception would come too late.
-        if (commands.Select(CommandSyntax.Problem).FirstOrDefault(p => p is not null) is { } problem)
-        {
-            throw new ArgumentException(problem, nameof(commands));
-        }
-
+        ThrowIfMalformed(commands);
         var start = time.GetTimestamp();
         var (results, overtaken) = await RunAsync(commands, cancellationToken);
         return await RunOvertakenAsync(commands, results, overtaken, start, cancellationToken);

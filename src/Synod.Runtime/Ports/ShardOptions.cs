@@ -27,6 +27,9 @@ public sealed record ShardOptions
     /// <summary>How many commands go into one block at most.</summary>
     public int CommandsPerBlock { get; init; } = Block.MaxEntries;
 
+    /// <summary>The most memory for the earlier transactions that an atomic batch names, or for the results of a preview.</summary>
+    internal long MaxBytesTogether { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2;
+
     /// <summary>
     /// How many due grants and reservations may expire at the start of a block. As many more reservations may expire when its commands need
     /// that. A block with more commands has their number as its limit, up to half a block, so that they expire as fast as they are made.

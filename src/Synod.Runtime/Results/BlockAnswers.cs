@@ -7,6 +7,9 @@ namespace Synod.Runtime;
 /// <param name="leaves">Their leaf hashes.</param>
 internal class NewEntries(EntryPlace first, IReadOnlyList<Hash256> leaves)
 {
+    /// <summary>The same entries with only their places and hashes.</summary>
+    public NewEntries Places => field ??= new NewEntries(first, leaves);
+
     /// <summary>Where an entry is.</summary>
     /// <param name="index">Its position in the shard's tree.</param>
     public EntryPlace PlaceOf(ulong index) => first with { Index = index };

@@ -199,6 +199,14 @@ internal readonly record struct Answer(object? From, ulong Index = 0)
     /// <summary>A reference to that entry, for other shards.</summary>
     public EntryReference Reference =>
         From is NewEntries block ? new(Index, block.LeafOf(Index)) : new(Place.Index, ((CommandResult.Done)From!).Leaf);
+
+    /// <summary>The same result, which does not keep its block in memory. The results of a batch can span hundreds of blocks.</summary>
+    public Answer WithoutBlock() => From switch
+    {
+        BlockAnswers block => new(block.Places, Index),
+        CommandResult.Done { NewIn: not null } done => new(done with { NewIn = null }),
+        _ => this,
+    };
 }
 
 /// <summary>A run of results: consecutive new entries of one block, or a single result of another kind.</summary>

@@ -76,6 +76,9 @@ public partial interface ILedgerService
     /// <summary>The timeline in which this process reads a ledger now.</summary>
     Proofs.Timeline TimelineOf(LedgerName ledger) => Proofs.Timeline.First;
 
+    /// <summary>False if the ledger is known to have one shard. Writes to other ledgers need more memory.</summary>
+    bool MaySpanShards(LedgerName ledger) => true;
+
     /// <summary>
     /// Raises the store's format permanently, if every running process reads the new one. A feature calls this before its first use. The
     /// processes are checked even if the store has the format, since an earlier call may have failed after raising it.

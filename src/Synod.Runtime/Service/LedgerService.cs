@@ -33,6 +33,9 @@ public abstract partial class LedgerService : ILedgerService
     public virtual Timeline TimelineOf(LedgerName ledger) => Timeline.First;
 
     /// <inheritdoc/>
+    public bool MaySpanShards(LedgerName ledger) => FindOpen(ledger) is not { Shards.Count: 1 };
+
+    /// <inheritdoc/>
     public virtual ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) => new(Unavailable);
 
     /// <inheritdoc/>

@@ -3,9 +3,21 @@ namespace Synod.Runtime;
 /// <content>Atomic batches and previews, whose commands are executed together.</content>
 internal sealed partial class PendingBlock
 {
+    // A transfer or a balance of a preview, as objects and as JSON.
+    private const int BytesPerPreviewRow = 768;
+
+    private static readonly Refusal BeyondMemory = new(
+        RefusalCode.TooLarge, "The transactions that the batch names do not fit into this server's memory together. Send fewer items.");
+
     private static readonly Refusal TooLarge = new(
         RefusalCode.TooLarge,
         $"The entries of the batch do not fit in one block of {Block.MaxEntries} entries and {Block.MaxBytes >> 10} KiB.");
+
+    /// <inheritdoc cref="ShardOptions.MaxBytesTogether"/>
+    public long MaxBytesTogether { get; set; } = long.MaxValue;
+
+    /// <summary>True to refuse the block's only batch, whose earlier transactions were too large to be read.</summary>
+    public bool IsBeyondMemory { get; set; }
 
     /// <summary>Gives all commands of a piece their outcomes, or puts all back. Returns false if entries have to be undone.</summary>
     private bool TryExecuteTogether(int piece, History history, IEntropy entropy)
@@ -15,8 +27,17 @@ internal sealed partial class PendingBlock
         var entries = target.EntryCount;
         var start = _executed.Count;
         target.ActFor(source.Author);
+        var previewBytes = 0L;
         for (var item = first; item < first + count; item++)
         {
+            if (IsBeyondMemory || previewBytes > MaxBytesTogether)
+            {
+                // Neither has added an entry to the block.
+                _executed.RemoveRange(start, _executed.Count - start);
+                RefuseAll(piece, BeyondMemory with { Item = item });
+                return true;
+            }
+
             var hasRoom = TryExecute(target, source[item], history, entropy, out var executed);
             var refusal = hasRoom ? null : TooLarge;
             if (hasRoom && source.Validity.IsAtomic && executed.Other is Outcome.Refused refused)
@@ -27,14 +48,14 @@ internal sealed partial class PendingBlock
             if (refusal is null)
             {
                 _executed.Add(target == draft ? executed : AsPreview(executed, target));
+                previewBytes += BytesOfPreview(_executed[^1]);
                 continue;
             }
 
             _executed.RemoveRange(start, _executed.Count - start);
             if (hasRoom || entries == 0)
             {
-                _executed.AddRange(Enumerable.Repeat(new Executed(0, new Outcome.Refused(refusal with { Item = item })), count));
-                _counts[piece] = count;
+                RefuseAll(piece, refusal with { Item = item });
             }
             else
             {
@@ -52,6 +73,15 @@ internal sealed partial class PendingBlock
         _counts[piece] = count;
         return true;
     }
+
+    private void RefuseAll(int piece, Refusal why)
+    {
+        _counts[piece] = taken[piece].Count;
+        _executed.AddRange(Enumerable.Repeat(new Executed(0, new Outcome.Refused(why)), _counts[piece]));
+    }
+
+    private static int BytesOfPreview(Executed executed) =>
+        executed.Instead is Preview preview ? BytesPerPreviewRow * (preview.Transfers.Length + preview.Accounts.Length) : 0;
 
     /// <summary>
     /// Removes the entries of a piece, and keeps its outcomes. A draft cannot undo entries, so the earlier pieces are executed again in a

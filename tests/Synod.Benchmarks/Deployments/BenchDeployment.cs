@@ -38,7 +38,9 @@ internal sealed class BenchDeployment : IAsyncDisposable
     /// <param name="build">Its programs.</param>
     /// <param name="parent">The directory for its stores; null for the system's temporary directory.</param>
     /// <param name="stop">Stops the waiting.</param>
-    public static async Task<BenchDeployment> StartAsync(DeploymentKind kind, BenchBuild build, string? parent, CancellationToken stop)
+    /// <param name="launcher">The words before <c>dotnet</c> in the command line of a server or a silo.</param>
+    public static async Task<BenchDeployment> StartAsync(
+        DeploymentKind kind, BenchBuild build, string? parent, CancellationToken stop, params string[] launcher)
     {
         if (kind == DeploymentKind.Nodes)
         {
@@ -48,7 +50,7 @@ internal sealed class BenchDeployment : IAsyncDisposable
 
         if (kind != DeploymentKind.Server)
         {
-            var plan = new ClusterPlan(parent, Acceptors: 1, build.Silo) { IsLate = kind == DeploymentKind.LateSilos };
+            var plan = new ClusterPlan(parent, Acceptors: 1, build.Silo) { IsLate = kind == DeploymentKind.LateSilos, Launcher = launcher };
             var cluster = await BenchCluster.StartAsync(plan, silos: 3, stop);
             return new([.. cluster.Silos.Select(silo => silo.Program)], cluster.DisposeAsync);
         }
@@ -57,7 +59,7 @@ internal sealed class BenchDeployment : IAsyncDisposable
         try
         {
             var server = await ChildProgram.StartServerAsync(
-                build.Cli, ["serve", "--data", Path.Combine(data.Root, "data"), "--urls", "http://127.0.0.1:0"], stop);
+                build.Cli, ["serve", "--data", Path.Combine(data.Root, "data"), "--urls", "http://127.0.0.1:0"], launcher, stop);
             return new([server], async () =>
             {
                 await server.DisposeAsync();

@@ -53,13 +53,32 @@ internal sealed partial class PaxosRole
     // A hidden block (see MayHideBlock) may have an earlier copy of a refused command. The directory's refusals are final anyway.
     private bool MayBeContradicted(PendingBlock pending) => _proposer.MayHideBlock && pending.HasRefusal && Key != ShardKey.Directory;
 
+    // Takes fewer commands until the earlier transactions that they name fit into memory.
     private async ValueTask<PendingBlock> ExecuteAsync(FormatLimit? limit, CancellationToken cancellationToken)
     {
-        var taken = _mailbox.Take(_options.CommandsPerBlock);
+        var count = _options.CommandsPerBlock;
+        while (true)
+        {
+            try
+            {
+                return await ExecuteAsync(count, limit, cancellationToken);
+            }
+            catch (HistoryTooLargeException e)
+            {
+                count = Math.Max(1, Math.Min(e.Fitting, _unanswered!.Count / 2));
+                _unanswered.PutBack();
+            }
+        }
+    }
+
+    private async ValueTask<PendingBlock> ExecuteAsync(int count, FormatLimit? limit, CancellationToken cancellationToken)
+    {
+        var taken = _mailbox.Take(count);
         var pending = new PendingBlock(_chain.State.Draft(TimeFor(taken), _proposer.Self.Value), taken);
         pending.Draft.Calendar = _calendar;
         pending.Draft.Entropy = _ports.Entropy.Fill;
         pending.Limit = limit;
+        pending.MaxBytesTogether = _options.MaxBytesTogether;
         _unanswered = pending;
         var ahead = _ahead?.Begins(taken) == true ? _ahead : null;
         _ahead = null;
@@ -72,7 +91,7 @@ internal sealed partial class PaxosRole
             }
 
             pending.PutBack();
-            return await ExecuteAsync(limit, cancellationToken);
+            return await ExecuteAsync(count, limit, cancellationToken);
         }
 
         var history = await ReadHistoryAsync(pending, ahead, cancellationToken);
@@ -85,11 +104,18 @@ internal sealed partial class PaxosRole
     // While the index's blobs fail, only the commands that need them are refused. A failure of the loop would demote each silo in turn.
     private async ValueTask<History> ReadHistoryAsync(PendingBlock pending, LookAhead? ahead, CancellationToken cancellationToken)
     {
+        var isIndivisible = pending.Taken is [{ Source.Validity.IsIndivisible: true }];
         try
         {
-            var (history, lookup) = await _earlier.ForAsync(pending.Taken, _chain.State, ahead, cancellationToken);
+            var maxBytes = isIndivisible ? pending.MaxBytesTogether : EarlierTransactions.MaxBytes;
+            var (history, lookup) = await _earlier.ForAsync(pending.Taken, _chain.State, ahead, cancellationToken, maxBytes);
             pending.LookUp = lookup;
             return history;
+        }
+        catch (HistoryTooLargeException) when (isIndivisible)
+        {
+            pending.IsBeyondMemory = true;
+            return History.Empty;
         }
         catch (StoreException e) when (e.IsOfBlobs)
         {

@@ -30,7 +30,7 @@ public sealed class LargeAnswerTests
     }
 
     [Fact]
-    public async Task A_slow_reader_fills_the_budget_of_a_small_heap_and_then_only_small_answers_and_health_pass()
+    public async Task A_slow_reader_fills_only_its_share_of_a_small_heap()
     {
         await using var host = await GatewayHost.StartAsync(Small);
         await host.OpenBankAsync();
@@ -41,11 +41,8 @@ public sealed class LargeAnswerTests
         using var slow = await GetAsync(host, Bank + "/shards/0/blocks/1", Binary);
 
         Assert.Equal(HttpStatusCode.OK, slow.StatusCode);
-        foreach (var path in new[] { Bank + "/shards/0/blocks/1", "/v1/status", "/openapi/v1.json" })
-        {
-            await (await GetAsync(host, path, Binary)).ProblemAsync(429, "overloaded");
-        }
-
+        await (await GetAsync(host, Bank + "/shards/0/blocks/1", Binary)).ProblemAsync(429, "overloaded");
+        Assert.Equal(HttpStatusCode.OK, (await host.Client.GetAsync("/v1/status")).StatusCode);
         Assert.Equal(HttpStatusCode.OK, (await host.Client.GetAsync("/health/ready")).StatusCode);
         Assert.Equal(HttpStatusCode.OK, (await host.Client.GetAsync(Bank + "/transactions")).StatusCode);
     }
@@ -61,7 +58,7 @@ public sealed class LargeAnswerTests
             .Select(n => $$"""{"id":"t-{{n}}","transfers":[{"debit":"cash","credit":"customers:42","amount":"1"}]}""");
         (await host.PostLinesAsync(Bank + "/transactions", string.Join('\n', payments))).EnsureSuccessStatusCode();
         var height = (await (await host.Client.GetAsync(Bank + "/transactions/t-1")).JsonAsync()).GetProperty("height");
-        app.Services.GetRequiredService<BodyLimits>().Take(16 << 20);
+        Exhaust(app);
 
         foreach (var (path, type) in new[]
         {
@@ -132,6 +129,27 @@ public sealed class LargeAnswerTests
 
         Assert.All(open, answer => Assert.Equal(HttpStatusCode.OK, answer.StatusCode));
         open.ForEach(answer => answer.Dispose());
+    }
+
+    [Fact]
+    public async Task Without_memory_only_health_passes_outside_the_ledgers()
+    {
+        WebApplication app = null!;
+        await using var host = await GatewayHost.StartAsync(Small, ahead: built => app = built);
+        host.Ledgers.Warnings = [new string('w', 20_000)];
+        Exhaust(app);
+
+        await (await host.Client.GetAsync("/v1/status")).ProblemAsync(429, "overloaded");
+        await (await host.Client.GetAsync("/openapi/v1.json")).ProblemAsync(429, "overloaded");
+        Assert.Equal(HttpStatusCode.OK, (await host.Client.GetAsync("/health/ready")).StatusCode);
+    }
+
+    // The first lease is the oversized one, and the second fills the budget.
+    private static void Exhaust(WebApplication app)
+    {
+        var bodies = app.Services.GetRequiredService<BodyLimits>();
+        bodies.Lease(LedgerName.Directory).ForceTo(16 << 20);
+        bodies.Lease(LedgerName.Directory).ForceTo(16 << 20);
     }
 
     private static async Task<HttpResponseMessage> GetAsync(GatewayHost host, string path, string type)

@@ -1,0 +1,94 @@
+namespace Synod.Runtime;
+
+/// <content>A large batch for several shards runs in slices, one after another, which bounds its cross-shard work in memory.</content>
+public sealed partial class LedgerShards
+{
+    // Cross-shard work goes on when its caller gives up. A caller with more than this waits for it, so that its memory stays counted.
+    private const long MaxAbandoned = 4 << 20;
+
+    private ValueTask<IReadOnlyList<CommandResult>> SubmitInSlicesAsync(
+        IReadOnlyList<Command> commands, CancellationToken cancellationToken)
+    {
+        var (end, cost) = NextSlice(commands, 0);
+        if (end < commands.Count)
+        {
+            return SubmitEachSliceAsync(commands, cancellationToken);
+        }
+
+        return SubmitToSeveralAsync(commands, cost > MaxAbandoned ? CancellationToken.None : cancellationToken);
+    }
+
+    private async ValueTask<IReadOnlyList<CommandResult>> SubmitEachSliceAsync(
+        IReadOnlyList<Command> commands, CancellationToken cancellationToken)
+    {
+        if (commands is not TransactionBatch)
+        {
+            ThrowIfMalformed(commands);
+        }
+
+        var results = new CommandResults(commands.Count);
+        var next = 0;
+        try
+        {
+            while (next < commands.Count)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                int[] numbers = [.. Enumerable.Range(next, NextSlice(commands, next).End - next)];
+                var answers = await SubmitToSeveralAsync(Select(commands, numbers), CancellationToken.None);
+                for (var i = 0; i < numbers.Length; i++)
+                {
+                    results.TryAnswer(next++, CommandResults.AnswerOf(answers, i).WithoutBlock());
+                }
+
+                // Each further slice could wait as long for the same shard.
+                if (FindFailure(answers) is { } failure)
+                {
+                    FailRest(failure);
+                }
+            }
+        }
+        catch (Exception e) when (next > 0 && e is UnavailableException or StoreException or NoQuorumException)
+        {
+            // The earlier slices have taken effect, so the request as a whole must not be refused.
+            FailRest(e);
+        }
+
+        return results;
+
+        void FailRest(Exception why)
+        {
+            var failed = new Answer(ServiceAnswer.NotExecuted(why));
+            while (next < commands.Count)
+            {
+                results.TryAnswer(next++, failed);
+            }
+        }
+    }
+
+    // Null if any command has an outcome.
+    private static Exception? FindFailure(IReadOnlyList<CommandResult> results) =>
+        results.All(result => result is CommandResult.Failed) ? ((CommandResult.Failed)results[0]).Why : null;
+
+    private static (int End, long Cost) NextSlice(IReadOnlyList<Command> commands, int first)
+    {
+        var end = first;
+        var cost = 0L;
+        while (end < commands.Count && cost < MemoryCosts.MaxAcrossShards)
+        {
+            cost += MemoryCosts.AcrossShards(commands, end++);
+        }
+
+        return (end, cost);
+    }
+
+    private static IReadOnlyList<Command> Select(IReadOnlyList<Command> commands, int[] numbers) =>
+        commands is TransactionBatch batch ? batch.Select(numbers) : Array.ConvertAll(numbers, i => commands[i]);
+
+    private static void ThrowIfMalformed(IReadOnlyList<Command> commands)
+    {
+        if (commands.Select(CommandSyntax.Problem).FirstOrDefault(p => p is not null) is { } problem)
+        {
+            throw new ArgumentException(problem, nameof(commands));
+        }
+    }
+}

@@ -1,0 +1,144 @@
+namespace Synod.Runtime;
+
+/// <summary>Divides some of a process's memory among the requests under way (docs/internals/architecture.md, "Memory").</summary>
+/// <remarks>
+/// A ledger may take half of the memory that the other ledgers leave, so some is always free for one more ledger. One lease at a time may
+/// exceed that share, by any amount. So a request of any size is served, and leases that wait to grow cannot deadlock.
+/// </remarks>
+/// <param name="limit">The bytes to divide.</param>
+/// <param name="time">Ends waits.</param>
+public sealed class MemoryBudget(long limit, TimeProvider time)
+{
+    /// <summary>A lease of up to this many bytes is not counted, and never waits.</summary>
+    public const int Uncounted = 16 << 10;
+
+    /// <summary>How long a request waits for memory. It is well below the clients' time for one attempt.</summary>
+    public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _lock = new();
+
+    // All guarded by _lock.
+    private readonly Dictionary<LedgerName, long> _ofLedger = [];
+    private readonly LinkedList<Waiter> _waiters = new();
+    private long _total;
+    private MemoryLease? _oversized;
+
+    /// <summary>The most memory of this process's heap: its own limit, or that of its container or machine.</summary>
+    public static long Heap { get; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
+    /// <summary>The refusal of a request that does not fit.</summary>
+    public UnavailableException Exhausted => new(
+        UnavailableReason.Overloaded,
+        $"Other large requests are using this ledger's share of {limit >> 20} MiB of memory. Try again, and send fewer at a time.");
+
+    /// <summary>The budget for the writes of a process with a heap of this size.</summary>
+    public static MemoryBudget ForWrites(long heap, TimeProvider time) => new(heap / 4, time);
+
+    /// <summary>Creates an empty lease.</summary>
+    public MemoryLease Lease(LedgerName ledger) => new(this, ledger);
+
+    internal bool TryGrow(MemoryLease lease, long bytes)
+    {
+        lock (_lock)
+        {
+            var own = _ofLedger.GetValueOrDefault(lease.Ledger);
+            var share = (limit - (_total - own)) / 2;
+            if (own - lease.Counted + bytes > share)
+            {
+                _oversized ??= lease;
+                if (_oversized != lease)
+                {
+                    return false;
+                }
+            }
+
+            Resize(lease, bytes);
+            return true;
+        }
+    }
+
+    internal async Task GrowAsync(MemoryLease lease, long bytes, CancellationToken cancellationToken)
+    {
+        var waiter = new Waiter(lease, bytes, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        LinkedListNode<Waiter> place;
+        lock (_lock)
+        {
+            if (TryGrow(lease, bytes))
+            {
+                return;
+            }
+
+            // A request that holds memory goes first, since its end frees that memory too.
+            place = lease.Bytes > 0 ? _waiters.AddFirst(waiter) : _waiters.AddLast(waiter);
+        }
+
+        try
+        {
+            await waiter.Admitted.StayOnScheduler().WaitAsync(MaxWait, time, cancellationToken);
+        }
+        catch (TimeoutException)
+        {
+            throw Exhausted;
+        }
+        finally
+        {
+            lock (_lock)
+            {
+                place.List?.Remove(place);
+            }
+        }
+    }
+
+    internal void Resize(MemoryLease lease, long bytes)
+    {
+        lock (_lock)
+        {
+            // The oversized lease counts as half a share at most. Otherwise it would shut out all other requests.
+            var counted = lease == _oversized ? Math.Min(bytes, limit / 4) : bytes;
+            var own = _ofLedger.GetValueOrDefault(lease.Ledger) + counted - lease.Counted;
+            _total += counted - lease.Counted;
+            _ofLedger[lease.Ledger] = own;
+            if (own == 0)
+            {
+                _ofLedger.Remove(lease.Ledger);
+            }
+
+            lease.Bytes = bytes;
+            lease.Counted = counted;
+        }
+    }
+
+    internal void Release(MemoryLease lease)
+    {
+        lock (_lock)
+        {
+            Resize(lease, 0);
+            if (_oversized == lease)
+            {
+                _oversized = null;
+            }
+
+            // Other ledgers first, so that ledgers take turns at the oversized lease.
+            AdmitWaiters(except: lease.Ledger);
+            AdmitWaiters(except: null);
+        }
+    }
+
+    private void AdmitWaiters(LedgerName? except)
+    {
+        for (var place = _waiters.First; place is not null;)
+        {
+            var next = place.Next;
+            var (lease, bytes, admitted) = place.Value;
+            if (lease.Ledger != except && TryGrow(lease, bytes))
+            {
+                _waiters.Remove(place);
+                admitted.SetResult();
+            }
+
+            place = next;
+        }
+    }
+
+    private sealed record Waiter(MemoryLease Lease, long Bytes, TaskCompletionSource Admitted);
+}

@@ -1,0 +1,56 @@
+namespace Synod.Runtime;
+
+/// <summary>One request's part of a <see cref="MemoryBudget"/>. It takes one call at a time.</summary>
+public sealed class MemoryLease : IDisposable
+{
+    private readonly MemoryBudget _budget;
+
+    internal MemoryLease(MemoryBudget budget, LedgerName ledger) => (_budget, Ledger) = (budget, ledger);
+
+    internal LedgerName Ledger { get; }
+
+    /// <summary>The bytes that the request may use.</summary>
+    internal long Bytes { get; set; }
+
+    /// <summary>The bytes that count against its ledger's share.</summary>
+    internal long Counted { get; set; }
+
+    /// <summary>Grows to at least this many bytes; false, with no change, if they do not fit now.</summary>
+    public bool TryGrowTo(long bytes) => bytes <= Math.Max(Bytes, MemoryBudget.Uncounted) || _budget.TryGrow(this, bytes);
+
+    /// <summary>Grows to at least this many bytes without waiting, for a request that is in memory already.</summary>
+    /// <exception cref="UnavailableException">They do not fit now.</exception>
+    public void GrowTo(long bytes)
+    {
+        if (!TryGrowTo(bytes))
+        {
+            throw _budget.Exhausted;
+        }
+    }
+
+    /// <summary>Grows to at least this many bytes, as soon as they fit.</summary>
+    /// <exception cref="UnavailableException">They did not fit within <see cref="MemoryBudget.MaxWait"/>.</exception>
+    public Task GrowToAsync(long bytes, CancellationToken cancellationToken) =>
+        TryGrowTo(bytes) ? Task.CompletedTask : _budget.GrowAsync(this, bytes, cancellationToken);
+
+    /// <summary>Grows to at least this many bytes even if they do not fit, for a response that must not be refused.</summary>
+    public void ForceTo(long bytes)
+    {
+        if (!TryGrowTo(bytes))
+        {
+            _budget.Resize(this, bytes);
+        }
+    }
+
+    /// <summary>Gives the memory back. The lease may grow again.</summary>
+    public void Release()
+    {
+        if (Bytes > 0)
+        {
+            _budget.Release(this);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => Release();
+}

@@ -1,0 +1,121 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+
+namespace Synod.Benchmarks;
+
+/// <summary>One tenant sends costly requests, while another pays ten times a second. Requests go to all processes in turn.</summary>
+internal sealed class NeighboursBench(IReadOnlyList<ChildProgram> programs, CancellationToken stop) : IDisposable
+{
+    private const string Chart =
+        """{"rules":[{"accounts":"bank","asset":"EUR/2","normalSide":"debit"},{"accounts":"*","asset":"EUR/2"}]}""";
+
+    private static readonly TimeSpan PaymentPeriod = TimeSpan.FromMilliseconds(100);
+    private static readonly byte[][] Payment = NumberedBody.Split($$"""{"id":"pay-@","transfers":[{{CostlyRequest.Move(0)}}]}""");
+
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = Timeout.InfiniteTimeSpan };
+    private int _requests;
+
+    /// <summary>The waits of all payments so far.</summary>
+    public LatencyHistogram Waits { get; } = new();
+
+    /// <summary>Creates the ledgers, and the transactions that are read and refunded.</summary>
+    public async Task PrepareAsync()
+    {
+        foreach (var (ledger, shards) in new[] { ("small", 1), ("big", 1), ("wide", 16) })
+        {
+            await RequireAsync(HttpMethod.Put, ledger, NumberedBody.Split($$"""{"shards":{{shards}}}"""));
+            await RequireAsync(HttpMethod.Put, ledger + "/chart", NumberedBody.Split(Chart));
+        }
+
+        await RequireAsync(HttpMethod.Post, "big/transactions", NumberedBody.Split(CostlyRequest.PayoutRuns("first")));
+        foreach (var _ in programs)
+        {
+            await RequireAsync(HttpMethod.Post, "small/transactions", Payment);
+        }
+    }
+
+    /// <summary>Sends one kind of request for some time, and pays until the last one is answered.</summary>
+    /// <exception cref="BenchmarkException">A process ended, a payment failed, or the requests got a wrong status.</exception>
+    public async Task<NeighboursResult> RunAsync(CostlyRequest request, int connections, TimeSpan duration)
+    {
+        var body = request.Body is null ? null : NumberedBody.Split(request.Body());
+        var statuses = new ConcurrentDictionary<int, int>();
+        var clock = Stopwatch.StartNew();
+        var load = Task.WhenAll(Enumerable.Range(0, connections).Select(_ => Task.Run(LoadAsync, stop)));
+
+        // A payment does not wait for the one before it, so a stall counts in all payments that it delays.
+        var payments = new List<Task<TimeSpan>>();
+        using var timer = new PeriodicTimer(PaymentPeriod);
+        while (!load.IsCompleted && await timer.WaitForNextTickAsync(stop))
+        {
+            payments.Add(PayAsync());
+        }
+
+        await load;
+        var waits = new LatencyHistogram();
+        Array.ForEach(await Task.WhenAll(payments), waits.Add);
+        Waits.Add(waits);
+        var result = new NeighboursResult(request.Name, new(statuses), waits.Count, waits.At(0.99).TotalMilliseconds);
+        if (statuses.ContainsKey(500) || !statuses.Keys.Any(status => status is >= 200 and < 300) || programs.Any(HasFailed))
+        {
+            throw Failure(result.ToString());
+        }
+
+        return result;
+
+        async Task LoadAsync()
+        {
+            while (clock.Elapsed < duration)
+            {
+                var status = await SendAsync(body is null ? HttpMethod.Get : HttpMethod.Post, request.Path, body);
+                statuses.AddOrUpdate(status, 1, (_, count) => count + 1);
+                if (status is 0 or 429)
+                {
+                    await Pause.ForAsync(TimeSpan.FromSeconds(1), stop);
+                }
+            }
+        }
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    private static bool HasFailed(ChildProgram program) =>
+        program.HasEnded || program.Lines.Any(line => line.Contains(nameof(OutOfMemoryException), StringComparison.Ordinal));
+
+    private async Task<TimeSpan> PayAsync()
+    {
+        var start = Stopwatch.GetTimestamp();
+        await RequireAsync(HttpMethod.Post, "small/transactions", Payment);
+        return Stopwatch.GetElapsedTime(start);
+    }
+
+    private async Task RequireAsync(HttpMethod method, string path, byte[][] body)
+    {
+        var status = await SendAsync(method, path, body);
+        if (status is not (200 or 201))
+        {
+            throw Failure($"{method} {path} got {status}.");
+        }
+    }
+
+    // Returns the status; 0 without a response.
+    private async Task<int> SendAsync(HttpMethod method, string path, byte[][]? body)
+    {
+        var number = Interlocked.Increment(ref _requests);
+        using var request = new HttpRequestMessage(method, new Uri(programs[number % programs.Count].Address.Url, "v1/ledgers/" + path));
+        request.Content = body is null ? null : new NumberedBody(body, number);
+        try
+        {
+            using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, stop);
+            await response.Content.CopyToAsync(Stream.Null, stop);
+            return (int)response.StatusCode;
+        }
+        catch (HttpRequestException)
+        {
+            return 0;
+        }
+    }
+
+    private BenchmarkException Failure(string what) =>
+        new(string.Join("\n\n", programs.Select(program => program.LastLines).Prepend(what)));
+}

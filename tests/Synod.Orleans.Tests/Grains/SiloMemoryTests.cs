@@ -1,0 +1,43 @@
+using Microsoft.Extensions.DependencyInjection;
+using Synod.Ledger;
+using Synod.Runtime;
+using static Synod.Grains.Tests.LedgerCluster;
+
+namespace Synod.Grains.Tests;
+
+/// <summary>A batch of a client app needs memory on the silo that it calls, and on its shard's leader.</summary>
+[Trait("Tier", "Thorough")]
+public class SiloMemoryTests
+{
+    [Fact]
+    public async Task A_batch_without_memory_is_overloaded_and_has_no_effect()
+    {
+        await using var disks = new Disks(1);
+        await using var cluster = await StartAsync(disks, silos: 1);
+        await cluster.OpenBankAsync();
+        var services = cluster.Silos[0].ServiceProvider;
+        Command[] batch = [.. Enumerable.Range(0, 100).Select(number => Pay($"t-{number}", "world", "a", 1))];
+        var ofCallers = Exhaust(services.GetRequiredService<MemoryBudget>());
+        var ofLeader = Exhaust(services.GetRequiredService<LeaderMemory>().Commands);
+
+        Assert.IsType<CommandResult.Done>((await cluster.Ledger.SubmitAsync([Pay("small", "world", "a", 1)], default))[0]);
+        AssertOverloaded(await Record.ExceptionAsync(() => cluster.Ledger.SubmitAsync(batch, default)));
+        AssertOverloaded(await Record.ExceptionAsync(() => cluster.Ledger.SubmitBatchAsync(batch, true, false, default)));
+
+        Array.ForEach(ofCallers, lease => lease.Dispose());
+        Assert.All(await cluster.Ledger.SubmitAsync(batch, default), one => AssertOverloaded(Assert.IsType<CommandResult.Failed>(one).Why));
+
+        Array.ForEach(ofLeader, lease => lease.Dispose());
+        Assert.All(await cluster.Ledger.SubmitAsync(batch, default), one => Assert.False(Assert.IsType<CommandResult.Done>(one).IsRepeat));
+    }
+
+    private static void AssertOverloaded(Exception? failure) =>
+        Assert.Equal(UnavailableReason.Overloaded, Assert.IsType<UnavailableException>(failure).Reason);
+
+    private static MemoryLease[] Exhaust(MemoryBudget memory)
+    {
+        MemoryLease[] leases = [memory.Lease(Bank), memory.Lease(Bank)];
+        Array.ForEach(leases, lease => lease.ForceTo(MemoryBudget.Heap));
+        return leases;
+    }
+}

@@ -1,0 +1,77 @@
+using Synod.Ledger;
+
+namespace Synod.Runtime.Tests;
+
+/// <summary>Shares of a budget of 64 MiB.</summary>
+public class MemoryBudgetTests
+{
+    private const long Mib = 1 << 20;
+
+    private MemoryBudget Budget => field ??= new(64 * Mib, Simulated.Time);
+
+    [Fact]
+    public void Each_ledger_gets_half_of_the_rest_beside_one_request_of_any_size()
+    {
+        var huge = Take("huge", 1_000);
+
+        Assert.Equal([24, 12, 6], new List<int> { Fill("a"), Fill("b"), Fill("c") });
+        Assert.True(huge.TryGrowTo(2_000 * Mib));
+        Assert.True(Lease("a").TryGrowTo(MemoryBudget.Uncounted));
+        Assert.Equal(UnavailableReason.Overloaded, Assert.Throws<UnavailableException>(() => Take("a", 1)).Reason);
+    }
+
+    [Fact]
+    public async Task Ledgers_take_turns_and_the_requests_of_each_keep_their_order()
+    {
+        MemoryLease[] leases = [Take("a", 100), Lease("a"), Lease("a"), Lease("b")];
+        var waits = Array.ConvertAll(leases, lease => lease.GrowToAsync(100 * Mib, default));
+
+        foreach (var (admitted, next) in new List<int> { 0, 3, 1, 2 }.Index())
+        {
+            await waits[next];
+            await Simulated.RunUntilIdleAsync();
+            Assert.Equal(admitted + 1, waits.Count(wait => wait.IsCompleted));
+            leases[next].Dispose();
+        }
+    }
+
+    [Fact]
+    public async Task A_wait_that_times_out_or_is_cancelled_takes_nothing()
+    {
+        var first = Take("a", 100);
+
+        await Assert.ThrowsAsync<UnavailableException>(() => Lease("a").GrowToAsync(20 * Mib, default));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lease("a").GrowToAsync(20 * Mib, new(canceled: true)));
+        first.Dispose();
+        first.Dispose();
+
+        // The share, and the one lease beyond it.
+        Assert.Equal(32 + 1, Fill("a"));
+    }
+
+    [Fact]
+    public async Task Requests_that_hold_memory_and_all_need_more_do_not_deadlock()
+    {
+        var leases = Enumerable.Range(0, 8).Select(_ => Take("a", 4)).ToArray();
+
+        await Task.WhenAll(leases.Select(async lease =>
+        {
+            await lease.GrowToAsync(40 * Mib, default);
+            await Task.Yield();
+            lease.Dispose();
+        }));
+
+        Assert.Equal(32 + 1, Fill("a"));
+    }
+
+    private MemoryLease Lease(string ledger) => Budget.Lease(LedgerName.Parse(ledger));
+
+    private MemoryLease Take(string ledger, int mebibytes)
+    {
+        var lease = Lease(ledger);
+        lease.GrowTo(mebibytes * Mib);
+        return lease;
+    }
+
+    private int Fill(string ledger) => Enumerable.Range(0, 100).Count(_ => Lease(ledger).TryGrowTo(Mib));
+}
