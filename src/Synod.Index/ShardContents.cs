@@ -12,7 +12,8 @@ namespace Synod.Index;
 /// </remarks>
 /// <param name="key">The index's key.</param>
 /// <param name="isInBlobs">See <see cref="FactCheck"/>.</param>
-internal abstract class ShardContents(SipKey key, bool isInBlobs) : IAsyncDisposable
+/// <param name="large">Admits memtables of the full size.</param>
+internal abstract class ShardContents(SipKey key, bool isInBlobs, LargeMemtables large) : IAsyncDisposable
 {
     private const int AccountsAtOnce = 1_024;
 
@@ -21,6 +22,7 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs) : IAsyncDispos
     private readonly FactCheck _newFacts = new(key, isInBlobs);
     private readonly TermRecords _terms = new(key);
     private bool _closed;
+    private bool _isLarge;
 
     /// <summary>The last committed block.</summary>
     public ulong Height { get => Volatile.Read(ref field); protected set => Volatile.Write(ref field, value); }
@@ -144,6 +146,7 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs) : IAsyncDispos
     {
         using var writing = await BeginWriteAsync(CancellationToken.None);
         Write(() => _closed = true);
+        AskForLarge(isNeeded: false);
         await Facts.DisposeAsync();
         await Past.Runs.DisposeAsync();
         Lines.Dispose();
@@ -160,12 +163,14 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs) : IAsyncDispos
     /// <summary>Writes a run if memory would overflow with this block.</summary>
     protected virtual void MakeRoom(IndexedBlock block)
     {
-        if (Facts.IsFull(block.Transactions.Count + block.Terms.Count))
+        var facts = block.Transactions.Count + block.Terms.Count;
+        AskForLarge(Facts.IsLarge(facts) || Past.IsLarge(block.Corrections.Count));
+        if (Facts.IsFull(facts) || (!_isLarge && Facts.IsLarge(facts)))
         {
             WriteFacts();
         }
 
-        if (Past.IsFull(block.Corrections.Count))
+        if (Past.IsFull(block.Corrections.Count) || (!_isLarge && Past.IsLarge(block.Corrections.Count)))
         {
             WriteCorrections();
         }
@@ -216,6 +221,16 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs) : IAsyncDispos
         {
             _lock.ExitWriteLock();
         }
+    }
+
+    private void AskForLarge(bool isNeeded)
+    {
+        if (_isLarge && !isNeeded)
+        {
+            large.Release();
+        }
+
+        _isLarge = isNeeded && (_isLarge || large.TryTake());
     }
 
     protected sealed class Lease(Action end) : IDisposable

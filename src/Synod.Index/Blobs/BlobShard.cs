@@ -38,7 +38,7 @@ internal sealed partial class BlobShard : ShardContents
     /// <param name="parts">The parts that all shards of the process share.</param>
     /// <param name="draft">The generation of a rebuild, which has a manifest of its own; null for the index in use.</param>
     public BlobShard(ShardBlobs blobs, SharedParts parts, string? draft)
-        : base(blobs.HashKey, isInBlobs: true)
+        : base(blobs.HashKey, isInBlobs: true, blobs.Options.Segments.LargeMemtables)
     {
         (_blobs, _options, _parts) = (blobs, blobs.Options, parts);
         _manifestName = draft is null ? ShardBlobs.Manifest : $"{draft}/{ShardBlobs.Manifest}";

@@ -15,6 +15,7 @@ internal sealed class CorrectionTree(IndexFiles directory, Func<SegmentName> nam
     // Fewer corrections than facts are kept in memory, since reads scan them linearly. A still lower limit would mean more runs, and one
     // more merge of each record.
     private const int PartOfTable = 2;
+    private const int SmallTable = 8 << 10;
 
     private readonly List<CorrectionRecord> _newest = [];
     private IReadOnlyList<Correction> _staged = [];
@@ -28,6 +29,9 @@ internal sealed class CorrectionTree(IndexFiles directory, Func<SegmentName> nam
     /// <summary>True if the corrections in memory should be written as a run before more are added.</summary>
     /// <param name="more">How many are about to be added.</param>
     public bool IsFull(int more) => _newest.Count > 0 && _newest.Count + more > directory.Options.TableRecords / PartOfTable;
+
+    /// <summary>True if this many more corrections need one of the <see cref="LargeMemtables"/>.</summary>
+    public bool IsLarge(int more) => _newest.Count + more > SmallTable;
 
     /// <summary>Stages corrections, replacing any staged before. Other threads may read meanwhile.</summary>
     public void Stage(IReadOnlyList<Correction> corrections) => _staged = corrections;
@@ -59,6 +63,7 @@ internal sealed class CorrectionTree(IndexFiles directory, Func<SegmentName> nam
     {
         Runs.Add(written);
         _newest.Clear();
+        _newest.Capacity = Math.Min(_newest.Capacity, SmallTable);
     }
 
     /// <summary>The corrections of an account: see <see cref="IShardIndex.CorrectionsAsync"/>. Others may read at the same time.</summary>

@@ -24,6 +24,9 @@ internal sealed class FactTree(IndexFiles directory, Func<SegmentName> names, IE
     /// <param name="more">How many are about to be added.</param>
     public bool IsFull(int more) => _newest.Count > 0 && _newest.Count + more > directory.Options.TableRecords;
 
+    /// <summary>True if this many more facts need one of the <see cref="LargeMemtables"/>.</summary>
+    public bool IsLarge(int more) => _newest.Count + more > NewestFacts.SmallBuffer;
+
     /// <summary>How many runs were written from memory. While this number is unchanged, all facts added meanwhile are in memory.</summary>
     public long RunsWritten { get; private set; }
 

@@ -14,7 +14,7 @@ internal sealed class NewestFacts : IDisposable
 
     // In records. Two sizes are enough: a shard that outgrows the small buffer soon fills the large one.
     private const int LargeBuffer = SegmentOptions.DefaultTableRecords;
-    private const int SmallBuffer = LargeBuffer / 8;
+    public const int SmallBuffer = LargeBuffer / 8;
 
     // Pooled: a buffer lives for tens of blocks, and as garbage it would wait for a full collection. All shards share the pool, so that an
     // idle shard holds only its facts.

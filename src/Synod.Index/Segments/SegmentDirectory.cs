@@ -194,6 +194,9 @@ internal sealed record SegmentOptions(int TableRecords = SegmentOptions.DefaultT
 {
     public const int DefaultTableRecords = 128 << 10;
 
+    /// <summary>The shards that may keep that many facts in memory.</summary>
+    public LargeMemtables LargeMemtables { get; init; } = LargeMemtables.Shared;
+
     /// <summary>The maximum number of open files. Each shard uses several.</summary>
     public int MaxOpenFiles { get; init; } = ProcessLimits.IndexFiles;
 

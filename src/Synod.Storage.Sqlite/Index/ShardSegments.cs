@@ -21,7 +21,7 @@ internal sealed partial class ShardSegments : ShardContents
         LineFiles files,
         HashFiles hashes,
         AbortFilter? aborts)
-        : base(directory.Key, isInBlobs: false)
+        : base(directory.Key, isInBlobs: false, directory.Options.LargeMemtables)
     {
         _directory = directory;
         _rows = new UnsavedRows(aborts);
