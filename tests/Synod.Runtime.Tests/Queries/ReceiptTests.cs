@@ -112,7 +112,7 @@ public class ReceiptTests
     [Fact]
     public async Task Long_statements_are_made_one_at_a_time()
     {
-        // With 64 transfers each, a page of a thousand postings makes a long statement (ProveBalance.LongStatement).
+        // With 64 transfers each, a page has some 300 postings, and three pages make a long statement (ProveBalance.LongStatement).
         const int Postings = 1_100;
         await using var bank = await StartAsync();
         var transfers = Enumerable.Repeat((On(0, 0), On(0, 1), 1UL), 64).ToArray();
@@ -122,11 +122,11 @@ public class ReceiptTests
         bank.Shards[0].Lacks = _ => Interlocked.Increment(ref receipts) < 0;
         bank.Shards[0].BeforeQuestion = async question =>
         {
-            if (question is ReadStatement { Place: > 1_000 })
+            if (question is ReadStatement { Place: > 750 })
             {
-                // Waits until the other statement has its first page, and a little longer.
+                // Waits until the other statement has its first page, and then long enough for it to get here too.
                 most = Math.Max(most, Interlocked.Increment(ref atOnce));
-                for (var i = 0; i < 100_000 || Volatile.Read(ref receipts) < 2_000; i++)
+                for (var i = 0; i < 100_000 || Volatile.Read(ref receipts) < 1_200; i++)
                 {
                     await Task.Yield();
                 }
