@@ -45,7 +45,7 @@ internal sealed class RequestMemory(HttpContext httpContext, GatewayParts parts)
         // A large request over grains is in memory already, where any number of them could wait uncounted.
         if (httpContext.Features.Get<BufferedRequest>() is { IsTrusted: false } && httpContext.Request.ContentLength > BodyLimits.SmallBody)
         {
-            Lease().GrowTo(bytes + _ofErrors);
+            await Lease().GrowLoadedToAsync(bytes + _ofErrors, httpContext.RequestAborted);
             return;
         }
 

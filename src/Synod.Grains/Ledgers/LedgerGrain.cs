@@ -217,7 +217,7 @@ internal abstract class LedgerGrain : FrontGrain, ILedgerGrain
             ? (await _service.AskAsync(Name, new ProveClosedBalance(id, end, MayState: true), cancellationToken))!.Receipt
             : throw new ArgumentOutOfRangeException(nameof(month), "The ledger's calendar has no such month.");
 
-    // Only a small command waits. The commands are in memory already, where any number of calls could wait uncounted.
+    // The commands are in memory already, so only small ones may wait in any number.
     private static Task ReserveAsync(MemoryLease lease, IReadOnlyList<Command> commands, long bytes, CancellationToken cancellationToken)
     {
         if (commands.Count == 1 && Footprint.Of(commands, 0) <= MemoryBudget.Uncounted)
@@ -225,8 +225,7 @@ internal abstract class LedgerGrain : FrontGrain, ILedgerGrain
             return lease.GrowToAsync(bytes, cancellationToken);
         }
 
-        lease.GrowTo(bytes);
-        return Task.CompletedTask;
+        return lease.GrowLoadedToAsync(bytes, cancellationToken);
     }
 
     private ValueTask<LedgerCalendar> ReadCalendarAsync(CancellationToken cancellationToken) =>

@@ -24,18 +24,19 @@ internal sealed partial class ShardGrain
             refusal = await fencing.FindRefusalAsync(cancellationToken);
         }
 
+        // The service's own commands are not counted. Other shards hold money for steps, and their coordinator has counted them.
+        var isBatch = commands is not StepBatch && commands.Count > 1
+            && (areColumns || commands[0] is not (CrossShardCommand or ChangeSetting));
+        using var lease = refusal is null && isBatch ? Memory.Commands.Lease(_shard!.Key.Ledger) : null;
+        if (lease is not null)
+        {
+            refusal = await ReserveAsync(lease, commands, validity, cancellationToken);
+        }
+
         // Only this activation's thread closes the shard.
         if (refusal is null && _shard!.Sleep is { IsClosed: true })
         {
             refusal = FallingAsleep;
-        }
-
-        // Steps across shards are not refused, since other shards hold money for them. Their coordinator has counted them.
-        var isBatch = commands is not StepBatch && commands.Count > 1 && (areColumns || commands[0] is not CrossShardCommand);
-        using var lease = refusal is null && isBatch ? Memory.Commands.Lease(_shard!.Key.Ledger) : null;
-        if (lease is not null && !lease.TryGrowTo(MemoryCosts.Of(commands, maySpanShards: false, validity.IsAtomic || validity.IsPreview)))
-        {
-            refusal = Memory.Commands.Exhausted;
         }
 
         // A result, not an exception, which the sender would take for a lost answer.
@@ -144,7 +145,13 @@ internal sealed partial class ShardGrain
         {
             var ledger = (_shard ?? throw RefuseAsDeleted()).Key.Ledger;
             using var lease = Memory.Pages.Lease(ledger);
-            await lease.GrowToAsync(MemoryCosts.OfPage(silo.Find(ledger)?.Shards ?? 1), either.Token);
+
+            // Replicas wait here for new blocks. Like tiles, those are read only through a gateway, which limits them.
+            if (question is not (ReadBlocks or FindEntryBundle))
+            {
+                await lease.GrowToAsync(MemoryCosts.OfPage(silo.Find(ledger)?.Shards ?? 1), either.Token);
+            }
+
             return await AnswerAsync(question, either.Token);
         }
         catch (OperationCanceledException) when (late.IsCancellationRequested)
@@ -152,6 +159,22 @@ internal sealed partial class ShardGrain
             // The caller would take a cancellation for a lost message, and ask again.
             throw new UnavailableException(
                 UnavailableReason.Overloaded, $"Shard {_shard!.Key} could not read the blocks in time. Ask again, or for a smaller page.");
+        }
+    }
+
+    // Returns the refusal, or null. It waits, since the parts of one request for several shards of this silo may not fit together.
+    private static async ValueTask<UnavailableException?> ReserveAsync(
+        MemoryLease lease, IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var bytes = MemoryCosts.Of(commands, maySpanShards: false, validity.IsAtomic || validity.IsPreview);
+            await lease.GrowToAsync(bytes, cancellationToken);
+            return null;
+        }
+        catch (UnavailableException e)
+        {
+            return e;
         }
     }
 

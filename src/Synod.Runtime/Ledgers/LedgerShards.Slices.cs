@@ -40,7 +40,7 @@ public sealed partial class LedgerShards
                     results.TryAnswer(next++, CommandResults.AnswerOf(answers, i).WithoutBlock());
                 }
 
-                // Each further slice could wait as long for the same shard.
+                // Further slices would overtake the failed command, and each could wait as long for the same shard.
                 if (FindFailure(answers) is { } failure)
                 {
                     FailRest(failure);
@@ -65,9 +65,8 @@ public sealed partial class LedgerShards
         }
     }
 
-    // Null if any command has an outcome.
-    private static Exception? FindFailure(IReadOnlyList<CommandResult> results) =>
-        results.All(result => result is CommandResult.Failed) ? ((CommandResult.Failed)results[0]).Why : null;
+    private static Exception? FindFailure(IReadOnlyList<CommandResult> results) => Enumerable.Range(0, results.Count)
+        .Select(i => CommandResults.AnswerOf(results, i).From).OfType<CommandResult.Failed>().FirstOrDefault()?.Why;
 
     private static (int End, long Cost) NextSlice(IReadOnlyList<Command> commands, int first)
     {

@@ -57,15 +57,20 @@ public sealed class MemoryBudget(long limit, TimeProvider time)
         }
     }
 
-    internal async Task GrowAsync(MemoryLease lease, long bytes, CancellationToken cancellationToken)
+    internal async Task GrowAsync(MemoryLease lease, long bytes, bool isLoaded, CancellationToken cancellationToken)
     {
-        var waiter = new Waiter(lease, bytes, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        var waiter = new Waiter(lease, bytes, isLoaded, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
         LinkedListNode<Waiter> place;
         lock (_lock)
         {
             if (TryGrow(lease, bytes))
             {
                 return;
+            }
+
+            if (isLoaded && _waiters.Any(other => other.IsLoaded && other.Lease.Ledger == lease.Ledger))
+            {
+                throw Exhausted;
             }
 
             // A request that holds memory goes first, since its end frees that memory too.
@@ -129,7 +134,7 @@ public sealed class MemoryBudget(long limit, TimeProvider time)
         for (var place = _waiters.First; place is not null;)
         {
             var next = place.Next;
-            var (lease, bytes, admitted) = place.Value;
+            var (lease, bytes, _, admitted) = place.Value;
             if (lease.Ledger != except && TryGrow(lease, bytes))
             {
                 _waiters.Remove(place);
@@ -140,5 +145,5 @@ public sealed class MemoryBudget(long limit, TimeProvider time)
         }
     }
 
-    private sealed record Waiter(MemoryLease Lease, long Bytes, TaskCompletionSource Admitted);
+    private sealed record Waiter(MemoryLease Lease, long Bytes, bool IsLoaded, TaskCompletionSource Admitted);
 }

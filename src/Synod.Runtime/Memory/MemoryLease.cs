@@ -18,7 +18,7 @@ public sealed class MemoryLease : IDisposable
     /// <summary>Grows to at least this many bytes; false, with no change, if they do not fit now.</summary>
     public bool TryGrowTo(long bytes) => bytes <= Math.Max(Bytes, MemoryBudget.Uncounted) || _budget.TryGrow(this, bytes);
 
-    /// <summary>Grows to at least this many bytes without waiting, for a request that is in memory already.</summary>
+    /// <summary>Grows to at least this many bytes without waiting.</summary>
     /// <exception cref="UnavailableException">They do not fit now.</exception>
     public void GrowTo(long bytes)
     {
@@ -31,7 +31,12 @@ public sealed class MemoryLease : IDisposable
     /// <summary>Grows to at least this many bytes, as soon as they fit.</summary>
     /// <exception cref="UnavailableException">They did not fit within <see cref="MemoryBudget.MaxWait"/>.</exception>
     public Task GrowToAsync(long bytes, CancellationToken cancellationToken) =>
-        TryGrowTo(bytes) ? Task.CompletedTask : _budget.GrowAsync(this, bytes, cancellationToken);
+        TryGrowTo(bytes) ? Task.CompletedTask : _budget.GrowAsync(this, bytes, isLoaded: false, cancellationToken);
+
+    /// <summary>The same for a request that is in memory already. Only one of those waits for each ledger.</summary>
+    /// <exception cref="UnavailableException">They did not fit in time, or another such request waits.</exception>
+    public Task GrowLoadedToAsync(long bytes, CancellationToken cancellationToken) =>
+        TryGrowTo(bytes) ? Task.CompletedTask : _budget.GrowAsync(this, bytes, isLoaded: true, cancellationToken);
 
     /// <summary>Grows to at least this many bytes even if they do not fit, for a response that must not be refused.</summary>
     public void ForceTo(long bytes)

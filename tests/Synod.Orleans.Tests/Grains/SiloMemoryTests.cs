@@ -6,7 +6,7 @@ using static Synod.Grains.Tests.LedgerCluster;
 namespace Synod.Grains.Tests;
 
 /// <summary>A batch of a client app needs memory on the silo that it calls, and on its shard's leader.</summary>
-[Trait("Tier", "Thorough")]
+[Trait("Tier", "Long")]
 public class SiloMemoryTests
 {
     [Fact]
@@ -21,8 +21,8 @@ public class SiloMemoryTests
         var ofLeader = Exhaust(services.GetRequiredService<LeaderMemory>().Commands);
 
         Assert.IsType<CommandResult.Done>((await cluster.Ledger.SubmitAsync([Pay("small", "world", "a", 1)], default))[0]);
-        AssertOverloaded(await Record.ExceptionAsync(() => cluster.Ledger.SubmitAsync(batch, default)));
-        AssertOverloaded(await Record.ExceptionAsync(() => cluster.Ledger.SubmitBatchAsync(batch, true, false, default)));
+        Task[] calls = [cluster.Ledger.SubmitAsync(batch, default), cluster.Ledger.SubmitBatchAsync(batch, true, false, default)];
+        Assert.All(await Task.WhenAll(calls.Select(call => Record.ExceptionAsync(() => call))), AssertOverloaded);
 
         Array.ForEach(ofCallers, lease => lease.Dispose());
         Assert.All(await cluster.Ledger.SubmitAsync(batch, default), one => AssertOverloaded(Assert.IsType<CommandResult.Failed>(one).Why));

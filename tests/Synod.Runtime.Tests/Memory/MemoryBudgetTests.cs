@@ -64,6 +64,17 @@ public class MemoryBudgetTests
         Assert.Equal(32 + 1, Fill("a"));
     }
 
+    [Fact]
+    public async Task Only_one_loaded_request_of_a_ledger_waits()
+    {
+        var first = Take("a", 100);
+        var waiting = Lease("b").GrowLoadedToAsync(100 * Mib, default);
+
+        Assert.True(Lease("b").GrowLoadedToAsync(100 * Mib, default).IsFaulted);
+        first.Dispose();
+        await waiting;
+    }
+
     private MemoryLease Lease(string ledger) => Budget.Lease(LedgerName.Parse(ledger));
 
     private MemoryLease Take(string ledger, int mebibytes)
