@@ -164,8 +164,19 @@ internal sealed class StatementTransfers(
     public bool TryOwnSide(LineValues line, Asset asset, out AccountId own, out BigInteger incoming, out string problem)
     {
         incoming = default;
-        return accounts.TryName(account, line, out own, out problem)
-            && ((amount.IsMissingIn(line) && HasFee(line)) || amount.TryRead(line, asset, out incoming, out problem));
+        if (!accounts.TryName(account, line, out own, out problem))
+        {
+            return false;
+        }
+
+        if (!amount.IsMissingIn(line) || !HasFee(line))
+        {
+            return amount.TryRead(line, asset, out incoming, out problem);
+        }
+
+        // A net amount alone proves no fee: the line may be a payout.
+        var net = fees.Select(fee => fee.Net).FirstOrDefault(one => one?.IsMissingIn(line) == false);
+        return net is null || net.TryRead(line, asset, out incoming, out problem);
     }
 
     private static bool HasMoney(string cell) => cell.AsSpan().ContainsAnyInRange('1', '9');

@@ -8,7 +8,8 @@ public sealed class LostDataTests
     private const string Answers = "--asset USD --positive in";
 
     [Theory]
-    [InlineData("Amount,Fees & Taxes,Net", "$35.00,--,$35.00", "--,-$1.40,-$1.40", "", "bank 3360, fees 140 in 2")]
+    [InlineData("Amount,Fees & Taxes,Net", "$35.00,--,$35.00", "--,-$1.40,-$1.40", "", "bank 3360 in 2")]
+    [InlineData("Amount,Fees & Taxes,Net", "$35.00,-$1.00,$34.00", "--,--,-$30.00", "", "bank 400, fees 100 in 2")]
     [InlineData("Amount,Fees & Taxes,Net", "$35.00,--,$35.00", "--,--,--", "", "bank 3500 in 1, refused 3")]
     [InlineData("Amount,Fee", "35.00,", ",1.40", "--fee extra", "bank 3360, fees 140 in 2")]
     [InlineData("Amount,Fee", "35.00,", ",0.00", "--fee extra", "bank 3500 in 1, refused 3")]
