@@ -70,7 +70,7 @@ public sealed partial class Follower
     private async Task WatchAsync(TaskCompletionSource answered, CancellationTokenSource untilClosing, CancellationToken stop)
     {
         var sleeps = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var watching = RunFollowingAsync(token => _sources.WatchAsync(Take, token), stop);
+        var watching = _sources.WatchAsync(Take, stop);
         try
         {
             await (_closesCopies ? Task.CompletedTask : sleeps.StayOnScheduler().WaitAsync(stop));

@@ -37,9 +37,9 @@ public sealed partial class Follower : LedgerService
     /// <param name="check">The ports for the weekly check of its records; null for a copy that is not checked.</param>
     public Follower(FollowerPorts ports, IReadOnlyList<VerifierKey> trusted, ShardOptions options, ILogger log, MendingPorts? check = null)
     {
-        var (sources, trust) = (new FollowerSources(ports, log), new FollowerTrust(trusted, () => List));
-        (_ports, _sources, _log) = (ports, sources, log);
         _background = new BackgroundTasks(log);
+        var (sources, trust) = (new FollowerSources(ports, _background, log), new FollowerTrust(trusted, () => List));
+        (_ports, _sources, _log) = (ports, sources, log);
         _format = new FormatGate(ports.Format, ports.Time) { MaxFormat = options.MaxFormat };
 
         // With this option, a small copy is closed without a snapshot.

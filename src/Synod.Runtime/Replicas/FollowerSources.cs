@@ -6,7 +6,7 @@ namespace Synod.Runtime;
 /// <summary>
 /// The sources of a read replica. One that has lied about any ledger is dropped for all, as long as the evidence is kept.
 /// </summary>
-internal sealed class FollowerSources(FollowerPorts ports, ILogger log)
+internal sealed class FollowerSources(FollowerPorts ports, BackgroundTasks background, ILogger log)
 {
     private readonly Dictionary<IBlockSource, CancellationTokenSource> _dropped =
         ports.Sources.ToDictionary(source => source, _ => new CancellationTokenSource());
@@ -32,11 +32,12 @@ internal sealed class FollowerSources(FollowerPorts ports, ILogger log)
         ForEachAsync((source, end) => WatchOf(source).RunAsync(heads => answered(source, heads), end), stop);
 
     /// <summary>Runs some work for each usable source. Its token is cancelled when that source is dropped.</summary>
+    /// <remarks>A failure is reported at once, while the work for the other sources goes on.</remarks>
     public Task ForEachAsync(Func<IBlockSource, CancellationToken, Task> work, CancellationToken stop) =>
         Task.WhenAll(Usable.Select(async source =>
         {
             using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, Dropped(source));
-            await work(source, end.Token);
+            await background.RunAsync(BackgroundWork.Following, token => work(source, token), end.Token);
         }));
 
     /// <summary>Notes a failure; true if it is the first since a success, and so worth a line in the log.</summary>

@@ -106,6 +106,10 @@ public sealed partial class MemberNetwork : IMemberNetwork, IAsyncDisposable
         {
             // The member that has dialled logs it, and dials again.
         }
+        catch (Exception e)
+        {
+            LogReceivingFailed(e);
+        }
         finally
         {
             Forget(socket);
@@ -123,6 +127,12 @@ public sealed partial class MemberNetwork : IMemberNetwork, IAsyncDisposable
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "No connection to the member {Member} at {Address}: {Reason}")]
     private partial void LogUnreachable(string member, string? address, string reason);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "The connection to the member {Member} failed unexpectedly, and is dialled again.")]
+    private partial void LogSendingFailed(Exception failure, string member);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "An incoming connection on the members' port failed unexpectedly.")]
+    private partial void LogReceivingFailed(Exception failure);
 
     /// <summary>The connections of one ledger.</summary>
     private sealed class Links : IMemberLinks
@@ -170,6 +180,7 @@ public sealed partial class MemberNetwork : IMemberNetwork, IAsyncDisposable
         {
             const int FailuresBeforeLog = 8;
             var (peer, failures) = (Member.List.Members[other], 0);
+            string? logged = null;
             while (!_stop.IsCancellationRequested)
             {
                 try
@@ -185,6 +196,15 @@ public sealed partial class MemberNetwork : IMemberNetwork, IAsyncDisposable
                     {
                         _network.LogUnreachable(
                             peer.Name, peer.Address, e is OperationCanceledException ? "It does not answer." : e.Message);
+                    }
+                }
+                catch (Exception e)
+                {
+                    failures++;
+                    if (e.Message != logged)
+                    {
+                        logged = e.Message;
+                        _network.LogSendingFailed(e, peer.Name);
                     }
                 }
 

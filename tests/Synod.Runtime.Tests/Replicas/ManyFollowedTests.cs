@@ -129,6 +129,18 @@ public sealed class ManyFollowedTests : IAsyncDisposable
         Assert.Empty(_follower.Warnings);
     }
 
+    [Fact]
+    public async Task A_watch_that_throws_is_reported_while_another_goes_on()
+    {
+        var (first, second) = (await StartAsync(), new Source("second", _server));
+        await FollowAsync(first, second);
+
+        second.Shown = (_, _) => throw new InvalidOperationException("A bug.");
+        await PayAsync(Moment);
+
+        Assert.Contains(_follower.Troubles, trouble => trouble.Text.EndsWith("until a restart. A bug.", StringComparison.Ordinal));
+    }
+
     private async Task<Source> StartAsync(int shards = 1) => new("first", _server = await _machine.StartWithBankAsync(shards));
 
     private async Task FollowAsync(params Source[] sources)
