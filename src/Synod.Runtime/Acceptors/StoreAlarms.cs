@@ -23,7 +23,7 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
     /// <summary>Gets a description of each damaged row that is skipped; null to leave them to another reader.</summary>
     public Action<string>? OnDamage { get; init; }
 
-    /// <summary>True once <see cref="OnDamage"/> has got a skipped row, so a list may have been incomplete.</summary>
+    /// <summary>True once an acceptor has met damage during a request, so a list may have been incomplete.</summary>
     public bool HasSkipped { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     /// <inheritdoc cref="AcceptorSet.Requests"/>
@@ -214,8 +214,14 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
             : new RowPage<T>([.. rows], Next: null);
     }
 
-    private void ReportDamage(IAlarmStore rows)
+    private void ReportDamage(IAlarmStore rows, long countBefore)
     {
+        // The descriptions do not tell: a concurrent reader may have taken them.
+        if (rows.CountDamage() != countBefore)
+        {
+            HasSkipped = true;
+        }
+
         if (OnDamage is null)
         {
             return;
@@ -223,7 +229,6 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
 
         foreach (var description in rows.TakeDamage())
         {
-            HasSkipped = true;
             OnDamage(description);
         }
     }
@@ -287,10 +292,11 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
         try
         {
             var rows = store.AlarmsOf(number) ?? throw new StoreException($"Acceptor {number} is lost.");
+            var damageBefore = rows.CountDamage();
 
             // A store that hangs on its disk ignores the token, so the wait is cancelled instead.
             var answer = await ask(rows, limit.Token).AsTask().WaitAsync(limit.Token);
-            ReportDamage(rows);
+            ReportDamage(rows, damageBefore);
             return (number, answer, null);
         }
         catch (OperationCanceledException e)

@@ -64,6 +64,9 @@ public interface IAlarmStore
 
     /// <summary>The damage that this object has met since the last call, each in sentences for an operator.</summary>
     IReadOnlyList<string> TakeDamage() => [];
+
+    /// <summary>How often this object has met damage. The count never falls, so concurrent readers can each compare it.</summary>
+    long CountDamage() => 0;
 }
 
 /// <summary>Collects the damage for <see cref="IAlarmStore.TakeDamage"/>. Any thread may use it.</summary>
@@ -73,10 +76,15 @@ public sealed class AlarmDamage
 
     private readonly Lock _lock = new();
     private readonly List<string> _found = [];
+    private long _count;
+
+    /// <summary>How often damage was added, including repeated and taken descriptions.</summary>
+    public long Count => Interlocked.Read(ref _count);
 
     /// <summary>Keeps a description, unless it is known or many others are.</summary>
     public void Add(string description)
     {
+        Interlocked.Increment(ref _count);
         lock (_lock)
         {
             if (_found.Count < MaxKept && !_found.Contains(description))

@@ -108,6 +108,8 @@ internal sealed class SqliteAlarmStore : IAlarmStore
 
     public IReadOnlyList<string> TakeDamage() => _damage.Take();
 
+    public long CountDamage() => _damage.Count;
+
     /// <summary>Deletes the notes, so that a sweep follows once ledgers sleep. Only while no other thread uses the file.</summary>
     /// <exception cref="StoreException">There are notes, and the file cannot be written.</exception>
     public void DeleteNotes()

@@ -101,6 +101,8 @@ internal sealed class TableAlarmStore(IStoreTable table, string serviceId, int a
 
     public IReadOnlyList<string> TakeDamage() => _damage.Take();
 
+    public long CountDamage() => _damage.Count;
+
     private static bool Replaces(SleepingHead head, SleepingHead? stored) =>
         stored is null || (stored.Height <= head.Height && stored != head);
 

@@ -7,6 +7,7 @@ namespace Synod.Runtime.Tests;
 internal sealed class FaultyAlarmStore : IAlarmStore
 {
     private IAlarmStore _rows = new MemorySlotStore().Alarms;
+    private long _damageCount;
 
     /// <summary>Called before a head is written.</summary>
     public Func<SleepingHead, Task> BeforeHead { get; set; } = _ => Task.CompletedTask;
@@ -16,6 +17,9 @@ internal sealed class FaultyAlarmStore : IAlarmStore
 
     /// <summary>The damage that every request meets.</summary>
     public IReadOnlyList<string> Damage { get; set; } = [];
+
+    /// <summary>True if another reader always takes the descriptions of the damage first.</summary>
+    public bool IsDamageTaken { get; set; }
 
     /// <summary>Loses all rows.</summary>
     public void Lose() => _rows = new MemorySlotStore().Alarms;
@@ -74,5 +78,7 @@ internal sealed class FaultyAlarmStore : IAlarmStore
 
     public ValueTask WriteNoteAsync(StoreNote note, CancellationToken cancellationToken) => _rows.WriteNoteAsync(note, cancellationToken);
 
-    public IReadOnlyList<string> TakeDamage() => Damage;
+    public IReadOnlyList<string> TakeDamage() => IsDamageTaken ? [] : Damage;
+
+    public long CountDamage() => Interlocked.Add(ref _damageCount, Damage.Count);
 }

@@ -31,8 +31,10 @@ public sealed partial class SleepTests
         Assert.DoesNotContain("bank/0", Awake(server), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task The_changes_are_not_complete_after_a_damaged_row_and_the_stored_heads_stand_in()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_changes_are_not_complete_after_a_damaged_row_and_the_stored_heads_stand_in(bool isTaken)
     {
         _maxFormat = StoreFormats.WithTimers;
         var since = Timestamp.From(Simulated.Time.GetUtcNow() - After);
@@ -42,12 +44,13 @@ public sealed partial class SleepTests
         {
             await store.Alarms.DeleteChangesAsync(Timestamp.Max, int.MaxValue, default);
             store.Alarms.Damage = ["A change row is damaged."];
+            store.Alarms.IsDamageTaken = isTaken;
         }
 
         var heads = await server.AddChangedHeadsAsync(await server.ReadRecentHeadsAsync(default), since, default);
 
         Assert.Equal((false, 3ul), (heads.HasAllChanges, heads.AsChanges().Heights[BankShard]));
-        Assert.Contains(server.Troubles, trouble => trouble.Text.StartsWith("A change row is damaged.", StringComparison.Ordinal));
+        Assert.Equal(!isTaken, server.Troubles.Any(one => one.Text.StartsWith("A change row is damaged.", StringComparison.Ordinal)));
     }
 
     [Theory]

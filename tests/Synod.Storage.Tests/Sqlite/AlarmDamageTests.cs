@@ -105,6 +105,7 @@ public sealed class AlarmDamageTests : IDisposable
         Assert.Equal([Due], await store.Alarms.ReadDueTimersAsync(default, Timestamp.Max, 1, default));
         Assert.Equal([Change], await store.Alarms.ReadChangesAsync(default, 1, default));
         Assert.Matches("a row of '(a|Bad!)' in the table", Assert.Single(store.Alarms.TakeDamage()));
+        Assert.NotEqual(0, store.Alarms.CountDamage());
 
         Assert.Equal(1, SqliteSlotStore.MendAlarms([store, other]));
         Assert.Null(await other.Alarms.ReadNoteAsync("sweep", default));
