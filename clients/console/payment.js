@@ -86,3 +86,14 @@ export const ownPairs = metadata => Object.entries(metadata ?? {}).filter(([key]
 /** @param {{reference?: string | null, originalReference?: string | null, metadata?: Record<string, string> | null}} transaction */
 export const textOf = ({ reference, originalReference, metadata }) =>
   [reference || originalReference, ...ownPairs(metadata).map(([, value]) => value)].filter(Boolean).join(' · ');
+
+/**
+ * The transfers that follow previewed items at once, since they return amounts to expired grants. An item repeats the earlier lapses of
+ * its accounts, so only an account's last item counts.
+ * @param {Api.Results['results']} results
+ */
+export function lapsesOf(results) {
+  const last = new Map(results.flatMap(result => (result.balances ?? []).map(one => [one.account, result])));
+  return results.flatMap(result => (result.lapses ?? []).filter(one => last.get(one.account) === result))
+    .map(one => ({ ...one, debit: one.account, credit: one.giver }));
+}

@@ -6,7 +6,7 @@ import { fact, h } from '../dom.js';
 import { amount, figure, moneyText, period } from '../format.js';
 import { named } from '../links.js';
 import { accountsOf } from '../lookup.js';
-import { netDebits, paidBy, sidesOf } from '../payment.js';
+import { lapsesOf, netDebits, paidBy, sidesOf } from '../payment.js';
 import { table } from '../table.js';
 
 /**
@@ -51,7 +51,7 @@ export async function reviewOf(ledger, label, item, expected, lead) {
   const posted = expected.isVoided ? expected.moves.map(one => ({ ...one, amount: '0' })) : expected.moves;
   return {
     label, writes: [write], to: path(ledger, 'transactions', expected.id), expected: [expected],
-    shown: [lead?.(results.flatMap(lapsesOf)), summary(expected), await balances(ledger, posted, results)],
+    shown: [lead?.(lapsesOf(results)), summary(expected), await balances(ledger, posted, results)],
   };
 }
 
@@ -69,9 +69,6 @@ export const summary = ({ moves, isVoided, day, reference, metadata = {} }) => [
     Object.entries(metadata).map(([key, value]) => fact(key, value))),
 ];
 
-/** @param {Api.Results['results'][number]} result The transfers that follow it at once, since it returns amounts to expired grants. */
-const lapsesOf = ({ lapses }) => (lapses ?? []).map(one => ({ ...one, debit: one.account, credit: one.giver }));
-
 /**
  * The balances after the transfers and their lapses. A preview has only those of one shard. The others are computed from the transfers.
  * @param {string} ledger
@@ -80,8 +77,9 @@ const lapsesOf = ({ lapses }) => (lapses ?? []).map(one => ({ ...one, debit: one
  */
 export async function balances(ledger, moves, results) {
   const now = await accountsOf(ledger, sidesOf(moves));
+  const due = lapsesOf(results);
   const previewed = new Map(results.flatMap(result => (result.balances ?? [])
-    .map(one => [one.account, { ...one, lapsed: paidBy([one], lapsesOf(result)) }])));
+    .map(one => [one.account, { ...one, lapsed: paidBy([one], due) }])));
   const lines = netDebits(moves).map(({ account, asset, net }) => {
     const [before, after] = [now.get(account), previewed.get(account)];
     /** @type {(minor: string, debit: bigint) => string} */
@@ -89,7 +87,7 @@ export async function balances(ledger, moves, results) {
     const balance = after ? debited(after.balance, after.lapsed) : before && debited(before.balance, net);
     return { account, asset, before, balance, available: after && debited(after.available, after.lapsed) };
   });
-  const lapses = results.flatMap(lapsesOf).map(one => h('p', h('strong', moneyText(one.amount, one.asset)),
+  const lapses = due.map(one => h('p', h('strong', moneyText(one.amount, one.asset)),
     ` returns to the grant ${one.transaction}, which has expired. It lapses at once, from ${one.account} to ${one.giver}.`));
   return [lapses, table('table.stacked', [
     ['Account', 'name', one => named(one.account, one.before?.metadata?.name)],

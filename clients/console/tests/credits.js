@@ -1,6 +1,7 @@
 // Credit that expires.
 
 import assert from 'node:assert/strict';
+import { lapsesOf } from '../payment.js';
 import { alarms, has, promise } from './harness.js';
 import { move } from './shop.js';
 import { plain } from './users.js';
@@ -159,4 +160,10 @@ promise('a service that signs another expiry than was confirmed is named', async
   await page.route('**/batches', route => route.continue({ postData: route.request().postData().replace('2099-03', '2098-03') }));
   await plain(page).confirm('Post 50.00 EUR');
   await alarms(page, 'Expiry of transfer 1 2099-03-01 2098-03-01');
+});
+
+promise('a review of several items counts each lapse once', () => {
+  const item = (account, ...amounts) => ({ balances: [{ account }], lapses: amounts.map(amount => ({ account, amount })) });
+  const lapses = lapsesOf([item('ada', '10'), item('bob', '5'), item('ada', '30', '7'), item('cash')]);
+  assert.deepEqual(lapses.map(one => `${one.debit} ${one.amount}`), ['bob 5', 'ada 30', 'ada 7']);
 });
