@@ -33,7 +33,7 @@ public sealed record LedgerEvent(
     /// For an <see cref="ISynodEventHandler"/>, the position that this event follows: the one that the handler reported, or the cursor of
     /// its last event since then. Null for all other readers.
     /// </summary>
-    [JsonIgnore]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? PreviousCursor { get; init; }
 }
 

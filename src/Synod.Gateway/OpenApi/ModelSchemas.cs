@@ -20,6 +20,12 @@ internal static class ModelSchemas
             return false;
         }
 
+        // The client sets it for its event handlers. The API never sends it.
+        if (model == typeof(Client.LedgerEvent))
+        {
+            generated.Remove("previousCursor");
+        }
+
         schema.Description = ModelComments.Of(model);
         schema.Properties = new Dictionary<string, IOpenApiSchema>();
         schema.Required = new HashSet<string>();
