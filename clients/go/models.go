@@ -1194,7 +1194,7 @@ type ReverseRequest struct {
 	// One amount for each transfer of the original, 0 allowed. Default: all that is left, but nothing of an expired grant.
 	Amounts []Amount `json:"amounts,omitzero"`
 
-	// True to post regardless of overdrafts. The account can then pay only from grants until it is back within its overdraft.
+	// True to post regardless of overdrafts. Past its overdraft, an account pays only from grants or while lowering its debt.
 	PastOverdraft bool `json:"pastOverdraft,omitzero"`
 
 	// Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires.
@@ -1243,7 +1243,7 @@ type TransactionRequest struct {
 	// transaction.
 	EffectiveAt When `json:"effectiveAt,omitzero"`
 
-	// True to post regardless of overdrafts. The account can then pay only from grants until it is back within its overdraft.
+	// True to post regardless of overdrafts. Past its overdraft, an account pays only from grants or while lowering its debt.
 	PastOverdraft bool `json:"pastOverdraft,omitzero"`
 
 	// For two or more transfers without amounts: they take their debited accounts' available amounts in order, and the last takes
@@ -1316,7 +1316,7 @@ type ReverseItem struct {
 	// One amount for each transfer of the original, 0 allowed. Default: all that is left, but nothing of an expired grant.
 	Amounts []Amount `json:"amounts,omitzero"`
 
-	// True to post regardless of overdrafts. The account can then pay only from grants until it is back within its overdraft.
+	// True to post regardless of overdrafts. Past its overdraft, an account pays only from grants or while lowering its debt.
 	PastOverdraft bool `json:"pastOverdraft,omitzero"`
 
 	// Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires.

@@ -987,7 +987,7 @@ export interface ReverseRequest {
   effectiveAt?: When | null;
   /** One amount for each transfer of the original, 0 allowed. Default: all that is left, but nothing of an expired grant. */
   amounts?: readonly bigint[] | null;
-  /** True to post regardless of overdrafts. The account can then pay only from grants until it is back within its overdraft. */
+  /** True to post regardless of overdrafts. Past its overdraft, an account pays only from grants or while lowering its debt. */
   pastOverdraft?: boolean | null;
   /** Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires. */
   pending?: PendingRefund | null;
@@ -1037,7 +1037,7 @@ export interface TransactionRequest {
   /** The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now. Not for a pending
    * transaction. */
   effectiveAt?: When | null;
-  /** True to post regardless of overdrafts. The account can then pay only from grants until it is back within its overdraft. */
+  /** True to post regardless of overdrafts. Past its overdraft, an account pays only from grants or while lowering its debt. */
   pastOverdraft?: boolean | null;
   /** For two or more transfers without amounts: they take their debited accounts' available amounts in order, and the last takes
    * the rest. */
@@ -1090,7 +1090,7 @@ export interface ReverseItem {
   effectiveAt?: When | null;
   /** One amount for each transfer of the original, 0 allowed. Default: all that is left, but nothing of an expired grant. */
   amounts?: readonly bigint[] | null;
-  /** True to post regardless of overdrafts. The account can then pay only from grants until it is back within its overdraft. */
+  /** True to post regardless of overdrafts. Past its overdraft, an account pays only from grants or while lowering its debt. */
   pastOverdraft?: boolean | null;
   /** Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires. */
   pending?: PendingRefund | null;

@@ -228,7 +228,7 @@ internal static class TransactionCommands
     /// <summary><c>--past-overdraft</c></summary>
     public static Option<bool> PastOverdraftOption() => new("--past-overdraft")
     {
-        Description = "Ignore overdraft limits. An account that goes past its limit can pay only from grants until it is funded again.",
+        Description = "Ignore overdraft limits. Past its limit, an account pays only from grants or while lowering its debt.",
     };
 
     /// <summary><c>ID</c></summary>

@@ -7,7 +7,7 @@ namespace Synod.Gateway;
 internal static class ObjectInput
 {
     public const string PastOverdraftDescription =
-        "True to post regardless of overdrafts. The account can then pay only from grants until it is back within its overdraft.";
+        "True to post regardless of overdrafts. Past its overdraft, an account pays only from grants or while lowering its debt.";
 
     private static readonly FieldType<TransactionId> Id =
         FieldTypes.Parsed<TransactionId>(TransactionId.TryParse, FieldRules.TransactionId, Patterns.Id);

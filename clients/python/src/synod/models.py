@@ -1222,7 +1222,7 @@ class ReverseRequest:
     amounts: Sequence[Amount] | None = None
     """One amount for each transfer of the original, 0 allowed. Default: all that is left, but nothing of an expired grant."""
     past_overdraft: bool | None = None
-    """True to post regardless of overdrafts. The account can then pay only from grants until it is back within its overdraft."""
+    """True to post regardless of overdrafts. Past its overdraft, an account pays only from grants or while lowering its debt."""
     pending: PendingRefund | None = None
     """Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires."""
 
@@ -1239,7 +1239,7 @@ class ReverseOptions(TypedDict, total=False):
     amounts: Sequence[Amount] | None
     """One amount for each transfer of the original, 0 allowed. Default: all that is left, but nothing of an expired grant."""
     past_overdraft: bool | None
-    """True to post regardless of overdrafts. The account can then pay only from grants until it is back within its overdraft."""
+    """True to post regardless of overdrafts. Past its overdraft, an account pays only from grants or while lowering its debt."""
     pending: PendingRefund | None
     """Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires."""
 
@@ -1296,7 +1296,7 @@ class TransactionRequest:
     """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now. Not for a pending
     transaction."""
     past_overdraft: bool | None = None
-    """True to post regardless of overdrafts. The account can then pay only from grants until it is back within its overdraft."""
+    """True to post regardless of overdrafts. Past its overdraft, an account pays only from grants or while lowering its debt."""
     total: Amount | None = None
     """For two or more transfers without amounts: they take their debited accounts' available amounts in order, and the last takes
     the rest."""
@@ -1315,7 +1315,7 @@ class TransactionOptions(TypedDict, total=False):
     """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now. Not for a pending
     transaction."""
     past_overdraft: bool | None
-    """True to post regardless of overdrafts. The account can then pay only from grants until it is back within its overdraft."""
+    """True to post regardless of overdrafts. Past its overdraft, an account pays only from grants or while lowering its debt."""
     total: Amount | None
     """For two or more transfers without amounts: they take their debited accounts' available amounts in order, and the last takes
     the rest."""
@@ -1388,7 +1388,7 @@ class ReverseItem:
     amounts: Sequence[Amount] | None = None
     """One amount for each transfer of the original, 0 allowed. Default: all that is left, but nothing of an expired grant."""
     past_overdraft: bool | None = None
-    """True to post regardless of overdrafts. The account can then pay only from grants until it is back within its overdraft."""
+    """True to post regardless of overdrafts. Past its overdraft, an account pays only from grants or while lowering its debt."""
     pending: PendingRefund | None = None
     """Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires."""
 
