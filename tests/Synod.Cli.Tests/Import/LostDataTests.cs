@@ -9,7 +9,6 @@ public sealed class LostDataTests
 
     [Theory]
     [InlineData("Amount,Fees & Taxes,Net", "$35.00,--,$35.00", "--,-$1.40,-$1.40", "", "bank 3360 in 2")]
-    [InlineData("Amount,Fees & Taxes,Net", "$35.00,-$1.00,$34.00", "--,--,-$30.00", "", "bank 400, fees 100 in 2")]
     [InlineData("Amount,Fees & Taxes,Net", "$35.00,--,$35.00", "--,--,--", "", "bank 3500 in 1, refused 3")]
     [InlineData("Amount,Fee", "35.00,", ",1.40", "--fee extra", "bank 3360, fees 140 in 2")]
     [InlineData("Amount,Fee", "35.00,", ",0.00", "--fee extra", "bank 3500 in 1, refused 3")]
@@ -17,6 +16,15 @@ public sealed class LostDataTests
     public async Task A_line_with_other_money_needs_no_amount(string header, string sale, string line, string answers, string outcome) =>
         Assert.Equal(
             outcome, await Downloads.OutcomeAsync($"Date,{header}\n2026-03-14,{sale}\n2026-03-15,{line}\n", $"{Answers} {answers}"));
+
+    [Fact]
+    public async Task A_payout_with_only_a_net_amount_is_no_fee()
+    {
+        var map = await Downloads.MapOfAsync("Date,Amount,Fees & Taxes,Net\n2026-03-14,$35.00,-$1.00,$34.00\n", Answers);
+        var next = "Date,Amount,Fees & Taxes,Net\n2026-04-14,$35.00,-$1.00,$34.00\n2026-04-15,--,--,-$30.00\n"u8.ToArray();
+
+        Assert.Equal("bank 400, fees 100 in 2", await Downloads.OutcomeAsync(map, next));
+    }
 
     [Fact]
     public async Task A_fee_does_not_hide_an_amount_in_an_unread_column()
