@@ -90,7 +90,8 @@ public sealed class Metadata : IEquatable<Metadata>
         ArgumentNullException.ThrowIfNull(keys);
         return keys.Count > MaxPairs
             ? $"There are at most {MaxPairs} keys."
-            : keys.Select(key => TryCreate([new(key ?? "", "")], out _, out var problem) ? null : problem).OfType<string>().FirstOrDefault();
+            : keys.Select(key => TryCreate([new(key ?? "", "")], out _, out var problem) ? null : problem)
+                .FirstOrDefault(problem => problem is not null);
     }
 
     /// <summary>True if a pair has this key.</summary>
