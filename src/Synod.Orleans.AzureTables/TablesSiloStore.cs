@@ -113,12 +113,12 @@ public sealed class TablesSiloStore : SiloStore
     /// <inheritdoc/>
     public override IReadOnlyDictionary<int, IGrainStorage> CreateSlotStorages(IServiceProvider services) => Tables.Acceptors
         .Where(acceptor => acceptor.Store is not null)
-        .ToDictionary(acceptor => acceptor.Number, IGrainStorage (acceptor) => CreateSlotStorage(acceptor.Number, services));
+        .ToDictionary(acceptor => acceptor.Number, acceptor => CreateSlotStorage(acceptor.Number, services));
 
     /// <inheritdoc/>
     public override ValueTask DisposeAsync() => _store.DisposeAsync();
 
-    private AzureTableGrainStorage CreateSlotStorage(int acceptor, IServiceProvider services)
+    private IGrainStorage CreateSlotStorage(int acceptor, IServiceProvider services)
     {
         var storage = new AzureTableStorageOptions
         {
@@ -129,6 +129,9 @@ public sealed class TablesSiloStore : SiloStore
 
         // Orleans begins each row's key with a service id. It must be the store's, whatever the silo's is.
         var keys = Options.Create(new ClusterOptions { ServiceId = Tables.ServiceId });
-        return ActivatorUtilities.CreateInstance<AzureTableGrainStorage>(services, $"synod-acceptor-{acceptor}", storage, keys);
+        var provider = ActivatorUtilities.CreateInstance<AzureTableGrainStorage>(services, $"synod-acceptor-{acceptor}", storage, keys);
+        return Acceptors.OutlivesHome
+            ? new LateGrainStorage(provider, () => Tables.VerifyAsync(acceptor, CancellationToken.None), TimeProvider.System)
+            : provider;
     }
 }

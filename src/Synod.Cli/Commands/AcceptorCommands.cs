@@ -164,7 +164,8 @@ internal sealed class AcceptorCommands
         var location = Locate(session);
         var format = location.FormatOf(store);
         var requested = await store.RequestChangeAsync(removed, added, session.Cancel);
-        FormatOptions.NoteRaise(session, format, StoreFeature.AcceptorChange);
+        var raised = Math.Max(StoreFeature.AcceptorChange.Format, (store as IStoreFormat)?.KnownFormat ?? format);
+        FormatOptions.NoteRaise(session, format, StoreFeature.AcceptorChange with { Format = raised });
         if (requested.Incoming.Any(place => place.At.Contains("AccountKey", StringComparison.OrdinalIgnoreCase)))
         {
             session.Output.Note(

@@ -23,6 +23,9 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
     /// <inheritdoc/>
     public virtual bool KeepsAlarms => false;
 
+    /// <inheritdoc/>
+    public virtual bool OutlivesHome => false;
+
     /// <summary>How often a service reads the plan.</summary>
     public virtual TimeSpan PollInterval { get; } = TimeSpan.FromSeconds(0.5);
 

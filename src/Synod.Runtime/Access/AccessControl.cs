@@ -224,7 +224,7 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
         var began = time.GetTimestamp();
         try
         {
-            var text = await store.ReadAsync(cancellationToken);
+            var text = await ReadTextAsync(store, cancellationToken);
             (_ofText, _text) = (text == _text ? _ofText : text is null ? null : AccessKeys.Parse(text), text);
             var keys = await FindKeysAsync(store, cancellationToken);
             Use(keys);
@@ -246,6 +246,19 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
             (_isSound, _isCurrent) = (_isSound && e is not FormatException, false);
             throw;
         }
+    }
+
+    // Only starting over replaces a marker, so the last one serves while the home is away. Any other text may have changed.
+    private async ValueTask<string?> ReadTextAsync(IAccessStore store, CancellationToken cancellationToken)
+    {
+        if (!_isSound || _ofText?.MovedTo is null || store.Acceptors is not { } acceptors)
+        {
+            return await store.ReadAsync(cancellationToken);
+        }
+
+        var text = _text;
+        await StoreHome.TryReadAsync(acceptors, async token => text = await store.ReadAsync(token), time, cancellationToken);
+        return text;
     }
 
     // Sets _usesLog before it reads the log, so that a failure leaves the service locked.

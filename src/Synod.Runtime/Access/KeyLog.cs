@@ -43,8 +43,8 @@ internal sealed class KeyLog(StoreAcceptors store, IEntropy entropy, TimeProvide
         }
         else
         {
-            // An older plan may lack the set that has the import, or name acceptors that are gone.
-            await store.RefreshAsync(cancellationToken);
+            // An older plan may lack the set that has the import, or name acceptors that are gone. The read then fails.
+            await StoreHome.TryReadAsync(store, store.RefreshAsync, time, cancellationToken);
             await _chain.ReadWholeAsync(_last, Take, cancellationToken);
         }
 

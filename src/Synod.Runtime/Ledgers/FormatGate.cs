@@ -185,7 +185,7 @@ public sealed class FormatGate(IStoreFormat? store, TimeProvider time) : IFormat
     {
         if (_known < format && store is not null)
         {
-            var declared = await store.ReadAsync(cancellationToken);
+            var declared = store.KnownFormat >= format ? store.KnownFormat : await store.ReadAsync(cancellationToken);
             _known = Math.Max(_known, declared);
         }
 

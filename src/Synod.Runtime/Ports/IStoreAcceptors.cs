@@ -15,6 +15,9 @@ public interface IStoreAcceptors
     /// <summary>True if the acceptors keep alarms. Leaders then write them, whether or not their own ledgers sleep.</summary>
     bool KeepsAlarms => false;
 
+    /// <summary>True if one account has the plan and the keys' text, and acceptors may answer while it does not.</summary>
+    bool OutlivesHome => false;
+
     /// <summary>The alarms of an acceptor of the plan; null if it is lost.</summary>
     IAlarmStore? AlarmsOf(int number) => null;
 
@@ -74,6 +77,9 @@ public sealed class AcceptorView(IStoreAcceptors store, Func<int, ShardKey, IAcc
 
     /// <inheritdoc/>
     public bool KeepsAlarms => store.KeepsAlarms;
+
+    /// <inheritdoc/>
+    public bool OutlivesHome => store.OutlivesHome;
 
     /// <inheritdoc/>
     public IAlarmStore? AlarmsOf(int number) => store.AlarmsOf(number);

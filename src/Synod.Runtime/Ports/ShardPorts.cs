@@ -89,6 +89,9 @@ public interface IStoreFormat
     /// <summary>A format that the store had when this process opened it. It needs no request.</summary>
     int FormatAtOpening => StoreFormats.First;
 
+    /// <summary>A format that this process has seen the store declare, at the opening or since. It needs no request.</summary>
+    int KnownFormat => FormatAtOpening;
+
     /// <summary>Durably raises the store's declared format to at least this one.</summary>
     /// <exception cref="StoreException">The format may or may not have been raised.</exception>
     ValueTask RaiseAsync(int format, CancellationToken cancellationToken);

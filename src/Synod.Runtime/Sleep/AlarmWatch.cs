@@ -112,7 +112,7 @@ public sealed class AlarmWatch
             _unstored.TryRemove(old);
         }
 
-        await Store.RefreshAsync(cancellationToken);
+        await StoreHome.TryReadAsync(Store, Store.RefreshAsync, Time, cancellationToken);
         var before = Sweep;
         var sweep = await ReadSweepAsync(cancellationToken);
 

@@ -33,6 +33,9 @@ public static class Timeouts
     /// <summary>A new leader's request for the stored checkpoint, where there are several acceptors. A failover waits for it.</summary>
     public static TimeSpan StoredCheckpoint => Seconds(1);
 
+    /// <summary>The wait for one of several storage accounts, where the others are enough.</summary>
+    public static TimeSpan SpareAccount => Seconds(1);
+
     /// <summary>How long after its last read of the key log a process accepts keys.</summary>
     public static TimeSpan KeyLog => Seconds(60);
 

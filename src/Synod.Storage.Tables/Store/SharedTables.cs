@@ -3,8 +3,8 @@ namespace Synod.Storage.Tables;
 /// <summary>One acceptor of a store on tables.</summary>
 /// <param name="Number">Its number, from 1.</param>
 /// <param name="Endpoint">The address of its table service.</param>
-/// <param name="Store">Its votes; null if the acceptor is lost.</param>
-/// <param name="Lost">Why it is lost, a sentence for an operator; null if it is not.</param>
+/// <param name="Store">Its votes; null if the acceptor is lost, and this process does not ask its account again.</param>
+/// <param name="Lost">Why it was lost at the opening, a sentence for an operator; null if it was not.</param>
 public sealed record TableAcceptor(int Number, string Endpoint, ISlotStore? Store, string? Lost);
 
 /// <summary>
@@ -55,6 +55,11 @@ public sealed record SharedTables(
     /// <param name="notes">Keeps the progress of the search.</param>
     public MendingPorts Mending(ICheckNotes notes) =>
         MendingPorts.Of(Sets, notes, new CryptographicEntropy(), TimeProvider.System) with { ChecksRecords = false };
+
+    /// <summary>Checks that the account of one of <see cref="Acceptors"/> has its row and the table of votes now.</summary>
+    /// <exception cref="StoreException">It does not, or is silent.</exception>
+    public Task VerifyAsync(int acceptor, CancellationToken cancellationToken) =>
+        ((TableAcceptors)Sets).VerifyAsync(acceptor, cancellationToken);
 
     /// <summary>Saves the timeline of a store that no process has served yet.</summary>
     /// <exception cref="StoreException">It may or may not have been saved.</exception>
@@ -109,7 +114,7 @@ public sealed record SharedTables(
             TableStoreException.ThrowIf(Problem(search.Services.Count, first.Acceptors));
         }
 
-        return await TableAcceptors.OpenStoreAsync(search, home, first, howLong: "", cancellationToken);
+        return await TableAcceptors.OpenStoreAsync(search, home, first, isServing: false, TimeProvider.System, cancellationToken);
     }
 
     /// <summary>Replaces a store's lost home. The new home has no keys of callers. No service may run on the store.</summary>

@@ -32,13 +32,18 @@ internal sealed class StoreOpening(
                 await FinishAsync(first, cancellationToken);
             }
 
-            var store = await TableAcceptors.OpenStoreAsync(search, home, first, " until the next start", cancellationToken);
+            var store = await TableAcceptors.OpenStoreAsync(search, home, first, isServing: !isRestore, clock, cancellationToken);
             var (count, majority) = (store.Acceptors.Count, (store.Acceptors.Count / 2) + 1);
-            if (store.Acceptors.Count(acceptor => acceptor.Store is not null) < majority)
+            if (store.Acceptors.Count(acceptor => acceptor.Lost is null) < majority)
             {
                 throw new TableStoreException(
                     $"The store in '{home}' has {StoreOptions.Count(count)} and needs {majority} to work. "
                     + string.Join(' ', store.Warnings));
+            }
+
+            if (store.Sets.OutlivesHome)
+            {
+                await store.Format.RaiseAsync(TableAcceptors.FormatOfPayments, cancellationToken);
             }
 
             return store;
@@ -58,7 +63,7 @@ internal sealed class StoreOpening(
     // Another process may be creating the store just now. It writes the first row before the others, so a second search finds it.
     private async Task<StoreSearch> SearchAsync(CancellationToken cancellationToken)
     {
-        var search = await StoreSearch.RunAsync(services, cancellationToken);
+        var search = await StoreSearch.RunQuicklyAsync(services, clock, cancellationToken);
         if (search.Home is not null || await FindRefusalAsync(search, cancellationToken) is not { } refusal)
         {
             return search;

@@ -56,6 +56,9 @@ internal sealed record StoreRow(
     /// </summary>
     public StoreRow With(AcceptorPlan plan) => this with { Plan = plan, Format = Math.Max(Format, StoreFormats.WithAcceptorPlans) };
 
+    /// <summary>The row with a higher format; null if it has that one already.</summary>
+    public StoreRow? RaisedTo(int format) => Format < format ? this with { Format = format } : null;
+
     public TableRow ToRow() => new(PartitionKey, RowKey(Acceptor))
     {
         ["Format"] = Format,

@@ -31,22 +31,18 @@ internal sealed class StoreSearch
 
     /// <summary>Asks all services at once. Creates nothing.</summary>
     /// <exception cref="TableStoreException">This program does not understand a row.</exception>
-    public static async Task<StoreSearch> RunAsync(IReadOnlyList<StoreTables> services, CancellationToken cancellationToken)
+    public static async Task<StoreSearch> RunAsync(IReadOnlyList<StoreTables> services, CancellationToken cancellationToken) =>
+        Of(services, await Task.WhenAll(services.Select(service => AskAsync(service, cancellationToken))));
+
+    /// <summary>As <see cref="RunAsync"/>, but leaves out a slow service that the store can be opened without.</summary>
+    public static async Task<StoreSearch> RunQuicklyAsync(
+        IReadOnlyList<StoreTables> services, TimeProvider clock, CancellationToken cancellationToken)
     {
-        var answers = await Task.WhenAll(services.Select(async service =>
-        {
-            try
-            {
-                return (Service: service, Rows: await service.ReadRowsAsync(cancellationToken), Failure: default(StoreException));
-            }
-            catch (StoreException e)
-            {
-                return (service, [], e);
-            }
-        }));
-        return new StoreSearch(
-            services, [.. answers.SelectMany(answer => answer.Rows, (answer, row) => (answer.Service, row))],
-            answers.Select(answer => answer.Failure).OfType<StoreException>().FirstOrDefault());
+        var requests = services.Select(service => AskAsync(service, cancellationToken)).ToArray();
+        await SlowAccounts.WaitAsync(requests, () => SoFar().IsEnough(), clock, cancellationToken);
+        return SoFar();
+
+        StoreSearch SoFar() => Of(services, [.. requests.Where(one => one.IsCompletedSuccessfully).Select(one => one.Result)]);
     }
 
     /// <summary>Why no home was found; null if all services have answered, and none has a row.</summary>
@@ -102,9 +98,31 @@ internal sealed class StoreSearch
         await home.CreateAsync(row.With(row.PlanOrFirst) with { Acceptor = 0, Complete = true }, cancellationToken);
     }
 
+    private static async Task<Answer> AskAsync(StoreTables service, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return new Answer(service, await service.ReadRowsAsync(cancellationToken), null);
+        }
+        catch (StoreException e)
+        {
+            return new Answer(service, [], e);
+        }
+    }
+
+    private static StoreSearch Of(IReadOnlyList<StoreTables> services, Answer[] answers) => new(
+        services, [.. answers.SelectMany(answer => answer.Rows, (answer, row) => (answer.Service, row))],
+        answers.Select(answer => answer.Failure).OfType<StoreException>().FirstOrDefault());
+
+    // Of two services without rows, either might have a given acceptor. A copy that is newer than the home's plan shows a moved home.
+    private bool IsEnough() => Services.Count > 2 && Services.Count(service => !AcceptorsIn(service).Any()) <= 1
+        && Home is { Row: var home } && _rows.All(one => one.Row.PlanOrFirst.Revision <= home.PlanOrFirst.Revision);
+
     private IEnumerable<int> AcceptorsIn(StoreTables service) => _rows.Where(one => one.Service == service).Select(one => one.Row.Acceptor);
 
     private static (StoreTables Service, StoreRow Row)? Newest(IEnumerable<(StoreTables Service, StoreRow Row)> rows) =>
         rows.OrderByDescending(one => one.Row.PlanOrFirst.Revision).ThenBy(one => one.Row.Acceptor)
             .ToArray() is [var first, ..] ? first : null;
+
+    private sealed record Answer(StoreTables Service, IReadOnlyList<StoreRow> Rows, StoreException? Failure);
 }

@@ -89,22 +89,26 @@ internal sealed class StoreTables
     public StoredCheckpoints Checkpoints() => new(_service);
 
     /// <summary>Why an acceptor of a store is not here; null if it is.</summary>
-    public async ValueTask<string?> FindLossAsync(StoreRow store, int number, CancellationToken cancellationToken)
+    public async Task<AcceptorLoss?> FindLossAsync(StoreRow store, int number, CancellationToken cancellationToken)
     {
         try
         {
             if (await StoreRow.ReadAsync(Store, number, cancellationToken) is not { } row || !row.IsOfStore(store))
             {
-                return $"'{this}' does not hold it.";
+                return new AcceptorLoss($"'{this}' does not hold it.");
             }
 
             return await Votes.ExistsAsync(cancellationToken)
                 ? null
-                : $"The store {Votes.Where}: the table does not exist; its data is lost unless it is restored.";
+                : new AcceptorLoss($"The store {Votes.Where}: the table does not exist; its data is lost unless it is restored.");
         }
         catch (Exception error) when (error is StoreException or FormatException)
         {
-            return error.Message;
+            return new AcceptorLoss(error.Message, IsSilent: error is StoreException and not MissingTableException);
         }
     }
 }
+
+/// <summary>Why an acceptor was not found in its service.</summary>
+/// <param name="IsSilent">True if the service gave no answer, so that it may still have the acceptor.</param>
+internal sealed record AcceptorLoss(string Why, bool IsSilent = false);

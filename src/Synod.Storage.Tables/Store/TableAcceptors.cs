@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Synod.Consensus;
 using Synod.Ledger;
 using Synod.Proofs;
 
@@ -7,19 +8,32 @@ namespace Synod.Storage.Tables;
 /// <summary>The acceptors of a store on tables. Their plan and the store's format are in the row of its home.</summary>
 internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
 {
+    /// <summary>The format that any payment may need. A store on several accounts gets it early, while its home answers.</summary>
+    public const int FormatOfPayments = 4;
+
     private readonly StoreSearch _search;
     private readonly StoreTables _home;
     private readonly StoreRow _row;
+    private readonly HomeFormat _format;
+    private readonly bool _isServing;
     private readonly ConcurrentDictionary<string, StoreTables> _connected = [];
     private readonly ConcurrentDictionary<int, TableAcceptor> _open = [];
 
-    private TableAcceptors(StoreSearch search, StoreTables home, StoreRow row)
-        : base(row.StoreId, row.PlanOrFirst) => (_search, _home, _row) = (search, home, row);
+    private TableAcceptors(StoreSearch search, StoreTables home, StoreRow row, bool isServing)
+        : base(row.StoreId, row.PlanOrFirst)
+    {
+        (_search, _home, _row) = (search, home, row);
+        _format = new HomeFormat(row);
+        _isServing = isServing;
+    }
 
     /// <summary>The tables of the store's home.</summary>
     public StoreTables Home => _home;
 
     public override bool KeepsAlarms => true;
+
+    // A command waits for every account, and leaves no work to the background.
+    public override bool OutlivesHome => _isServing && HasSeveralAccounts(Plan);
 
     // Each read is a request that costs money.
     public override TimeSpan PollInterval { get; } = TimeSpan.FromSeconds(5);
@@ -31,20 +45,11 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
     /// be chosen in one slot.
     /// </summary>
     public static async Task<SharedTables> OpenStoreAsync(
-        StoreSearch search, StoreTables home, StoreRow row, string howLong, CancellationToken cancellationToken)
+        StoreSearch search, StoreTables home, StoreRow row, bool isServing, TimeProvider clock, CancellationToken cancellationToken)
     {
-        var sets = new TableAcceptors(search, home, row);
+        var sets = new TableAcceptors(search, home, row, isServing);
         var places = sets.Plan.Acceptors;
-        foreach (var place in sets.Plan.All)
-        {
-            var tables = sets.ServiceOf(place);
-            if (await tables.FindLossAsync(row, place.Number, cancellationToken) is { } why)
-            {
-                sets._open[place.Number] = new TableAcceptor(
-                    place.Number, tables.ToString(), null, $"{sets.Plan.NameOf(place.Number)} is lost{howLong}. {why}");
-            }
-        }
-
+        await sets.FindLossesAsync(clock, cancellationToken);
         return new SharedTables(
             home.ToString(), row.StoreId, row.Timeline.PrefixOf(row.Origin), row.ServiceId, [.. places.Select(sets.Find)],
             home.Checkpoints())
@@ -60,11 +65,15 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
 
     public override ISlotStore? VotesOf(int number) => Find(number)?.Store;
 
-    public override IAlarmStore? AlarmsOf(int number) => Plan.Find(number) is { } place && Find(place).Store is not null
+    public override IAlarmStore? AlarmsOf(int number) => Plan.Find(number) is { } place && LossProblem(number) is null
         ? new TableAlarmStore(ServiceOf(place).Alarms, _row.ServiceId, number)
         : null;
 
-    public override string? LossProblem(int number) => Find(number)?.Lost;
+    public override string? LossProblem(int number) => Find(number) switch
+    {
+        { Store: LateVotes late } => late.Loss is { } loss ? DescribeLoss(number, loss) : null,
+        var acceptor => acceptor?.Lost,
+    };
 
     public override string Describe(AcceptorPlace place) => ServiceOf(place).ToString();
 
@@ -73,8 +82,23 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
 
     public int FormatAtOpening => (int)_row.Format;
 
-    public ValueTask RaiseAsync(int format, CancellationToken cancellationToken) =>
-        ChangeRowsAsync(row => row.Format < format ? row with { Format = format } : null, cancellationToken);
+    public int KnownFormat => HasSeveralAccounts(Plan) ? _format.Seen : FormatAtOpening;
+
+    public async ValueTask RaiseAsync(int format, CancellationToken cancellationToken)
+    {
+        if (!OutlivesHome)
+        {
+            await ChangeRowsAsync(row => row.RaisedTo(format), cancellationToken);
+        }
+        else if (_format.Seen < format)
+        {
+            await _home.ChangeRowAsync(_row.Acceptor, row => row.RaisedTo(format), cancellationToken);
+
+            // Notes the format, and fails if the home had no row to change.
+            await ReadRowAsync(cancellationToken);
+            BeginCatchingUp();
+        }
+    }
 
     public async ValueTask<int> ReadAsync(CancellationToken cancellationToken) => (int)(await ReadRowAsync(cancellationToken)).Format;
 
@@ -87,19 +111,43 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
     public Task EndRestoreAsync(CancellationToken cancellationToken) =>
         _home.ChangeRowAsync(_row.Acceptor, row => row with { Restoring = false }, cancellationToken);
 
-    protected override async ValueTask<AcceptorPlan> ReadPlanAsync(CancellationToken cancellationToken) =>
-        (await ReadRowAsync(cancellationToken)).PlanOrFirst;
+    /// <inheritdoc cref="SharedTables.VerifyAsync"/>
+    public async Task VerifyAsync(int number, CancellationToken cancellationToken)
+    {
+        var place = Plan.Find(number) ?? throw new StoreException($"Acceptor {number} is retired.");
+        var loss = Find(place).Store is LateVotes { Loss: { IsSilent: false } known }
+            ? known
+            : await ServiceOf(place).FindLossAsync(_row, number, cancellationToken);
+        if (loss is not null)
+        {
+            throw new StoreException(loss.Why);
+        }
+    }
+
+    protected override async ValueTask<AcceptorPlan> ReadPlanAsync(CancellationToken cancellationToken)
+    {
+        if (OutlivesHome)
+        {
+            BeginCatchingUp();
+        }
+
+        return (await ReadRowAsync(cancellationToken)).PlanOrFirst;
+    }
 
     protected override async ValueTask<bool> TryWritePlanAsync(AcceptorPlan plan, CancellationToken cancellationToken)
     {
+        var format = HasSeveralAccounts(plan) ? FormatOfPayments : StoreFormats.WithAcceptorPlans;
         if (!await _home.ChangeRowAsync(
-            _row.Acceptor, row => row.PlanOrFirst.Revision == plan.Revision - 1 ? row.With(plan) : null, cancellationToken))
+            _row.Acceptor, row => row.PlanOrFirst.Revision == plan.Revision - 1 ? WithPlan(row) : null, cancellationToken))
         {
             return false;
         }
 
-        await ChangeCopiesAsync(plan, row => row.PlanOrFirst.Revision < plan.Revision ? row.With(plan) : null, cancellationToken);
+        _format.Note(format);
+        await ChangeCopiesAsync(plan, row => row.PlanOrFirst.Revision < plan.Revision ? WithPlan(row) : null, cancellationToken);
         return true;
+
+        StoreRow WithPlan(StoreRow row) => (row.RaisedTo(format) ?? row).With(plan);
     }
 
     // The plan does not store the home's connection, since every process already has it.
@@ -146,10 +194,10 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(AnswerTimeout);
         var tables = ServiceOf(retired);
-        if (await tables.FindLossAsync(_row, retired.Number, limit.Token) is { } why)
+        if (await tables.FindLossAsync(_row, retired.Number, limit.Token) is { } loss)
         {
             // An original acceptor is located only by its row, so a missing row does not prove that the acceptor is gone.
-            throw new StoreException(why);
+            throw new StoreException(loss.Why);
         }
 
         if (erase is not null)
@@ -158,6 +206,54 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
         }
 
         return true;
+    }
+
+    private bool HasSeveralAccounts(AcceptorPlan plan) => plan.All.Any(place => Describe(place) != _home.ToString());
+
+    private async Task FindLossesAsync(TimeProvider clock, CancellationToken cancellationToken)
+    {
+        var checks = Plan.All.ToDictionary(
+            place => place.Number, place => ServiceOf(place).FindLossAsync(_row, place.Number, cancellationToken));
+        await SlowAccounts.WaitAsync(checks.Values, () => OutlivesHome && HasMajority(), clock, cancellationToken);
+        foreach (var place in Plan.All)
+        {
+            var check = checks[place.Number];
+            var loss = check.IsCompleted ? await check : new AcceptorLoss($"'{Describe(place)}' did not answer in time.", IsSilent: true);
+            if (loss is not null)
+            {
+                _open[place.Number] = OpenLost(place.Number, ServiceOf(place), loss, clock);
+            }
+        }
+
+        bool HasMajority() => Plan.Acceptors.Count(place => checks[place.Number] is { IsCompletedSuccessfully: true } one
+            && one.Result is null) >= Quorum.Majority(Plan.Acceptors.Count);
+    }
+
+    private TableAcceptor OpenLost(int number, StoreTables tables, AcceptorLoss loss, TimeProvider clock)
+    {
+        var votes = loss.IsSilent && OutlivesHome ? new LateVotes(tables.Votes.Of(_row.ServiceId, number), loss, AskAsync, clock) : null;
+        return new TableAcceptor(number, tables.ToString(), votes, DescribeLoss(number, loss));
+
+        Task<AcceptorLoss?> AskAsync() => tables.FindLossAsync(_row, number, CancellationToken.None);
+    }
+
+    private string DescribeLoss(int number, AcceptorLoss loss)
+    {
+        var howLong = loss.IsSilent && OutlivesHome ? " until its account answers" : " until the next start";
+        return $"{Plan.NameOf(number)} is lost{(_isServing ? howLong : "")}. {loss.Why}";
+    }
+
+    // Waits for no account. A service polls the plan, so what fails is tried again.
+    private void BeginCatchingUp()
+    {
+        foreach (var place in Plan.All)
+        {
+            _ = (Find(place).Store as LateVotes)?.CheckAsync();
+            if (place.Number != _row.Acceptor && LossProblem(place.Number) is null)
+            {
+                _format.BeginCopy(place.Number, ServiceOf(place));
+            }
+        }
     }
 
     // Recreating a lost table of votes would bring that account's acceptors back empty, for any service that has them open.
@@ -176,9 +272,13 @@ internal sealed class TableAcceptors : StoreAcceptors, IStoreFormat
     {
         try
         {
-            return await StoreRow.ReadAsync(_home.Store, _row.Acceptor, cancellationToken) is { } row && row.IsOfStore(_row)
-                ? row
-                : throw new StoreException($"'{_home}' no longer has the store's row.");
+            if (await StoreRow.ReadAsync(_home.Store, _row.Acceptor, cancellationToken) is not { } row || !row.IsOfStore(_row))
+            {
+                throw new StoreException($"'{_home}' no longer has the store's row.");
+            }
+
+            _format.Note(row.Format);
+            return row;
         }
         catch (FormatException error)
         {

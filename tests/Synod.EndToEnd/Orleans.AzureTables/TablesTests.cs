@@ -1,8 +1,11 @@
 using Azure.Data.Tables;
 using Microsoft.Extensions.DependencyInjection;
+using Orleans.Serialization;
 using Orleans.TestingHost;
 using Synod.Azurite;
+using Synod.Grains;
 using Synod.Orleans.Tests;
+using Synod.Runtime;
 using Synod.Storage.AzureTables;
 
 namespace Synod.Orleans.AzureTables.Tests;
@@ -37,6 +40,31 @@ public class TablesTests
         var rows = await new TableClient(azurite.ConnectionString, "SynodVotes").QueryAsync<TableEntity>().ToListAsync();
         Assert.Contains(rows, row => row.PartitionKey == "synod_slot_bank_0_1_00000000000000000001");
         Assert.All(rows, row => Assert.StartsWith("synod_slot_", row.PartitionKey, StringComparison.Ordinal));
+    }
+
+    [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
+    public async Task The_provider_of_one_of_several_accounts_creates_no_table_and_its_start_is_retried()
+    {
+        using var scratch = new Scratch();
+        await using var home = await AzuriteServer.StartAsync();
+        await using var other = await AzuriteServer.StartAsync();
+        var location = new TablesLocation([home.ConnectionString, home.ConnectionString, other.ConnectionString], scratch["signing.key"]);
+        await using var store = await TablesSiloStore.OpenAsync(location, new SynodSiloOptions { Data = scratch["index"] }, 0, default);
+        await using var services = new ServiceCollection().AddLogging().AddSerializer().BuildServiceProvider();
+        var storage = store.CreateSlotStorages(services)[3];
+        var table = new TableClient(other.ConnectionString, "SynodVotes");
+        await table.DeleteAsync();
+
+        await Assert.ThrowsAsync<StoreException>(VoteAsync);
+
+        // Fails if the table exists.
+        await table.CreateAsync();
+        await Eventually.ReadAsync(() => Record.ExceptionAsync(VoteAsync), failure => failure is null);
+        Assert.Single(await table.QueryAsync<TableEntity>().ToListAsync());
+
+        Task VoteAsync() =>
+            storage.WriteStateAsync("vote", GrainId.Create("slot", "1"), new GrainState<SlotVotes>(new SlotVotes { Record = [1] }));
     }
 
     [Theory]

@@ -129,7 +129,7 @@ public sealed class SharedTablesTests : IAsyncLifetime, IDisposable
         await third.DisposeAsync();
         var rest = await OpenAsync(connections);
         Assert.Contains("cannot be reached", Assert.Single(rest.Warnings), StringComparison.Ordinal);
-        Assert.Null(rest.Acceptors[2].Store);
+        Assert.Contains("until its account answers", rest.Acceptors[2].Lost, StringComparison.Ordinal);
 
         await RefusedAsync("has 3 acceptors and needs 2 to work", [Connection, Connection, third.ConnectionString]);
     }

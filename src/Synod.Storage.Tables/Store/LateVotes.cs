@@ -1,0 +1,67 @@
+using Synod.Consensus;
+using Synod.Ledger;
+
+namespace Synod.Storage.Tables;
+
+/// <summary>
+/// The votes of an acceptor whose account was silent at the opening. Every request fails until its row and table are verified, since an
+/// account that returns without them has forgotten its promises.
+/// </summary>
+internal sealed class LateVotes : ISlotStore
+{
+    private readonly ISlotStore _votes;
+    private readonly CachedCall<AcceptorLoss?> _check;
+    private volatile AcceptorLoss? _loss;
+
+    public LateVotes(ISlotStore votes, AcceptorLoss silence, Func<Task<AcceptorLoss?>> findLoss, TimeProvider clock)
+    {
+        _votes = votes;
+        _loss = silence;
+        _check = new CachedCall<AcceptorLoss?>(async () => _loss = await findLoss(), clock);
+    }
+
+    /// <summary>Why the acceptor does not vote; null once it does.</summary>
+    public AcceptorLoss? Loss => _loss;
+
+    /// <summary>Asks the account again, at most once a second. Its first answer is final.</summary>
+    public Task CheckAsync() => _loss is { IsSilent: true } ? _check.Ask().Answer : Task.CompletedTask;
+
+    public async ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken)
+    {
+        await RequireVerifiedAsync(cancellationToken);
+        return await _votes.ReadAsync(shard, slot, cancellationToken);
+    }
+
+    public async ValueTask<IReadOnlyList<StoredSlot>> ReadRangeAsync(
+        ShardKey shard, Slot first, int limit, CancellationToken cancellationToken)
+    {
+        await RequireVerifiedAsync(cancellationToken);
+        return await _votes.ReadRangeAsync(shard, first, limit, cancellationToken);
+    }
+
+    public async ValueTask<int> CountAsync(ShardKey shard, Slot first, int limit, CancellationToken cancellationToken)
+    {
+        await RequireVerifiedAsync(cancellationToken);
+        return await _votes.CountAsync(shard, first, limit, cancellationToken);
+    }
+
+    public async ValueTask<SlotWrite> WriteAsync(
+        ShardKey shard, Slot slot, SlotState state, SlotVersion expected, CancellationToken cancellationToken)
+    {
+        await RequireVerifiedAsync(cancellationToken);
+        return await _votes.WriteAsync(shard, slot, state, expected, cancellationToken);
+    }
+
+    public ValueTask DestroyReplacedAsync(CancellationToken cancellationToken) => _votes.DestroyReplacedAsync(cancellationToken);
+
+    public IReadOnlyList<DamagedRecord> TakeDamaged() => _votes.TakeDamaged();
+
+    private async ValueTask RequireVerifiedAsync(CancellationToken cancellationToken)
+    {
+        await CheckAsync().WaitAsync(cancellationToken);
+        if (_loss is { } loss)
+        {
+            throw new StoreException(loss.Why);
+        }
+    }
+}

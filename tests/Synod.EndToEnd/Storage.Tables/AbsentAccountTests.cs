@@ -1,0 +1,215 @@
+using Microsoft.Extensions.Time.Testing;
+using Synod.Consensus;
+using Synod.Hosting;
+using Synod.Index;
+using Synod.Ledger;
+using Synod.Runtime;
+using Synod.Storage.Contract;
+
+namespace Synod.Storage.Tables.Tests;
+
+/// <summary>A store on three accounts, of which one is away.</summary>
+public sealed class AbsentAccountTests : IDisposable
+{
+    private static readonly Permission[] May = [new(Right.Read, null, null)];
+
+    private readonly MemoryAccount _home = new("a");
+    private readonly MemoryAccount _second = new("b");
+    private readonly MemoryAccount _third = new("c");
+    private readonly FakeTimeProvider _clock = new();
+    private readonly Scratch _scratch = new();
+    private readonly PemCheckpointSigner _signer;
+
+    public AbsentAccountTests() => _signer = SigningKeyFile.Open(_scratch["signing.key"], storeIsNew: true);
+
+    private Backend Accounts => new([_home, _second, _third]);
+
+    public void Dispose()
+    {
+        _signer.Dispose();
+        _scratch.Dispose();
+    }
+
+    [Fact]
+    public async Task After_a_start_payments_need_no_home_for_their_format()
+    {
+        var gate = new FormatGate((await OpenAsync()).Format, _clock);
+        _home.Refuses = true;
+
+        await gate.RaiseAsync(new StoreFeature(4, "a payment"), default);
+
+        Assert.Equal((4L, 4L, 4L), (_home.Format, _second.Format, _third.Format));
+        await Assert.ThrowsAsync<StoreException>(() => gate.RaiseAsync(StoreFeature.Deletion, default).AsTask());
+    }
+
+    [Fact]
+    public async Task A_format_that_a_poll_has_shown_needs_no_home()
+    {
+        var store = await OpenAsync();
+        var gate = new FormatGate(store.Format, _clock);
+        await (await OpenAsync()).Format.RaiseAsync(StoreFeature.Grant.Format, default);
+        await store.Sets.RefreshAsync(default);
+        _home.Refuses = true;
+
+        await gate.RaiseAsync(StoreFeature.Grant, default);
+
+        Assert.True(gate.IsKnown(StoreFeature.Grant.Format));
+    }
+
+    [Fact]
+    public async Task A_raise_waits_for_no_copy_and_a_poll_mends_them()
+    {
+        var store = await OpenAsync();
+        _second.Hangs = true;
+        _third.Refuses = true;
+        Assert.True(store.Format.RaiseAsync(5, default).AsTask().IsCompletedSuccessfully);
+
+        _third.Refuses = false;
+        await store.Sets.RefreshAsync(default);
+
+        Assert.Equal((5L, 4L, 5L), (_home.Format, _second.Format, _third.Format));
+    }
+
+    [Fact]
+    public async Task One_account_keeps_its_format_until_it_gets_others()
+    {
+        var store = await OpenAsync(["a"]);
+        Assert.Equal((1L, false), (_home.Format, store.Sets.OutlivesHome));
+
+        await (await SharedTables.ReadAsync(Accounts, ["a"], null, default)).Sets.RequestChangeAsync([], ["b", "c"], default);
+
+        Assert.Equal((4L, 4L, 4L), (_home.Format, _second.Format, _third.Format));
+    }
+
+    [Fact]
+    public async Task The_key_log_is_changed_and_followed_without_the_home()
+    {
+        var access = await OpenKeysAsync();
+        var (key, _) = (await access.CreateAsync("shop", May, default))!.Value;
+        await access.MoveAsync(() => default, default);
+        var other = await OpenKeysAsync();
+        _home.Refuses = true;
+
+        // The read after a failed one also asks for the plan.
+        _second.Refuses = true;
+        await Assert.ThrowsAsync<StoreException>(() => other.RefreshAsync(default));
+        _clock.Advance(2 * Timeouts.KeyLog);
+        Assert.False(other.Admits(key.Hash));
+        _second.Refuses = false;
+        await other.RefreshAsync(default);
+        Assert.True(other.Admits(key.Hash));
+
+        Assert.True(await access.RevokeAsync("shop", default));
+        await other.RefreshAsync(default);
+        Assert.False(other.Admits(key.Hash));
+        await Assert.ThrowsAsync<StoreException>(() => access.ForgetAsync("shop", default));
+    }
+
+    [Fact]
+    public async Task Keys_in_the_home_do_not_count_as_reloaded_without_it()
+    {
+        var access = await OpenKeysAsync();
+        await access.CreateAsync("shop", May, default);
+        await access.RefreshAsync(default);
+        _home.Refuses = true;
+
+        await Assert.ThrowsAsync<StoreException>(() => access.RefreshAsync(default));
+    }
+
+    [Fact]
+    public async Task Alarms_are_polled_while_the_home_hangs()
+    {
+        var sets = (await OpenAsync()).Sets;
+        var alarm = new Alarm(LedgerName.Parse("bank"), new Slot(1), new Ballot(1, new ProposerId(1)), default);
+        await sets.AlarmsOf(2)!.SetAsync(alarm, default);
+        var watch = new AlarmWatch(sets, new ShardOptions(), new ProcessClock(_clock), _clock);
+        _home.Hangs = true;
+
+        var poll = watch.PollAsync(default);
+        _clock.Advance(Timeouts.SpareAccount);
+        await poll;
+
+        Assert.Equal(alarm.Ledger, Assert.Single(watch.Armed));
+    }
+
+    [Fact]
+    public async Task A_start_leaves_a_hanging_account_behind_and_it_votes_once_it_answers()
+    {
+        await OpenAsync();
+        _third.Hangs = true;
+        var opening = OpenAsync(["c", "b", "a"]);
+        await Eventually.TrueAsync(() =>
+        {
+            _clock.Advance(Timeouts.SpareAccount);
+            return opening.IsCompleted;
+        });
+        var sets = (await opening).Sets;
+        var votes = sets.VotesOf(3)!;
+        Assert.StartsWith("Acceptor 3 of 3 is lost until its account answers.", Assert.Single(sets.Warnings), StringComparison.Ordinal);
+        Assert.Null(sets.AlarmsOf(3));
+
+        _third.Hangs = false;
+
+        Assert.True((await VoteAsync(votes)).Written);
+        Assert.Empty(sets.Warnings);
+        Assert.NotNull(sets.AlarmsOf(3));
+    }
+
+    [Theory]
+    [InlineData(true, "does not hold it")]
+    [InlineData(false, "the table does not exist")]
+    public async Task An_account_that_returns_without_its_row_or_table_stays_lost(bool losesRow, string why)
+    {
+        await OpenAsync();
+        _third.Refuses = true;
+        var store = await OpenAsync();
+        _third.Refuses = false;
+        _third.HasVoteTable = losesRow;
+        if (losesRow)
+        {
+            _third.LoseRows();
+        }
+
+        await Assert.ThrowsAsync<StoreException>(() => VoteAsync(store.Sets.VotesOf(3)!));
+        _third.HasVoteTable = true;
+        _clock.Advance(TimeSpan.FromMinutes(1));
+
+        await Assert.ThrowsAsync<StoreException>(() => VoteAsync(store.Sets.VotesOf(3)!));
+        await Assert.ThrowsAsync<StoreException>(() => store.VerifyAsync(3, default));
+        Assert.Matches($"until the next start.*{why}", Assert.Single(store.Warnings));
+    }
+
+    [Fact]
+    public async Task Silent_accounts_make_no_majority_for_a_start()
+    {
+        await OpenAsync();
+        _second.Refuses = true;
+        _third.Refuses = true;
+
+        var refusal = await Assert.ThrowsAsync<TableStoreException>(() => OpenAsync());
+
+        Assert.Contains("needs 2 to work", refusal.Message, StringComparison.Ordinal);
+    }
+
+    private static Task<SlotWrite> VoteAsync(ISlotStore votes) =>
+        votes.WriteAsync(Sample.Shard, new Slot(1), Sample.Voted(1), SlotVersion.None, default).AsTask();
+
+    private Task<SharedTables> OpenAsync(string[]? connections = null) =>
+        SharedTables.OpenOrCreateAsync(Accounts, connections ?? ["a", "b", "c"], null, null, null, _ => _signer, _clock, default);
+
+    private async Task<AccessControl> OpenKeysAsync()
+    {
+        var access = new AccessControl(new CryptographicEntropy(), _clock);
+        await access.OpenAsync((await OpenAsync()).Access, default);
+        return access;
+    }
+
+    private sealed class Backend(MemoryAccount[] accounts) : ITableBackend
+    {
+        public ITableService Connect(string connection) => accounts.Single(account => account.Name == connection);
+
+        public IIndexBlobs ConnectIndex(string connection) => throw new NotSupportedException();
+
+        public RemoteSigning ConnectVault(Uri key) => throw new NotSupportedException();
+    }
+}

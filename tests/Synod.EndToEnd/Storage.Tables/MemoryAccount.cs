@@ -1,0 +1,136 @@
+using System.Collections.Concurrent;
+using Synod.Consensus;
+using Synod.Ledger;
+using Synod.Runtime;
+using Synod.Storage.Memory;
+
+namespace Synod.Storage.Tables.Tests;
+
+/// <summary>A table service in memory, which can refuse requests, hang, or lose its data.</summary>
+internal sealed class MemoryAccount(string name) : ITableService, IVoteTable
+{
+    private readonly ConcurrentDictionary<(string Table, string Partition, string Row), TableRow> _rows = [];
+    private readonly ConcurrentDictionary<int, MemorySlotStore> _votes = [];
+
+    public bool Refuses { get; set; }
+
+    public bool Hangs { get; set; }
+
+    public bool HasVoteTable { get; set; }
+
+    public string Address => name;
+
+    public string Name => name;
+
+    public string Where => name;
+
+    public IVoteTable Votes => this;
+
+    /// <summary>The lowest format in its acceptors' rows.</summary>
+    public long Format => _rows.Values.Select(row => row["Format"]).OfType<long>().Min();
+
+    public void LoseRows() => _rows.Clear();
+
+    public IStoreTable Table(string name) => new Rows(this, name);
+
+    public async ValueTask CreateIfMissingAsync(CancellationToken cancellationToken) =>
+        await AnswerAsync(() => HasVoteTable = true, cancellationToken);
+
+    public ValueTask<bool> ExistsAsync(CancellationToken cancellationToken) => AnswerAsync(() => HasVoteTable, cancellationToken);
+
+    public ValueTask<bool> HasVotesAsync(CancellationToken cancellationToken) => AnswerAsync(() => !_votes.IsEmpty, cancellationToken);
+
+    public ISlotStore Of(string serviceId, int acceptor) => new Slots(this, _votes.GetOrAdd(acceptor, _ => new MemorySlotStore()));
+
+    private async Task ReachAsync(CancellationToken cancellationToken)
+    {
+        if (Hangs)
+        {
+            await new TaskCompletionSource().Task.WaitAsync(cancellationToken);
+        }
+
+        if (Refuses)
+        {
+            throw new StoreException($"'{name}' cannot be reached.");
+        }
+    }
+
+    private async ValueTask<T> AnswerAsync<T>(Func<T> answer, CancellationToken cancellationToken)
+    {
+        await ReachAsync(cancellationToken);
+        lock (_rows)
+        {
+            return answer();
+        }
+    }
+
+    private sealed class Slots(MemoryAccount account, MemorySlotStore votes) : ISlotStore
+    {
+        public ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken) =>
+            account.AnswerAsync(() => votes.Find(shard, slot), cancellationToken);
+
+        public async ValueTask<IReadOnlyList<StoredSlot>> ReadRangeAsync(
+            ShardKey shard, Slot first, int limit, CancellationToken cancellationToken)
+        {
+            await account.ReachAsync(cancellationToken);
+            return await votes.ReadRangeAsync(shard, first, limit, cancellationToken);
+        }
+
+        public async ValueTask<SlotWrite> WriteAsync(
+            ShardKey shard, Slot slot, SlotState state, SlotVersion expected, CancellationToken cancellationToken)
+        {
+            await account.ReachAsync(cancellationToken);
+            return await votes.WriteAsync(shard, slot, state, expected, cancellationToken);
+        }
+    }
+
+    private sealed class Rows(MemoryAccount account, string table) : IStoreTable
+    {
+        public string Where => table;
+
+        public ValueTask CreateIfMissingAsync(CancellationToken cancellationToken) => new(account.ReachAsync(cancellationToken));
+
+        public ValueTask DropAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
+
+        public ValueTask DeleteAsync(TableRow row, CancellationToken cancellationToken) => throw new NotSupportedException();
+
+        public ValueTask<TableRow?> GetAsync(string partitionKey, string rowKey, CancellationToken cancellationToken) =>
+            account.AnswerAsync(() => Find(partitionKey, rowKey), cancellationToken);
+
+        public ValueTask<string?> WriteAsync(TableRow row, string? version, CancellationToken cancellationToken) =>
+            account.AnswerAsync(() => Find(row.PartitionKey, row.RowKey)?.Version == version ? Put(row) : null, cancellationToken);
+
+        public async ValueTask PutAsync(TableRow row, CancellationToken cancellationToken) =>
+            await account.AnswerAsync(() => Put(row), cancellationToken);
+
+        public async ValueTask<IReadOnlyList<T>> QueryAsync<T>(
+            KeyRange range, int limit, Func<TableRow, T?> parse, CancellationToken cancellationToken)
+            where T : class => [.. (await FirstPageAsync(range, int.MaxValue, cancellationToken)).Select(parse).OfType<T>().Take(limit)];
+
+        public async ValueTask<IReadOnlyList<TableRow>> FirstPageAsync(KeyRange range, int limit, CancellationToken cancellationToken)
+        {
+            await account.ReachAsync(cancellationToken);
+            var rows = account._rows.Where(one => one.Key.Table == table).Select(one => one.Value)
+                .Where(row => IsIn(range.PartitionKey, row.PartitionKey) && IsIn(range.RowKey, row.RowKey))
+                .OrderBy(row => row.PartitionKey, StringComparer.Ordinal).ThenBy(row => row.RowKey, StringComparer.Ordinal);
+            return [.. rows.Take(limit)];
+        }
+
+        private static bool IsIn(KeyBounds bounds, string key) => (bounds.Only ?? key) == key
+            && string.CompareOrdinal(key, bounds.After) > 0 && (bounds.Before is null || string.CompareOrdinal(key, bounds.Before) < 0);
+
+        private TableRow? Find(string partitionKey, string rowKey) => account._rows.GetValueOrDefault((table, partitionKey, rowKey));
+
+        private string? Put(TableRow row)
+        {
+            var stored = new TableRow(row.PartitionKey, row.RowKey) { Version = Guid.NewGuid().ToString() };
+            foreach (var (key, value) in row.Values)
+            {
+                stored[key] = value;
+            }
+
+            account._rows[(table, row.PartitionKey, row.RowKey)] = stored;
+            return stored.Version;
+        }
+    }
+}
