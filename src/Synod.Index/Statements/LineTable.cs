@@ -12,7 +12,7 @@ namespace Synod.Index;
 /// <param name="epoch">The epoch of this process.</param>
 internal sealed class LineTable(LineFiles files, HeadTable heads, uint epoch) : IDisposable
 {
-    private const int StagedAtOnce = 32;
+    private const int LinesAtOnce = 64;
     private const int BufferBytes = 64 << 10;
 
     private readonly StagedHeads _staged = new(heads);
@@ -49,9 +49,11 @@ internal sealed class LineTable(LineFiles files, HeadTable heads, uint epoch) : 
         _buffer = ArrayPool<byte>.Shared.Rent(BufferBytes);
         try
         {
-            for (; !entries.IsEmpty; entries = entries[Math.Min(entries.Length, StagedAtOnce)..])
+            while (!entries.IsEmpty)
             {
-                StageSome(entries[..Math.Min(entries.Length, StagedAtOnce)]);
+                var count = CountAtOnce(entries);
+                StageSome(entries[..count]);
+                entries = entries[count..];
             }
 
             WriteBuffer();
@@ -71,6 +73,18 @@ internal sealed class LineTable(LineFiles files, HeadTable heads, uint epoch) : 
         heads.EndOfEntries = _endOfEntries;
         files.Count(_written);
         Forget();
+    }
+
+    // Counted in lines, since an entry may have thousands. The pool would keep a buffer of megabytes for each thread.
+    private static int CountAtOnce(ReadOnlySpan<EntryLines> entries)
+    {
+        var count = 0;
+        for (var lines = 0; count < entries.Length && lines < LinesAtOnce; count++)
+        {
+            lines += entries[count].Accounts.Count;
+        }
+
+        return count;
     }
 
     private void StageSome(ReadOnlySpan<EntryLines> entries)
