@@ -30,7 +30,8 @@ internal sealed partial class ShardGrain
         using var lease = refusal is null && isBatch ? Memory.Commands.Lease(_shard!.Key.Ledger) : null;
         if (lease is not null)
         {
-            refusal = await ReserveAsync(lease, commands, validity, cancellationToken);
+            // The silo may be fenced during the wait.
+            refusal = await ReserveAsync(lease, commands, validity, cancellationToken) ?? fencing.Fence;
         }
 
         // Only this activation's thread closes the shard.
