@@ -95,7 +95,9 @@ internal sealed class StoreSearch
                 $"The connections lead to {found} of the store's {set.Count} acceptors. Give those of all that are left.");
         }
 
-        await home.CreateAsync(row.With(row.PlanOrFirst) with { Acceptor = 0, Complete = true }, cancellationToken);
+        // The copies get a new format in the background, so some may be behind.
+        var format = _rows.Where(one => one.Row.IsOfStore(row)).Max(one => one.Row.Format);
+        await home.CreateAsync(row.With(row.PlanOrFirst) with { Acceptor = 0, Complete = true, Format = format }, cancellationToken);
     }
 
     private static async Task<Answer> AskAsync(StoreTables service, CancellationToken cancellationToken)

@@ -71,6 +71,20 @@ public sealed class AbsentAccountTests : IDisposable
     }
 
     [Fact]
+    public async Task A_new_home_gets_the_highest_format_of_the_copies()
+    {
+        var store = await OpenAsync();
+        _second.Refuses = true;
+        await store.Format.RaiseAsync(5, default);
+        _second.Refuses = false;
+        var fresh = new MemoryAccount("d");
+
+        await SharedTables.MoveHomeAsync(new Backend([_second, _third, fresh]), ["b", "c"], "d", lost: 1, default);
+
+        Assert.Equal((4L, 5L), (_second.Format, fresh.Format));
+    }
+
+    [Fact]
     public async Task One_account_keeps_its_format_until_it_gets_others()
     {
         var store = await OpenAsync(["a"]);

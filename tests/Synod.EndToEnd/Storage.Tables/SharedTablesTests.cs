@@ -1,4 +1,5 @@
 using Azure.Data.Tables;
+using Microsoft.Extensions.Time.Testing;
 using Synod.Azurite;
 using Synod.Consensus;
 using Synod.Hosting;
@@ -127,7 +128,9 @@ public sealed class SharedTablesTests : IAsyncLifetime, IDisposable
         Assert.Contains("Acceptor 3 of 3 is lost until the next start.", Assert.Single(swapped.Warnings), StringComparison.Ordinal);
 
         await third.DisposeAsync();
-        var rest = await OpenAsync(connections);
+
+        // The clock stands still, so the start waits for the account's own error.
+        var rest = await OpenAsync(connections, clock: new FakeTimeProvider());
         Assert.Contains("cannot be reached", Assert.Single(rest.Warnings), StringComparison.Ordinal);
         Assert.Contains("until its account answers", rest.Acceptors[2].Lost, StringComparison.Ordinal);
 
@@ -224,10 +227,10 @@ public sealed class SharedTablesTests : IAsyncLifetime, IDisposable
 
     private Task<SharedTables> OpenAsync(
         string[] connections, int? acceptors = null, string? origin = null, string key = "signing.key", bool makesKey = false,
-        string? serviceId = null) =>
+        string? serviceId = null, TimeProvider? clock = null) =>
         SharedTables.OpenOrCreateAsync(
             new AzureBackend(), connections, acceptors, origin, serviceId, storeIsNew => Signer(key, makesKey || storeIsNew),
-            TimeProvider.System, default);
+            clock ?? TimeProvider.System, default);
 
     private async Task RefusedAsync(
         string words, string[]? connections = null, int? acceptors = null, string? origin = null, string key = "signing.key",
