@@ -229,7 +229,8 @@ public sealed class AcceptorChange(
             chain.Ledger != LedgerName.Directory && e is UnavailableException or NoQuorumException or CorruptRecordException)
         {
             var reason = $"It waits for the ledger '{chain.Ledger}'. {e.Message}";
-            if (e is not (CorruptRecordException or UnavailableException { Reason: UnavailableReason.Stopped }))
+            if (e is not (CorruptRecordException or NoQuorumException { Damage: not null }
+                or UnavailableException { Reason: UnavailableReason.Stopped }))
             {
                 throw new StoreException(reason, e);
             }

@@ -25,6 +25,9 @@ internal sealed class SlotSettler(
     private readonly int[] _old = [.. plan.Acceptors.Select(place => place.Number)];
     private readonly int[] _next = [.. plan.Next.Select(place => place.Number)];
 
+    // The record that kept the last read from a majority; null for none.
+    private CorruptRecordException? _damage;
+
     /// <summary>All slots up to this one are settled.</summary>
     public ulong Settled { get; set; }
 
@@ -101,10 +104,12 @@ internal sealed class SlotSettler(
     {
         try
         {
+            _damage = null;
             return await Open(_old).ReadAsync(first, limit, cancellationToken);
         }
-        catch (NoQuorumException)
+        catch (NoQuorumException e)
         {
+            _damage = e.Damage;
             return [];
         }
     }
@@ -146,7 +151,7 @@ internal sealed class SlotSettler(
 
             if (!IsSettledBy(promises.Keys) || (!hasMajority && last.Hash is null))
             {
-                throw new NoQuorumException([Silent(Both.Except(promises.Keys))]);
+                throw new NoQuorumException([Silent(Both.Except(promises.Keys))]) { Damage = _damage };
             }
 
             // Without a majority of the old set, the ballot that chose the block is unknown. So the copy uses a round above all others.

@@ -110,6 +110,30 @@ public sealed class SleepingChangeTests : IAsyncLifetime, IAsyncDisposable
         void Flip() => _store[1].FlipBit(new ShardKey(Tenants[0], 0), new Slot(2), -1);
     }
 
+    [Fact]
+    public async Task Damage_in_the_acceptors_that_stay_holds_up_no_other_ledger()
+    {
+        var server = await _store.StartAsync(_store.Open(Second));
+        await _store.RequestChangeAsync([], 2);
+        await _store.UntilDoneAsync();
+
+        // The oldest ledger stays awake, so its leader does not read the damaged votes.
+        await server.CreateLedgerAsync(Bank, 1, default);
+        await server.SubmitAsync(Bank, [Open("a", Overdraft.None)], default);
+        await Task.WhenAll(Tenants.Select(tenant => server.CreateLedgerAsync(tenant, 1, default).AsTask()));
+        await Simulated.AdvanceAsync(10 * Second);
+        foreach (var acceptor in Enumerable.Range(1, 3))
+        {
+            _store[acceptor].FlipBit(new ShardKey(Bank, 0), new Slot(1), -1);
+        }
+
+        await _store.RequestChangeAsync([3], 1);
+        await Simulated.AdvanceAsync(60 * Second);
+
+        Assert.Contains(server.Troubles, trouble => trouble.Text.Contains("waits for the ledger 'bank'", StringComparison.Ordinal));
+        Assert.All(Tenants, tenant => Assert.NotNull(_store[4].Peek(new ShardKey(tenant, 0), 1)?.Vote));
+    }
+
     private async Task<LocalLedgers> StartAsleepAsync()
     {
         var server = await _store.StartAsync(_store.Open(Second));
