@@ -61,7 +61,7 @@ public sealed record ServerOptions(string? Data, string Urls, int? Acceptors = n
     private string? FindConflictWithFollow() => this switch
     {
         { SleepAfter: not null } =>
-            "--sleep-after cannot be combined with --follow: a read replica keeps all its copies open. Give the option to its source.",
+            "--sleep-after cannot be combined with --follow: a read replica decides which copies stay open. Give it to the source.",
         { Stores: not [] } => NotWithFollow("--store"),
         { Key: not null } => NotWithFollow("--key"),
         { ServiceId: not null } => NotWithFollow("--service-id"),

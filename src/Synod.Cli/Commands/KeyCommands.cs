@@ -67,6 +67,11 @@ internal sealed class KeyCommands
             session.Output.Result(key, SynodJson.Default.KeyDetails, console => console.WriteFields(
                 ("key", key.Name), ("may", string.Join(", ", key.May)), ("rate", RateOf(key)), ("expires", key.ExpiresAt?.ToString()),
                 ("secret", key.Secret)));
+            if (session.Get(startOver))
+            {
+                session.Output.Note("On several storage accounts, restart every process: one cut off from the home keeps the old keys.");
+            }
+
             CheckOwner(session);
         });
     }
