@@ -88,7 +88,8 @@ public partial class Scenario
         await bank.PostAsync(Order + "/post", """{"amounts": ["3725"]}""").Is(201);
 
         Assert.Contains("my:order,posted,my:cash,my:ada,USD/2,37.25,", (await bank.CsvAsync("transactions"))[1], StringComparison.Ordinal);
-        foreach (var filter in new[] { "maxAmount=3725", "asset=USD/2&sum=3725", "account=my:ada&maxAmount=3725&order=effective" })
+        string[] filters = ["maxAmount=3725", "asset=USD/2&sum=3725", "account=my:ada&maxAmount=3725&order=effective"];
+        foreach (var filter in filters)
         {
             Assert.Equal(("", "my:order"), (await bank.FindAsync(filter), await bank.FindAsync(filter + "&postedAmounts=true")));
         }

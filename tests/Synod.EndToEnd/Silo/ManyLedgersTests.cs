@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 
 namespace Synod.Silo.Tests;
 
-/// <summary>The work on tables does not grow with the ledgers that sleep. docs/operate/tenants.md quotes the printed counts.</summary>
+/// <summary>The work on tables does not grow with the ledgers that sleep. docs/operate/sizing.md quotes the printed counts.</summary>
 /// <remarks>
 /// A slow machine repeats polls and retries. So equal requests count once, whatever their times and ballots, and each event is counted
 /// together with an idle minute. The list of ledgers is counted apart, and so is Orleans' table of silos.

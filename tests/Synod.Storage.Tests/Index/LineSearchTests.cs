@@ -53,6 +53,22 @@ public sealed class LineSearchTests : IDisposable
     }
 
     [Fact]
+    public void Entries_with_many_lines_need_no_buffer_of_megabytes()
+    {
+        using var table = new LineTable(new LineFiles(_directory, 1, 1), new HeadTable(), 1);
+        var cash = Sample.Line("cash", 1, 1, 0).Accounts[0];
+        var accounts = Enumerable.Range(0, 1_000).Select(place => new Ledger.AccountTotals(cash.Id, place, cash.Totals)).ToArray();
+        var entries = Enumerable.Range(1, 32).Select(index => new EntryLines((ulong)index, accounts)).ToArray();
+        var before = GC.GetAllocatedBytesForCurrentThread();
+
+        table.Stage(entries);
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 3 << 20);
+        table.CountStaged();
+        Assert.Equal(entries.Length, table.Page(999, ulong.MaxValue, 100).Count);
+    }
+
+    [Fact]
     public void Lines_that_were_staged_and_never_counted_are_written_over()
     {
         using var table = new LineTable(new LineFiles(_directory, 1, 1), new HeadTable(), 1);
