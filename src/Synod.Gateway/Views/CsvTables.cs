@@ -60,7 +60,7 @@ internal static class CsvTables
         ("credit", (cells, row) => cells.Text(row.View.Creation.Transfers[row.Transfer].Credit.Value)),
         ("asset", (cells, row) => cells.Text(row.View.Assets![row.Transfer].Value)),
         ("amount", (cells, row) => cells.Amount(row.View.PostedOrReserved()[row.Transfer].Amount.Value, row.View.Assets![row.Transfer])),
-        ("reference", (cells, row) => cells.Text(ReferenceOf(row.View))),
+        ("reference", (cells, row) => cells.Text(row.View.Creation.Reference.Value)),
         ("metadata", (cells, row) => cells.Text(TextOf(row.View.Metadata))),
         ("effectiveAt", (cells, row) => cells.Text(EffectiveDates.Find(row.View)?.ToString())),
         ("effectiveDay", (cells, row) => cells.Day(EffectiveDates.Find(row.View), calendar)),
@@ -109,9 +109,6 @@ internal static class CsvTables
         ("currency", (cells, row) => cells.Text(row.Currency)),
         ("reference", (cells, row) => cells.Text(row.Entry.Reference.Value)),
         ("text", (cells, row) => cells.Text(row.Text)));
-
-    private static string? ReferenceOf(TransactionView view) =>
-        view.Creation.Reference == default ? view.OriginalReference?.Value : view.Creation.Reference.Value;
 
     private static BigInteger Change(StatementEntry? line, Func<Totals, Amount> total) =>
         line is null ? 0 : (BigInteger)total(line.After).Value - total(line.Before).Value;

@@ -72,7 +72,10 @@ public partial class Scenario
         await bank.GetAsync(Ada).Is(200, "balance=20");
         await bank.TextAsync("transactions/my:ship-1/receipt");
         Assert.Equal("my:back-1 my:back-2 my:ship-1 my:ship-2", Sorted(await bank.FindAsync("originalReference=ORD-7")));
-        foreach (var list in new[] { "transactions", "journal", Ada + "/entries", "accounts/my:bob/entries?order=effective" })
+        Assert.All(
+            await bank.CsvAsync("transactions"),
+            row => Assert.Equal(row.Split(',')[1] == "my:order", row.Contains(",ORD-7,", StringComparison.Ordinal)));
+        foreach (var list in new[] { "journal", Ada + "/entries", "accounts/my:bob/entries?order=effective" })
         {
             var rows = await bank.CsvAsync(list);
             Assert.Contains(rows, row => row.Contains("my:ship-2", StringComparison.Ordinal));
