@@ -18,6 +18,7 @@ internal sealed record LedgerMark(SiloVersion Version, string? Store, int Format
     private const string StoreName = "synod.store";
     private const string NewestFormatName = "synod.newest-format";
     private const string MaxFormatName = "synod.max-format";
+    private const string ScalesName = "synod.scales";
 
     // Version 1.5 reads only this one. It gets the newest format that the silo allows, and so keeps to the silo's limit.
     private const string FormatName = "synod.format";
@@ -34,6 +35,9 @@ internal sealed record LedgerMark(SiloVersion Version, string? Store, int Format
     /// <inheritdoc cref="ShardOptions.MaxFormat"/>
     public int? MaxFormat { get; init; }
 
+    /// <summary>True if the silo offers the calls that keep a silo's work independent of the number of silos, as from 1.7 on.</summary>
+    public bool Scales { get; init; }
+
     /// <summary>The mark in a silo's manifest; null for a silo without the ledger.</summary>
     public static LedgerMark? Of(GrainManifest manifest)
     {
@@ -45,6 +49,7 @@ internal sealed record LedgerMark(SiloVersion Version, string? Store, int Format
                 NumberOf(told, NewestFormatName) ?? NumberOf(told, FormatName) ?? UnnamedFormat)
             {
                 MaxFormat = NumberOf(told, MaxFormatName),
+                Scales = told.ContainsKey(ScalesName),
             };
         }
 
@@ -73,6 +78,7 @@ internal sealed record LedgerMark(SiloVersion Version, string? Store, int Format
                 properties[ProtocolName] = SiloProtocol.Version.ToString(CultureInfo.InvariantCulture);
                 properties[ProgramName] = ProcessStatus.OwnVersion ?? "unknown";
                 properties[StoreName] = ports.Store;
+                properties[ScalesName] = bool.TrueString;
                 properties[FormatName] = StoreFormats.Newest.ToString(CultureInfo.InvariantCulture);
                 if (options.MaxFormat is { } limit)
                 {

@@ -25,6 +25,9 @@ internal sealed class LedgerSilos(IClusterMembershipService members, IClusterMan
     /// <summary>True if one of the <see cref="Active"/> silos is of a version before 1.5.</summary>
     public bool HasOlder => IsAnyKnownOlder(StoreFormats.WithSleeping);
 
+    /// <summary>True if each of the <see cref="Active"/> silos <see cref="LedgerMark.Scales"/>. It may change either way.</summary>
+    public bool AllScale => Current.AllScale;
+
     /// <summary>Why this silo cannot work beside one of the active silos, in words for an operator; null if no reason is known.</summary>
     public string? Objection => Current.Objection;
 
@@ -108,7 +111,7 @@ internal sealed class LedgerSilos(IClusterMembershipService members, IClusterMan
         var active = snapshot.Members.Values.Where(member => member.Status == SiloStatus.Active).Select(member => member.SiloAddress)
             .GroupBy(silo => silo.Endpoint, (_, generations) => generations.MaxBy(silo => silo.Generation)!);
         var (alike, knowsAll, objection) = (new List<SiloAddress>(), true, (string?)null);
-        var lowestFormat = StoreFormats.Newest;
+        var (lowestFormat, allScale) = (StoreFormats.Newest, true);
         foreach (var silo in active)
         {
             if ((silo.Equals(Here) ? manifests.LocalGrainManifest : known.Silos.GetValueOrDefault(silo)) is not { } manifest)
@@ -123,16 +126,17 @@ internal sealed class LedgerSilos(IClusterMembershipService members, IClusterMan
                 {
                     alike.Add(silo);
                     lowestFormat = Math.Min(lowestFormat, mark.Format);
+                    allScale &= mark.Scales;
                 }
             }
         }
 
         SiloAddress[] seen = [.. alike.Union(seenBefore.Where(silo => snapshot.GetSiloStatus(silo) != SiloStatus.Dead))];
-        return new View(snapshot, known, alike, seen, knowsAll, lowestFormat, objection);
+        return new View(snapshot, known, alike, seen, knowsAll, lowestFormat, allScale, objection);
     }
 
     // Seen has the silos that are not dead, and were ever among Alike.
     private sealed record View(
         ClusterMembershipSnapshot Members, ClusterManifest Manifests, IReadOnlyList<SiloAddress> Alike, SiloAddress[] Seen, bool KnowsAll,
-        int LowestFormat, string? Objection);
+        int LowestFormat, bool AllScale, string? Objection);
 }
