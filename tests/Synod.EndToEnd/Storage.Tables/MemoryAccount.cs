@@ -18,6 +18,9 @@ internal sealed class MemoryAccount(string name) : ITableService, IVoteTable
 
     public bool HasVoteTable { get; set; }
 
+    /// <summary>Hears of each request: "read" or "write" with its table and partition, and the rows that it has touched.</summary>
+    public Action<string, int> OnRequest { get; init; } = (_, _) => { };
+
     public string Address => name;
 
     public string Name => name;
@@ -66,20 +69,26 @@ internal sealed class MemoryAccount(string name) : ITableService, IVoteTable
 
     private sealed class Slots(MemoryAccount account, MemorySlotStore votes) : ISlotStore
     {
-        public ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken) =>
-            account.AnswerAsync(() => votes.Find(shard, slot), cancellationToken);
+        public ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken)
+        {
+            account.OnRequest($"read votes {shard}", 1);
+            return account.AnswerAsync(() => votes.Find(shard, slot), cancellationToken);
+        }
 
         public async ValueTask<IReadOnlyList<StoredSlot>> ReadRangeAsync(
             ShardKey shard, Slot first, int limit, CancellationToken cancellationToken)
         {
             await account.ReachAsync(cancellationToken);
-            return await votes.ReadRangeAsync(shard, first, limit, cancellationToken);
+            var range = await votes.ReadRangeAsync(shard, first, limit, cancellationToken);
+            account.OnRequest($"read votes {shard}", range.Count);
+            return range;
         }
 
         public async ValueTask<SlotWrite> WriteAsync(
             ShardKey shard, Slot slot, SlotState state, SlotVersion expected, CancellationToken cancellationToken)
         {
             await account.ReachAsync(cancellationToken);
+            account.OnRequest($"write votes {shard}", 1);
             return await votes.WriteAsync(shard, slot, state, expected, cancellationToken);
         }
     }
@@ -92,10 +101,17 @@ internal sealed class MemoryAccount(string name) : ITableService, IVoteTable
 
         public ValueTask DropAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
 
-        public ValueTask DeleteAsync(TableRow row, CancellationToken cancellationToken) => throw new NotSupportedException();
+        public async ValueTask DeleteAsync(TableRow row, CancellationToken cancellationToken)
+        {
+            account.OnRequest($"write {table} {row.PartitionKey}", 1);
+            await account.AnswerAsync(() => account._rows.TryRemove((table, row.PartitionKey, row.RowKey), out _), cancellationToken);
+        }
 
-        public ValueTask<TableRow?> GetAsync(string partitionKey, string rowKey, CancellationToken cancellationToken) =>
-            account.AnswerAsync(() => Find(partitionKey, rowKey), cancellationToken);
+        public ValueTask<TableRow?> GetAsync(string partitionKey, string rowKey, CancellationToken cancellationToken)
+        {
+            account.OnRequest($"read {table} {partitionKey}", 1);
+            return account.AnswerAsync(() => Find(partitionKey, rowKey), cancellationToken);
+        }
 
         public ValueTask<string?> WriteAsync(TableRow row, string? version, CancellationToken cancellationToken) =>
             account.AnswerAsync(() => Find(row.PartitionKey, row.RowKey)?.Version == version ? Put(row) : null, cancellationToken);
@@ -113,7 +129,9 @@ internal sealed class MemoryAccount(string name) : ITableService, IVoteTable
             var rows = account._rows.Where(one => one.Key.Table == table).Select(one => one.Value)
                 .Where(row => IsIn(range.PartitionKey, row.PartitionKey) && IsIn(range.RowKey, row.RowKey))
                 .OrderBy(row => row.PartitionKey, StringComparer.Ordinal).ThenBy(row => row.RowKey, StringComparer.Ordinal);
-            return [.. rows.Take(limit)];
+            TableRow[] page = [.. rows.Take(limit)];
+            account.OnRequest($"read {table} {range.PartitionKey.Only ?? range.PartitionKey.After}", page.Length);
+            return page;
         }
 
         private static bool IsIn(KeyBounds bounds, string key) => (bounds.Only ?? key) == key
@@ -123,6 +141,7 @@ internal sealed class MemoryAccount(string name) : ITableService, IVoteTable
 
         private string? Put(TableRow row)
         {
+            account.OnRequest($"write {table} {row.PartitionKey}", 1);
             var stored = new TableRow(row.PartitionKey, row.RowKey) { Version = Guid.NewGuid().ToString() };
             foreach (var (key, value) in row.Values)
             {
