@@ -40,9 +40,11 @@ internal sealed class ProblemAnswer(Problem problem, int? status = null) : IResu
             response.Headers.AcceptEncoding = codings;
         }
 
-        if (problem.Type == ProblemType.RequestTimeout && HttpProtocol.IsHttp11(httpContext.Request.Protocol))
+        var mayBeUnread = problem.Type == ProblemType.RequestTimeout
+            || (problem.Type == ProblemType.Overloaded && httpContext.Request.ContentLength > BodyLimits.SmallBody);
+        if (mayBeUnread && HttpProtocol.IsHttp11(httpContext.Request.Protocol))
         {
-            // The server ends the connection, since the rest of the body may still come on it.
+            // The rest of the body may still come. The next request would wait behind it, and through a proxy that may be another tenant's.
             response.Headers.Connection = "close";
         }
 

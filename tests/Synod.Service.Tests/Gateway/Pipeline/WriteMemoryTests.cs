@@ -20,9 +20,9 @@ public sealed class WriteMemoryTests
 
     // The body of 100 is small, so it waits only after it is parsed.
     [Theory]
-    [InlineData(100)]
-    [InlineData(1_000)]
-    public async Task A_batch_waits_for_its_share_and_is_refused_unsubmitted(int count)
+    [InlineData(100, false)]
+    [InlineData(1_000, true)]
+    public async Task A_batch_waits_for_its_share_and_is_refused_unsubmitted(int count, bool endsConnection)
     {
         await using var host = await StartAsync();
         var held = FillShareOf(Bank);
@@ -33,6 +33,7 @@ public sealed class WriteMemoryTests
 
         await (await refused).ProblemAsync(429, "overloaded");
         Assert.Equal(("1", calls), ((await refused).Headers.RetryAfter?.ToString(), host.Ledgers.Calls));
+        Assert.Equal(endsConnection, (await refused).Headers.ConnectionClose is true);
         Assert.Equal(HttpStatusCode.Created, (await host.PostAsync(Transactions, Payment(-1))).StatusCode);
 
         var waiting = host.PostAsync(Transactions, Payments(count));
