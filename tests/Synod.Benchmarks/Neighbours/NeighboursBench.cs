@@ -12,7 +12,9 @@ internal sealed class NeighboursBench(IReadOnlyList<ChildProgram> programs, Canc
     private static readonly TimeSpan PaymentPeriod = TimeSpan.FromMilliseconds(100);
     private static readonly byte[][] Payment = NumberedBody.Split($$"""{"id":"pay-@","transfers":[{{CostlyRequest.Move(0)}}]}""");
 
-    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = Timeout.InfiniteTimeSpan };
+    // Each tenant has connections of its own.
+    private readonly HttpClient _payer = NewClient();
+    private readonly HttpClient _neighbour = NewClient();
     private int _requests;
 
     /// <summary>The waits of all payments so far.</summary>
@@ -67,7 +69,7 @@ internal sealed class NeighboursBench(IReadOnlyList<ChildProgram> programs, Canc
         {
             while (clock.Elapsed < duration)
             {
-                var status = await SendAsync(body is null ? HttpMethod.Get : HttpMethod.Post, request.Path, body);
+                var status = await SendAsync(_neighbour, body is null ? HttpMethod.Get : HttpMethod.Post, request.Path, body);
                 statuses.AddOrUpdate(status, 1, (_, count) => count + 1);
                 if (status is 0 or 429)
                 {
@@ -77,7 +79,13 @@ internal sealed class NeighboursBench(IReadOnlyList<ChildProgram> programs, Canc
         }
     }
 
-    public void Dispose() => _http.Dispose();
+    public void Dispose()
+    {
+        _payer.Dispose();
+        _neighbour.Dispose();
+    }
+
+    private static HttpClient NewClient() => new(new SocketsHttpHandler { UseProxy = false }) { Timeout = Timeout.InfiniteTimeSpan };
 
     private static bool HasFailed(ChildProgram program) =>
         program.HasEnded || program.Lines.Any(line => line.Contains(nameof(OutOfMemoryException), StringComparison.Ordinal));
@@ -91,7 +99,7 @@ internal sealed class NeighboursBench(IReadOnlyList<ChildProgram> programs, Canc
 
     private async Task RequireAsync(HttpMethod method, string path, byte[][] body)
     {
-        var status = await SendAsync(method, path, body);
+        var status = await SendAsync(_payer, method, path, body);
         if (status is not (200 or 201))
         {
             throw Failure($"{method} {path} got {status}.");
@@ -99,14 +107,14 @@ internal sealed class NeighboursBench(IReadOnlyList<ChildProgram> programs, Canc
     }
 
     // Returns the status; 0 without a response.
-    private async Task<int> SendAsync(HttpMethod method, string path, byte[][]? body)
+    private async Task<int> SendAsync(HttpClient http, HttpMethod method, string path, byte[][]? body)
     {
         var number = Interlocked.Increment(ref _requests);
         using var request = new HttpRequestMessage(method, new Uri(programs[number % programs.Count].Address.Url, "v1/ledgers/" + path));
         request.Content = body is null ? null : new NumberedBody(body, number);
         try
         {
-            using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, stop);
+            using var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, stop);
             await response.Content.CopyToAsync(Stream.Null, stop);
             return (int)response.StatusCode;
         }
