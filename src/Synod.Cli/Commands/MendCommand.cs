@@ -22,15 +22,25 @@ internal sealed class MendCommand
     private readonly Option<LedgerName?> _ledger = Parsed.Option<LedgerName?>(
         "--ledger", "NAME", "Skip the blocks of all other ledgers.", text => LedgerName.Parse(text));
 
+    private readonly Option<bool> _nothingLost = new("--nothing-lost")
+    {
+        Description = "With --ledger: declare that it has had no write since it fell asleep, so a damaged record above its head is empty.",
+    };
+
     public Command Build(CommonOptions options) => new Command(
         "mend", "Repair a store's blocks from a backup or a read replica, and a data directory's alarms. Servers may keep running.")
     {
-        _data, _tables.Stores, _tables.ServiceId, _ledger, _from, _places.S3Endpoint, _places.Addressing, _places.Blobs, options.ApiKey,
-        options.Timeout,
+        _data, _tables.Stores, _tables.ServiceId, _ledger, _nothingLost, _from, _places.S3Endpoint, _places.Addressing, _places.Blobs,
+        options.ApiKey, options.Timeout,
     }.Does(options, RunAsync);
 
     private async Task RunAsync(CommandSession session)
     {
+        if (session.Get(_nothingLost) && session.Get(_ledger) is null)
+        {
+            throw CliException.Usage("--nothing-lost is a statement about one ledger. Name it with --ledger.");
+        }
+
         var location = _tables.Locate(session, session.Get(_data))
             ?? throw CliException.Usage("Give the store to repair: either --data for a directory, or --store for Azure tables.");
         string? from = session.Get(_from);
@@ -77,6 +87,7 @@ internal sealed class MendCommand
         var run = new RepairFromCopy(VotesOf(holders), index, source.FindBlockAsync, entropy, session.Cancel)
         {
             Checkpoints = checkpoints,
+            IsNothingLost = session.Get(_nothingLost),
             FindHeadAsync = ledger => HeadEvidence.FindAsync(store, ledger, session.Host.Clock, session.Cancel),
         };
         try

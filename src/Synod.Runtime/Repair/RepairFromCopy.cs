@@ -36,6 +36,9 @@ internal sealed class RepairFromCopy(
     private const string NoHash = "Its record is damaged or lost, and no later block, checkpoint, stored head or index names its hash. "
         + "If the ledger still answers, try again after its next block.";
 
+    private const string NoProof = "Its record is damaged. The ledger seems to have slept since the block before, and no copy has this "
+        + "one, but a lost alarm would look the same. If the ledger has had no later write, repeat with --ledger and --nothing-lost.";
+
     private readonly List<string> _faults = [];
 
     /// <summary>The checkpoints beside the votes, and the prefix of the store's origins; null for a store without them.</summary>
@@ -43,6 +46,9 @@ internal sealed class RepairFromCopy(
 
     /// <summary>Reads a ledger's stored head; null if it has none.</summary>
     public Func<LedgerName, Task<StoredHead?>> FindHeadAsync { get; init; } = _ => Task.FromResult<StoredHead?>(null);
+
+    /// <summary>True if the operator declares that a ledger that seems to sleep has no block above its stored head.</summary>
+    public bool IsNothingLost { get; init; }
 
     /// <summary>Why shards were not repaired.</summary>
     public IReadOnlyList<string> Faults => _faults;
@@ -122,9 +128,9 @@ internal sealed class RepairFromCopy(
                 var isPromise = !isDecided && hasNoVote && head == new StoredHead(state.Height, state.HeadHash, IsCurrent: true)
                     && await copyOf(shard, slot.Number) is null;
                 var isLost = isDecided && hasNoVote;
-                if (!isPromise && (HasDamage(records) || isLost || !isProven))
+                if (!(isPromise && IsNothingLost) && (HasDamage(records) || isLost || !isProven))
                 {
-                    throw new FormatException(NoHash);
+                    throw new FormatException(isPromise ? NoProof : NoHash);
                 }
 
                 break;

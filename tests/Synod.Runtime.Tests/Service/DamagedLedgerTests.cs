@@ -219,7 +219,7 @@ public sealed class DamagedLedgerTests
         Flip(machine, [.. Enumerable.Range(first, last - first + 1)]);
         await Assert.ThrowsAsync<UnavailableException>(() => server.BalanceAsync("a"));
 
-        var repair = await MendAsync(machine, copy);
+        var repair = await MendAsync(machine, copy, isNothingLost: last == 4);
 
         Assert.Empty(repair.Faults);
         Assert.Equal(last - first + 1, repair.Report.Mended);
@@ -246,9 +246,25 @@ public sealed class DamagedLedgerTests
             await rows.RaiseHeadAsync(head!, default);
         }
 
-        var repair = await MendAsync(machine, CopyOf(machine));
+        var repair = await MendAsync(machine, CopyOf(machine), isNothingLost: true);
 
         Assert.StartsWith("bank/0, block 4: Its record is damaged", Assert.Single(repair.Faults), StringComparison.Ordinal);
+        Assert.Equal(0, repair.Report.Mended);
+    }
+
+    [Fact]
+    public async Task A_lost_alarm_does_not_turn_the_only_copy_of_a_block_into_an_empty_slot()
+    {
+        await using var machine = NewMachine(sleeps: true);
+        await (await FillAsync(machine)).SubmitOneAsync(Pay("second", "world", "a", 1));
+        await machine.CrashAsync();
+        Flip(machine, 4);
+        var rows = machine.Stores[0].Alarms;
+        await rows.DeleteAsync(Assert.Single(await rows.ReadAsync(Bank, default)), default);
+
+        var repair = await MendAsync(machine, CopyOf(machine));
+
+        Assert.Matches("^bank/0, block 4: .*--nothing-lost", Assert.Single(repair.Faults));
         Assert.Equal(0, repair.Report.Mended);
     }
 
@@ -273,6 +289,7 @@ public sealed class DamagedLedgerTests
         var repair = new RepairFromCopy(machine.Stores, index: null, (_, _) => Task.FromResult(copy), new SeededEntropy(9), default)
         {
             FindHeadAsync = _ => Task.FromResult<StoredHead?>(asleep),
+            IsNothingLost = true,
         };
         await repair.RunAsync();
 
@@ -347,11 +364,12 @@ public sealed class DamagedLedgerTests
     private static ReadOnlyMemory<byte>[] CopyOf(Machine machine) =>
         [.. Enumerable.Range(1, 3).Select(slot => machine.Stores[0].Peek(BankShard, (ulong)slot)!.Vote!.Value)];
 
-    private static async Task<RepairFromCopy> MendAsync(Machine machine, ReadOnlyMemory<byte>[] copy)
+    private static async Task<RepairFromCopy> MendAsync(Machine machine, ReadOnlyMemory<byte>[] copy, bool isNothingLost = false)
     {
         var repair = new RepairFromCopy(machine.Stores, index: null, FindAsync, new SeededEntropy(9), default)
         {
             Checkpoints = machine.Checkpoints is { } log ? (log, machine.Origin) : null,
+            IsNothingLost = isNothingLost,
             FindHeadAsync = ledger => HeadEvidence.FindAsync(StoreAcceptors.Fixed(machine.Stores), ledger, Simulated.Time, default),
         };
         await repair.RunAsync();
