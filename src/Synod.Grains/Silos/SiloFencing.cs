@@ -29,6 +29,7 @@ internal sealed class SiloFencing
             {
                 LedgersMaySleep = options.SleepAfter is not null,
                 Format = ports.Acceptors.KeepsAlarms ? new FormatGate(ports.Format, ClusterPorts.SiloTime) : null,
+                Notes = ports.Acceptors.KeepsAlarms ? new(ports.Acceptors, options.AcceptorTimeout, ClusterPorts.SiloTime) : null,
             }
             : null;
     }

@@ -138,6 +138,10 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
         return answers.SelectMany(alarms => alarms).MinBy(alarm => alarm.Due)?.Due;
     }
 
+    /// <summary>True if a whole majority has a matching alarm. One acceptor alone may have missed its deletion.</summary>
+    public async Task<bool> IsUndeletedAsync(LedgerName ledger, Func<Alarm, bool> matches, CancellationToken cancellationToken) =>
+        (await ReadAsync((rows, token) => rows.ReadAsync(ledger, token), cancellationToken)).TrueForAll(alarms => alarms.Any(matches));
+
     /// <summary>A ledger's head when it last fell asleep; null if it never has. It may have woken and grown since.</summary>
     public async Task<SleepingHead?> FindHeadAsync(LedgerName ledger, CancellationToken cancellationToken) =>
         (await ReadAsync((rows, token) => rows.FindHeadAsync(ledger, token), cancellationToken))

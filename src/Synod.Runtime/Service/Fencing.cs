@@ -47,6 +47,9 @@ public sealed class Fencing(
     /// <summary>The store's format, which shows that another process may let ledgers sleep; null if none can.</summary>
     public FormatGate? Format { get; init; }
 
+    /// <summary>Stands in for the oldest ledger while that is damaged; null for a store that keeps no alarms.</summary>
+    public FencingNotes? Notes { get; init; }
+
     /// <summary>Completes when a round has found the process free to take commands, or has fenced it.</summary>
     public Task Asked => _asked.Task;
 
@@ -63,6 +66,11 @@ public sealed class Fencing(
     public ServiceRole? Role => ServiceRole.Of(isFollower: false, Held.Select(chain => chain.Read(ChainSummary.Of)));
 
     private IEnumerable<ShardChain> Held => led().Select(shard => shard.Chain).Concat(followed().Select(follower => follower.Chain));
+
+    // The others may lack their newest settings.
+    private IEnumerable<ShardChain> WholeChains => led()
+        .Where(shard => !shard.AwaitsRepair && shard is not { IsRecovered: false, Unavailable.Reason: UnavailableReason.Starting })
+        .Select(shard => shard.Chain).Concat(followed().Where(standby => !standby.AwaitsRepair).Select(standby => standby.Chain));
 
     /// <summary>Asks again and again. It ends, without an exception, when the process is fenced or stopped.</summary>
     public async Task RunAsync(TimeProvider time, CancellationToken stop)
@@ -90,11 +98,28 @@ public sealed class Fencing(
     /// <exception cref="UnavailableException">A shard that the round needs does not answer.</exception>
     public async Task AskAsync(CancellationToken cancellationToken)
     {
-        var ledgers = ReadLedgers();
+        try
+        {
+            await RunRoundAsync(cancellationToken);
+        }
+        catch (NoQuorumException e)
+        {
+            throw new UnavailableException(UnavailableReason.NoQuorum, e.Message, e);
+        }
+    }
+
+    private async Task RunRoundAsync(CancellationToken cancellationToken)
+    {
+        // In this order: a shard may end its recovery in between.
+        var whole = ReadLedgers(WholeChains);
+        var ledgers = ReadLedgers(Held);
         Setting[] settings = [.. ledgers.SelectMany(ledger => ledger.Settings.Values)];
         _noted = AddressesIn(settings);
-        settings = [.. settings, .. await ReadOldestAsync(ledgers, cancellationToken)];
-        if (settings.Any(IsNoteOfThisTimeline))
+        var copyFailure = await CopyListAsync(cancellationToken);
+        var (ofOldest, whyUnknown) = await ReadOldestAsync(whole, cancellationToken);
+        settings = [.. settings, .. ofOldest];
+        if (settings.Any(IsNoteOfThisTimeline)
+            || (!Asked.IsCompleted && Notes is not null && IsOfThisTimeline(await Notes.ReadFenceAsync(cancellationToken))))
         {
             SetFence("This store was replaced: its ledgers have saved a signed key change from a promoted read replica.");
             return;
@@ -106,8 +131,31 @@ public sealed class Fencing(
             await JudgeAsync(answers, cancellationToken);
         }
 
-        Report(answers, ledgers);
+        if (whyUnknown is not null && !Asked.IsCompleted)
+        {
+            throw new UnavailableException(UnavailableReason.Stopped, whyUnknown);
+        }
+
+        Report(answers, ledgers, [copyFailure, whyUnknown]);
         _asked.TrySetResult();
+    }
+
+    // Returns its failure, which must not keep the round from asking.
+    private async Task<string?> CopyListAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (Notes is not null && FindLeaderOfOldest() is { } leader)
+            {
+                await Notes.CopyListAsync(leader, cancellationToken);
+            }
+
+            return null;
+        }
+        catch (NoQuorumException e)
+        {
+            return "The copy of the list of read replicas cannot be saved now. " + e.Message;
+        }
     }
 
     private async Task<bool> TryAskAsync(CancellationToken stop)
@@ -139,12 +187,26 @@ public sealed class Fencing(
         if (answers.FirstOrDefault(answer => FindNote(answer, key) is not null) is { } successor)
         {
             SetFence(Explain(successor, key));
-            if (!await service.SetInEachLedgerAsync(SettingName, FindNote(successor, key)!.ToString(), cancellationToken))
+            if (!await TrySaveFenceAsync(service, FindNote(successor, key)!.ToString(), cancellationToken))
             {
                 log.LogWarning(
                     "Not every ledger has saved that this store was replaced. After a restart it may serve again if no read replica is "
                     + "reachable.");
             }
+        }
+    }
+
+    private async Task<bool> TrySaveFenceAsync(LedgerService service, string change, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var inLedgers = service.SetInEachLedgerAsync(SettingName, change, cancellationToken);
+            await Task.WhenAll(inLedgers, Notes?.SaveFenceAsync(change, cancellationToken) ?? Task.CompletedTask);
+            return await inLedgers;
+        }
+        catch (Exception e) when (e is UnavailableException or NoQuorumException)
+        {
+            return false;
         }
     }
 
@@ -168,7 +230,7 @@ public sealed class Fencing(
     };
 
     // A promoted read replica finds its own address among the noted ones.
-    private void Report(FollowerAnswer[] answers, ChainSummary[] ledgers)
+    private void Report(FollowerAnswer[] answers, ChainSummary[] ledgers, string?[] failures)
     {
         var own = answers.Any(answer => answer.Role is { IsFollower: false }) ? Role : null;
         _followers = [.. answers.Where(one => one.Role is not { IsFollower: false } role || (role.Origin, role.Key) != (origin, own?.Key))];
@@ -180,9 +242,7 @@ public sealed class Fencing(
                 .Select(full => $"The ledger {full.Shard.Ledger} has reached the limit of {KnownFollower.MostOfLedger} known read "
                     + "replicas. A new one is recorded only after another was silent for a month, and cannot fence this service until "
                     + "then."),
-            .. FindStoppedOldest().Select(shard =>
-                $"The ledger '{shard.Key.Ledger}' has the list of read replicas, and has stopped. Until its repair, a promoted replica may "
-                + "not fence this service. If one was promoted, stop this service."),
+            .. failures.OfType<string>(),
         ]);
     }
 
@@ -196,44 +256,60 @@ public sealed class Fencing(
         _warnings = warnings;
     }
 
-    private bool HasNews() => ReadLedgers().SelectMany(ledger => ledger.Settings.Values).ToArray() is var settings
-        && (settings.Any(IsNoteOfThisTimeline) || !AddressesIn(settings).SequenceEqual(_noted));
+    private bool HasNews() => ReadLedgers(Held).SelectMany(ledger => ledger.Settings.Values).ToArray() is var settings
+        && (settings.Any(IsNoteOfThisTimeline) || !AddressesIn(settings).SequenceEqual(_noted)
+            || (Notes is not null && FindLeaderOfOldest() is { } leader && Notes.IsDue(leader)));
 
     // The first shards, which have the settings. Those of a consortium ledger are shared with its other members.
-    private ChainSummary[] ReadLedgers() =>
+    private static ChainSummary[] ReadLedgers(IEnumerable<ShardChain> chains) =>
     [
-        .. Held.Select(chain => chain.Read(ChainSummary.Of))
+        .. chains.Select(chain => chain.Read(ChainSummary.Of))
             .Where(chain => chain is { Shard.Number: 0, Signers.Members: null } && chain.Shard != ShardKey.Directory),
     ];
 
     private LedgerInfo? FindOldestLedger() => Held.Select(chain => chain.Read(state => LedgerCensus.OpenByAge(state).FirstOrDefault()))
         .FirstOrDefault(ledger => ledger is not null);
 
-    // The oldest ledger's first shard, if it has stopped in this process and no other ledger has its notes.
-    private IEnumerable<Shard> FindStoppedOldest() => LedgersMaySleep && FindOldestLedger() is { } oldest
-        ? led().Where(shard => shard.Key == new ShardKey(oldest.Name, 0) && shard.Unavailable?.Reason == UnavailableReason.Stopped)
-        : [];
+    private Shard? FindLeaderOfOldest() =>
+        FindOldestLedger() is { } oldest ? led().FirstOrDefault(shard => shard.Key == new ShardKey(oldest.Name, 0)) : null;
 
     // The settings of the oldest ledger, unless this process holds it, or others that stand for it.
-    private async Task<IReadOnlyList<Setting>> ReadOldestAsync(ChainSummary[] held, CancellationToken cancellationToken)
+    private async Task<(IReadOnlyList<Setting> Settings, string? WhyUnknown)> ReadOldestAsync(
+        ChainSummary[] held, CancellationToken cancellationToken)
     {
-        var oldest = FindOldestLedger();
+        if (FindOldestLedger() is not { } oldest || Array.Exists(held, ledger => ledger.Shard.Ledger == oldest.Name))
+        {
+            return ([], null);
+        }
+
+        var isNeeded = held.Length == 0 || LedgersMaySleep;
         try
         {
-            return oldest is not null && !Array.Exists(held, ledger => ledger.Shard.Ledger == oldest.Name)
-                && (held.Length == 0 || LedgersMaySleep || await (Format?.TryReadAsync() ?? default) >= StoreFormats.WithSleeping)
-                ? await (await reachAsync(cancellationToken)).ReadSettingsAsync(oldest, cancellationToken)
-                : [];
+            return isNeeded || await (Format?.TryReadAsync() ?? default) >= StoreFormats.WithSleeping
+                ? (await (await reachAsync(cancellationToken)).ReadSettingsAsync(oldest, cancellationToken), null)
+                : ([], null);
         }
-        catch (UnavailableException e) when (e.Reason is UnavailableReason.Stopped or UnavailableReason.Deleted)
+        catch (UnavailableException e) when (e.Reason == UnavailableReason.Deleted)
         {
-            // A ledger that needs an operator must not hold up the others.
-            return [];
+            return ([], null);
+        }
+        catch (UnavailableException e) when (e.Reason == UnavailableReason.Stopped)
+        {
+            var others = held.SelectMany(ledger => ledger.Settings.Values);
+            if (Notes is not null && await Notes.ExtendListAsync(oldest.Name, others, cancellationToken) is { } copy)
+            {
+                return (copy, null);
+            }
+
+            var why = $"The ledger '{oldest.Name}' has the list of read replicas, and has stopped. The store has no current copy of the "
+                + $"list, so a promoted replica may go unnoticed, and no process starts until the repair. {e.Message}";
+            return ([], isNeeded || Notes is null || await Notes.HaveLedgersSleptAsync(cancellationToken) ? why : null);
         }
     }
 
-    private bool IsNoteOfThisTimeline(Setting setting) =>
-        setting.Name == SettingName && setting.Value.StartsWith(_directory + "\n", StringComparison.Ordinal);
+    private bool IsNoteOfThisTimeline(Setting setting) => setting.Name == SettingName && IsOfThisTimeline(setting.Value);
+
+    private bool IsOfThisTimeline(string? change) => change?.StartsWith(_directory + "\n", StringComparison.Ordinal) == true;
 
     private static string[] AddressesIn(IEnumerable<Setting> settings) =>
     [

@@ -35,7 +35,7 @@ public abstract partial class LedgerService
     {
         var found = await FindAsync(ledger, cancellationToken);
         var (own, noting) = (await found.Shards[0].SettingsAsync(cancellationToken), NotingLedger);
-        var ofAll = noting is null ? [] : NotesOfAll(await ReadSettingsAsync(noting, cancellationToken));
+        var ofAll = noting is null ? [] : NotesOfAll(await ReadListOrCopyAsync(noting, cancellationToken));
         return list.SelectFrom(own.Concat(ofAll), found.Time.GetUtcNow());
     });
 
@@ -97,6 +97,27 @@ public abstract partial class LedgerService
 
     private static Setting[] NotesOfAll(IEnumerable<Setting> settings) =>
         [.. KnownFollower.In(settings).Where(known => known.Follower.IsOfAll).Select(known => known.Setting)];
+
+    private async Task<IReadOnlyList<Setting>> ReadListOrCopyAsync(LedgerInfo oldest, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ReadSettingsAsync(oldest, cancellationToken);
+        }
+        catch (UnavailableException stopped) when (stopped.Reason == UnavailableReason.Stopped && Alarms is { } watch)
+        {
+            try
+            {
+                var notes = new FencingNotes(watch.Store, watch.Options.AcceptorTimeout, watch.Time);
+                return await notes.ReadListAsync(oldest.Name, cancellationToken)
+                    ?? throw new UnavailableException(stopped.Reason, stopped.Message, stopped);
+            }
+            catch (NoQuorumException e)
+            {
+                throw new UnavailableException(UnavailableReason.NoQuorum, e.Message, e);
+            }
+        }
+    }
 
     private async Task<Setting[]> ReadNotesOfOldestAsync(LedgerName without, CancellationToken cancellationToken)
     {

@@ -66,6 +66,8 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
             logs.CreateLogger<Fencing>())
         {
             LedgersMaySleep = options.SleepAfter is not null,
+            Format = ports.Store.KeepsAlarms ? _format : null,
+            Notes = ports.Store.KeepsAlarms ? new FencingNotes(ports.Store, options.AcceptorTimeout, ports.Time) : null,
         };
     }
 

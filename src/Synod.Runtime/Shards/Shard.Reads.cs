@@ -102,6 +102,12 @@ public sealed partial class Shard
     /// <summary>True once the shard has read its whole chain.</summary>
     internal bool IsRecovered => _life.IsRecovered;
 
+    /// <summary>True while it cannot go on without a damaged vote.</summary>
+    internal bool AwaitsRepair => _life.Damage is not null;
+
+    /// <summary>The alarm of a leader that has the whole chain and answers; otherwise null.</summary>
+    internal Alarm? AlarmAtTip => Unavailable is null ? _alarm?.AtTip : null;
+
     /// <inheritdoc cref="FoundDamage.ForgetBlock"/>
     internal void ForgetDamage(ulong height) => _chain.Index.Damage.ForgetBlock(height);
 

@@ -23,6 +23,9 @@ internal sealed class ShardAlarm(
     // The newest set of which a majority has the alarm. Any thread may read it.
     private volatile int _set = NoSet;
 
+    /// <summary>The alarm with which this leader last reached the tip; null before. Any thread may read it.</summary>
+    public Alarm? AtTip => _atTip;
+
     /// <summary>True if a majority of this set of acceptors, or of a newer one, has the alarm.</summary>
     public bool IsIn(int set) => _set >= set;
 

@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Logging;
 using Synod.Hosting;
 using Synod.Ledger;
@@ -69,6 +70,36 @@ public sealed class FencingTests : IDisposable
 
         var refused = await Assert.ThrowsAsync<ServerStartException>(() => ServeAsync(_scratch.Data));
         Assert.Contains("its ledgers have saved a signed key change", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_server_whose_oldest_ledger_is_damaged_is_fenced_and_stays_so()
+    {
+        _sleepAfter = TimeSpan.FromHours(1);
+        await (await BeginAsync()).DisposeAsync();
+
+        // A start copies the list of replicas before it ends.
+        await using (await ServeAsync(_scratch.Data))
+        {
+            await RunAsync(_service, "ledger create other");
+        }
+
+        await using (var votes = new SqliteConnection($"Data Source={Path.Combine(_scratch.Data, "acceptor-1.db")};Pooling=False"))
+        {
+            await votes.OpenAsync();
+            await using var garble = new SqliteCommand("UPDATE slot SET record = zeroblob(length(record)) WHERE ledger = 'bank'", votes);
+            await garble.ExecuteNonQueryAsync();
+        }
+
+        await (await ServeAsync(_scratch.Data)).DisposeAsync();
+        await RunAsync("", $"promote --data {Copy} --after-loss --key {_scratch["safe.key"]}");
+        await using (await RunningServer.StartAsync(new ServerOptions(Copy, _follower)))
+        {
+            await AssertRefusedAsync($"serve --data {_scratch.Data} --urls http://127.0.0.1:0", "was promoted");
+        }
+
+        var refused = await Assert.ThrowsAsync<ServerStartException>(() => ServeAsync(_scratch.Data));
+        Assert.Contains("saved a signed key change", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Synod.Consensus;
 using Synod.Ledger;
 using Synod.Storage.Memory;
 using static Synod.Runtime.Tests.Machine;
@@ -8,6 +9,8 @@ namespace Synod.Runtime.Tests;
 /// <summary>A ledger notes its followers in its chain, at a bounded cost.</summary>
 public class KnownFollowersTests
 {
+    private static readonly LedgerName Zoo = LedgerName.Parse("zoo");
+
     [Fact]
     public async Task A_follower_costs_one_entry_a_day_and_is_recent_for_a_month()
     {
@@ -149,27 +152,66 @@ public class KnownFollowersTests
     }
 
     [Theory]
-    [InlineData(false, 0)]
-    [InlineData(true, 1)]
-    public async Task Fencing_warns_while_the_only_ledger_with_the_notes_is_damaged(bool sleeps, int warnings)
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task A_copy_of_the_list_stands_in_for_a_damaged_oldest_ledger(int acceptors)
     {
-        await using var machine = new Machine { Clock = Simulated.Time };
-        await (await machine.StartWithBankAsync()).DrainAsync();
-        machine.Stores[0].FlipBit(BankShard, new(2), -1);
-        var server = await machine.StartAsync();
-        var fencing = new Fencing(
-            "test", new SilentFollowers(), () => server.Shards, () => [], _ => Task.FromResult<LedgerService>(server), NullLogger.Instance)
-        {
-            LedgersMaySleep = sleeps,
-        };
+        await using var machine = new Machine(acceptors) { Clock = Simulated.Time, KeepsAlarms = true };
+        var server = await RestartDamagedAsync(machine, await StartWithCopiedListAsync(machine));
+        var fencing = NewFencing(machine, server);
 
         await fencing.AskAsync(default);
-        Assert.Equal(warnings, fencing.Troubles.Count(trouble => trouble.Text.Contains("'bank' has the list", StringComparison.Ordinal)));
 
-        machine.Stores[0].FlipBit(BankShard, new(2), -1);
+        Assert.Equal("http://a", Assert.Single(fencing.Followers).Address);
+        Assert.Empty(fencing.Troubles);
+        Assert.Equal("http://a", Assert.Single(await server.ListFollowersAsync(Zoo, new ListFollowers(), default)).Address);
+
+        // A new replica is still known after its ledger has fallen asleep.
+        Assert.True(await server.NoteFollowerAsync(Zoo, new NoteFollower("http://b"), readsAll: true, default));
+        await fencing.AskAsync(default);
         await Simulated.AdvanceAsync(TimeSpan.FromMinutes(1));
         await fencing.AskAsync(default);
-        Assert.Empty(fencing.Troubles);
+        Assert.Equal(["http://a", "http://b"], fencing.Followers.Select(follower => follower.Address));
+    }
+
+    [Theory]
+    [InlineData("rollback")]
+    [InlineData("loss")]
+    [InlineData("length")]
+    public async Task Without_a_current_copy_no_process_starts_until_the_repair(string cause)
+    {
+        await using var machine = new Machine { Clock = Simulated.Time, KeepsAlarms = true };
+        var server = await StartWithCopiedListAsync(machine);
+        if (cause == "rollback")
+        {
+            // Like version 1.6, this leader makes no copy.
+            await server.DrainAsync();
+            server = await machine.StartAsync();
+            await NoteAsync(server, "http://b");
+        }
+        else if (cause == "length")
+        {
+            await Task.WhenAll(Enumerable.Range(0, 8).Select(i => NoteAsync(server, $"http://b{i}/{new string('x', 4_000)}")));
+            await NewFencing(machine, server).AskAsync(default);
+        }
+        else
+        {
+            machine.Stores[0].Alarms.Lose();
+        }
+
+        var newest = NewestSlot(server);
+        server = await RestartDamagedAsync(machine, server);
+        var fencing = NewFencing(machine, server);
+
+        var refusal = await Assert.ThrowsAsync<UnavailableException>(() => fencing.AskAsync(default));
+        Assert.Contains("'bank' has the list", refusal.Message, StringComparison.Ordinal);
+        Assert.False(fencing.Asked.IsCompleted);
+        await Assert.ThrowsAsync<UnavailableException>(() => server.ListFollowersAsync(Zoo, new ListFollowers(), default).AsTask());
+
+        machine.Stores[0].FlipBit(BankShard, newest, -1);
+        await Simulated.AdvanceAsync(TimeSpan.FromMinutes(1));
+        await fencing.AskAsync(default);
+        Assert.True(fencing.Asked.IsCompleted);
     }
 
     [Theory]
@@ -211,6 +253,37 @@ public class KnownFollowersTests
             await server.Deletions.PurgeAsync(ledger, default);
         }));
         return (await server.Deletions.FindAsync(Bank, default)).Followers;
+    }
+
+    private static Fencing NewFencing(Machine machine, LocalLedgers server) => new(
+        "test", new SilentFollowers(), () => server.Shards, () => [], _ => Task.FromResult<LedgerService>(server), NullLogger.Instance)
+    {
+        LedgersMaySleep = true,
+        Notes = new FencingNotes(StoreAcceptors.Fixed(machine.Stores), TimeSpan.FromSeconds(5), Simulated.Time),
+    };
+
+    private static async Task<LocalLedgers> StartWithCopiedListAsync(Machine machine)
+    {
+        machine.Options = new() { SleepAfter = TimeSpan.FromSeconds(5) };
+        var server = await machine.StartWithBankAsync();
+        await server.CreateLedgerAsync(Zoo, 1, default);
+        var fencing = NewFencing(machine, server);
+        await fencing.AskAsync(default);
+        Assert.True(await server.NoteFollowerAsync(Zoo, new NoteFollower("http://a"), readsAll: true, default));
+        await fencing.AskAsync(default);
+        return server;
+    }
+
+    private static Slot NewestSlot(LocalLedgers server) =>
+        new(server.Shards.Single(shard => shard.Key == BankShard).Read(state => state.Height));
+
+    private static async Task<LocalLedgers> RestartDamagedAsync(Machine machine, LocalLedgers server)
+    {
+        await server.WhenIdleAsync();
+        var newest = NewestSlot(server);
+        await machine.CrashAsync();
+        Array.ForEach(machine.Stores, votes => votes.FlipBit(BankShard, newest, -1));
+        return await machine.StartAsync();
     }
 
     private static async Task<bool> NoteAsync(LocalLedgers server, string address, uint caller = 0)
