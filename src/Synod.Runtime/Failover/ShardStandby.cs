@@ -56,6 +56,7 @@ public sealed class ShardStandby
     private volatile StrongBox<long>? _caughtUp;
     private volatile bool _hasEnded;
     private volatile bool _awaitsRepair;
+    private volatile bool _hasReadOnce;
 
     /// <summary>A standby that has read nothing yet.</summary>
     public ShardStandby(ShardKey key, ShardPorts ports, ShardOptions options, ILogger log)
@@ -89,6 +90,9 @@ public sealed class ShardStandby
 
     /// <summary>True while a damaged vote keeps it from reading on. No other process could read that vote either.</summary>
     public bool AwaitsRepair => _awaitsRepair;
+
+    /// <summary>True once a read of the chain has ended without a failure.</summary>
+    internal bool HasReadOnce => _hasReadOnce;
 
     /// <summary>True if a leader can continue from the chain; false if it must be loaded again.</summary>
     internal bool IsSound => _isLoaded && !_isBroken;
@@ -153,6 +157,7 @@ public sealed class ShardStandby
         }
 
         _clock.Note(Chain.Read(state => state.HeadTimestamp));
+        _hasReadOnce = true;
         return Height > before;
     }
 

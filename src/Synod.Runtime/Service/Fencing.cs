@@ -70,7 +70,8 @@ public sealed class Fencing(
     // The others may lack their newest settings.
     private IEnumerable<ShardChain> WholeChains => led()
         .Where(shard => !shard.AwaitsRepair && shard is not { IsRecovered: false, Unavailable.Reason: UnavailableReason.Starting })
-        .Select(shard => shard.Chain).Concat(followed().Where(standby => !standby.AwaitsRepair).Select(standby => standby.Chain));
+        .Select(shard => shard.Chain)
+        .Concat(followed().Where(standby => standby.HasReadOnce && !standby.AwaitsRepair).Select(standby => standby.Chain));
 
     /// <summary>Asks again and again. It ends, without an exception, when the process is fenced or stopped.</summary>
     public async Task RunAsync(TimeProvider time, CancellationToken stop)
