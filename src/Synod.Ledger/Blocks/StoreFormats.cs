@@ -51,6 +51,9 @@ public static class StoreFormats
     /// <summary>The first format whose programs poll timers, and write change rows.</summary>
     public const int WithTimers = 7;
 
+    /// <summary>The first format whose programs know that a store on tables may have no home.</summary>
+    public const int WithoutHome = 8;
+
     /// <summary>The first format whose programs accept a transaction that debits an account in debt, and lowers that debt.</summary>
     internal const int WithLoweredDebts = 8;
 

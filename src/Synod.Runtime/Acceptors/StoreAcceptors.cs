@@ -134,8 +134,17 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
         return true;
     }
 
+    /// <summary>Takes a plan that may be only proposed. Another one of the same revision may replace it.</summary>
+    internal void Assume(AcceptorPlan read)
+    {
+        lock (_lock)
+        {
+            _plan = read.Revision >= _plan.Revision ? read : _plan;
+        }
+    }
+
     /// <summary>Takes a plan that is known to be written, unless a newer one is known.</summary>
-    protected async ValueTask AdoptAsync(AcceptorPlan read)
+    protected internal async ValueTask AdoptAsync(AcceptorPlan read)
     {
         lock (_lock)
         {

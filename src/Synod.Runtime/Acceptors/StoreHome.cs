@@ -5,13 +5,14 @@ namespace Synod.Runtime;
 internal static class StoreHome
 {
     /// <summary>Runs a read. If the store <see cref="IStoreAcceptors.OutlivesHome"/>, one that fails or is slow is given up.</summary>
-    public static async ValueTask TryReadAsync(
+    /// <returns>False if it was given up.</returns>
+    public static async ValueTask<bool> TryReadAsync(
         IStoreAcceptors store, Func<CancellationToken, ValueTask> read, TimeProvider time, CancellationToken cancellationToken)
     {
         if (!store.OutlivesHome)
         {
             await read(cancellationToken);
-            return;
+            return true;
         }
 
         using var limit = new CancellationTokenSource(Timeouts.SpareAccount, time);
@@ -19,10 +20,12 @@ internal static class StoreHome
         try
         {
             await read(linked.Token);
+            return true;
         }
         catch (Exception e) when (e is StoreException or OperationCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
+            return false;
         }
     }
 }

@@ -23,6 +23,9 @@ public sealed partial class AccessKeys
         RespectNullableAnnotations = true,
     };
 
+    /// <summary>A marker for a slot that no key log reaches. A process that reads it accepts no key, and changes none.</summary>
+    public static string ClosingMarker => MarkerOf(1UL << 62);
+
     /// <summary>For a marker, the slot of the key log that has the import; otherwise null.</summary>
     internal ulong? MovedTo => Revoked.FirstOrDefault(key => key.Name.StartsWith(Moved, StringComparison.Ordinal)) is not { } marker ? null
         : ulong.TryParse(marker.Name.AsSpan(Moved.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var slot) && slot > 0 ? slot

@@ -5,7 +5,7 @@ namespace Synod.Runtime;
 public sealed class DecidedKeys(ReplicatedValue keys) : IAccessStore
 {
     /// <inheritdoc/>
-    public TimeSpan Patience { get; } = TimeSpan.FromSeconds(1);
+    public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <inheritdoc/>
     public IStoreAcceptors Acceptors => keys.Store;

@@ -1,13 +1,8 @@
-using System.Text.Json;
 using Synod.Consensus;
 
 namespace Synod.Runtime;
 
 /// <summary>The acceptors of a store on nodes, as any process reaches them. The acceptors decide the plan themselves.</summary>
-/// <remarks>
-/// Revision n is slot n of a chain of its own, decided by the newest set of revision n - 1. Its slots are never settled. Instead each
-/// node keeps the newest plan in its description, and a reader whose set is gone takes a newer plan from there.
-/// </remarks>
 /// <param name="description">The description of a node that has its store.</param>
 /// <param name="peers">The other nodes.</param>
 /// <param name="entropy">Randomness.</param>
@@ -15,16 +10,13 @@ namespace Synod.Runtime;
 public class NodeAcceptors(NodeDescription description, INodePeers peers, IEntropy entropy, TimeProvider time)
     : StoreAcceptors(description.Store!, description.Acceptors)
 {
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
-
     private readonly string _store = description.Store!;
-    private readonly ValueSlots _slots = new(entropy, time);
 
     // New addresses that the plan does not have yet.
     private volatile AcceptorPlace[] _expected = [];
 
     /// <summary>The chain of the plans.</summary>
-    public static ShardKey Plans { get; } = new(LedgerName.Directory, 103);
+    public static ShardKey Plans => DecidedPlans.Chain;
 
     /// <inheritdoc/>
     public override (string Store, string Place)? CommandArguments => ("--data DIR", "MACHINE");
@@ -34,6 +26,8 @@ public class NodeAcceptors(NodeDescription description, INodePeers peers, IEntro
 
     /// <inheritdoc/>
     protected override TimeProvider Time => time;
+
+    private DecidedPlans Decided => field ??= new(this, place => Open(place.Number, Plans), ReadCopiesAsync, TellAsync, entropy, time);
 
     /// <summary>One of the store's replicated values.</summary>
     public ReplicatedValue TextOf(ShardKey chain) => new(chain, this, entropy, time);
@@ -96,49 +90,11 @@ public class NodeAcceptors(NodeDescription description, INodePeers peers, IEntro
     }
 
     /// <inheritdoc/>
-    protected override async ValueTask<AcceptorPlan> ReadPlanAsync(CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            var known = Plan;
-            try
-            {
-                if (await _slots.FindAsync(SetAfter(known), new Slot((ulong)known.Revision + 1), cancellationToken) is not { } value)
-                {
-                    return known;
-                }
-
-                await AdoptAsync(JsonSerializer.Deserialize<AcceptorPlan>(value.Span, Json)!);
-            }
-            catch (NoQuorumException)
-            {
-                await AskForNewerAsync(known, cancellationToken);
-                if (Plan.Revision == known.Revision)
-                {
-                    throw;
-                }
-            }
-        }
-    }
+    protected override ValueTask<AcceptorPlan> ReadPlanAsync(CancellationToken cancellationToken) => Decided.ReadAsync(cancellationToken);
 
     /// <inheritdoc/>
-    protected override async ValueTask<bool> TryWritePlanAsync(AcceptorPlan plan, CancellationToken cancellationToken)
-    {
-        if (Plan is var known && known.Revision != plan.Revision - 1)
-        {
-            return false;
-        }
-
-        // Sends the binding plan to the next set. Only the old set has voted on it, and that set may be switched off after the change.
-        if (known.Stage == ChangeStage.Binding)
-        {
-            await TellAsync(known, cancellationToken);
-        }
-
-        var own = JsonSerializer.SerializeToUtf8Bytes(plan, Json);
-        var decided = await _slots.DecideAsync(SetAfter(known), new Slot((ulong)plan.Revision), own, cancellationToken);
-        return decided!.Value.Span.SequenceEqual(own);
-    }
+    protected override ValueTask<bool> TryWritePlanAsync(AcceptorPlan plan, CancellationToken cancellationToken) =>
+        Decided.TryWriteAsync(plan, cancellationToken);
 
     /// <inheritdoc/>
     protected override string ReadPlace(string typed) => peers.ReadAddress(typed);
@@ -187,23 +143,13 @@ public class NodeAcceptors(NodeDescription description, INodePeers peers, IEntro
         return true;
     }
 
-    private AcceptorSet SetAfter(AcceptorPlan plan) =>
-        new([.. plan.Newest.Select(place => Open(place.Number, Plans))], NodeCalls.Timeout, time)
-        {
-            Numbers = [.. plan.Newest.Select(place => place.Number)],
-            YieldsAtOnce = true,
-        };
-
-    private async Task AskForNewerAsync(AcceptorPlan known, CancellationToken cancellationToken)
+    private async Task<IEnumerable<AcceptorPlan>> ReadCopiesAsync(AcceptorPlan known, CancellationToken cancellationToken)
     {
         string[] addresses = [.. known.All.Select(AddressOf).Union(description.Machines)];
         var answers = await NodeCalls.AskEachAsync(
             Enumerable.Range(1, addresses.Length), (number, token) => peers.At(addresses[number - 1]).DescribeAsync(token), time,
             cancellationToken);
-        foreach (var other in answers.Select(answer => answer.Value).Where(other => other?.Store == _store))
-        {
-            await AdoptAsync(other!.Plan ?? known);
-        }
+        return answers.Where(answer => answer.Value?.Store == _store).Select(answer => answer.Value!.Plan ?? known);
     }
 
     private async Task TellAsync(AcceptorPlan plan, CancellationToken cancellationToken)

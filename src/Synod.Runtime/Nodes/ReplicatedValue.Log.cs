@@ -14,9 +14,6 @@ public sealed partial class ReplicatedValue
     /// <summary>The distances from the first slot without a vote at which a record shows that slot to be lost.</summary>
     internal static IReadOnlyList<ulong> GapProbes { get; } = [1, 2, 3, 4, 8, 16, 32, 64];
 
-    /// <summary>True if <see cref="ReadAfterAsync"/> must not write. It may then return a version that is only proposed.</summary>
-    internal bool ReadsOnly { get; init; }
-
     /// <summary>Reads the versions after one, in pages, up to the newest.</summary>
     /// <returns>The newest version.</returns>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
@@ -144,9 +141,6 @@ public sealed partial class ReplicatedValue
 
         return page;
 
-        // In a decided slot, the vote on the highest ballot of a majority is for the chosen value.
-        async Task<ReadOnlyMemory<byte>?> FindAsync(Slot slot) => ReadsOnly
-            ? (await ValueSlots.StatesAsync(acceptors, slot, cancellationToken)).MaxBy(state => state?.Vote?.Ballot)?.Vote?.Value
-            : await _slots.FindAsync(acceptors, slot, cancellationToken);
+        Task<ReadOnlyMemory<byte>?> FindAsync(Slot slot) => _slots.FindAsync(acceptors, slot, ReadsOnly, cancellationToken);
     }
 }

@@ -47,8 +47,14 @@ public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors stor
     /// <summary>The chain of the keys of callers.</summary>
     public static ShardKey Keys { get; } = new(LedgerName.Directory, 102);
 
+    /// <summary>The chain whose versions number the servers of a store on tables.</summary>
+    public static ShardKey Servers { get; } = new(LedgerName.Directory, 105);
+
     /// <inheritdoc/>
     public ShardKey Key => chain;
+
+    /// <summary>True if a read must not write. It may then return a version that is only proposed.</summary>
+    public bool ReadsOnly { get; init; }
 
     internal IStoreAcceptors Store => store;
 
@@ -74,8 +80,8 @@ public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors stor
             newest = new TextVersion(await SkipAsync(cancellationToken), null);
         }
 
-        while (await _slots.FindAsync(await SetAfterAsync(newest, cancellationToken), new Slot(newest.Number + 1), cancellationToken)
-            is { } value)
+        while (await _slots.FindAsync(
+            await SetAfterAsync(newest, cancellationToken), new Slot(newest.Number + 1), ReadsOnly, cancellationToken) is { } value)
         {
             newest = After(newest, value);
         }
@@ -88,7 +94,7 @@ public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors stor
 
         lock (_lock)
         {
-            _known = newest.Number > _known.Number ? newest : _known;
+            _known = !ReadsOnly && newest.Number > _known.Number ? newest : _known;
         }
 
         return newest;

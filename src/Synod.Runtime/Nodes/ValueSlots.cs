@@ -12,12 +12,20 @@ internal sealed class ValueSlots(IEntropy entropy, TimeProvider time)
         [.. (await acceptors.ReadAsync(slot, 1, cancellationToken)).Select(states => states is [var first, ..] ? first : null)];
 
     /// <summary>The value that is decided in a slot; null if none was when the call began.</summary>
-    public async Task<ReadOnlyMemory<byte>?> FindAsync(AcceptorSet acceptors, Slot slot, CancellationToken cancellationToken)
+    /// <param name="readsOnly">True to write nothing. The value may then be only proposed.</param>
+    public async Task<ReadOnlyMemory<byte>?> FindAsync(
+        AcceptorSet acceptors, Slot slot, bool readsOnly, CancellationToken cancellationToken)
     {
         var states = await StatesAsync(acceptors, slot, cancellationToken);
         if (states.All(state => state?.Vote is null))
         {
             return null;
+        }
+
+        if (readsOnly)
+        {
+            // In a decided slot, the vote on the highest ballot of a majority is for the chosen value.
+            return states.MaxBy(state => state?.Vote?.Ballot)!.Vote!.Value;
         }
 
         return Quorum.FindChosen(states)?.Value ?? await DecideAsync(acceptors, slot, null, cancellationToken);

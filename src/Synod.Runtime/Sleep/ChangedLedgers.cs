@@ -73,7 +73,11 @@ public sealed record ChangedLedgers(IReadOnlySet<LedgerName> Awake, IReadOnlyLis
         var heads = await ReadHeadsAsync(rows, from, stop);
 
         // Checked last, since a change of the acceptors may have begun during the reads.
-        await store.RefreshAsync(stop);
+        if (!await StoreHome.TryReadAsync(store, store.RefreshAsync, time, stop))
+        {
+            return null;
+        }
+
         var isCovered = bindingSet == note.Set ? note.IsForBaseOf(store) : note.IsFor(store);
         return isCovered ? heads : null;
     }

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Security.Cryptography;
-using Synod.Consensus;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Storage.Sqlite;
@@ -43,14 +42,12 @@ public sealed class NodeStore : IStoreFormat, IAsyncDisposable
     private readonly NodeDirectory _directory;
     private readonly NodeLinks _links;
     private readonly ClusterNode _node;
+    private readonly MajorityFormat _format;
     private readonly string[] _dangers;
     private readonly SignsOfLife _signs = new(TimeProvider.System);
     private readonly CancellationTokenSource _stop = new();
     private BareServer? _port;
     private Task _rounds = Task.CompletedTask;
-
-    // A majority is known to have this format.
-    private volatile int _format = FirstFormat;
 
     private NodeStore(PemCheckpointSigner signer, NodeDirectory directory, NodeLocation location)
     {
@@ -58,6 +55,9 @@ public sealed class NodeStore : IStoreFormat, IAsyncDisposable
         _links = new NodeLinks(signer, FailoverLimit.Scale(location.FailoverAfter, seconds: 3), location);
         _dangers = [.. new[] { SigningKeyFile.Warning(directory.Opened.Key), NetworkShare.Warning(Root) }.OfType<string>()];
         _node = new ClusterNode(directory.Opened, directory, _links, new CryptographicEntropy(), TimeProvider.System);
+        _format = new MajorityFormat(
+            () => Acceptors.Plan.Newest, FirstFormat, "nodes", ReadFormatAsync,
+            async (place, format, token) => await _links[place.At].RaiseFormatAsync(Id, place.Number, format, token));
     }
 
     /// <summary>This node's description.</summary>
@@ -146,39 +146,11 @@ public sealed class NodeStore : IStoreFormat, IAsyncDisposable
     public int FormatAtOpening => Description.Format;
 
     /// <inheritdoc/>
-    public async ValueTask RaiseAsync(int format, CancellationToken cancellationToken)
-    {
-        if (format <= _format)
-        {
-            return;
-        }
-
-        var (raised, failures) = await AskMajorityAsync(
-            async (link, place) =>
-            {
-                await link.RaiseFormatAsync(Id, place, format, cancellationToken);
-                return place;
-            });
-        _format = raised.Count >= Quorum.Majority(Acceptors.Plan.Newest.Count)
-            ? Math.Max(_format, format)
-            : throw new StoreException($"No majority of the nodes has format {format}. {string.Join(' ', failures)}");
-    }
+    public ValueTask RaiseAsync(int format, CancellationToken cancellationToken) => _format.RaiseAsync(format, cancellationToken);
 
     /// <inheritdoc/>
-    public async ValueTask<int> ReadAsync(CancellationToken cancellationToken)
-    {
-        var (formats, failures) = await AskMajorityAsync(async (link, _) =>
-        {
-            using var limit = LimitOfOneCall(cancellationToken);
-            return await link.DescribeAsync(limit.Token) is var machine && machine.Store == Id
-                ? machine.Format
-                : throw new StoreException("A node has a different store, or none yet.");
-        });
-        cancellationToken.ThrowIfCancellationRequested();
-        return formats.Count >= Quorum.Majority(Acceptors.Plan.Newest.Count)
-            ? Math.Max(formats.Max(), Description.Format)
-            : throw new StoreException($"No majority of the nodes reports its store format. {string.Join(' ', failures)}");
-    }
+    public async ValueTask<int> ReadAsync(CancellationToken cancellationToken) =>
+        Math.Max(await _format.ReadAsync(cancellationToken), Description.Format);
 
     /// <inheritdoc/>
     public async ValueTask<IReadOnlyList<string>> FindOlderMachinesAsync(int format, CancellationToken cancellationToken)
@@ -204,10 +176,10 @@ public sealed class NodeStore : IStoreFormat, IAsyncDisposable
     public async Task<IReadOnlyDictionary<string, TimeSpan>> ExchangeSignsOfLifeAsync(string? silo)
     {
         var own = _signs.Hear(silo);
-        var (heard, _) = await AskMajorityAsync(async (link, place) =>
+        var (heard, _) = await MajorityAnswers.AskAsync(Acceptors.Plan.Newest, async place =>
         {
             using var limit = new CancellationTokenSource(Timeouts.SignOfLife);
-            return place == Description.Place ? own : await link.AliveAsync(Id, silo, limit.Token);
+            return place.Number == Description.Place ? own : await _links[place.At].AliveAsync(Id, silo, limit.Token);
         });
         return heard.Append(own).SelectMany(ages => ages).GroupBy(age => age.Key, age => age.Value)
             .ToDictionary(ages => ages.Key, ages => TimeSpan.FromMilliseconds(ages.Min()));
@@ -289,28 +261,10 @@ public sealed class NodeStore : IStoreFormat, IAsyncDisposable
         }
     }
 
-    // Asks all nodes, and returns when a majority has answered, or all have answered or failed.
-    private async Task<(List<T> Answers, List<string> Failures)> AskMajorityAsync<T>(Func<NodeLink, int, Task<T>> ask)
+    private async Task<int> ReadFormatAsync(AcceptorPlace place, CancellationToken cancellationToken)
     {
-        var (answers, failures) = (new List<T>(), new List<string>());
-        var places = Acceptors.Plan.Newest;
-        await foreach (var call in Task.WhenEach(places.Select(place => ask(_links[place.At], place.Number))))
-        {
-            try
-            {
-                answers.Add(await call);
-            }
-            catch (Exception e) when (e is StoreException or OperationCanceledException)
-            {
-                failures.Add(e.Message);
-            }
-
-            if (answers.Count == Quorum.Majority(places.Count))
-            {
-                break;
-            }
-        }
-
-        return (answers, failures);
+        using var limit = LimitOfOneCall(cancellationToken);
+        var machine = await _links[place.At].DescribeAsync(limit.Token);
+        return machine.Store == Id ? machine.Format : throw new StoreException("A node has a different store, or none yet.");
     }
 }

@@ -90,7 +90,7 @@ internal sealed class CheckpointGuard(ShardKey shard, string origin, ShardPorts 
         return note.Verify(keys.Select(key => VerifierKey.For(origin, key))) ? checkpoint : null;
     }
 
-    // The checkpoints are in the store's home, and a majority of acceptors must be able to go on without it.
+    // The checkpoints may be in the store's home, and a majority of acceptors must be able to go on without it.
     private async Task TryAsync(Func<ICheckpointLog, CancellationToken, Task> use, string failure, CancellationToken cancellationToken)
     {
         if (ports.Checkpoints is not { } checkpoints)

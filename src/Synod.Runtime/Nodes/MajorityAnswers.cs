@@ -1,0 +1,37 @@
+using Synod.Consensus;
+
+namespace Synod.Runtime;
+
+/// <summary>Requests to the nodes or accounts of a set of acceptors, of which a majority is enough.</summary>
+public static class MajorityAnswers
+{
+    /// <summary>Asks all at once, and returns when a majority has answered, or all have answered or failed.</summary>
+    /// <returns>The answers, and why they are no majority; null if they are one.</returns>
+    public static async Task<(IReadOnlyList<T> Answers, string? Failure)> AskAsync<T>(
+        IReadOnlyList<AcceptorPlace> places, Func<AcceptorPlace, Task<T>> ask)
+    {
+        var answers = new List<T>();
+        var failures = new List<string>();
+        var pending = places.Select(ask).ToList();
+        while (pending.Count > 0)
+        {
+            var call = await Task.WhenAny(pending);
+            pending.Remove(call);
+            try
+            {
+                answers.Add(await call);
+            }
+            catch (Exception e) when (e is StoreException or OperationCanceledException)
+            {
+                failures.Add(e.Message);
+            }
+
+            if (answers.Count == Quorum.Majority(places.Count))
+            {
+                return (answers, null);
+            }
+        }
+
+        return (answers, string.Join(' ', failures.Distinct()));
+    }
+}
