@@ -76,7 +76,10 @@ public static class SynodClientBuilderExtensions
 
     private static string? ProblemOf(SynodClusterOptions options) => options switch
     {
-        _ when new[] { options.Store is not null, options.Machines.Count > 0, options.Gateways.Count > 0 }.Count(isSet => isSet) != 1 =>
+        { Store: not null, Stores.Count: > 0 } => "Name either one Store, or all accounts as Stores.",
+        _ when options.Stores.Any(string.IsNullOrWhiteSpace) => "One of Stores is empty.",
+        _ when new[] { options.Store is not null, options.Stores.Count > 0, options.Machines.Count > 0, options.Gateways.Count > 0 }
+            .Count(isSet => isSet) != 1 =>
             "Name either a Store, such as UseDevelopmentStorage=true, or Machines, or Gateways.",
         _ when options.Gateways.Where(gateway => NamedGateways.Parse(gateway) is null).ToArray() is [var gateway, ..] =>
             $"'{gateway}' is not a gateway address. Each of Gateways must be one host:port, such as 10.0.0.4:30000.",

@@ -4,11 +4,16 @@ using Synod.Grains;
 
 namespace Synod.Orleans;
 
-/// <summary>How an app reaches a cluster. Set one of <see cref="Store"/>, <see cref="Machines"/> and <see cref="Gateways"/>.</summary>
+/// <summary>
+/// How an app reaches a cluster. Set one of <see cref="Store"/>, <see cref="Stores"/>, <see cref="Machines"/> and <see cref="Gateways"/>.
+/// </summary>
 public sealed class SynodClusterOptions
 {
     /// <summary>The tables that list the silos: their <c>--cluster</c>, or else their first <c>--store</c>. They are only read.</summary>
     public string? Store { get; set; }
+
+    /// <summary>All accounts of a store. If it has no home, each lists the silos, so the app starts while any of them answers.</summary>
+    public IReadOnlyList<string> Stores { get; set; } = [];
 
     /// <summary>The nodes of <c>synod serve --machines</c>.</summary>
     public IReadOnlyList<SynodMachine> Machines { get; set; } = [];

@@ -13,11 +13,17 @@ namespace Synod.Orleans;
 /// <summary>Registers how a client finds its silos, and how long it tries.</summary>
 internal static class SiloDiscovery
 {
+    private const string MembersTable = "SynodMembers";
+
     public static void AddTo(IClientBuilder client, SynodClusterOptions options)
     {
         if (options.Store is not null)
         {
             UseTable(client, TableServices.Connect(options.Store));
+        }
+        else if (options.Stores.Count > 0)
+        {
+            UseTables(client, [.. options.Stores.Select(store => TableServices.Connect(store).GetTableClient(MembersTable))]);
         }
         else if (options.Gateways.Count > 0)
         {
@@ -43,7 +49,7 @@ internal static class SiloDiscovery
     private static void UseTable(IClientBuilder client, TableServiceClient service)
     {
         // An app can change these options of Orleans afterwards, for example to use a credential of its own.
-        client.Configure<AzureStorageGatewayOptions>(table => (table.TableServiceClient, table.TableName) = (service, "SynodMembers"));
+        client.Configure<AzureStorageGatewayOptions>(table => (table.TableServiceClient, table.TableName) = (service, MembersTable));
         Use(client, services => new TableGateways(TableOf(services), Read<ClusterOptions>(services).ClusterId));
         AddLog(client, services => $"the table {TableOf(services).Uri.GetLeftPart(UriPartial.Path)}");
 
@@ -52,6 +58,13 @@ internal static class SiloDiscovery
             var table = Read<AzureStorageGatewayOptions>(services);
             return table.TableServiceClient!.GetTableClient(table.TableName);
         }
+    }
+
+    private static void UseTables(IClientBuilder client, TableClient[] tables)
+    {
+        Use(client, services => new UnitedGateways(
+            [.. tables.Select(table => new TableGateways(table, Read<ClusterOptions>(services).ClusterId))], TimeProvider.System));
+        AddLog(client, _ => $"the tables {string.Join(", ", tables.Select(table => table.Uri.GetLeftPart(UriPartial.Path)))}");
     }
 
     private static void Use(IClientBuilder client, Func<IServiceProvider, IGatewaySource> source)

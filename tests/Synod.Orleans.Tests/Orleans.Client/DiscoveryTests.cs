@@ -68,6 +68,46 @@ public sealed class DiscoveryTests : IDisposable
     }
 
     [Fact]
+    public async Task Several_accounts_give_the_gateways_of_those_that_answer()
+    {
+        SlowSource[] sources = [new(), new(), new(), new()];
+        Uri[] gateways = [new("gwy.tcp://127.0.0.1:1/1"), new("gwy.tcp://127.0.0.1:2/1")];
+        sources[1].Answer.SetException(new SiloUnavailableException("Nothing answers."));
+        sources[2].Answer.SetResult(gateways[..1]);
+        sources[3].Answer.SetResult(gateways);
+
+        var search = new UnitedGateways(sources, _time).FindAsync(default);
+        _time.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(gateways, await search);
+    }
+
+    [Theory]
+    [InlineData(403, true)]
+    [InlineData(503, false)]
+    public async Task Only_a_refusal_by_every_account_ends_the_start(int status, bool isRefusal)
+    {
+        SlowSource[] sources = [new(), new()];
+        sources[0].Answer.SetException(new SiloUnavailableException("One.", new Azure.RequestFailedException(403, "")));
+        sources[1].Answer.SetException(new SiloUnavailableException("Two.", new Azure.RequestFailedException(status, "")));
+
+        var error = await Assert.ThrowsAsync<SiloUnavailableException>(() => new UnitedGateways(sources, _time).FindAsync(default));
+
+        Assert.Equal(("One. Two.", isRefusal), (error.Message, TableGateways.IsRefusal(error.InnerException)));
+    }
+
+    [Theory]
+    [InlineData("UseDevelopmentStorage=true", "UseDevelopmentStorage=true", "Name either one Store")]
+    [InlineData(null, " ", "One of Stores is empty.")]
+    public void Unusable_stores_are_refused(string? store, string listed, string why)
+    {
+        var error = Assert.Throws<ArgumentException>(
+            () => Build(client => client.UseSynod(options => (options.Store, options.Stores) = (store, [listed]))));
+
+        Assert.StartsWith(why, error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_last_list_is_kept_while_the_table_fails_and_each_outage_is_logged_once()
     {
         using var app = OnTable(TimeSpan.Zero);
