@@ -103,6 +103,7 @@ public static class SynodCli
             new BackupCommand().Build(options),
             RestoreCommand.Build(options),
             new MendCommand().Build(options),
+            new StoreCommands().Build(options),
             new IndexCommands().Build(options),
             PromoteCommand.Build(options),
             EraseCommand.Build(options),

@@ -56,6 +56,9 @@ public abstract class Store : IAsyncDisposable
     /// <summary>The processes that take turns to lead its ledgers; null for a store that only silos serve.</summary>
     public virtual IStoreProcesses? Processes => null;
 
+    /// <summary>Completes, with a message, when an upgrade of the store requires this process to end; null if none can.</summary>
+    public virtual Task<string>? Upgraded => null;
+
     /// <summary>The warnings for the status: the store's own, and those of its monitor.</summary>
     public IReadOnlyList<string> AllWarnings => [.. Warnings, .. PassingWarnings, .. _monitor?.Warnings ?? []];
 

@@ -9,15 +9,13 @@ namespace Synod.Orleans.AzureTables;
 /// </summary>
 internal sealed class LateGrainStorage : IGrainStorage, ILifecycleParticipant<ISiloLifecycle>
 {
-    private readonly AzureTableGrainStorage _provider;
-    private readonly Func<Task> _verify;
+    private readonly Func<Task<AzureTableGrainStorage>> _create;
     private readonly CachedCall<Exception?> _start;
-    private volatile bool _isStarted;
+    private volatile AzureTableGrainStorage? _started;
 
-    public LateGrainStorage(AzureTableGrainStorage provider, Func<Task> verify, TimeProvider clock)
+    public LateGrainStorage(Func<Task<AzureTableGrainStorage>> create, TimeProvider clock)
     {
-        _provider = provider;
-        _verify = verify;
+        _create = create;
         _start = new CachedCall<Exception?>(TryStartAsync, clock);
     }
 
@@ -32,39 +30,40 @@ internal sealed class LateGrainStorage : IGrainStorage, ILifecycleParticipant<IS
 
     public async Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)
     {
-        await RequireStartedAsync();
-        await _provider.ReadStateAsync(stateName, grainId, grainState);
+        var provider = await RequireStartedAsync();
+        await provider.ReadStateAsync(stateName, grainId, grainState);
     }
 
     public async Task WriteStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)
     {
-        await RequireStartedAsync();
-        await _provider.WriteStateAsync(stateName, grainId, grainState);
+        var provider = await RequireStartedAsync();
+        await provider.WriteStateAsync(stateName, grainId, grainState);
     }
 
     public Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
         throw new NotSupportedException("Votes are never cleared.");
 
-    private async ValueTask RequireStartedAsync()
+    private async ValueTask<AzureTableGrainStorage> RequireStartedAsync()
     {
-        if (!_isStarted && await _start.Ask().Answer is { } failure)
+        if (_started is null && await _start.Ask().Answer is { } failure)
         {
             throw new StoreException(failure.Message, failure);
         }
+
+        return _started!;
     }
 
     private async Task<Exception?> TryStartAsync()
     {
         try
         {
-            // The provider's start creates a missing table, in which lost votes would read as empty slots.
-            await _verify();
+            var provider = await _create();
 
             // It is never stopped, since the provider has nothing to release.
             var lifecycle = new SiloLifecycleSubject(NullLogger<SiloLifecycleSubject>.Instance);
-            _provider.Participate(lifecycle);
+            provider.Participate(lifecycle);
             await lifecycle.OnStart(CancellationToken.None);
-            _isStarted = true;
+            _started = provider;
             return null;
         }
         catch (Exception e)

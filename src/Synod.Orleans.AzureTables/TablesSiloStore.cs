@@ -83,6 +83,9 @@ public sealed class TablesSiloStore : SiloStore
     /// <inheritdoc/>
     public override IBackupNote? BackupNote => _store.BackupNote;
 
+    /// <inheritdoc/>
+    public override Task<string>? Upgraded => _store.Upgraded;
+
     /// <summary>Opens a store, or creates one where there is none.</summary>
     /// <param name="location">The tables and the key.</param>
     /// <param name="options">The directory of the index, and the choices for a new store.</param>
@@ -101,7 +104,7 @@ public sealed class TablesSiloStore : SiloStore
             return new TablesSiloStore(await TablesStore.OpenAsync(
                 new AzureBackend(), location.Connections, options.Acceptors, options.Origin, location.ServiceId, location.SigningKey,
                 id => options.Data ?? IndexDirectory.Scratch(id, $"-{siloPort}"), location.OwnsIndex,
-                new IndexSettings(location.IndexBlobs, location.IndexCacheMib), cancellationToken));
+                new IndexSettings(location.IndexBlobs, location.IndexCacheMib), options.MaxFormat, cancellationToken));
         }
         catch (TableStoreException error)
         {
@@ -116,22 +119,28 @@ public sealed class TablesSiloStore : SiloStore
         .ToDictionary(acceptor => acceptor.Number, acceptor => CreateSlotStorage(acceptor.Number, services));
 
     /// <inheritdoc/>
+    /// <remarks>It verifies the account first: Orleans creates a missing table, in which lost votes would read as empty slots.</remarks>
+    public override IGrainStorage CreateLateSlotStorage(int acceptor, IServiceProvider services) => new LateGrainStorage(
+        async () => CreateProvider(acceptor, await Tables.VerifyAsync(acceptor, CancellationToken.None), services), TimeProvider.System);
+
+    /// <inheritdoc/>
     public override ValueTask DisposeAsync() => _store.DisposeAsync();
 
-    private IGrainStorage CreateSlotStorage(int acceptor, IServiceProvider services)
+    private IGrainStorage CreateSlotStorage(int acceptor, IServiceProvider services) => Tables.Home is { } only && !Acceptors.OutlivesHome
+        ? CreateProvider(acceptor, only, services)
+        : CreateLateSlotStorage(acceptor, services);
+
+    private AzureTableGrainStorage CreateProvider(int acceptor, string connection, IServiceProvider services)
     {
         var storage = new AzureTableStorageOptions
         {
-            TableServiceClient = TableServices.Connect(Tables.ConnectionOf(acceptor)),
+            TableServiceClient = TableServices.Connect(connection),
             TableName = AzureBackend.VotesTable,
             GrainStorageSerializer = new SlotVotesSerializer(),
         };
 
         // Orleans begins each row's key with a service id. It must be the store's, whatever the silo's is.
         var keys = Options.Create(new ClusterOptions { ServiceId = Tables.ServiceId });
-        var provider = ActivatorUtilities.CreateInstance<AzureTableGrainStorage>(services, $"synod-acceptor-{acceptor}", storage, keys);
-        return Acceptors.OutlivesHome
-            ? new LateGrainStorage(provider, () => Tables.VerifyAsync(acceptor, CancellationToken.None), TimeProvider.System)
-            : provider;
+        return ActivatorUtilities.CreateInstance<AzureTableGrainStorage>(services, $"synod-acceptor-{acceptor}", storage, keys);
     }
 }

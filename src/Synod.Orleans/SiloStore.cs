@@ -17,6 +17,11 @@ public abstract class SiloStore : Store
     public virtual IReadOnlyDictionary<int, IGrainStorage> CreateSlotStorages(IServiceProvider services) =>
         new Dictionary<int, IGrainStorage>();
 
+    /// <summary>Creates the grain storage of an acceptor that was added after the silo's start; null, the default, for none.</summary>
+    /// <param name="acceptor">The acceptor's number.</param>
+    /// <param name="services">The silo's services.</param>
+    public virtual IGrainStorage? CreateLateSlotStorage(int acceptor, IServiceProvider services) => null;
+
     /// <summary>Has a listener told of the votes of an acceptor in this process. By default there is no such acceptor.</summary>
     public virtual void ListenToVotes(VoteListener listener)
     {

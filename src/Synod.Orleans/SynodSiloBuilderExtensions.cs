@@ -100,6 +100,7 @@ public static class SynodSiloBuilderExtensions
     {
         Store = store.Id,
         SlotStorages = (store as SiloStore)?.CreateSlotStorages(services) ?? new Dictionary<int, IGrainStorage>(),
+        CreateLateSlotStorage = acceptor => (store as SiloStore)?.CreateLateSlotStorage(acceptor, services),
         Checkpoints = store.Checkpoints,
         Followers = new HttpFollowerProbe(),
         Format = store.Format,

@@ -18,6 +18,7 @@ public sealed class SynodServer : IAsyncDisposable
     private readonly LeaderStandby _standby;
     private readonly ShardGauges _gauges;
     private readonly TroubleGauge _troubles;
+    private readonly TaskCompletionSource<string> _upgraded = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // Null until the addresses are bound.
     private Store? _store;
@@ -111,17 +112,22 @@ public sealed class SynodServer : IAsyncDisposable
     }
 
     /// <summary>Serves until SIGTERM, Ctrl+C or the token, then drains: accepted requests are answered.</summary>
-    /// <exception cref="ServerStartException">It has ended because another store has taken this one's place.</exception>
+    /// <exception cref="ServerStartException">It has ended because another store has taken this one's place, or for an upgrade.</exception>
     public async Task RunUntilStoppedAsync(CancellationToken cancellationToken)
     {
         var shutdown = _app.WaitForShutdownAsync(cancellationToken);
-        await Task.WhenAny(shutdown, _standby.Replaced);
+        await Task.WhenAny(shutdown, _standby.Replaced, _upgraded.Task);
         _app.Lifetime.StopApplication();
         await shutdown;
         await StopAsync();
         if (_standby.Replaced.IsCompleted)
         {
             throw new ServerStartException((await _standby.Replaced).Message);
+        }
+
+        if (_upgraded.Task.IsCompleted)
+        {
+            throw new ServerStartException(await _upgraded.Task);
         }
     }
 
@@ -174,7 +180,7 @@ public sealed class SynodServer : IAsyncDisposable
             return await TablesStore.OpenAsync(
                 new AzureBackend(), options.Stores, options.Acceptors, options.Origin, options.ServiceId, options.Key!,
                 id => options.Data ?? IndexDirectory.Scratch(id), ownsIndex: false,
-                new IndexSettings(options.IndexBlobs, options.IndexCacheMib), cancellationToken);
+                new IndexSettings(options.IndexBlobs, options.IndexCacheMib), options.MaxFormat, cancellationToken);
         }
         catch (Exception e) when (e is TableStoreException or StoreDirectoryException)
         {
@@ -245,6 +251,7 @@ public sealed class SynodServer : IAsyncDisposable
     private async Task<OpenLedgers> OpenStoreAsync(ServerOptions options, CancellationToken cancellationToken)
     {
         _store = await OpenOrCreateAsync(options, cancellationToken);
+        _ = _store.Upgraded?.ContinueWith(_upgraded.TrySetFromTask, TaskScheduler.Default);
         try
         {
             await _host.OpenAccessAsync(_store.Keys!, _store.Signer, cancellationToken);

@@ -1,12 +1,13 @@
 using System.Globalization;
 using System.Text.Json;
+using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 
 namespace Synod.Silo;
 
 /// <summary>
 /// Orleans' list of silos as a <see cref="ReplicatedValue"/>: all rows are one text, whose version is that of the table. So a silo that
-/// reaches no majority of the nodes can declare no other silo dead.
+/// reaches no majority of the acceptors can declare no other silo dead.
 /// </summary>
 /// <remarks>
 /// Without a majority a call waits instead of failing. Orleans backs off for up to a minute after failures, and would be slow to notice
@@ -14,21 +15,41 @@ namespace Synod.Silo;
 /// </remarks>
 /// <param name="exchangeSignsOfLife">Reports the given silo, if any, as alive. Returns the age of each silo's last sign of life.</param>
 /// <param name="here">This silo.</param>
-/// <param name="directory">The id of this node's directory, with which the names of its silos end.</param>
+/// <param name="directory">The id of this node's directory, with which the names of its silos end; null on tables.</param>
 /// <param name="orleans">The options that Orleans uses.</param>
 /// <param name="clock">The clock that Orleans compares the rows' times with.</param>
 /// <param name="leaving">Cancelled when this silo leaves. From then on no call waits: the others notice by their probes.</param>
 internal sealed class DecidedMembership(
     ReplicatedValue text, Func<string?, Task<IReadOnlyDictionary<string, TimeSpan>>> exchangeSignsOfLife, SiloAddress here,
-    string directory, ClusterMembershipOptions orleans, TimeProvider clock, CancellationToken leaving)
+    string? directory, ClusterMembershipOptions orleans, TimeProvider clock, CancellationToken leaving)
     : IMembershipTable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
+    public static DecidedMembership Create(
+        IServiceProvider silo, ReplicatedValue text, Func<string?, Task<IReadOnlyDictionary<string, TimeSpan>>> exchangeSignsOfLife,
+        string? directory, TimeProvider clock) => new(
+        text, exchangeSignsOfLife, silo.GetRequiredService<ILocalSiloDetails>().SiloAddress, directory,
+        silo.GetRequiredService<IOptions<ClusterMembershipOptions>>().Value, clock,
+        silo.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping);
+
+    public static void Configure(ISiloBuilder silo, TimeSpan probeTimeout) =>
+        silo.Configure<ClusterMembershipOptions>(membership =>
+        {
+            // A silo repeats its suspicion with each failed probe. One that outlived a cut link would count against a sound silo.
+            membership.DeathVoteExpirationTimeout = 3 * probeTimeout;
+
+            // Every change writes all rows.
+            membership.DefunctSiloExpiration = TimeSpan.FromHours(1);
+        });
+
+    public static MembershipTableData RowIn(MembershipTableData all, SiloAddress key) =>
+        all.TryGet(key) is { } row ? new MembershipTableData(row, all.Version) : new MembershipTableData(all.Version);
+
     // One process at a time has a directory, so its earlier silos have ended. Orleans sees that only at the same address. At another one,
     // it would wait for their signs of life to age, and then probe them.
     public Task InitializeMembershipTable(bool tryInitTableVersion) => ChangeAsync(rows => rows.Select(row =>
-        row.Name?.EndsWith(directory, StringComparison.Ordinal) == true
+        directory is not null && row.Name?.EndsWith(directory, StringComparison.Ordinal) == true
         && !SiloAddress.FromParsableString(row.Silo).Endpoint.Equals(here.Endpoint)
             ? row with { Status = SiloStatus.Dead }
             : row));
@@ -49,11 +70,7 @@ internal sealed class DecidedMembership(
             [.. entries.Select(entry => Tuple.Create(entry, tag))], new TableVersion(checked((int)table.Number), tag));
     }
 
-    public async Task<MembershipTableData> ReadRow(SiloAddress key)
-    {
-        var all = await ReadAll();
-        return all.TryGet(key) is { } row ? new MembershipTableData(row, all.Version) : new MembershipTableData(all.Version);
-    }
+    public async Task<MembershipTableData> ReadRow(SiloAddress key) => RowIn(await ReadAll(), key);
 
     public Task<bool> InsertRow(MembershipEntry entry, TableVersion tableVersion) => WriteAsync(Row.Of(entry), tableVersion, isNew: true);
 

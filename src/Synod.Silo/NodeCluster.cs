@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Options;
-using Orleans.Configuration;
 using Synod.Consensus;
 using Synod.Orleans;
 
@@ -37,19 +35,9 @@ internal sealed class NodeCluster(NodeSiloStore store) : IClusterKind
 
     public void UseMembership(ISiloBuilder silo, TimeSpan probeTimeout, TimeProvider clock)
     {
-        silo.Services.AddSingleton<IMembershipTable>(services => new DecidedMembership(
-            store.Machines.Acceptors.TextOf(ReplicatedValue.Silos), store.Machines.ExchangeSignsOfLifeAsync,
-            services.GetRequiredService<ILocalSiloDetails>().SiloAddress, NodeId,
-            services.GetRequiredService<IOptions<ClusterMembershipOptions>>().Value, clock,
-            services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
-        silo.Configure<ClusterMembershipOptions>(membership =>
-        {
-            // A silo repeats its suspicion with each failed probe. One that outlived a cut link would count against a sound silo.
-            membership.DeathVoteExpirationTimeout = 3 * probeTimeout;
-
-            // Every change writes all rows.
-            membership.DefunctSiloExpiration = TimeSpan.FromHours(1);
-        });
+        silo.Services.AddSingleton<IMembershipTable>(services => DecidedMembership.Create(
+            services, store.Machines.Acceptors.TextOf(ReplicatedValue.Silos), store.Machines.ExchangeSignsOfLifeAsync, NodeId, clock));
+        DecidedMembership.Configure(silo, probeTimeout);
     }
 
     public async Task<bool> ServesWithAsync(int others, CancellationToken cancellationToken)

@@ -51,7 +51,7 @@ public sealed class SiloSettings
         "The Orleans service id, which is part of every vote's key. Fixed when the store is created. Default: synod.");
 
     private readonly Option<string?> _cluster = Make.Text(
-        "--cluster", "CONNECTION", "The Azure tables for Orleans cluster membership. Default: those of the first acceptor.");
+        "--cluster", "CONNECTION", "The Azure tables that list the silos. Default: the store's home. Without a home, they get a copy.");
 
     private readonly Option<string?> _clusterId = Make.Text(
         "--cluster-id", "ID", "The Orleans cluster id. Silos with the same id form a cluster.", "synod");

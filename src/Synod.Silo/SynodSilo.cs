@@ -103,6 +103,12 @@ public sealed class SynodSilo : IAsyncDisposable
             LifetimeOf(silo._silo).ApplicationStopping.Register(onStopping);
             await silo._gateway.StartAsync(cancellationToken);
             await silo._silo.StartAsync(cancellationToken);
+            if (store.Upgraded is not null)
+            {
+                // This read notices an upgrade that began before the silo was listed.
+                await orleans.Services.GetRequiredService<FormatGate>().TryReadAsync();
+            }
+
             await silo.ReportAsync(options, kind);
             return silo;
         }
@@ -130,16 +136,24 @@ public sealed class SynodSilo : IAsyncDisposable
     /// <summary>
     /// Serves until SIGTERM, Ctrl+C or the token, then leaves the cluster: its shards answer their waiting commands, and move.
     /// </summary>
-    /// <exception cref="SiloStartException">It has ended because another store has taken this one's place.</exception>
+    /// <exception cref="SiloStartException">It has ended because another store has taken this one's place, or for an upgrade.</exception>
     public async Task RunUntilStoppedAsync(CancellationToken cancellationToken)
     {
-        await _gateway.WaitForShutdownAsync(cancellationToken);
+        var shutdown = _gateway.WaitForShutdownAsync(cancellationToken);
+        await Task.WhenAny(shutdown, _store.Upgraded ?? shutdown);
+        LifetimeOf(_gateway).StopApplication();
+        await shutdown;
         await _output.WriteLineAsync("Leaving");
         await _gateway.StopAsync(CancellationToken.None);
         await _silo.StopAsync(CancellationToken.None);
         if (Ledgers.Unavailable is { Reason: UnavailableReason.Fenced } fence)
         {
             throw new SiloStartException(fence.Message);
+        }
+
+        if (_store.Upgraded is { IsCompleted: true } upgraded)
+        {
+            throw new SiloStartException(await upgraded);
         }
 
         await _output.WriteLineAsync("Stopped");

@@ -1,16 +1,17 @@
 using Synod.Grains;
 using Synod.Orleans;
 using Synod.Orleans.AzureTables;
+using Synod.Storage.Tables;
 
 namespace Synod.Silo;
 
-/// <summary>Silos that share Azure tables.</summary>
-/// <param name="connectionOfMembers">The account with the list of silos.</param>
-internal sealed class TableCluster(TablesSiloStore store, string connectionOfMembers) : IClusterKind
+/// <summary>Silos that share a store on tables, of any backend. Only Azure's stores can have a home.</summary>
+/// <param name="indexPath">The directory of this silo's index.</param>
+internal sealed class TableCluster(SiloStore store, SharedTables tables, string indexPath, SiloOptions options) : IClusterKind
 {
     public SiloStore Store => store;
 
-    public string ServiceId => store.Tables.ServiceId;
+    public string ServiceId => tables.ServiceId;
 
     public string? NodeId => null;
 
@@ -24,25 +25,54 @@ internal sealed class TableCluster(TablesSiloStore store, string connectionOfMem
                 IndexBlobs = options.IndexBlobs,
                 IndexCacheMib = options.IndexCacheMib,
             },
-            new SynodSiloOptions { Data = options.Data, Acceptors = options.Acceptors, Origin = options.Origin }, options.SiloPort,
-            cancellationToken);
-        return new TableCluster(opened, options.Cluster ?? opened.Tables.Home);
+            new SynodSiloOptions
+            {
+                Data = options.Data,
+                Acceptors = options.Acceptors,
+                Origin = options.Origin,
+                MaxFormat = options.MaxFormat,
+            },
+            options.SiloPort, cancellationToken);
+        return new TableCluster(opened, opened.Tables, opened.IndexPath, options);
     }
 
     public string Describe() =>
-        $"Data in {store.Place}, {StartReport.Count(store.Tables.Acceptors.Count, "acceptor")}, origin {store.Origin}, "
-        + $"index in {store.IndexPath}";
+        $"Data in {store.Place}, {StartReport.Count(tables.Acceptors.Count, "acceptor")}, origin {store.Origin}, "
+        + $"index in {indexPath}";
 
     public void UseMembership(ISiloBuilder silo, TimeSpan probeTimeout, TimeProvider clock)
     {
-        silo.UseAzureStorageClustering(members =>
+        if (tables.Members is { } members)
         {
-            members.TableServiceClient = TableServices.Connect(connectionOfMembers);
-            members.TableName = "SynodMembers";
-        });
+            UseDecidedList(silo, members, probeTimeout, clock);
+        }
+        else
+        {
+            silo.UseAzureStorageClustering(table =>
+            {
+                table.TableServiceClient = TableServices.Connect(options.Cluster ?? tables.Home!);
+                table.TableName = MemberRow.TableName;
+            });
+        }
+
         silo.ReadShardsBeforeReplacing();
         LivenessPeriod.AddTo(silo.Services);
     }
 
     public Task<bool> ServesWithAsync(int others, CancellationToken cancellationToken) => Task.FromResult(others > 0);
+
+    private void UseDecidedList(ISiloBuilder silo, StoreMembers members, TimeSpan probeTimeout, TimeProvider clock)
+    {
+        if (options.Cluster is { } further)
+        {
+            members.AlsoCopyTo(further);
+        }
+
+        // The copies have the signs of life.
+        var noSigns = Task.FromResult<IReadOnlyDictionary<string, TimeSpan>>(new Dictionary<string, TimeSpan>());
+        silo.Services.AddSingleton<IMembershipTable>(services => new CopiedMembership(
+            DecidedMembership.Create(services, members.List, _ => noSigns, directory: null, clock), members, options.ClusterId,
+            services.GetRequiredService<ILocalSiloDetails>().SiloAddress, clock));
+        DecidedMembership.Configure(silo, probeTimeout);
+    }
 }

@@ -25,7 +25,7 @@ internal static class AuditedStores
 }
 
 /// <summary>The checkpoints that are kept in tables, read a thousand at a time.</summary>
-internal sealed class TablesReference(StoredCheckpoints checkpoints) : IAuditReference
+internal sealed class TablesReference(IStoredCheckpoints checkpoints) : IAuditReference
 {
     private ShardKey? _shard;
     private IAsyncEnumerator<string>? _notes;

@@ -24,6 +24,7 @@ namespace Synod.Cli;
 [JsonSerializable(typeof(MirrorReport))]
 [JsonSerializable(typeof(AuditSummary))]
 [JsonSerializable(typeof(OldIndexReport))]
+[JsonSerializable(typeof(StoreUpgradeReport))]
 [JsonSerializable(typeof(RebuiltIndex))]
 [JsonSerializable(typeof(System.Text.Json.Nodes.JsonObject))]
 [JsonSerializable(typeof(BackupReport))]
@@ -112,6 +113,9 @@ internal sealed record ExportReport(string Ledger, string File, int Shards, ulon
 
 /// <summary>Whether an old index was found and deleted.</summary>
 internal sealed record OldIndexReport(bool Deleted);
+
+/// <summary>The result of <c>synod store upgrade</c>: <c>ready</c>, <c>upgraded</c> or <c>already-upgraded</c>.</summary>
+internal sealed record StoreUpgradeReport(string State);
 
 /// <summary>The size of an index that was rebuilt.</summary>
 internal sealed record RebuiltIndex(string Ledger, int Shards, ulong Blocks);

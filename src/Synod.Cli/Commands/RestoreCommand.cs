@@ -222,7 +222,7 @@ internal static class RestoreCommand
         try
         {
             var store = await tables.BeginRestoreAsync(
-                session, acceptors, original is null ? null : run.Origin.Prefix,
+                session, acceptors, format, original is null ? null : run.Origin.Prefix,
                 isNew => signer = isNew
                     ? SigningKeyFile.Open(key, storeIsNew: true, KeyVaultKeys.Connect)
                     : throw CliException.Usage("These tables already have a store. Restore to new ones."));

@@ -10,15 +10,19 @@ internal sealed class StoreOnTables(ITableBackend backend, string[] connections,
 
     /// <exception cref="TableStoreException">There is no store, or it does not match the options.</exception>
     public Task<SharedTables> OpenAsync(CancellationToken cancellationToken) =>
-        SharedTables.ReadAsync(backend, connections, serviceId, cancellationToken);
+        SharedTables.OpenToChangeAsync(backend, connections, serviceId, cancellationToken);
 
     public Task<SharedTables> BeginRestoreAsync(
-        CommandSession session, int acceptors, string? origin, Func<bool, ICheckpointSigner> signerOf) => SharedTables.OpenOrCreateAsync(
-        backend, connections, acceptors, origin, serviceId, signerOf, session.Host.Clock, session.Cancel, isRestore: true);
+        CommandSession session, int acceptors, int format, string? origin, Func<bool, ICheckpointSigner> signerOf) =>
+        SharedTables.OpenOrCreateAsync(
+            backend, connections, acceptors, origin, serviceId, signerOf, session.Host.Clock, session.Cancel, isRestore: true, format);
+
+    public StoreUpgrade Upgrade(string? cluster, string? clusterId, TimeProvider clock) =>
+        new(backend, connections, serviceId, clock) { Cluster = cluster, ClusterId = clusterId };
 
     public override async Task<StoreReader> ReadAsync(CancellationToken cancellationToken)
     {
-        var tables = await OpenAsync(cancellationToken);
+        var tables = await SharedTables.ReadAsync(backend, connections, serviceId, cancellationToken);
 
         // Several acceptors may have one address.
         var acceptors = tables.Acceptors.Select(one => new AuditedAcceptor($"{one.Endpoint}, acceptor {one.Number}", one.Store, one.Lost));
@@ -45,7 +49,7 @@ internal sealed class StoreOnTables(ITableBackend backend, string[] connections,
         session.Output.Note(
             "The new storage account is now the store's home. The API keys were lost with the old account, so the service is open to all: "
             + "first run 'synod key create'. Then start every server and silo with the new account as one more --store.");
-        return (await SharedTables.ReadAsync(backend, [.. connections, place], serviceId, session.Cancel)).Sets;
+        return (await SharedTables.OpenToChangeAsync(backend, [.. connections, place], serviceId, session.Cancel)).Sets;
     }
 
     public override int FormatOf(StoreAcceptors acceptors) => ((IStoreFormat)acceptors).FormatAtOpening;

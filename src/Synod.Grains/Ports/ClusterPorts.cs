@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Orleans.Storage;
 
 namespace Synod.Grains;
@@ -11,14 +12,16 @@ namespace Synod.Grains;
 public sealed record ClusterPorts(
     StoreAcceptors Acceptors, IShardIndex Index, ICheckpointSigner Signer, IEntropy Entropy, TimeProvider Time, string OriginPrefix)
 {
+    private readonly ConcurrentDictionary<int, IGrainStorage?> _lateStorages = [];
+
     /// <summary>Names the store. Silos that share their votes have the same text, and refuse silos that have another.</summary>
     public required string Store { get; init; }
 
-    /// <summary>
-    /// The grain storages through which slot grains write their rows, by the acceptors' numbers. Orleans makes storages only when a silo
-    /// starts, so a shard writes the votes of an acceptor that came later itself.
-    /// </summary>
+    /// <summary>The grain storages through which slot grains write their rows, by the numbers of the acceptors at the start.</summary>
     public IReadOnlyDictionary<int, IGrainStorage> SlotStorages { get; init; } = new Dictionary<int, IGrainStorage>();
+
+    /// <summary>Creates the grain storage of an acceptor that came later. If it returns null, a shard writes the votes itself.</summary>
+    public Func<int, IGrainStorage?> CreateLateSlotStorage { get; init; } = _ => null;
 
     /// <summary>Where the newest checkpoints are kept beside the votes; null for nowhere.</summary>
     public ICheckpointLog? Checkpoints { get; init; }
@@ -58,4 +61,8 @@ public sealed record ClusterPorts(
 
     /// <summary>Times the waits for other silos: they come and go in real time, also where a test has stopped the ledger's clock.</summary>
     internal static TimeProvider SiloTime => TimeProvider.System;
+
+    /// <summary>The grain storage of an acceptor; null if its slots are not grains.</summary>
+    internal IGrainStorage? SlotStorageOf(int acceptor) =>
+        SlotStorages.GetValueOrDefault(acceptor) ?? _lateStorages.GetOrAdd(acceptor, CreateLateSlotStorage);
 }

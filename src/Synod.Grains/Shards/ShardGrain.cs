@@ -175,7 +175,7 @@ internal sealed partial class ShardGrain(
                 return null;
             }
 
-            return ports.SlotStorages.ContainsKey(number)
+            return ports.SlotStorageOf(number) is not null
                 ? new GrainAcceptor(GrainFactory, key, number, votes, _log)
                 : new StoredAcceptor(key, votes);
         }

@@ -39,7 +39,7 @@ internal sealed class SlotGrain : Grain, ISlotGrain
     public SlotGrain(ClusterPorts ports)
     {
         var key = SlotGrainKey.Parse(this.GetPrimaryKeyString());
-        var storage = ports.SlotStorages.GetValueOrDefault(key.Acceptor)
+        var storage = ports.SlotStorageOf(key.Acceptor)
             ?? throw new StoreException($"Acceptor {key.Acceptor} has no storage here.");
         _slot = key.Slot;
         _acceptor = new StoredAcceptor(key.Shard, new GrainSlotStore(storage, key));

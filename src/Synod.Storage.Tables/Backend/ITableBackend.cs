@@ -5,6 +5,9 @@ namespace Synod.Storage.Tables;
 /// <summary>A kind of service that can hold a store. Its methods send nothing.</summary>
 public interface ITableBackend
 {
+    /// <summary>False if every new store is one without a home, even in a single service.</summary>
+    bool AllowsHome => true;
+
     /// <summary>The service that a value of <c>--store</c> names.</summary>
     /// <exception cref="TableStoreException">The connection is invalid. The message does not quote it: it may hold a key.</exception>
     ITableService Connect(string connection);
@@ -31,6 +34,10 @@ public interface ITableService
 
     /// <summary>A table of small rows, which need not exist yet.</summary>
     IStoreTable Table(string name);
+
+    /// <summary>False if a row that records this <see cref="Name"/> was copied here, so that its acceptor must not vote.</summary>
+    /// <remarks>A backend that detects copies by itself returns true, and fails their requests.</remarks>
+    bool IsOriginal(string recordedName) => recordedName == Name;
 }
 
 /// <summary>A service's votes, in a layout of the backend's choice. A failed request throws <see cref="StoreException"/>.</summary>

@@ -8,6 +8,9 @@ public sealed class KeyRange
 {
     private KeyRange(KeyBounds partitionKey, KeyBounds rowKey) => (PartitionKey, RowKey) = (partitionKey, rowKey);
 
+    /// <summary>All rows.</summary>
+    public static KeyRange All { get; } = Partitions(after: "");
+
     /// <summary>The conditions on the partition key.</summary>
     public KeyBounds PartitionKey { get; }
 

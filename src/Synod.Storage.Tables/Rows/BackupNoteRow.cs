@@ -2,7 +2,7 @@ using Synod.Ledger;
 
 namespace Synod.Storage.Tables;
 
-/// <summary>When the last complete backup of a store began, in a row beside that of the first acceptor.</summary>
+/// <summary>When the last complete backup of a store began, in a row of one account.</summary>
 /// <param name="table">The table with the acceptors' rows.</param>
 internal sealed class BackupNoteRow(IStoreTable table) : IBackupNote
 {
@@ -11,6 +11,7 @@ internal sealed class BackupNoteRow(IStoreTable table) : IBackupNote
     private const string Began = "Began";
     private const string WarningRowKey = "warning";
     private const string Text = "Text";
+    private const string Revision = "Revision";
 
     public async ValueTask<Timestamp?> ReadAsync(CancellationToken cancellationToken) =>
         (await table.GetAsync(PartitionKey, RowKey, cancellationToken))?[Began] is long began ? new Timestamp(began) : null;
@@ -23,7 +24,7 @@ internal sealed class BackupNoteRow(IStoreTable table) : IBackupNote
     }
 
     public async ValueTask<string?> ReadWarningAsync(CancellationToken cancellationToken) =>
-        (await table.GetAsync(PartitionKey, WarningRowKey, cancellationToken))?[Text] is string { Length: > 0 } text ? text : null;
+        (await ReadRevisionAsync(cancellationToken)).Warning;
 
     public async ValueTask WriteWarningAsync(string? warning, CancellationToken cancellationToken)
     {
@@ -31,6 +32,30 @@ internal sealed class BackupNoteRow(IStoreTable table) : IBackupNote
         if (row is not null || warning is not null)
         {
             await table.WriteAsync(new TableRow(PartitionKey, WarningRowKey) { [Text] = warning ?? "" }, row?.Version, cancellationToken);
+        }
+    }
+
+    /// <summary>The warning, with the number that orders its copies in several accounts.</summary>
+    public async Task<(long Number, string? Warning)> ReadRevisionAsync(CancellationToken cancellationToken)
+    {
+        var row = await table.GetAsync(PartitionKey, WarningRowKey, cancellationToken);
+        return (row?[Revision] as long? ?? 0, row?[Text] is string { Length: > 0 } text ? text : null);
+    }
+
+    public ValueTask WriteRevisionAsync(long number, string? warning, CancellationToken cancellationToken) =>
+        table.PutAsync(new TableRow(PartitionKey, WarningRowKey) { [Text] = warning ?? "", [Revision] = number }, cancellationToken);
+
+    /// <summary>Takes the note and the warning of the store, in an account that is new to them.</summary>
+    public async Task CopyFromAsync(IBackupNote source, CancellationToken cancellationToken)
+    {
+        if (await source.ReadAsync(cancellationToken) is { } began)
+        {
+            await WriteAsync(began, cancellationToken);
+        }
+
+        if (await source.ReadWarningAsync(cancellationToken) is { } warning)
+        {
+            await table.WriteAsync(new TableRow(PartitionKey, WarningRowKey) { [Text] = warning }, version: null, cancellationToken);
         }
     }
 }

@@ -8,14 +8,14 @@ namespace Synod.Storage.Tables;
 /// The signed checkpoints stored beside the votes, against which an audit checks the chain. They are the newest of each shard, and one for
 /// each block in any remaining index that older versions kept in tables.
 /// </summary>
-public sealed class StoredCheckpoints : ICheckpointLog
+public sealed class StoredCheckpoints : IStoredCheckpoints
 {
     /// <summary>The table of the newest checkpoints.</summary>
     public const string TableName = "SynodCheckpoints";
 
     private const string Newest = "newest";
     private const int Page = 1_000;
-    private const int DeletedAtOnce = 64;
+    private const int RowsAtOnce = 64;
 
     private readonly IStoreTable _newest;
     private readonly IStoreTable _older;
@@ -26,15 +26,14 @@ public sealed class StoredCheckpoints : ICheckpointLog
         _older = service.Table("SynodIndex");
     }
 
-    /// <summary>The height of the newest block that is signed here; 0 for none.</summary>
+    /// <inheritdoc/>
     public async ValueTask<ulong> HeightAsync(ShardKey shard, CancellationToken cancellationToken)
     {
         var (newest, older) = await HeightsAsync(Partition(shard), cancellationToken);
         return Math.Max(newest, older);
     }
 
-    /// <summary>All signed notes of a shard, in the order of their blocks.</summary>
-    /// <exception cref="StoreException">The service does not answer.</exception>
+    /// <inheritdoc/>
     public async IAsyncEnumerable<string> ReadAsync(ShardKey shard, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var from = "b!";
@@ -60,11 +59,7 @@ public sealed class StoredCheckpoints : ICheckpointLog
         }
     }
 
-    /// <summary>Deletes the index that older versions kept in tables.</summary>
-    /// <returns>False if there is none.</returns>
-    /// <exception cref="TableStoreException">
-    /// The newest checkpoint of a shard exists only in that index; nothing was deleted.
-    /// </exception>
+    /// <inheritdoc/>
     public async ValueTask<bool> DeleteOlderAsync(CancellationToken cancellationToken)
     {
         if (!await _older.ExistsAsync(cancellationToken))
@@ -106,7 +101,7 @@ public sealed class StoredCheckpoints : ICheckpointLog
     /// <inheritdoc/>
     public async ValueTask DeleteAsync(ShardKey shard, StoredCheckpoint read, CancellationToken cancellationToken)
     {
-        if (await _newest.GetAsync(Partition(shard), Newest, cancellationToken) is { } row && CheckpointOf(row) == read)
+        if (await _newest.GetIfTableExistsAsync(Partition(shard), Newest, cancellationToken) is { } row && CheckpointOf(row) == read)
         {
             await _newest.DeleteAsync(row, cancellationToken);
         }
@@ -119,10 +114,27 @@ public sealed class StoredCheckpoints : ICheckpointLog
         foreach (var table in new[] { _older, _newest })
         {
             while (await table.ExistsAsync(cancellationToken)
-                && await table.FirstPageAsync(range, DeletedAtOnce, cancellationToken) is { Count: > 0 } rows)
+                && await table.FirstPageAsync(range, RowsAtOnce, cancellationToken) is { Count: > 0 } rows)
             {
                 await Task.WhenAll(rows.Select(row => table.DeleteAsync(row, cancellationToken).AsTask()));
             }
+        }
+    }
+
+    /// <summary>Copies the newest checkpoints to an account that lacks them.</summary>
+    internal async Task CopyToAsync(StoredCheckpoints other, CancellationToken cancellationToken)
+    {
+        if (!await _newest.ExistsAsync(cancellationToken))
+        {
+            return;
+        }
+
+        await other._newest.CreateIfMissingAsync(cancellationToken);
+        var range = KeyRange.All;
+        while (await _newest.FirstPageAsync(range, RowsAtOnce, cancellationToken) is [.., var last] rows)
+        {
+            await Task.WhenAll(rows.Select(row => other._newest.WriteAsync(row, version: null, cancellationToken).AsTask()));
+            range = KeyRange.Partitions(after: last.PartitionKey);
         }
     }
 

@@ -193,18 +193,8 @@ internal sealed class TableAlarmStore(IStoreTable table, string serviceId, int a
     private ValueTask PutAsync(TableRow row, CancellationToken cancellationToken) =>
         WriteAsync(() => table.PutAsync(row, cancellationToken), cancellationToken);
 
-    private async ValueTask WriteAsync(Func<ValueTask> write, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await write();
-        }
-        catch (MissingTableException)
-        {
-            await table.CreateIfMissingAsync(cancellationToken);
-            await write();
-        }
-    }
+    private ValueTask WriteAsync(Func<ValueTask> write, CancellationToken cancellationToken) =>
+        table.WriteOrCreateAsync(write, cancellationToken);
 
     private async ValueTask<IReadOnlyList<T>> ReadAsync<T>(
         KeyRange range, int limit, Func<TableRow, T?> parse, CancellationToken cancellationToken)

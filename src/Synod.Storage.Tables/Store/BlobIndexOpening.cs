@@ -6,13 +6,9 @@ using Synod.Storage.Sqlite;
 
 namespace Synod.Storage.Tables;
 
-/// <summary>Opens the index in blobs of a store on tables. Its keys derive from a secret in the store's home.</summary>
+/// <summary>Opens the index in blobs of a store on tables. Its keys derive from a secret in the store's tables.</summary>
 public sealed class BlobIndexOpening
 {
-    private const string PartitionKey = "index";
-    private const string RowKey = "secret";
-    private const string Secret = "Secret";
-
     private readonly IIndexBlobs _blobs;
     private readonly int _cacheMib;
 
@@ -48,23 +44,10 @@ public sealed class BlobIndexOpening
 
     private async Task<BlobIndexOptions> OptionsOfAsync(SharedTables store, CancellationToken cancellationToken)
     {
-        var home = store.HomeTables;
-        TableRow? row;
-        while ((row = await home.Store.GetAsync(PartitionKey, RowKey, cancellationToken)) is null)
-        {
-            // The first insert wins.
-            await home.Store.WriteAsync(
-                new TableRow(PartitionKey, RowKey) { [Secret] = RandomNumberGenerator.GetBytes(32) }, version: null, cancellationToken);
-        }
-
-        if (row[Secret] is not byte[] secret)
-        {
-            throw new CorruptRecordException(
-                $"The store {home.Store.Where} is damaged at the row {PartitionKey}/{RowKey}. Delete it, and the index is rebuilt.");
-        }
+        var (secret, account) = await ((TableAcceptors)store.Sets).ReadIndexSecretAsync(cancellationToken);
 
         // Copied tables keep the store's id and its secret. Their account, or their timeline, gives their chains blobs of their own.
-        var history = Encoding.UTF8.GetBytes($"{home.Name}\n{store.Origin}");
+        var history = Encoding.UTF8.GetBytes($"{account}\n{store.Origin}");
         return new BlobIndexOptions(store.StoreId, HMACSHA256.HashData(secret, history))
         {
             CacheBytes = (long)_cacheMib << 20,

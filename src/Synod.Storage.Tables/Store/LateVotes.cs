@@ -4,18 +4,18 @@ using Synod.Ledger;
 namespace Synod.Storage.Tables;
 
 /// <summary>
-/// The votes of an acceptor whose account was silent at the opening. Every request fails until its row and table are verified, since an
+/// The votes of an acceptor whose account may not have answered yet. Every request fails until its row and table are verified, since an
 /// account that returns without them has forgotten its promises.
 /// </summary>
 internal sealed class LateVotes : ISlotStore
 {
-    private readonly ISlotStore _votes;
+    private readonly Lazy<ISlotStore> _votes;
     private readonly CachedCall<AcceptorLoss?> _check;
     private volatile AcceptorLoss? _loss;
 
-    public LateVotes(ISlotStore votes, AcceptorLoss silence, Func<Task<AcceptorLoss?>> findLoss, TimeProvider clock)
+    public LateVotes(Func<ISlotStore> open, AcceptorLoss? silence, Func<Task<AcceptorLoss?>> findLoss, TimeProvider clock)
     {
-        _votes = votes;
+        _votes = new Lazy<ISlotStore>(open);
         _loss = silence;
         _check = new CachedCall<AcceptorLoss?>(async () => _loss = await findLoss(), clock);
     }
@@ -29,34 +29,36 @@ internal sealed class LateVotes : ISlotStore
     public async ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken)
     {
         await RequireVerifiedAsync(cancellationToken);
-        return await _votes.ReadAsync(shard, slot, cancellationToken);
+        return await _votes.Value.ReadAsync(shard, slot, cancellationToken);
     }
 
     public async ValueTask<IReadOnlyList<StoredSlot>> ReadRangeAsync(
         ShardKey shard, Slot first, int limit, CancellationToken cancellationToken)
     {
         await RequireVerifiedAsync(cancellationToken);
-        return await _votes.ReadRangeAsync(shard, first, limit, cancellationToken);
+        return await _votes.Value.ReadRangeAsync(shard, first, limit, cancellationToken);
     }
 
     public async ValueTask<int> CountAsync(ShardKey shard, Slot first, int limit, CancellationToken cancellationToken)
     {
         await RequireVerifiedAsync(cancellationToken);
-        return await _votes.CountAsync(shard, first, limit, cancellationToken);
+        return await _votes.Value.CountAsync(shard, first, limit, cancellationToken);
     }
 
     public async ValueTask<SlotWrite> WriteAsync(
         ShardKey shard, Slot slot, SlotState state, SlotVersion expected, CancellationToken cancellationToken)
     {
         await RequireVerifiedAsync(cancellationToken);
-        return await _votes.WriteAsync(shard, slot, state, expected, cancellationToken);
+        return await _votes.Value.WriteAsync(shard, slot, state, expected, cancellationToken);
     }
 
-    public ValueTask DestroyReplacedAsync(CancellationToken cancellationToken) => _votes.DestroyReplacedAsync(cancellationToken);
+    public ValueTask DestroyReplacedAsync(CancellationToken cancellationToken) =>
+        _loss is null ? _votes.Value.DestroyReplacedAsync(cancellationToken) : default;
 
-    public IReadOnlyList<DamagedRecord> TakeDamaged() => _votes.TakeDamaged();
+    public IReadOnlyList<DamagedRecord> TakeDamaged() => _loss is null ? _votes.Value.TakeDamaged() : [];
 
-    private async ValueTask RequireVerifiedAsync(CancellationToken cancellationToken)
+    /// <exception cref="StoreException">The acceptor does not vote.</exception>
+    public async ValueTask RequireVerifiedAsync(CancellationToken cancellationToken)
     {
         await CheckAsync().WaitAsync(cancellationToken);
         if (_loss is { } loss)

@@ -1,3 +1,5 @@
+using Synod.Ledger;
+
 namespace Synod.Storage.Tables;
 
 /// <summary>One acceptor of a store on tables.</summary>
@@ -9,13 +11,13 @@ public sealed record TableAcceptor(int Number, string Endpoint, ISlotStore? Stor
 
 /// <summary>
 /// The part of a store on tables that its processes share: the votes, <c>SynodStore</c>, which names the store, and
-/// <c>SynodCheckpoints</c> in the store's home. <see cref="TablesStore"/> adds the index and the signer of a serving process.
+/// <c>SynodCheckpoints</c>. <see cref="TablesStore"/> adds the index and the signer of a serving process.
 /// </summary>
 /// <remarks>
 /// Several processes may have the same store open. Acceptors in one storage account share its fate. To separate them, pass one connection
 /// for each acceptor. Every service's row names its store and is compared at every opening. A lost table is reported and never made anew.
 /// </remarks>
-/// <param name="Place">The address of the store's home, at first the table service of the first acceptor.</param>
+/// <param name="Place">The address of the store's home, or else of its first acceptor.</param>
 /// <param name="StoreId">The store's id: 16 random bytes, as 32 hex digits.</param>
 /// <param name="Origin">The prefix of the shards' origins (docs/reference/formats.md, "Checkpoint").</param>
 /// <param name="ServiceId">The service id of an Orleans cluster on the same tables: it begins the key of every vote.</param>
@@ -23,16 +25,19 @@ public sealed record TableAcceptor(int Number, string Endpoint, ISlotStore? Stor
 /// <param name="Checkpoints">The signed checkpoints that are kept beside the votes.</param>
 public sealed record SharedTables(
     string Place, string StoreId, string Origin, string ServiceId, IReadOnlyList<TableAcceptor> Acceptors,
-    StoredCheckpoints Checkpoints)
+    IStoredCheckpoints Checkpoints)
 {
     /// <summary>The acceptors and their plan. A running service follows changes of the plan.</summary>
     public required StoreAcceptors Sets { get; init; }
 
-    /// <summary>The connection of the store's home. It may hold a key: never show it.</summary>
-    public string Home => HomeTables.Connection;
+    /// <summary>The connection of the store's home; null if it has none. It may hold a key: never show it.</summary>
+    public string? Home { get; init; }
 
-    /// <summary>Returns the connection of one of <see cref="Acceptors"/> by its number.</summary>
-    public required Func<int, string> ConnectionOf { get; init; }
+    /// <summary>The list of silos of a store without a home; otherwise null.</summary>
+    public StoreMembers? Members { get; init; }
+
+    /// <inheritdoc cref="Store.Upgraded"/>
+    public Task<string>? Upgraded { get; init; }
 
     /// <summary>The store's declared format.</summary>
     public required IStoreFormat Format { get; init; }
@@ -47,19 +52,19 @@ public sealed record SharedTables(
     public required IStoreProcesses Processes { get; init; }
 
     /// <summary>Dangers that an operator must know of although the store works: lost acceptors.</summary>
-    public IEnumerable<string> Warnings => Sets.Warnings;
-
-    internal StoreTables HomeTables => ((TableAcceptors)Sets).Home;
+    public IEnumerable<string> Warnings =>
+        Sets.Warnings.Append(Members?.Warning).Append(Upgraded is { IsCompleted: true } ? Upgraded.Result : null).OfType<string>();
 
     /// <summary>The ports for repairing its votes. Only gaps are looked for, since reading all records costs money.</summary>
     /// <param name="notes">Keeps the progress of the search.</param>
     public MendingPorts Mending(ICheckNotes notes) =>
         MendingPorts.Of(Sets, notes, new CryptographicEntropy(), TimeProvider.System) with { ChecksRecords = false };
 
-    /// <summary>Checks that the account of one of <see cref="Acceptors"/> has its row and the table of votes now.</summary>
+    /// <summary>Checks that an acceptor's account has its row and the table of votes now.</summary>
+    /// <returns>The account's connection. It may hold a key: never show it.</returns>
     /// <exception cref="StoreException">It does not, or is silent.</exception>
-    public Task VerifyAsync(int acceptor, CancellationToken cancellationToken) =>
-        ((TableAcceptors)Sets).VerifyAsync(acceptor, cancellationToken);
+    public async Task<string> VerifyAsync(int acceptor, CancellationToken cancellationToken) =>
+        (await ((TableAcceptors)Sets).VerifyAsync(acceptor, cancellationToken)).Connection;
 
     /// <summary>Saves the timeline of a store that no process has served yet.</summary>
     /// <exception cref="StoreException">It may or may not have been saved.</exception>
@@ -83,16 +88,23 @@ public sealed record SharedTables(
     /// <param name="clock">The source of a new store's creation time.</param>
     /// <param name="cancellationToken">Cancels the opening.</param>
     /// <param name="isRestore">True to have a new store refuse all other openings until <see cref="EndRestoreAsync"/>.</param>
+    /// <param name="maxFormat">The limit of a new store's format. Below 8, one on three or more accounts has a home too.</param>
     /// <exception cref="TableStoreException">The store cannot be used; the message is for an operator.</exception>
     public static async Task<SharedTables> OpenOrCreateAsync(
         ITableBackend backend, IReadOnlyList<string> connections, int? acceptors, string? origin, string? serviceId,
-        Func<bool, ICheckpointSigner> signerOf, TimeProvider clock, CancellationToken cancellationToken, bool isRestore = false)
+        Func<bool, ICheckpointSigner> signerOf, TimeProvider clock, CancellationToken cancellationToken, bool isRestore = false,
+        int? maxFormat = null)
     {
         TableStoreException.ThrowIf(
             StoreOptions.Problem(acceptors, origin)
             ?? ServiceIds.Problem(serviceId)
             ?? (connections.Count == 0 ? "A store needs a connection." : null));
-        var opening = new StoreOpening(StoreTables.Of(backend, connections), acceptors, origin, serviceId, signerOf, clock, isRestore);
+        var services = StoreTables.Of(backend, connections);
+        var accounts = services.DistinctBy(service => service.ToString()).Count();
+        var opening = new StoreOpening(services, acceptors, origin, serviceId, signerOf, clock, isRestore)
+        {
+            CreatesMajority = !backend.AllowsHome || (accounts >= 3 && maxFormat is null or >= StoreFormats.WithoutHome),
+        };
         return await opening.OpenAsync(cancellationToken);
     }
 
@@ -101,42 +113,56 @@ public sealed record SharedTables(
     /// reported, and do not prevent the opening. The permission to read is enough.
     /// </summary>
     /// <exception cref="TableStoreException">There is no store, or it does not match the arguments.</exception>
-    public static async Task<SharedTables> ReadAsync(
-        ITableBackend backend, IReadOnlyList<string> connections, string? serviceId, CancellationToken cancellationToken)
-    {
-        var search = await StoreSearch.RunAsync(StoreTables.Of(backend, connections), cancellationToken);
-        var (home, first) = search.Home ?? throw search.ExplainMissingHome()
-            ?? new TableStoreException($"'{search.Services[0]}' does not hold the first acceptor of a store.");
-        first.RequireRestored(home);
-        TableStoreException.ThrowIf(ServiceIds.Problem(serviceId) ?? ServiceIds.Difference(home.ToString(), first.ServiceId, serviceId));
-        if (first.Plan is null && !search.AreSeparate)
-        {
-            TableStoreException.ThrowIf(Problem(search.Services.Count, first.Acceptors));
-        }
+    public static Task<SharedTables> ReadAsync(
+        ITableBackend backend, IReadOnlyList<string> connections, string? serviceId, CancellationToken cancellationToken) =>
+        OpenExistingAsync(StoreTables.Of(backend, connections), serviceId, StoreUse.Reading, cancellationToken);
 
-        return await TableAcceptors.OpenStoreAsync(search, home, first, isServing: false, TimeProvider.System, cancellationToken);
-    }
+    /// <summary>As <see cref="ReadAsync"/>, for a command that changes the keys, the acceptors or the votes.</summary>
+    /// <inheritdoc cref="ReadAsync" path="/exception"/>
+    public static Task<SharedTables> OpenToChangeAsync(
+        ITableBackend backend, IReadOnlyList<string> connections, string? serviceId, CancellationToken cancellationToken) =>
+        OpenExistingAsync(StoreTables.Of(backend, connections), serviceId, StoreUse.Command, cancellationToken);
 
     /// <summary>Replaces a store's lost home. The new home has no keys of callers. No service may run on the store.</summary>
     /// <param name="connections">The connections of the acceptors that are left.</param>
     /// <param name="home">The connection of the new home.</param>
     /// <param name="lost">The acceptor that the operator has declared lost. If the home has acceptors, it must be one of them.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <returns>False if one of the connections leads to a home: then nothing was changed.</returns>
+    /// <returns>False if one of the connections leads to a home, or the store needs none: then nothing was changed.</returns>
     /// <exception cref="TableStoreException">
     /// The lost acceptor is not one of the home's, or the connections reach no majority of the acceptors.
     /// </exception>
     public static async Task<bool> MoveHomeAsync(
         ITableBackend backend, IReadOnlyList<string> connections, string home, int lost, CancellationToken cancellationToken)
     {
-        var search = await StoreSearch.RunAsync(StoreTables.Of(backend, [.. connections, home]), cancellationToken);
-        if (search.Home is not null)
+        var services = StoreTables.Of(backend, [.. connections, home]);
+        var search = await StoreSearch.RunQuicklyAsync(services, isServing: false, TimeProvider.System, cancellationToken);
+        if (search.Home is not null || search.Rows.Any(one => one.Row.Mode != StoreMode.Home))
         {
             return false;
         }
 
         await search.MoveHomeAsync(search.Services[^1], lost, cancellationToken);
         return true;
+    }
+
+    private static async Task<SharedTables> OpenExistingAsync(
+        IReadOnlyList<StoreTables> services, string? serviceId, StoreUse use, CancellationToken cancellationToken)
+    {
+        var search = await StoreSearch.RunQuicklyAsync(services, isServing: false, TimeProvider.System, cancellationToken);
+        search.RequireNoUpgrade();
+        var (home, first) = search.RequireStore(serviceId);
+        if (search.IsMajority)
+        {
+            return await MajorityAcceptors.OpenStoreAsync(search, use, TimeProvider.System, cancellationToken);
+        }
+
+        if (first.Plan is null && !search.AreSeparate)
+        {
+            TableStoreException.ThrowIf(Problem(search.Services.Count, first.Acceptors));
+        }
+
+        return await HomeAcceptors.OpenStoreAsync(search, home, first, isServing: false, TimeProvider.System, cancellationToken);
     }
 
     // A record would print the connection.

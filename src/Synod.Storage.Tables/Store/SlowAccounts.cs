@@ -3,9 +3,10 @@ namespace Synod.Storage.Tables;
 /// <summary>Keeps an account that hangs from delaying a start.</summary>
 internal static class SlowAccounts
 {
-    /// <summary>Waits for all requests, but only for <see cref="Timeouts.SpareAccount"/> once the finished ones are enough.</summary>
+    /// <summary>Waits for all requests, but only for a moment once the finished ones are enough.</summary>
+    /// <param name="isServing">False for a command, which waits longer, since it does not ask a silent account again.</param>
     public static async Task WaitAsync(
-        IEnumerable<Task> requests, Func<bool> areEnough, TimeProvider clock, CancellationToken cancellationToken)
+        IEnumerable<Task> requests, Func<bool> areEnough, bool isServing, TimeProvider clock, CancellationToken cancellationToken)
     {
         var pending = requests.ToList();
         while (pending.Count > 0 && !areEnough())
@@ -17,7 +18,7 @@ internal static class SlowAccounts
 
         try
         {
-            await Task.WhenAll(pending).WaitAsync(Timeouts.SpareAccount, clock, cancellationToken);
+            await Task.WhenAll(pending).WaitAsync(isServing ? Timeouts.SpareAccount : Timeouts.Acceptor, clock, cancellationToken);
         }
         catch (TimeoutException)
         {

@@ -12,6 +12,9 @@ internal sealed class StoreOpening(
     IReadOnlyList<StoreTables> services, int? acceptors, string? origin, string? serviceId, Func<bool, ICheckpointSigner> signerOf,
     TimeProvider clock, bool isRestore)
 {
+    /// <summary>True if a new store gets no home.</summary>
+    public bool CreatesMajority { get; init; }
+
     /// <summary>Opens or creates the store.</summary>
     /// <exception cref="TableStoreException">It cannot be used.</exception>
     public async Task<SharedTables> OpenAsync(CancellationToken cancellationToken)
@@ -19,20 +22,23 @@ internal sealed class StoreOpening(
         try
         {
             var search = await SearchAsync(cancellationToken);
-            if (search.Home is var (tables, found))
+            var existing = search.IsMajority ? search.DescribeMajority() : search.Home;
+            if (existing is var (tables, found))
             {
                 found.RequireRestored(tables);
             }
 
-            var signer = signerOf(search.Home is null);
-            var (home, first) = search.Home ?? (services[0], await BeginAsync(Hash(signer), cancellationToken));
-            RequireMatch(home, first, signer);
+            var signer = signerOf(existing is null);
+            var (home, first) = existing ?? (services[0], await BeginAsync(Hash(signer), cancellationToken));
+            RequireMatch(search, home, first, signer);
             if (!first.Complete)
             {
                 await FinishAsync(first, cancellationToken);
             }
 
-            var store = await TableAcceptors.OpenStoreAsync(search, home, first, isServing: !isRestore, clock, cancellationToken);
+            var store = first.Mode == StoreMode.Home
+                ? await HomeAcceptors.OpenStoreAsync(search, home, first, isServing: !isRestore, clock, cancellationToken)
+                : await OpenMajorityAsync(search, cancellationToken);
             var (count, majority) = (store.Acceptors.Count, (store.Acceptors.Count / 2) + 1);
             if (store.Acceptors.Count(acceptor => acceptor.Lost is null) < majority)
             {
@@ -43,7 +49,7 @@ internal sealed class StoreOpening(
 
             if (store.Sets.OutlivesHome)
             {
-                await store.Format.RaiseAsync(TableAcceptors.FormatOfPayments, cancellationToken);
+                await store.Format.RaiseAsync(HomeAcceptors.FormatOfPayments, cancellationToken);
             }
 
             return store;
@@ -55,6 +61,8 @@ internal sealed class StoreOpening(
         }
     }
 
+    private static bool IsInOneAccount(StoreRow row) => row.AddressOf(1) == row.AddressOf(row.Acceptors);
+
     private static string Hash(ICheckpointSigner signer) => Hash(signer.PublicKey);
 
     private static string Hash(ReadOnlyMemory<byte> publicKey) => Convert.ToHexStringLower(SHA256.HashData(publicKey.Span));
@@ -63,8 +71,9 @@ internal sealed class StoreOpening(
     // Another process may be creating the store just now. It writes the first row before the others, so a second search finds it.
     private async Task<StoreSearch> SearchAsync(CancellationToken cancellationToken)
     {
-        var search = await StoreSearch.RunQuicklyAsync(services, clock, cancellationToken);
-        if (search.Home is not null || await FindRefusalAsync(search, cancellationToken) is not { } refusal)
+        var search = await StoreSearch.RunQuicklyAsync(services, isServing: true, clock, cancellationToken);
+        search.RequireNoUpgrade();
+        if (search.IsMajority || search.Home is not null || await FindRefusalAsync(search, cancellationToken) is not { } refusal)
         {
             return search;
         }
@@ -75,7 +84,8 @@ internal sealed class StoreOpening(
         }
 
         search = await StoreSearch.RunAsync(services, cancellationToken);
-        return search.Home is null ? throw refusal : search;
+        search.RequireNoUpgrade();
+        return search.Home is null && !search.IsMajority ? throw refusal : search;
     }
 
     // Why no store may be created where no home was found; null if one may.
@@ -107,6 +117,11 @@ internal sealed class StoreOpening(
         var row = new StoreRow(
             id, 1, count, origin ?? StoreOptions.DefaultOrigin(id), serviceId ?? ServiceIds.Default,
             clock.GetUtcNow().ToString("O", CultureInfo.InvariantCulture), signingKey, Complete: false);
+        if (CreatesMajority)
+        {
+            row = row.WithoutHome(services[0], IndexSecretRow.NewSecret(), place => StoreTables.With(services, place.Number).ToString());
+        }
+
         await services[0].Store.CreateIfMissingAsync(cancellationToken);
         await services[0].Store.WriteAsync((row with { Restoring = isRestore }).ToRow(), version: null, cancellationToken);
 
@@ -115,11 +130,11 @@ internal sealed class StoreOpening(
             ?? throw new TableStoreException($"The store in '{services[0]}' was deleted while it was created. Try again.");
     }
 
-    private void RequireMatch(StoreTables home, StoreRow first, ICheckpointSigner signer)
+    private void RequireMatch(StoreSearch search, StoreTables home, StoreRow first, ICheckpointSigner signer)
     {
-        // Until the acceptors change, several connections also state their number.
+        // Until the acceptors change, several connections also state their number. Without a home, any majority of them will do.
         var asked = acceptors;
-        if (first.Plan is null && services.Count > 1)
+        if (first.Plan is null && services.Count > 1 && (first.Mode == StoreMode.Home || !first.Complete))
         {
             asked ??= services.Count;
             TableStoreException.ThrowIf(SharedTables.Problem(services.Count, asked));
@@ -130,6 +145,12 @@ internal sealed class StoreOpening(
         if (!first.Complete && home != services[0])
         {
             throw new TableStoreException($"The creation of the store was interrupted. Give '{home}' first.");
+        }
+
+        // In another order, an acceptor would get a row in two accounts.
+        if (first is { Complete: false, Mode: StoreMode.Majority } && !search.IsInOrder(first) && !IsInOneAccount(first))
+        {
+            throw new TableStoreException("The creation of the store was interrupted. Give all its accounts, in the same order.");
         }
 
         TableStoreException.ThrowIf(ServiceIds.Difference(home.ToString(), first.ServiceId, serviceId));
@@ -145,10 +166,30 @@ internal sealed class StoreOpening(
     {
         for (var number = 1; number <= first.Acceptors; number++)
         {
-            await StoreTables.With(services, number).CreateAsync(first with { Acceptor = number, Restoring = false }, cancellationToken);
+            var tables = StoreTables.With(services, number);
+            await tables.CreateAsync(first.For(number, tables), cancellationToken);
+            if (first.Mode == StoreMode.Majority && await tables.FindLossAsync(first, number, cancellationToken) is { } loss)
+            {
+                throw new TableStoreException($"Acceptor {number} of the new store cannot be created. {loss.Why}");
+            }
         }
 
-        // A conflict means that another process has finished the creation.
-        await services[0].Store.WriteAsync((first with { Complete = true }).ToRow(), first.Version, cancellationToken);
+        for (var number = 1; number <= (first.Mode == StoreMode.Home ? 1 : first.Acceptors); number++)
+        {
+            await StoreTables.With(services, number)
+                .ChangeRowAsync(number, row => row.Complete ? null : row with { Complete = true }, cancellationToken);
+        }
+    }
+
+    private async Task<SharedTables> OpenMajorityAsync(StoreSearch search, CancellationToken cancellationToken)
+    {
+        if (!search.IsMajority)
+        {
+            // The store was created after that search.
+            search = await StoreSearch.RunAsync(services, cancellationToken);
+            TableStoreException.ThrowIf(search.IsMajority ? null : search.Failure?.Message ?? "The new store was deleted. Try again.");
+        }
+
+        return await MajorityAcceptors.OpenStoreAsync(search, isRestore ? StoreUse.Command : StoreUse.Service, clock, cancellationToken);
     }
 }

@@ -5,6 +5,19 @@ using Synod.Proofs;
 
 namespace Synod.Storage.Tables;
 
+/// <summary>Where a store on tables has its plan, its format and its keys.</summary>
+internal enum StoreMode
+{
+    /// <summary>In one account.</summary>
+    Home,
+
+    /// <summary><c>synod store upgrade</c> is moving them, and nothing else may use the store.</summary>
+    Upgrading,
+
+    /// <summary>In any majority of the accounts.</summary>
+    Majority,
+}
+
 /// <summary>
 /// The description of a store and of the acceptor in this table service: written at the creation, compared at every opening.
 /// </summary>
@@ -15,7 +28,7 @@ namespace Synod.Storage.Tables;
 /// <param name="ServiceId">The prefix of the keys of the votes.</param>
 /// <param name="CreatedAt">When the store was created, RFC 3339.</param>
 /// <param name="SigningKey">SHA-256 of the signing key's public half (SPKI), in hex.</param>
-/// <param name="Complete">In the first acceptor's row: false until the tables and rows of all acceptors are there.</param>
+/// <param name="Complete">False until all acceptors have their tables and rows. With a home, only its row counts.</param>
 /// <param name="Format">The format that the store's entries need: see <see cref="StoreFormats"/>.</param>
 /// <param name="Version">The version that was read; null for a row that is to be written.</param>
 internal sealed record StoreRow(
@@ -28,15 +41,29 @@ internal sealed record StoreRow(
     private const string PartitionKey = "store";
 
     /// <summary>
-    /// The plan of the acceptors; null if they were never changed. The home's plan is authoritative; the other rows have copies.
+    /// The plan of the acceptors; null if they were never changed. Only a home's plan is authoritative; other rows have copies.
     /// </summary>
     public AcceptorPlan? Plan { get; init; }
 
     /// <summary>The store's timeline.</summary>
     public Timeline Timeline { get; init; }
 
-    /// <summary>In the first acceptor's row: true until a restore has written all blocks.</summary>
+    /// <summary>True until a restore has written all blocks. With a home, only its row has this.</summary>
     public bool Restoring { get; init; }
+
+    public StoreMode Mode { get; init; }
+
+    /// <summary>Without a home: the <see cref="ITableService.Name"/> of the account for which this row was written.</summary>
+    public string? Account { get; init; }
+
+    /// <summary>Without a home: the secret from which the keys of an index in blobs derive.</summary>
+    public byte[]? IndexSecret { get; init; }
+
+    /// <summary>Without a home: the name of the account that enters those keys. It outlasts that account.</summary>
+    public string? IndexAccount { get; init; }
+
+    /// <summary>Without a home: a line <c>NUMBER ADDRESS</c> for each acceptor that it began with. They only name lost accounts.</summary>
+    public string? Addresses { get; init; }
 
     /// <summary><see cref="Plan"/>, or the one that the store began with.</summary>
     public AcceptorPlan PlanOrFirst => Plan ?? AcceptorPlan.First(Acceptors);
@@ -73,7 +100,32 @@ internal sealed record StoreRow(
         ["Complete"] = Complete ? 1L : 0L,
         ["Restoring"] = Restoring ? 1L : null,
         ["Plan"] = Plan is null ? null : JsonSerializer.Serialize(Plan, NodeJson.Options),
+        ["Mode"] = Mode == StoreMode.Home ? null : Mode.ToString(),
+        ["Account"] = Account,
+        ["IndexSecret"] = IndexSecret,
+        ["IndexAccount"] = IndexAccount,
+        ["Addresses"] = Addresses,
     };
+
+    /// <summary>The row with the values that all rows of a store without a home share.</summary>
+    public StoreRow WithoutHome(StoreTables first, byte[] indexSecret, Func<AcceptorPlace, string> addressOf) => this with
+    {
+        Format = Math.Max(Format, StoreFormats.WithoutHome),
+        Mode = StoreMode.Majority,
+        Account = first.Name,
+        IndexSecret = indexSecret,
+        IndexAccount = first.Name,
+        Addresses = string.Join('\n', PlanOrFirst.Acceptors.Select(place => $"{place.Number} {addressOf(place)}")),
+    };
+
+    /// <summary>The same description as the row of another acceptor.</summary>
+    public StoreRow For(int acceptor, StoreTables tables) => Mode == StoreMode.Home
+        ? this with { Acceptor = acceptor, Complete = false, Restoring = false }
+        : this with { Acceptor = acceptor, Account = tables.Name };
+
+    /// <summary>An acceptor's entry in <see cref="Addresses"/>; null if it has none.</summary>
+    public string? AddressOf(int acceptor) =>
+        Addresses?.Split('\n').FirstOrDefault(line => line.StartsWith($"{acceptor} ", StringComparison.Ordinal))?.Split(' ', 2)[1];
 
     /// <summary>Refuses a store whose chains may have holes.</summary>
     /// <exception cref="TableStoreException">Its restore has not finished.</exception>
@@ -121,9 +173,21 @@ internal sealed record StoreRow(
             Plan = stored.Has("Plan") ? PlanOf(Get<string>("Plan")) : null,
             Timeline = Timeline.FromId(timeline),
             Restoring = stored.Has("Restoring"),
+            Mode = stored["Mode"] switch
+            {
+                null => StoreMode.Home,
+                nameof(StoreMode.Upgrading) => StoreMode.Upgrading,
+                nameof(StoreMode.Majority) => StoreMode.Majority,
+                _ => throw new FormatException("its mode is unknown"),
+            },
+            Account = stored["Account"] as string,
+            IndexSecret = stored["IndexSecret"] as byte[],
+            IndexAccount = stored["IndexAccount"] as string,
+            Addresses = stored["Addresses"] as string,
         };
         return row.StoreId.Length == 32 && StoreOptions.IsSetSize(row.Acceptors) && StoreOptions.IsOrigin(row.Origin)
             && ServiceIds.IsOne(row.ServiceId) && StoreOptions.IsTimeline(timeline)
+            && (row.Mode != StoreMode.Majority || row is { Account: not null, IndexSecret: not null, IndexAccount: not null })
             ? row
             : throw new FormatException("its properties are invalid");
 

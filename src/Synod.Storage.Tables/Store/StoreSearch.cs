@@ -1,16 +1,25 @@
+using System.Collections.Concurrent;
+
 namespace Synod.Storage.Tables;
 
 /// <summary>The store's rows, as found through a list of connections. The connections may be in any order.</summary>
 /// <remarks>
 /// A store's <em>home</em> has the authoritative row, the keys of callers, the checkpoints and the list of silos. It is the service of the
 /// first acceptor, and stays the home when that acceptor is replaced, until <see cref="MoveHomeAsync"/> makes another one.
+/// A store in <see cref="StoreMode.Majority"/> has none.
 /// </remarks>
 internal sealed class StoreSearch
 {
     private readonly (StoreTables Service, StoreRow Row)[] _rows;
+    private readonly ConcurrentDictionary<string, StoreTables> _connected = [];
 
     private StoreSearch(IReadOnlyList<StoreTables> services, (StoreTables, StoreRow)[] rows, StoreException? failure) =>
         (Services, _rows, Failure) = (services, rows, failure);
+
+    public IReadOnlyList<(StoreTables Service, StoreRow Row)> Rows => _rows;
+
+    /// <summary>True for a store without a home. One row proves it, since it is written only when all rows are prepared.</summary>
+    public bool IsMajority => _rows.Any(one => one.Row is { Mode: StoreMode.Majority, Complete: true });
 
     public IReadOnlyList<StoreTables> Services { get; }
 
@@ -36,13 +45,58 @@ internal sealed class StoreSearch
 
     /// <summary>As <see cref="RunAsync"/>, but leaves out a slow service that the store can be opened without.</summary>
     public static async Task<StoreSearch> RunQuicklyAsync(
-        IReadOnlyList<StoreTables> services, TimeProvider clock, CancellationToken cancellationToken)
+        IReadOnlyList<StoreTables> services, bool isServing, TimeProvider clock, CancellationToken cancellationToken)
     {
         var requests = services.Select(service => AskAsync(service, cancellationToken)).ToArray();
-        await SlowAccounts.WaitAsync(requests, () => SoFar().IsEnough(), clock, cancellationToken);
+        await SlowAccounts.WaitAsync(requests, () => SoFar().IsEnough(isServing), isServing, clock, cancellationToken);
         return SoFar();
 
         StoreSearch SoFar() => Of(services, [.. requests.Where(one => one.IsCompletedSuccessfully).Select(one => one.Result)]);
+    }
+
+    /// <summary>The service of a connection. One of <see cref="Services"/> at that address wins, so that a key can be changed.</summary>
+    public StoreTables Connect(string connection)
+    {
+        var named = _connected.GetOrAdd(connection, Services[0].Other);
+        return Services.FirstOrDefault(given => given.ToString() == named.ToString()) ?? named;
+    }
+
+    /// <summary>The row with the newest plan of a store that <see cref="IsMajority"/>. Copied rows count only without others.</summary>
+    /// <exception cref="TableStoreException">The connections lead to several stores.</exception>
+    public (StoreTables Service, StoreRow Row) DescribeMajority()
+    {
+        var prepared = _rows.Where(one => one.Row.Account is not null).ToArray();
+        var (service, row) = Newest(prepared.Where(one => one.Service.IsOriginal(one.Row))) ?? Newest(prepared)!.Value;
+        if (_rows.FirstOrDefault(one => !one.Row.IsOfStore(row)).Service is { } other)
+        {
+            throw new TableStoreException($"'{service}' and '{other}' hold different stores. Give only the accounts of one.");
+        }
+
+        var isRestoring = prepared.All(one => one.Row.Restoring);
+        return (service, row with { Mode = StoreMode.Majority, Complete = true, Restoring = isRestoring });
+    }
+
+    /// <summary>The row that describes an existing store, and its service.</summary>
+    /// <exception cref="TableStoreException">There is no whole store, or it has another service id.</exception>
+    public (StoreTables Service, StoreRow Row) RequireStore(string? serviceId)
+    {
+        var (service, row) = IsMajority ? DescribeMajority() : Home ?? throw ExplainMissingHome()
+            ?? new TableStoreException($"'{Services[0]}' does not hold the first acceptor of a store.");
+        row.RequireRestored(service);
+        TableStoreException.ThrowIf(ServiceIds.Problem(serviceId) ?? ServiceIds.Difference(service.ToString(), row.ServiceId, serviceId));
+        return row is { Mode: StoreMode.Majority, Complete: false }
+            ? throw new TableStoreException($"The creation of the store in '{service}' has not finished. Start a server or silo on it.")
+            : (service, row);
+    }
+
+    /// <exception cref="TableStoreException">An upgrade has begun, and no row shows its end.</exception>
+    public void RequireNoUpgrade()
+    {
+        if (!IsMajority && _rows.FirstOrDefault(one => one.Row.Mode == StoreMode.Upgrading).Service is { } service)
+        {
+            throw new TableStoreException(
+                $"The upgrade of the store in '{service}' has not finished. If it was interrupted, run 'synod store upgrade' again.");
+        }
     }
 
     /// <summary>Why no home was found; null if all services have answered, and none has a row.</summary>
@@ -116,8 +170,21 @@ internal sealed class StoreSearch
         services, [.. answers.SelectMany(answer => answer.Rows, (answer, row) => (answer.Service, row))],
         answers.Select(answer => answer.Failure).OfType<StoreException>().FirstOrDefault());
 
+    private bool IsEnough(bool isServing)
+    {
+        if (!IsMajority)
+        {
+            return isServing && HasHomeAndAllButOne();
+        }
+
+        // The plan has the connections of the other acceptors.
+        var (_, row) = DescribeMajority();
+        var set = row.PlanOrFirst.Newest;
+        return 2 * set.Count(place => place.At.Length > 0 || ServiceOf(row, place.Number) is not null) > set.Count;
+    }
+
     // Of two services without rows, either might have a given acceptor. A copy that is newer than the home's plan shows a moved home.
-    private bool IsEnough() => Services.Count > 2 && Services.Count(service => !AcceptorsIn(service).Any()) <= 1
+    private bool HasHomeAndAllButOne() => Services.Count > 2 && Services.Count(service => !AcceptorsIn(service).Any()) <= 1
         && Home is { Row: var home } && _rows.All(one => one.Row.PlanOrFirst.Revision <= home.PlanOrFirst.Revision);
 
     private IEnumerable<int> AcceptorsIn(StoreTables service) => _rows.Where(one => one.Service == service).Select(one => one.Row.Acceptor);

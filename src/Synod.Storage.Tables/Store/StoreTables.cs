@@ -29,6 +29,12 @@ internal sealed class StoreTables
     /// <summary>The alarms.</summary>
     public IStoreTable Alarms { get; }
 
+    public StoredCheckpoints Checkpoints => field ??= new(_service);
+
+    public MemberTable Members => field ??= new(_service.Table(MemberRow.TableName));
+
+    public BackupNoteRow BackupNote => new(Store);
+
     /// <summary>The tables of the services that the connections lead to.</summary>
     /// <exception cref="TableStoreException">A connection is invalid.</exception>
     public static IReadOnlyList<StoreTables> Of(ITableBackend backend, IEnumerable<string> connections) =>
@@ -86,16 +92,26 @@ internal sealed class StoreTables
     /// <summary>The service's address, for an operator.</summary>
     public override string ToString() => _service.Address;
 
-    public StoredCheckpoints Checkpoints() => new(_service);
+    /// <summary>True if a row of a store without a home was written for this account, and not copied here.</summary>
+    public bool IsOriginal(StoreRow row) => row.Account is { } name && _service.IsOriginal(name);
 
     /// <summary>Why an acceptor of a store is not here; null if it is.</summary>
-    public async Task<AcceptorLoss?> FindLossAsync(StoreRow store, int number, CancellationToken cancellationToken)
+    public Task<AcceptorLoss?> FindLossAsync(StoreRow store, int number, CancellationToken cancellationToken) =>
+        FindLossAsync(store, number, refusesCopy: false, cancellationToken);
+
+    /// <summary>The same. With <paramref name="refusesCopy"/>, its row must be <see cref="IsOriginal"/>.</summary>
+    public async Task<AcceptorLoss?> FindLossAsync(StoreRow store, int number, bool refusesCopy, CancellationToken cancellationToken)
     {
         try
         {
             if (await StoreRow.ReadAsync(Store, number, cancellationToken) is not { } row || !row.IsOfStore(store))
             {
                 return new AcceptorLoss($"'{this}' does not hold it.");
+            }
+
+            if (refusesCopy && !IsOriginal(row))
+            {
+                return new AcceptorLoss($"'{this}' has only a copy of its tables, which may lack votes.");
             }
 
             return await Votes.ExistsAsync(cancellationToken)

@@ -63,6 +63,9 @@ public sealed class TablesStore : Store
     /// <inheritdoc/>
     public override IStoreProcesses Processes => Tables.Processes;
 
+    /// <inheritdoc/>
+    public override Task<string>? Upgraded => Tables.Upgraded;
+
     // A container may be evicted for the size of its files, while its disk shows the host's free space.
     private int? LocalLimitMib { get; init; }
 
@@ -73,7 +76,7 @@ public sealed class TablesStore : Store
     /// <exception cref="StoreDirectoryException">The directory of the index cannot be used.</exception>
     public static async Task<TablesStore> OpenAsync(
         ITableBackend backend, IReadOnlyList<string> connections, int? acceptors, string? origin, string? serviceId, string key,
-        Func<string, string> indexOf, bool ownsIndex, IndexSettings settings, CancellationToken cancellationToken)
+        Func<string, string> indexOf, bool ownsIndex, IndexSettings settings, int? maxFormat, CancellationToken cancellationToken)
     {
         var inBlobs = settings.Blobs is null ? null : new BlobIndexOpening(backend, settings.Blobs, settings.CacheMib);
         var (signer, isCreated) = (default(PemCheckpointSigner), false);
@@ -86,7 +89,7 @@ public sealed class TablesStore : Store
                     isCreated = isNew;
                     return signer = SigningKeyFile.Open(key, isNew, backend.ConnectVault);
                 },
-                TimeProvider.System, cancellationToken);
+                TimeProvider.System, cancellationToken, maxFormat: maxFormat);
             var path = indexOf(tables.StoreId);
             string?[] dangers =
                 [SigningKeyFile.Warning(key), inBlobs is null ? NetworkShare.Warning(path, ownsIndex) : IndexDirectory.FindLeftIndex(path)];

@@ -37,6 +37,7 @@ public class UsageTests
     [InlineData("export --ledger bank")]
     [InlineData("audit nowhere")]
     [InlineData("delete-old-index")]
+    [InlineData("store upgrade")]
     [InlineData("delete-old-index --store nonsense")]
     [InlineData("bench --batch 8193")]
     [InlineData("serve --acceptors some")]

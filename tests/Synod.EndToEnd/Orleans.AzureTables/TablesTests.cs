@@ -63,6 +63,12 @@ public class TablesTests
         await Eventually.ReadAsync(() => Record.ExceptionAsync(VoteAsync), failure => failure is null);
         Assert.Single(await table.QueryAsync<TableEntity>().ToListAsync());
 
+        // An acceptor that is added later gets a provider for its own account.
+        await store.Acceptors.RequestChangeAsync([3], [home.ConnectionString], default);
+        storage = store.CreateLateSlotStorage(4, services);
+        await VoteAsync();
+        Assert.Single(await new TableClient(home.ConnectionString, "SynodVotes").QueryAsync<TableEntity>().ToListAsync());
+
         Task VoteAsync() =>
             storage.WriteStateAsync("vote", GrainId.Create("slot", "1"), new GrainState<SlotVotes>(new SlotVotes { Record = [1] }));
     }

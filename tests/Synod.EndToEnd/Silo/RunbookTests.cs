@@ -128,7 +128,8 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
         try
         {
             var (a, b, c) = (accounts[0].ConnectionString, accounts[1].ConnectionString, accounts[2].ConnectionString);
-            await using var one = await SiloProcess.StartAsync(a, _scratch["signing.key"], "--store", b, "--store", c);
+            await using var one = await SiloProcess.StartAsync(
+                a, _scratch["signing.key"], "--store", b, "--store", c, "--max-format", "7");
             await using var two = await SiloProcess.StartAsync(c, _scratch["signing.key"], "--store", a, "--store", b);
             await using var payers = await Payers.StartAsync($"{one.Url},{two.Url}", shards: 2, clients: 1);
             await SealALedgerAsync(isFormat5, one.Url);

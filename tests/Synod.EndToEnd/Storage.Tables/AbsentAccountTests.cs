@@ -1,14 +1,13 @@
 using Microsoft.Extensions.Time.Testing;
 using Synod.Consensus;
 using Synod.Hosting;
-using Synod.Index;
 using Synod.Ledger;
 using Synod.Runtime;
 using Synod.Storage.Contract;
 
 namespace Synod.Storage.Tables.Tests;
 
-/// <summary>A store on three accounts, of which one is away.</summary>
+/// <summary>A store with a home on three accounts, of which one is away.</summary>
 public sealed class AbsentAccountTests : IDisposable
 {
     private static readonly Permission[] May = [new(Right.Read, null, null)];
@@ -22,7 +21,7 @@ public sealed class AbsentAccountTests : IDisposable
 
     public AbsentAccountTests() => _signer = SigningKeyFile.Open(_scratch["signing.key"], storeIsNew: true);
 
-    private Backend Accounts => new([_home, _second, _third]);
+    private MemoryBackend Accounts => new([_home, _second, _third]);
 
     public void Dispose()
     {
@@ -79,7 +78,7 @@ public sealed class AbsentAccountTests : IDisposable
         _second.Refuses = false;
         var fresh = new MemoryAccount("d");
 
-        await SharedTables.MoveHomeAsync(new Backend([_second, _third, fresh]), ["b", "c"], "d", lost: 1, default);
+        await SharedTables.MoveHomeAsync(new MemoryBackend([_second, _third, fresh]), ["b", "c"], "d", lost: 1, default);
 
         Assert.Equal((4L, 5L), (_second.Format, fresh.Format));
     }
@@ -90,7 +89,7 @@ public sealed class AbsentAccountTests : IDisposable
         var store = await OpenAsync(["a"]);
         Assert.Equal((1L, false), (_home.Format, store.Sets.OutlivesHome));
 
-        await (await SharedTables.ReadAsync(Accounts, ["a"], null, default)).Sets.RequestChangeAsync([], ["b", "c"], default);
+        await (await SharedTables.OpenToChangeAsync(Accounts, ["a"], null, default)).Sets.RequestChangeAsync([], ["b", "c"], default);
 
         Assert.Equal((4L, 4L, 4L), (_home.Format, _second.Format, _third.Format));
     }
@@ -144,6 +143,17 @@ public sealed class AbsentAccountTests : IDisposable
         await poll;
 
         Assert.Equal(alarm.Ledger, Assert.Single(watch.Armed));
+    }
+
+    [Fact]
+    public async Task Without_the_home_a_search_for_changes_asks_for_a_look_at_every_ledger()
+    {
+        var sets = (await OpenAsync()).Sets;
+        var note = new StoreNote("changes", 1, """{"From":0}""");
+        await sets.AlarmsOf(2)!.WriteNoteAsync(note, default);
+        _home.Refuses = true;
+
+        Assert.Null(await ChangedLedgers.ReadAsync(sets, Timestamp.From(_clock.GetUtcNow()), TimeSpan.Zero, _clock, Assert.Fail, default));
     }
 
     [Fact]
@@ -209,21 +219,13 @@ public sealed class AbsentAccountTests : IDisposable
         votes.WriteAsync(Sample.Shard, new Slot(1), Sample.Voted(1), SlotVersion.None, default).AsTask();
 
     private Task<SharedTables> OpenAsync(string[]? connections = null) =>
-        SharedTables.OpenOrCreateAsync(Accounts, connections ?? ["a", "b", "c"], null, null, null, _ => _signer, _clock, default);
+        SharedTables.OpenOrCreateAsync(
+            Accounts, connections ?? ["a", "b", "c"], null, null, null, _ => _signer, _clock, default, maxFormat: 7);
 
     private async Task<AccessControl> OpenKeysAsync()
     {
         var access = new AccessControl(new CryptographicEntropy(), _clock);
         await access.OpenAsync((await OpenAsync()).Access, default);
         return access;
-    }
-
-    private sealed class Backend(MemoryAccount[] accounts) : ITableBackend
-    {
-        public ITableService Connect(string connection) => accounts.Single(account => account.Name == connection);
-
-        public IIndexBlobs ConnectIndex(string connection) => throw new NotSupportedException();
-
-        public RemoteSigning ConnectVault(Uri key) => throw new NotSupportedException();
     }
 }

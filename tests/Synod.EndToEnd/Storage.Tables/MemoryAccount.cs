@@ -1,10 +1,24 @@
 using System.Collections.Concurrent;
 using Synod.Consensus;
+using Synod.Hosting;
+using Synod.Index;
 using Synod.Ledger;
 using Synod.Runtime;
 using Synod.Storage.Memory;
 
 namespace Synod.Storage.Tables.Tests;
+
+/// <summary>Accounts in memory, whose connections are their addresses.</summary>
+internal sealed class MemoryBackend(MemoryAccount[] accounts) : ITableBackend
+{
+    public bool AllowsHome { get; init; } = true;
+
+    public ITableService Connect(string connection) => accounts.Single(account => account.Address == connection);
+
+    public IIndexBlobs ConnectIndex(string connection) => throw new NotSupportedException();
+
+    public RemoteSigning ConnectVault(Uri key) => throw new NotSupportedException();
+}
 
 /// <summary>A table service in memory, which can refuse requests, hang, or lose its data.</summary>
 internal sealed class MemoryAccount(string name) : ITableService, IVoteTable
@@ -21,11 +35,16 @@ internal sealed class MemoryAccount(string name) : ITableService, IVoteTable
     /// <summary>Hears of each request: "read" or "write" with its table and partition, and the rows that it has touched.</summary>
     public Action<string, int> OnRequest { get; init; } = (_, _) => { };
 
-    public string Address => name;
+    public string Address { get; } = name;
 
-    public string Name => name;
+    public string Name { get; set; } = name;
 
-    public string Where => name;
+    /// <summary>Runs before each write of a row or a vote, and may fail it.</summary>
+    public Action BeforeWrite { get; set; } = () => { };
+
+    public TimeProvider Clock { get; init; } = TimeProvider.System;
+
+    public string Where => Address;
 
     public IVoteTable Votes => this;
 
@@ -54,7 +73,7 @@ internal sealed class MemoryAccount(string name) : ITableService, IVoteTable
 
         if (Refuses)
         {
-            throw new StoreException($"'{name}' cannot be reached.");
+            throw new StoreException($"'{Address}' cannot be reached.");
         }
     }
 
@@ -89,6 +108,7 @@ internal sealed class MemoryAccount(string name) : ITableService, IVoteTable
         {
             await account.ReachAsync(cancellationToken);
             account.OnRequest($"write votes {shard}", 1);
+            account.BeforeWrite();
             return await votes.WriteAsync(shard, slot, state, expected, cancellationToken);
         }
     }
@@ -129,7 +149,7 @@ internal sealed class MemoryAccount(string name) : ITableService, IVoteTable
             var rows = account._rows.Where(one => one.Key.Table == table).Select(one => one.Value)
                 .Where(row => IsIn(range.PartitionKey, row.PartitionKey) && IsIn(range.RowKey, row.RowKey))
                 .OrderBy(row => row.PartitionKey, StringComparer.Ordinal).ThenBy(row => row.RowKey, StringComparer.Ordinal);
-            TableRow[] page = [.. rows.Take(limit)];
+            TableRow[] page = [.. rows.Take(limit).Select(Copy)];
             account.OnRequest($"read {table} {range.PartitionKey.Only ?? range.PartitionKey.After}", page.Length);
             return page;
         }
@@ -137,17 +157,26 @@ internal sealed class MemoryAccount(string name) : ITableService, IVoteTable
         private static bool IsIn(KeyBounds bounds, string key) => (bounds.Only ?? key) == key
             && string.CompareOrdinal(key, bounds.After) > 0 && (bounds.Before is null || string.CompareOrdinal(key, bounds.Before) < 0);
 
-        private TableRow? Find(string partitionKey, string rowKey) => account._rows.GetValueOrDefault((table, partitionKey, rowKey));
+        private static TableRow Copy(TableRow row) => Stamp(row, row.Version, row.WrittenAt);
+
+        private static TableRow Stamp(TableRow row, string? version, DateTimeOffset? time)
+        {
+            var copy = new TableRow(row.PartitionKey, row.RowKey) { Version = version, WrittenAt = time };
+            foreach (var (key, value) in row.Values)
+            {
+                copy[key] = value;
+            }
+
+            return copy;
+        }
+
+        private TableRow? Find(string partitionKey, string rowKey) =>
+            account._rows.TryGetValue((table, partitionKey, rowKey), out var row) ? Copy(row) : null;
 
         private string? Put(TableRow row)
         {
-            account.OnRequest($"write {table} {row.PartitionKey}", 1);
-            var stored = new TableRow(row.PartitionKey, row.RowKey) { Version = Guid.NewGuid().ToString() };
-            foreach (var (key, value) in row.Values)
-            {
-                stored[key] = value;
-            }
-
+            account.BeforeWrite();
+            var stored = Stamp(row, Guid.NewGuid().ToString(), account.Clock.GetUtcNow());
             account._rows[(table, row.PartitionKey, row.RowKey)] = stored;
             return stored.Version;
         }

@@ -11,7 +11,7 @@ using Synod.Storage.Contract;
 namespace Synod.Storage.Tables.Tests;
 
 /// <summary>
-/// How a store on tables is made, and opened as it was made. Each test has an emulator of its own: a store's tables have
+/// How a store with a home is made, and opened as it was made. Each test has an emulator of its own: a store's tables have
 /// fixed names.
 /// </summary>
 [Trait("Tier", "Thorough")]
@@ -230,7 +230,7 @@ public sealed class SharedTablesTests : IAsyncLifetime, IDisposable
         string? serviceId = null, TimeProvider? clock = null) =>
         SharedTables.OpenOrCreateAsync(
             new AzureBackend(), connections, acceptors, origin, serviceId, storeIsNew => Signer(key, makesKey || storeIsNew),
-            clock ?? TimeProvider.System, default);
+            clock ?? TimeProvider.System, default, maxFormat: 7);
 
     private async Task RefusedAsync(
         string words, string[]? connections = null, int? acceptors = null, string? origin = null, string key = "signing.key",

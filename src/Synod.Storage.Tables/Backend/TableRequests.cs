@@ -1,7 +1,7 @@
 namespace Synod.Storage.Tables;
 
-/// <summary>Reads that are the same on every backend.</summary>
-public static class TableReads
+/// <summary>Requests that are the same on every backend.</summary>
+public static class TableRequests
 {
     /// <summary>True if the table exists. It needs only the permission to read rows.</summary>
     public static async ValueTask<bool> ExistsAsync(this IStoreTable table, CancellationToken cancellationToken)
@@ -28,6 +28,34 @@ public static class TableReads
         catch (MissingTableException)
         {
             return null;
+        }
+    }
+
+    /// <summary>Reads the rows of a range; none if the table is not there.</summary>
+    internal static async ValueTask<IReadOnlyList<TableRow>> ReadIfTableExistsAsync(
+        this IStoreTable table, KeyRange range, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await table.QueryAsync(range, int.MaxValue, row => row, cancellationToken);
+        }
+        catch (MissingTableException)
+        {
+            return [];
+        }
+    }
+
+    /// <summary>Runs a write. If the table is missing, creates it and repeats the write.</summary>
+    internal static async ValueTask WriteOrCreateAsync(this IStoreTable table, Func<ValueTask> write, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await write();
+        }
+        catch (MissingTableException)
+        {
+            await table.CreateIfMissingAsync(cancellationToken);
+            await write();
         }
     }
 

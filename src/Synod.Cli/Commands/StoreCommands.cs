@@ -1,0 +1,55 @@
+using System.CommandLine;
+using Synod.Runtime;
+
+namespace Synod.Cli;
+
+/// <summary><c>synod store upgrade</c>: removes the home of a store on tables.</summary>
+internal sealed class StoreCommands
+{
+    private readonly TablesOption _tables = new();
+
+    private readonly Option<string> _cluster = Parsed.Option(
+        "--cluster", "CONNECTION", "The silos' --cluster, if they have that option.", text => text);
+
+    private readonly Option<string> _clusterId = Parsed.Option(
+        "--cluster-id", "ID", "The silos' --cluster-id, if their table also lists silos of other stores.", text => text);
+
+    private readonly Option<bool> _check = new("--check")
+    {
+        Description = "Only check that the store can be upgraded. The service may be running.",
+    };
+
+    public Command Build(CommonOptions options)
+    {
+        var upgrade = new Command("upgrade", "Let a stopped store work with any majority of its accounts. Version 1.6 cannot open it then.")
+        {
+            _tables.Stores, _tables.ServiceId, _cluster, _clusterId, _check,
+        };
+        return new Command("store", "Maintain a store on tables.") { upgrade.Does(options, UpgradeAsync) };
+    }
+
+    private async Task UpgradeAsync(CommandSession session)
+    {
+        var upgrade = _tables.Require(session).Upgrade(session.Get(_cluster), session.Get(_clusterId), session.Host.Clock);
+        var isCheck = session.Get(_check);
+        bool hadHome;
+        try
+        {
+            hadHome = await (isCheck ? upgrade.CheckAsync(session.Cancel) : upgrade.RunAsync(session.Cancel));
+        }
+        catch (Exception error) when (error is StoreException or NoQuorumException)
+        {
+            throw new CliException(ExitCode.Unavailable, $"{error.Message} Run the command again when every account answers.", error);
+        }
+
+        var (state, next) = (hadHome, isCheck) switch
+        {
+            (false, _) => ("already-upgraded", "nothing"),
+            (_, true) => ("ready", "stop all silos and servers, and run the command without --check"),
+            _ => ("upgraded", "start every silo and server with all accounts, and without --max-format 7"),
+        };
+        session.Output.Result(
+            new StoreUpgradeReport(state), CliJson.Default.StoreUpgradeReport,
+            console => console.WriteFields(("store", state), ("to do", next)));
+    }
+}

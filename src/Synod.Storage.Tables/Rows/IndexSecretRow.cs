@@ -1,0 +1,31 @@
+using System.Security.Cryptography;
+
+namespace Synod.Storage.Tables;
+
+/// <summary>The secret of an index in blobs, in a row of the store's home.</summary>
+internal static class IndexSecretRow
+{
+    private const string PartitionKey = "index";
+    private const string RowKey = "secret";
+    private const string Secret = "Secret";
+
+    public static byte[] NewSecret() => RandomNumberGenerator.GetBytes(32);
+
+    public static async Task<byte[]> ReadOrCreateAsync(IStoreTable table, CancellationToken cancellationToken)
+    {
+        TableRow? row;
+        while ((row = await table.GetAsync(PartitionKey, RowKey, cancellationToken)) is null)
+        {
+            // The first insert wins.
+            await table.WriteAsync(new TableRow(PartitionKey, RowKey) { [Secret] = NewSecret() }, version: null, cancellationToken);
+        }
+
+        if (row[Secret] is not byte[] secret)
+        {
+            throw new CorruptRecordException(
+                $"The store {table.Where} is damaged at the row {PartitionKey}/{RowKey}. Delete it, and the index is rebuilt.");
+        }
+
+        return secret;
+    }
+}

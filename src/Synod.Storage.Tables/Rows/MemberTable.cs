@@ -1,0 +1,112 @@
+using System.Globalization;
+using System.Net;
+
+namespace Synod.Storage.Tables;
+
+/// <summary>A silo's row in <c>SynodMembers</c>.</summary>
+/// <param name="Status">The name of its status in Orleans.</param>
+/// <param name="Gateway">Its port for client apps.</param>
+/// <param name="Alive">Its sign of life, by its own clock.</param>
+public sealed record MemberRow(
+    string Cluster, IPEndPoint Endpoint, int Generation, string Status, int Gateway, string Host, string Name, DateTime Start,
+    DateTime Alive)
+{
+    /// <summary>The name of the table.</summary>
+    public const string TableName = "SynodMembers";
+
+    /// <summary>The key of a silo's row.</summary>
+    public static string KeyOf(IPEndPoint endpoint, int generation) =>
+        string.Create(CultureInfo.InvariantCulture, $"{endpoint.Address}-{endpoint.Port}-{generation}");
+}
+
+/// <summary>The last sign of life of a silo whose row is not marked as dead.</summary>
+/// <param name="Key">See <see cref="MemberRow.KeyOf"/>.</param>
+public sealed record MemberSign(string Cluster, string Key, DateTime Alive);
+
+/// <summary>One account's <c>SynodMembers</c>. It has the columns of Orleans' table clustering, which client apps read.</summary>
+internal sealed class MemberTable(IStoreTable table)
+{
+    private const string Status = "Status";
+    private const string Dead = "Dead";
+    private const string Alive = "IAmAliveTime";
+    private const string Version = "MembershipVersion";
+    private const string TimeFormat = "yyyy-MM-dd HH:mm:ss.fff 'GMT'";
+
+    private static readonly TimeSpan DeadKeptFor = TimeSpan.FromDays(1);
+
+    public static IEnumerable<MemberSign> SignsIn(IEnumerable<TableRow> rows) =>
+        rows.Where(IsLiving).Select(row => new MemberSign(row.PartitionKey, row.RowKey, TimeOf(row[Alive] as string)));
+
+    /// <summary>Reads the rows of a cluster, or with null those of all clusters.</summary>
+    public async Task<IReadOnlyList<TableRow>> ReadAsync(string? cluster, CancellationToken cancellationToken) =>
+        await table.ReadIfTableExistsAsync(cluster is null ? KeyRange.All : KeyRange.In(cluster), cancellationToken);
+
+    public ValueTask PutAsync(MemberRow silo, CancellationToken cancellationToken)
+    {
+        var row = new TableRow(silo.Cluster, MemberRow.KeyOf(silo.Endpoint, silo.Generation))
+        {
+            ["DeploymentId"] = silo.Cluster,
+            ["Address"] = silo.Endpoint.Address.ToString(),
+            ["Port"] = TextOf(silo.Endpoint.Port),
+            ["Generation"] = TextOf(silo.Generation),
+            ["ProxyPort"] = TextOf(silo.Gateway),
+            ["HostName"] = silo.Host,
+            ["SiloName"] = silo.Name,
+            ["StartTime"] = silo.Start.ToString(TimeFormat, CultureInfo.InvariantCulture),
+            [Alive] = silo.Alive.ToString(TimeFormat, CultureInfo.InvariantCulture),
+            [Status] = silo.Status,
+        };
+        return table.WriteOrCreateAsync(() => table.PutAsync(row, cancellationToken), cancellationToken);
+    }
+
+    /// <summary>Marks the silos of some rows as dead, and deletes the rows that have long been so.</summary>
+    public async Task SweepAsync(IReadOnlyList<TableRow> rows, IReadOnlyCollection<string> dead, CancellationToken cancellationToken)
+    {
+        var newest = rows.Max(row => row.WrittenAt);
+        foreach (var old in rows.Where(row => row[Status] is Dead && newest - row.WrittenAt > DeadKeptFor).Take(1))
+        {
+            await table.DeleteAsync(old, cancellationToken);
+        }
+
+        await MarkDeadAsync([.. rows.Where(row => dead.Contains(row.RowKey))], rows, cancellationToken);
+    }
+
+    /// <summary>Marks all silos as dead.</summary>
+    public async Task CloseAsync(string? cluster, CancellationToken cancellationToken)
+    {
+        var rows = await ReadAsync(cluster, cancellationToken);
+        await MarkDeadAsync([.. rows.Where(row => row.Has(Status))], rows, cancellationToken);
+    }
+
+    private static bool IsLiving(TableRow row) => row[Status] is string and not Dead;
+
+    private static string TextOf(int number) => number.ToString(CultureInfo.InvariantCulture);
+
+    private static DateTime TimeOf(string? text) => DateTime.TryParseExact(
+        text, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal, out var time)
+        ? time
+        : default;
+
+    private async Task MarkDeadAsync(TableRow[] silos, IReadOnlyList<TableRow> all, CancellationToken cancellationToken)
+    {
+        if (silos.Length == 0)
+        {
+            return;
+        }
+
+        foreach (var row in silos.Where(IsLiving))
+        {
+            row[Status] = Dead;
+            await table.PutAsync(row, cancellationToken);
+        }
+
+        // A silo that still uses this table for its clustering takes only a higher version. Orleans may keep that in several rows.
+        var versions = all.Where(row => !row.Has(Status) && row.Has(Version)).ToArray();
+        var highest = versions.Max(row => int.TryParse(row[Version] as string, CultureInfo.InvariantCulture, out var one) ? (int?)one : 0);
+        foreach (var row in versions)
+        {
+            row[Version] = TextOf(highest.GetValueOrDefault() + 1);
+            await table.PutAsync(row, cancellationToken);
+        }
+    }
+}

@@ -1,0 +1,261 @@
+using System.Collections.Concurrent;
+using Synod.Consensus;
+using Synod.Ledger;
+
+namespace Synod.Storage.Tables;
+
+/// <summary>The acceptors of a store with a home. Their plan and the store's format are in the row of its home.</summary>
+internal sealed class HomeAcceptors : TableAcceptors
+{
+    /// <summary>The format that any payment may need. A store on several accounts gets it early, while its home answers.</summary>
+    public const int FormatOfPayments = 4;
+
+    private readonly StoreTables _home;
+    private readonly HomeFormat _format;
+    private readonly bool _isServing;
+    private readonly ConcurrentDictionary<int, TableAcceptor> _open = [];
+    private readonly TaskCompletionSource<string> _upgraded = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private HomeAcceptors(StoreSearch search, StoreTables home, StoreRow row, bool isServing)
+        : base(search, row)
+    {
+        _home = home;
+        _format = new HomeFormat(row);
+        _isServing = isServing;
+    }
+
+    // A command waits for every account, and leaves no work to the background.
+    public override bool OutlivesHome => _isServing && HasSeveralAccounts(Plan);
+
+    /// <summary>
+    /// Opens an existing store. A lost acceptor is reported to the operator and never recreated: without its votes it could let two blocks
+    /// be chosen in one slot.
+    /// </summary>
+    public static async Task<SharedTables> OpenStoreAsync(
+        StoreSearch search, StoreTables home, StoreRow row, bool isServing, TimeProvider clock, CancellationToken cancellationToken)
+    {
+        var sets = new HomeAcceptors(search, home, row, isServing);
+        var places = sets.Plan.Acceptors;
+        await sets.FindLossesAsync(clock, cancellationToken);
+        return new SharedTables(
+            home.ToString(), row.StoreId, row.Timeline.PrefixOf(row.Origin), row.ServiceId, [.. places.Select(sets.Find)],
+            home.Checkpoints)
+        {
+            Sets = sets,
+            Home = home.Connection,
+            Upgraded = sets._upgraded.Task,
+            Format = sets,
+            Access = new AccessRow(home.Store, sets),
+            BackupNote = home.BackupNote,
+            Processes = new TableProcesses(home.Store),
+        };
+    }
+
+    public override ISlotStore? VotesOf(int number) => Find(number)?.Store;
+
+    public override string? LossProblem(int number) => Find(number) switch
+    {
+        { Store: LateVotes late } => late.Loss is { } loss ? DescribeLoss(number, loss) : null,
+        var acceptor => acceptor?.Lost,
+    };
+
+    public override string Describe(AcceptorPlace place) => ServiceOf(place).ToString();
+
+    public override string AdviceOn(AcceptorPlace retired) =>
+        $"Unless its account is the store's home or has another acceptor, delete the account, and run {ForgetCommand(retired.Number)}.";
+
+    public override int KnownFormat => HasSeveralAccounts(Plan) ? _format.Seen : FormatAtOpening;
+
+    public override async ValueTask RaiseAsync(int format, CancellationToken cancellationToken)
+    {
+        if (!OutlivesHome)
+        {
+            await ChangeRowsAsync(row => row.RaisedTo(format), cancellationToken);
+        }
+        else if (_format.Seen < format)
+        {
+            await _home.ChangeRowAsync(Row.Acceptor, row => row.RaisedTo(format), cancellationToken);
+
+            // Notes the format, and fails if the home had no row to change.
+            await ReadRowAsync(cancellationToken);
+            BeginCatchingUp();
+        }
+    }
+
+    public override async ValueTask<int> ReadAsync(CancellationToken cancellationToken) =>
+        (int)(await ReadRowAsync(cancellationToken)).Format;
+
+    public override async Task<(byte[] Secret, string Account)> ReadIndexSecretAsync(CancellationToken cancellationToken) =>
+        (await IndexSecretRow.ReadOrCreateAsync(_home.Store, cancellationToken), _home.Name);
+
+    public override Task EndRestoreAsync(CancellationToken cancellationToken) =>
+        _home.ChangeRowAsync(Row.Acceptor, row => row with { Restoring = false }, cancellationToken);
+
+    public override async Task<StoreTables> VerifyAsync(int number, CancellationToken cancellationToken)
+    {
+        var place = Plan.Find(number) ?? throw new StoreException($"Acceptor {number} is retired.");
+        var loss = Find(place).Store is LateVotes { Loss: { IsSilent: false } known }
+            ? known
+            : await ServiceOf(place).FindLossAsync(Row, number, cancellationToken);
+        if (loss is not null)
+        {
+            throw new StoreException(loss.Why);
+        }
+
+        return ServiceOf(place);
+    }
+
+    protected override async ValueTask<AcceptorPlan> ReadPlanAsync(CancellationToken cancellationToken)
+    {
+        if (OutlivesHome)
+        {
+            BeginCatchingUp();
+        }
+
+        return (await ReadRowAsync(cancellationToken)).PlanOrFirst;
+    }
+
+    protected override async ValueTask<bool> TryWritePlanAsync(AcceptorPlan plan, CancellationToken cancellationToken)
+    {
+        var format = HasSeveralAccounts(plan) ? FormatOfPayments : StoreFormats.WithAcceptorPlans;
+        if (!await _home.ChangeRowAsync(
+            Row.Acceptor, row => row.Mode == StoreMode.Home && row.PlanOrFirst.Revision == plan.Revision - 1 ? WithPlan(row) : null,
+            cancellationToken))
+        {
+            return false;
+        }
+
+        _format.Note(format);
+        await ChangeCopiesAsync(plan, row => row.PlanOrFirst.Revision < plan.Revision ? WithPlan(row) : null, cancellationToken);
+        return true;
+
+        StoreRow WithPlan(StoreRow row) => (row.RaisedTo(format) ?? row).With(plan);
+    }
+
+    // The plan does not store the home's connection, since every process already has it.
+    protected override string ReadPlace(string typed) => ConnectTyped(typed).ToString() == _home.ToString() ? "" : typed;
+
+    protected override Task CreateAsync(int number, StoreTables tables, CancellationToken cancellationToken) =>
+        tables.CreateAsync(Row.With(Plan).For(number, tables), cancellationToken);
+
+    // An original acceptor is located only by its row, so a missing row does not prove that the acceptor is gone.
+    protected override async Task<StoreTables> FindRetiredAsync(AcceptorPlace retired, CancellationToken cancellationToken) =>
+        await ServiceOf(retired).FindLossAsync(Row, retired.Number, cancellationToken) is { } loss
+            ? throw new StoreException(loss.Why)
+            : ServiceOf(retired);
+
+    private bool HasSeveralAccounts(AcceptorPlan plan) => plan.All.Any(place => Describe(place) != _home.ToString());
+
+    private async Task FindLossesAsync(TimeProvider clock, CancellationToken cancellationToken)
+    {
+        var checks = Plan.All.ToDictionary(
+            place => place.Number, place => ServiceOf(place).FindLossAsync(Row, place.Number, cancellationToken));
+        await SlowAccounts.WaitAsync(checks.Values, () => OutlivesHome && HasMajority(), _isServing, clock, cancellationToken);
+        foreach (var place in Plan.All)
+        {
+            var check = checks[place.Number];
+            var loss = check.IsCompleted ? await check : new AcceptorLoss($"'{Describe(place)}' did not answer in time.", IsSilent: true);
+            if (loss is not null)
+            {
+                _open[place.Number] = OpenLost(place.Number, ServiceOf(place), loss, clock);
+            }
+        }
+
+        bool HasMajority() => Plan.Acceptors.Count(place => checks[place.Number] is { IsCompletedSuccessfully: true } one
+            && one.Result is null) >= Quorum.Majority(Plan.Acceptors.Count);
+    }
+
+    private TableAcceptor OpenLost(int number, StoreTables tables, AcceptorLoss loss, TimeProvider clock)
+    {
+        var votes = loss.IsSilent && OutlivesHome
+            ? new LateVotes(() => tables.Votes.Of(Row.ServiceId, number), loss, AskAsync, clock)
+            : null;
+        return new TableAcceptor(number, tables.ToString(), votes, DescribeLoss(number, loss));
+
+        Task<AcceptorLoss?> AskAsync() => tables.FindLossAsync(Row, number, CancellationToken.None);
+    }
+
+    private string DescribeLoss(int number, AcceptorLoss loss) => DescribeLoss(number, loss, _isServing, asksAgain: OutlivesHome);
+
+    // Waits for no account. A service polls the plan, so what fails is tried again.
+    private void BeginCatchingUp()
+    {
+        foreach (var place in Plan.All)
+        {
+            _ = (Find(place).Store as LateVotes)?.CheckAsync();
+            if (place.Number != Row.Acceptor && LossProblem(place.Number) is null)
+            {
+                _format.BeginCopy(place.Number, ServiceOf(place));
+            }
+        }
+    }
+
+    private async ValueTask<StoreRow> ReadRowAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (await StoreRow.ReadAsync(_home.Store, Row.Acceptor, cancellationToken) is not { } row || !row.IsOfStore(Row))
+            {
+                throw new StoreException($"'{_home}' no longer has the store's row.");
+            }
+
+            if (row.Mode != StoreMode.Home)
+            {
+                const string Why = "'synod store upgrade' has changed the store. Start this process again, with all accounts.";
+                _upgraded.TrySetResult(Why);
+                throw new StoreException(Why);
+            }
+
+            _format.Note(row.Format);
+            return row;
+        }
+        catch (FormatException error)
+        {
+            throw new StoreException($"The store in '{_home}' cannot be read: {error.Message}.", error);
+        }
+    }
+
+    protected override async ValueTask ChangeRowsAsync(Func<StoreRow, StoreRow?> change, CancellationToken cancellationToken)
+    {
+        await _home.ChangeRowAsync(Row.Acceptor, change, cancellationToken);
+        await ChangeCopiesAsync(Plan, change, cancellationToken);
+    }
+
+    private async Task ChangeCopiesAsync(AcceptorPlan plan, Func<StoreRow, StoreRow?> change, CancellationToken cancellationToken)
+    {
+        foreach (var place in plan.All.Where(place => place.Number != Row.Acceptor))
+        {
+            try
+            {
+                await ServiceOf(place).ChangeRowAsync(place.Number, change, cancellationToken);
+            }
+            catch (StoreException)
+            {
+                // A stale copy is harmless: every opening reads the plan from the home's row.
+            }
+        }
+    }
+
+    private TableAcceptor? Find(int number) => Plan.Find(number) is { } place ? Find(place) : null;
+
+    private TableAcceptor Find(AcceptorPlace place) => _open.GetOrAdd(place.Number, number => new TableAcceptor(
+        number, Describe(place), ServiceOf(place).Votes.Of(Row.ServiceId, number), null));
+
+    public override StoreTables ServiceOf(AcceptorPlace place)
+    {
+        if (place.At.Length > 0)
+        {
+            return Search.Connect(place.At);
+        }
+
+        if (place.Number > Row.Acceptors)
+        {
+            return _home;
+        }
+
+        // An original acceptor is found by its position among the connections if they are in order, and otherwise by its row.
+        return Search.IsInOrder(Row)
+            ? Search.Services[place.Number - 1]
+            : Search.ServiceOf(Row, place.Number) ?? Search.Blank ?? _home;
+    }
+}

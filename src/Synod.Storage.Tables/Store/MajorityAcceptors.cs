@@ -1,0 +1,237 @@
+using Synod.Consensus;
+using Synod.Ledger;
+
+namespace Synod.Storage.Tables;
+
+/// <summary>What a process does with a store.</summary>
+internal enum StoreUse
+{
+    /// <summary>It serves, and asks a silent account again.</summary>
+    Service,
+
+    /// <summary>It is a command that may write.</summary>
+    Command,
+
+    /// <summary>It is an audit or a backup, which writes no vote.</summary>
+    Reading,
+}
+
+/// <summary>The acceptors of a store on tables without a home. They decide its plan and its keys, as nodes do.</summary>
+internal sealed class MajorityAcceptors : TableAcceptors
+{
+    private readonly StoreUse _use;
+    private readonly StoreAccounts _accounts;
+    private readonly DecidedPlans _plans;
+    private readonly MajorityFormat _format;
+
+    private MajorityAcceptors(StoreSearch search, StoreRow row, StoreUse use, bool areCopies, TimeProvider clock)
+        : base(search, row)
+    {
+        _use = use;
+        _accounts = new StoreAccounts(search, row, () => Plan, clock) { AreCopies = areCopies, AcceptsMinority = use == StoreUse.Reading };
+        _plans = new DecidedPlans(
+            this, place => new StoredAcceptor(DecidedPlans.Chain, _accounts.Of(place).Votes), ReadCopiesAsync, TellAsync,
+            new CryptographicEntropy(), TimeProvider.System)
+        {
+            ReadsOnly = use == StoreUse.Reading,
+        };
+        _format = new MajorityFormat(
+            () => Plan.Newest, StoreFormats.WithoutHome, "accounts",
+            async (place, token) => (int)(await ChangeRowAsync(place, _ => null, token)).Format,
+            (place, format, token) => ChangeRowAsync(place, stored => stored.RaisedTo(format), token));
+    }
+
+    public override IReadOnlyList<IMovingChain> Texts =>
+        field ??= [TextOf(ReplicatedValue.Silos), TextOf(ReplicatedValue.Keys), TextOf(ReplicatedValue.Servers)];
+
+    /// <summary>Opens a store that <see cref="StoreSearch.IsMajority"/>. Lost acceptors are reported, and never recreated.</summary>
+    /// <exception cref="TableStoreException">The tables are copies, and the process is not a reader.</exception>
+    public static async Task<SharedTables> OpenStoreAsync(
+        StoreSearch search, StoreUse use, TimeProvider clock, CancellationToken cancellationToken)
+    {
+        var (service, row) = search.DescribeMajority();
+        var areCopies = !service.IsOriginal(row);
+        if (areCopies && use != StoreUse.Reading)
+        {
+            throw new TableStoreException(
+                $"'{service}' has a copy of the tables of the account '{row.Account}', and a copy must not vote. "
+                + "Give the store's own accounts, or back up the copy and restore that backup.");
+        }
+
+        var sets = new MajorityAcceptors(search, row, use, areCopies, clock);
+        await sets.FindAccountsAsync(clock, cancellationToken);
+        if (use == StoreUse.Service)
+        {
+            await FinishRowsAsync(search, cancellationToken);
+        }
+
+        TableAcceptor[] acceptors = [.. sets.Plan.Acceptors.Select(place =>
+            new TableAcceptor(place.Number, sets.Describe(place), sets.VotesOf(place.Number), sets.LossProblem(place.Number)))];
+        return new SharedTables(
+            acceptors[0].Endpoint, row.StoreId, row.Timeline.PrefixOf(row.Origin), row.ServiceId, acceptors,
+            new MajorityCheckpoints(sets._accounts))
+        {
+            Sets = sets,
+            Format = sets,
+            Access = new DecidedKeys(sets.TextOf(ReplicatedValue.Keys)) { Patience = AccessRow.PollInterval },
+            BackupNote = new MajorityBackupNote(sets._accounts),
+            Processes = new MajorityProcesses(sets, sets._accounts, sets.TextOf(ReplicatedValue.Servers)),
+            Members = new StoreMembers(sets._accounts, sets.TextOf(ReplicatedValue.Silos)),
+        };
+    }
+
+    /// <summary>Marks the rows that the last step of a creation, restore or upgrade did not reach. The others may get lost.</summary>
+    public static async Task FinishRowsAsync(StoreSearch search, CancellationToken cancellationToken)
+    {
+        foreach (var (tables, row) in search.Rows.Where(one => one.Service.IsOriginal(one.Row) && Finish(one.Row) != one.Row))
+        {
+            await tables.ChangeRowAsync(row.Acceptor, Finish, cancellationToken);
+        }
+
+        static StoreRow Finish(StoreRow row) => row with { Mode = StoreMode.Majority, Complete = true, Restoring = false };
+    }
+
+    public override ISlotStore? VotesOf(int number)
+    {
+        var votes = FindVotes(number);
+        return votes?.Loss is { } loss && !(loss.IsSilent && _use == StoreUse.Service) ? null : votes;
+    }
+
+    public override string? LossProblem(int number) =>
+        FindVotes(number)?.Loss is { } loss ? DescribeLoss(number, loss, _use == StoreUse.Service, asksAgain: true) : null;
+
+    public override StoreTables? ServiceOf(AcceptorPlace place) =>
+        _accounts.Of(place).Tables ?? (place.At.Length > 0 ? Search.Connect(place.At) : Search.ServiceOf(Row, place.Number));
+
+    public override string Describe(AcceptorPlace place) =>
+        ServiceOf(place)?.ToString() ?? Row.AddressOf(place.Number) ?? $"the account of acceptor {place.Number}";
+
+    public override string AdviceOn(AcceptorPlace retired) =>
+        $"Unless its account has another acceptor, delete the account, and run {ForgetCommand(retired.Number)}.";
+
+    public override ValueTask RaiseAsync(int format, CancellationToken cancellationToken) => _format.RaiseAsync(format, cancellationToken);
+
+    public override ValueTask<int> ReadAsync(CancellationToken cancellationToken) => _format.ReadAsync(cancellationToken);
+
+    public override async Task<StoreTables> VerifyAsync(int number, CancellationToken cancellationToken)
+    {
+        var account = _accounts.Of(Plan.Find(number) ?? throw new StoreException($"Acceptor {number} is retired."));
+        await account.RequireAsync(cancellationToken);
+        return await account.VerifyAsync(cancellationToken);
+    }
+
+    public override Task<(byte[] Secret, string Account)> ReadIndexSecretAsync(CancellationToken cancellationToken) =>
+        Task.FromResult((Row.IndexSecret!, Row.IndexAccount!));
+
+    public override async Task EndRestoreAsync(CancellationToken cancellationToken) =>
+        await ChangeRowsAsync(row => row with { Restoring = false }, cancellationToken);
+
+    protected override async ValueTask ChangeRowsAsync(Func<StoreRow, StoreRow?> change, CancellationToken cancellationToken) =>
+        await _accounts.WriteEachAsync((tables, number) => tables.ChangeRowAsync(number, change, cancellationToken), cancellationToken);
+
+    protected override ValueTask<AcceptorPlan> ReadPlanAsync(CancellationToken cancellationToken) => _plans.ReadAsync(cancellationToken);
+
+    protected override async ValueTask<bool> TryWritePlanAsync(AcceptorPlan plan, CancellationToken cancellationToken)
+    {
+        if (!await _plans.TryWriteAsync(plan, cancellationToken))
+        {
+            return false;
+        }
+
+        // A stale copy is harmless: every opening follows the chain from there.
+        await CopyPlanAsync(plan, FormatAtOpening, cancellationToken);
+        return true;
+    }
+
+    protected override string ReadPlace(string typed)
+    {
+        ConnectTyped(typed);
+        return typed;
+    }
+
+    protected override async Task CreateAsync(int number, StoreTables tables, CancellationToken cancellationToken)
+    {
+        var row = Row.With(Plan).For(number, tables);
+        await tables.CreateAsync(row, cancellationToken);
+
+        // A change that was refused before the store's upgrade may have left a row of this number.
+        await tables.ChangeRowAsync(number, stored => stored.Account is null ? row : null, cancellationToken);
+        await tables.BackupNote.CopyFromAsync(new MajorityBackupNote(_accounts), cancellationToken);
+    }
+
+    protected override Task<StoreTables> FindRetiredAsync(AcceptorPlace retired, CancellationToken cancellationToken) =>
+        _accounts.OfRetired(retired).VerifyAsync(cancellationToken);
+
+    private LateVotes? FindVotes(int number) => Plan.Find(number) is { } place ? _accounts.Of(place).Votes : null;
+
+    private ReplicatedValue TextOf(ShardKey chain) =>
+        new(chain, this, new CryptographicEntropy(), TimeProvider.System) { ReadsOnly = _use == StoreUse.Reading };
+
+    private async Task FindAccountsAsync(TimeProvider clock, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await RefreshAsync(cancellationToken);
+        }
+        catch (NoQuorumException)
+        {
+            // The losses name the causes, and a store without a majority must still be readable.
+        }
+
+        var checks = Plan.All.Select(place => _accounts.Of(place).Votes.CheckAsync().WaitAsync(cancellationToken));
+        await SlowAccounts.WaitAsync(checks, HasMajority, _use == StoreUse.Service, clock, cancellationToken);
+        _accounts.HighestAtOpening = Plan.Highest;
+
+        bool HasMajority() => Plan.Acceptors.Count(place => LossProblem(place.Number) is null) >= Quorum.Majority(Plan.Acceptors.Count);
+    }
+
+    private async Task<IEnumerable<AcceptorPlan>> ReadCopiesAsync(AcceptorPlan known, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(AnswerTimeout);
+        var copies = await Task.WhenAll(_accounts.Reachable.Select(async tables =>
+        {
+            try
+            {
+                var rows = await tables.ReadRowsAsync(limit.Token);
+                return rows.Where(row => row.IsOfStore(Row) && tables.IsOriginal(row)).Select(row => row.Plan ?? known);
+            }
+            catch (Exception error) when (error is StoreException or TableStoreException or OperationCanceledException)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                return [];
+            }
+        }));
+        return copies.SelectMany(plans => plans);
+    }
+
+    private async Task TellAsync(AcceptorPlan plan, CancellationToken cancellationToken)
+    {
+        var format = Math.Max(FormatAtOpening, await ReadAsync(cancellationToken));
+        if (await CopyPlanAsync(plan, format, cancellationToken) is { } failure)
+        {
+            throw new StoreException($"No majority of the next acceptors has the plan. {failure}");
+        }
+    }
+
+    /// <returns>Why no majority of the plan's newest set has it; null if one does.</returns>
+    private async Task<string?> CopyPlanAsync(AcceptorPlan plan, int format, CancellationToken cancellationToken)
+    {
+        return (await MajorityAnswers.AskAsync(plan.Newest, place => ChangeRowAsync(place, Update, cancellationToken))).Failure;
+
+        StoreRow? Update(StoreRow row) =>
+            row.PlanOrFirst.Revision < plan.Revision ? (row.RaisedTo(format) ?? row).With(plan) : row.RaisedTo(format);
+    }
+
+    /// <returns>The row before the change.</returns>
+    private Task<StoreRow> ChangeRowAsync(AcceptorPlace place, Func<StoreRow, StoreRow?> change, CancellationToken cancellationToken) =>
+        _accounts.AskOneAsync(
+            place,
+            async (tables, token) =>
+            {
+                StoreRow? read = null;
+                await tables.ChangeRowAsync(place.Number, row => row.IsOfStore(Row) ? change(read = row) : null, token);
+                return read ?? throw new StoreException($"'{tables}' no longer has the row of acceptor {place.Number}.");
+            },
+            cancellationToken);
+}

@@ -1,0 +1,27 @@
+using Synod.Ledger;
+
+namespace Synod.Storage.Tables;
+
+/// <summary>The note of the last backup in a store without a home. Every account gets it, and the newest of a majority counts.</summary>
+internal sealed class MajorityBackupNote(StoreAccounts accounts) : IBackupNote
+{
+    public async ValueTask<Timestamp?> ReadAsync(CancellationToken cancellationToken) =>
+        (await accounts.AskAsync((tables, token) => tables.BackupNote.ReadAsync(token).AsTask(), cancellationToken))
+        .MaxBy(began => began?.Microseconds);
+
+    public ValueTask WriteAsync(Timestamp began, CancellationToken cancellationToken) =>
+        accounts.WriteAsync((tables, token) => tables.BackupNote.WriteAsync(began, token), cancellationToken);
+
+    public async ValueTask<string?> ReadWarningAsync(CancellationToken cancellationToken) =>
+        (await ReadRevisionAsync(cancellationToken)).Warning;
+
+    public async ValueTask WriteWarningAsync(string? warning, CancellationToken cancellationToken)
+    {
+        var (number, _) = await ReadRevisionAsync(cancellationToken);
+        await accounts.WriteAsync((tables, token) => tables.BackupNote.WriteRevisionAsync(number + 1, warning, token), cancellationToken);
+    }
+
+    private async Task<(long Number, string? Warning)> ReadRevisionAsync(CancellationToken cancellationToken) =>
+        (await accounts.AskAsync((tables, token) => tables.BackupNote.ReadRevisionAsync(token), cancellationToken))
+        .MaxBy(revision => revision.Number);
+}

@@ -1,0 +1,45 @@
+using System.Runtime.CompilerServices;
+using Synod.Ledger;
+
+namespace Synod.Storage.Tables;
+
+/// <summary>The checkpoints of a store without a home. Every account gets them, and the highest of a majority counts.</summary>
+/// <remarks>Audits do without the index that older versions kept in tables, since only one account has it.</remarks>
+internal sealed class MajorityCheckpoints(StoreAccounts accounts) : IStoredCheckpoints
+{
+    public ValueTask KeepAsync(ShardKey shard, ulong height, string note, CancellationToken cancellationToken) =>
+        accounts.WriteAsync((tables, token) => tables.Checkpoints.KeepAsync(shard, height, note, token), cancellationToken);
+
+    public async ValueTask<StoredCheckpoint?> FindAsync(ShardKey shard, CancellationToken cancellationToken) =>
+        (await accounts.AskAsync((tables, token) => tables.Checkpoints.FindAsync(shard, token).AsTask(), cancellationToken))
+        .MaxBy(checkpoint => checkpoint?.Height);
+
+    public ValueTask DeleteAsync(ShardKey shard, StoredCheckpoint read, CancellationToken cancellationToken) =>
+        accounts.WriteAsync((tables, token) => tables.Checkpoints.DeleteAsync(shard, read, token), cancellationToken);
+
+    // It fails while an account is away, so the deletion repeats it.
+    public async ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken) =>
+        await accounts.WriteEachAsync((tables, _) => tables.Checkpoints.DropAsync(shard, cancellationToken).AsTask(), cancellationToken);
+
+    public async ValueTask<ulong> HeightAsync(ShardKey shard, CancellationToken cancellationToken) =>
+        (await FindAsync(shard, cancellationToken))?.Height ?? 0;
+
+    public async IAsyncEnumerable<string> ReadAsync(ShardKey shard, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        if (await FindAsync(shard, cancellationToken) is { } newest)
+        {
+            yield return newest.Note;
+        }
+    }
+
+    public async ValueTask<bool> DeleteOlderAsync(CancellationToken cancellationToken)
+    {
+        var wasThere = false;
+        foreach (var tables in accounts.Reachable)
+        {
+            wasThere |= await tables.Checkpoints.DeleteOlderAsync(cancellationToken);
+        }
+
+        return wasThere;
+    }
+}

@@ -1,0 +1,104 @@
+using System.Collections.Concurrent;
+
+namespace Synod.Storage.Tables;
+
+/// <summary>The accounts of a store without a home. An account counts once for each of its acceptors. Any thread may use it.</summary>
+/// <param name="plan">Returns the newest known plan.</param>
+internal sealed class StoreAccounts(StoreSearch search, StoreRow store, Func<AcceptorPlan> plan, TimeProvider clock)
+{
+    private readonly ConcurrentDictionary<AcceptorPlace, AcceptorAccount> _accounts = [];
+
+    /// <summary>True for an audit or a backup of tables that were copied to other accounts.</summary>
+    public bool AreCopies { get; init; }
+
+    /// <summary>True for an audit or a backup, which takes what is left of a store without a majority.</summary>
+    public bool AcceptsMinority { get; init; }
+
+    /// <summary>The highest acceptor's number at the end of the opening; null until then.</summary>
+    public int? HighestAtOpening { get; set; }
+
+    /// <summary>The connections that this process was given, and those in the plan.</summary>
+    public IEnumerable<StoreTables> Reachable => search.Services
+        .Concat(plan().All.Where(place => place.At.Length > 0).Select(place => search.Connect(place.At)))
+        .DistinctBy(tables => tables.ToString());
+
+    /// <inheritdoc cref="StoreSearch.Connect"/>
+    public StoreTables Connect(string connection) => search.Connect(connection);
+
+    public AcceptorAccount Of(AcceptorPlace place) => _accounts.GetOrAdd(place, static (place, self) => self.Open(place), this);
+
+    /// <summary>The account of a retired acceptor, whose row may be from the time of a home.</summary>
+    public AcceptorAccount OfRetired(AcceptorPlace place) =>
+        new(store, place.Number, CandidatesFor(place), refusesCopy: false, isNew: false, clock);
+
+    /// <summary>Sends a request to every account, and returns the answers of a majority of the newest set.</summary>
+    /// <exception cref="StoreException">No majority answers.</exception>
+    public async Task<IReadOnlyList<T>> AskAsync<T>(Func<StoreTables, CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
+    {
+        var known = plan();
+        var sent = new ConcurrentDictionary<StoreTables, Lazy<Task<T>>>();
+        var calls = known.All.ToDictionary(place => place, place => AskOneAsync(place, AskOnceAsync, cancellationToken));
+        var (answers, failure) = await MajorityAnswers.AskAsync(known.Newest, place => calls[place]);
+        cancellationToken.ThrowIfCancellationRequested();
+        return failure is null || (AcceptsMinority && answers.Count > 0)
+            ? answers
+            : throw new StoreException($"No majority of the store's accounts answers. {failure}");
+
+        Task<T> AskOnceAsync(StoreTables tables, CancellationToken token) =>
+            sent.GetOrAdd(tables, new Lazy<Task<T>>(() => ask(tables, token))).Value;
+    }
+
+    /// <summary>Sends a write to every account, and waits for a majority of the newest set.</summary>
+    /// <exception cref="StoreException">No majority answers.</exception>
+    public async ValueTask WriteAsync(Func<StoreTables, CancellationToken, ValueTask> write, CancellationToken cancellationToken) =>
+        await AskAsync(
+            async (tables, token) =>
+            {
+                await write(tables, token);
+                return true;
+            },
+            cancellationToken);
+
+    /// <summary>Runs a write for each acceptor, with its account and number, and waits for all of them.</summary>
+    /// <exception cref="StoreException">One has failed.</exception>
+    public Task WriteEachAsync(Func<StoreTables, int, Task> write, CancellationToken cancellationToken) =>
+        Task.WhenAll(plan().All.Select(async place => await write(await Of(place).RequireAsync(cancellationToken), place.Number)));
+
+    /// <summary>Sends a request to the account of one acceptor, with the timeout of a vote.</summary>
+    /// <exception cref="StoreException">It is lost, or does not answer.</exception>
+    public async Task<T> AskOneAsync<T>(
+        AcceptorPlace place, Func<StoreTables, CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
+    {
+        using var limit = new CancellationTokenSource(Timeouts.Acceptor, clock);
+        await using var caller = cancellationToken.Register(limit.Cancel);
+        try
+        {
+            return await ask(await Of(place).RequireAsync(limit.Token), limit.Token).WaitAsync(limit.Token);
+        }
+        catch (OperationCanceledException error) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new StoreException($"The account of acceptor {place.Number} did not answer in time.", error);
+        }
+        catch (FormatException error)
+        {
+            throw new StoreException($"The row of acceptor {place.Number} cannot be read: {error.Message}.", error);
+        }
+    }
+
+    private AcceptorAccount Open(AcceptorPlace place) =>
+        new(store, place.Number, CandidatesFor(place), !AreCopies, isNew: place.Number > HighestAtOpening && place.At.Length > 0, clock);
+
+    // A change that was refused may have left a row of the same number elsewhere, so an address in the plan wins.
+    private StoreTables[] CandidatesFor(AcceptorPlace place)
+    {
+        if (place.At.Length > 0 && !AreCopies)
+        {
+            return [search.Connect(place.At)];
+        }
+
+        var holders = search.Rows.Where(one => one.Row.Acceptor == place.Number).ToArray();
+        return holders.FirstOrDefault(one => one.Service.IsOriginal(one.Row)).Service is { } original
+            ? [original]
+            : [.. holders.Select(one => one.Service), .. search.Services.Except(search.Rows.Select(one => one.Service))];
+    }
+}

@@ -1,0 +1,169 @@
+using Synod.Ledger;
+
+namespace Synod.Storage.Tables;
+
+/// <summary>Removes a store's home (docs/internals/acceptors.md, "Stores without a home"). Every step may be repeated.</summary>
+/// <param name="connections">The connections of the store's accounts.</param>
+/// <param name="serviceId">The service id that the store must have; null for any.</param>
+/// <param name="clock">The clock with which signs of life are compared.</param>
+public sealed class StoreUpgrade(ITableBackend backend, IReadOnlyList<string> connections, string? serviceId, TimeProvider clock)
+{
+    // Three periods of a silo before version 1.6.
+    private static readonly TimeSpan SignCountsFor = TimeSpan.FromSeconds(90);
+
+    /// <summary>The connection of the account that lists the silos, if that is not the home.</summary>
+    public string? Cluster { get; init; }
+
+    /// <summary>The silos' cluster id; null if all listed silos are the store's.</summary>
+    public string? ClusterId { get; init; }
+
+    /// <summary>Checks that the store can be upgraded once its processes have stopped. It writes nothing.</summary>
+    /// <returns>False if the store has no home already.</returns>
+    /// <exception cref="TableStoreException">It cannot be upgraded.</exception>
+    /// <exception cref="StoreException">An account does not answer.</exception>
+    public async Task<bool> CheckAsync(CancellationToken cancellationToken)
+    {
+        var search = await SearchAsync(cancellationToken);
+        if (search.IsMajority)
+        {
+            return false;
+        }
+
+        var store = await OpenAsync(search, cancellationToken);
+        await store.Members.ReadAsync(ClusterId, cancellationToken);
+        return true;
+    }
+
+    /// <summary>Upgrades the store, or finishes an upgrade that was interrupted.</summary>
+    /// <returns>False if the store had no home already.</returns>
+    /// <exception cref="TableStoreException">It cannot be upgraded, or a process still runs.</exception>
+    /// <exception cref="StoreException">An account does not answer. The upgrade may have begun.</exception>
+    /// <exception cref="NoQuorumException">Several do not.</exception>
+    public async Task<bool> RunAsync(CancellationToken cancellationToken)
+    {
+        var search = await SearchAsync(cancellationToken);
+        if (!search.IsMajority)
+        {
+            var store = await OpenAsync(search, cancellationToken);
+            await CloseAsync(store, cancellationToken);
+            await CopyAsync(store, cancellationToken);
+        }
+
+        var (_, row) = search.RequireStore(serviceId);
+        var added = row.PlanOrFirst.All.Where(place => place.At.Length > 0).Select(place => search.Connect(place.At));
+        var all = await StoreSearch.RunAsync([.. search.Services.Union(added)], cancellationToken);
+        await MajorityAcceptors.FinishRowsAsync(all.Failure is { } failure ? throw failure : all, cancellationToken);
+        foreach (var tables in all.Services)
+        {
+            await AccessRow.DeleteSavedAsync(tables.Store, cancellationToken);
+        }
+
+        return !search.IsMajority;
+    }
+
+    private static async Task CopyAsync(OldStore store, CancellationToken cancellationToken)
+    {
+        if (await store.Keys.CloseAsync(cancellationToken) is { } text)
+        {
+            await new DecidedKeys(TextOf(ReplicatedValue.Keys)).ReplaceAsync(null, text, cancellationToken);
+        }
+
+        await MajorityProcesses.ContinueAsync(store.Home.Store, TextOf(ReplicatedValue.Servers), cancellationToken);
+        foreach (var tables in store.Rows.Select(one => one.Tables).Distinct().Where(tables => tables != store.Home))
+        {
+            await store.Home.Checkpoints.CopyToAsync(tables.Checkpoints, cancellationToken);
+            await tables.BackupNote.CopyFromAsync(store.Home.BackupNote, cancellationToken);
+        }
+
+        var (secret, _) = await store.Sets.ReadIndexSecretAsync(cancellationToken);
+        var prepared = store.Row.WithoutHome(store.Home, secret, store.Sets.Describe) with { Mode = StoreMode.Upgrading };
+        foreach (var (number, tables) in store.Rows)
+        {
+            await tables.ChangeRowAsync(number, row => row.Account is null ? prepared.For(number, tables) : null, cancellationToken);
+        }
+
+        ReplicatedValue TextOf(ShardKey chain) => new(chain, store.Sets, new CryptographicEntropy(), TimeProvider.System);
+    }
+
+    private async Task<StoreSearch> SearchAsync(CancellationToken cancellationToken)
+    {
+        var search = await StoreSearch.RunAsync(StoreTables.Of(backend, connections), cancellationToken);
+        if (search.Failure is { } failure)
+        {
+            throw new StoreException($"The upgrade needs every account. {failure.Message}", failure);
+        }
+
+        search.RequireStore(serviceId);
+        return search;
+    }
+
+    private async Task<OldStore> OpenAsync(StoreSearch search, CancellationToken cancellationToken)
+    {
+        var (home, row) = search.RequireStore(serviceId);
+        TableStoreException.ThrowIf(row.Complete ? null : "The creation of the store has not finished. Start a server or silo on it.");
+        if (row.PlanOrFirst.Stage != ChangeStage.None)
+        {
+            throw new TableStoreException("The acceptors are changing. Let the service finish that, or run 'synod acceptors cancel'.");
+        }
+
+        var tables = await HomeAcceptors.OpenStoreAsync(search, home, row, isServing: false, clock, cancellationToken);
+        if (tables.Warnings.Any())
+        {
+            throw new TableStoreException(
+                $"The upgrade needs every account. Give each with --store, or replace a lost one. {string.Join(' ', tables.Warnings)}");
+        }
+
+        var store = new OldStore(home, row, (HomeAcceptors)tables.Sets, (Cluster is null ? home : search.Connect(Cluster)).Members);
+        await store.Keys.RequireNotLostAsync(cancellationToken);
+        return store;
+    }
+
+    // Afterwards no process starts, the plan stays, and a frozen silo ends when it resumes.
+    private async Task CloseAsync(OldStore store, CancellationToken cancellationToken)
+    {
+        if (store.Row.Mode == StoreMode.Home)
+        {
+            await RequireStoppedAsync(store, cancellationToken);
+        }
+
+        foreach (var (number, tables) in store.Rows)
+        {
+            await tables.ChangeRowAsync(number, Close, cancellationToken);
+        }
+
+        await store.Members.CloseAsync(ClusterId, cancellationToken);
+
+        StoreRow? Close(StoreRow row)
+        {
+            if (row.PlanOrFirst.Revision > store.Row.PlanOrFirst.Revision)
+            {
+                throw new TableStoreException("The acceptors were changed in the meantime. Check them, and try again.");
+            }
+
+            return row.Mode == StoreMode.Home ? (row.RaisedTo(StoreFormats.WithoutHome) ?? row) with { Mode = StoreMode.Upgrading } : null;
+        }
+    }
+
+    private async Task RequireStoppedAsync(OldStore store, CancellationToken cancellationToken)
+    {
+        var since = clock.GetUtcNow() - SignCountsFor;
+        var silos = MemberTable.SignsIn((await store.Members.ReadAsync(ClusterId, cancellationToken)).Where(row => row.WrittenAt > since));
+        var servers = await ProcessRows.FindLivingAsync(store.Home.Store, since, cancellationToken);
+        string[] running = [.. silos.Select(silo => $"silo {silo.Key} of '{silo.Cluster}'"), .. servers.Select(one => $"server {one}")];
+        if (running.Length > 0)
+        {
+            throw new TableStoreException(
+                $"The store is in use by {string.Join(", ", running)}. Stop all silos and servers first. "
+                + $"One that was killed counts as running for {SignCountsFor.TotalSeconds} seconds.");
+        }
+    }
+
+    private sealed record OldStore(StoreTables Home, StoreRow Row, HomeAcceptors Sets, MemberTable Members)
+    {
+        public AccessRow Keys => new(Home.Store, Sets);
+
+        /// <summary>The home's row, and then those of the acceptors.</summary>
+        public IEnumerable<(int Number, StoreTables Tables)> Rows =>
+            Sets.Plan.Acceptors.Select(place => (place.Number, Sets.ServiceOf(place))).Prepend((Row.Acceptor, Home)).Distinct();
+    }
+}
