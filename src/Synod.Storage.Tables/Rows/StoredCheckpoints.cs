@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using Synod.Ledger;
@@ -17,8 +18,14 @@ public sealed class StoredCheckpoints : IStoredCheckpoints
     private const int Page = 1_000;
     private const int RowsAtOnce = 64;
 
+    // Shards fall asleep or move away, so all remembered rows are forgotten after this many writes.
+    private const int WritesRemembered = 1 << 17;
+
+    // The rows that this process wrote last. Their versions save the read before the next write.
+    private readonly ConcurrentDictionary<ShardKey, (ulong Height, string Version)> _written = new();
     private readonly IStoreTable _newest;
     private readonly IStoreTable _older;
+    private int _writes;
 
     internal StoredCheckpoints(ITableService service)
     {
@@ -85,12 +92,18 @@ public sealed class StoredCheckpoints : IStoredCheckpoints
     /// <inheritdoc/>
     public async ValueTask KeepAsync(ShardKey shard, ulong height, string note, CancellationToken cancellationToken)
     {
+        // Removed first: after any failure, the next call reads the row.
+        if (_written.TryRemove(shard, out var last) && height > last.Height
+            && await TryWriteAsync(shard, height, note, last.Version, cancellationToken))
+        {
+            return;
+        }
+
         var found = await FindOrCreateTableAsync(shard, cancellationToken);
         if (height > HeightOf(found))
         {
             // If another process wrote first, its checkpoint is as recent.
-            var row = new TableRow(Partition(shard), Newest) { ["Height"] = checked((long)height), ["Checkpoint"] = note };
-            await _newest.WriteAsync(row, found?.Version, cancellationToken);
+            await TryWriteAsync(shard, height, note, found?.Version, cancellationToken);
         }
     }
 
@@ -139,6 +152,24 @@ public sealed class StoredCheckpoints : IStoredCheckpoints
     }
 
     private static string Partition(ShardKey shard) => string.Create(CultureInfo.InvariantCulture, $"{shard.Ledger}_{shard.Number}");
+
+    private async ValueTask<bool> TryWriteAsync(
+        ShardKey shard, ulong height, string note, string? version, CancellationToken cancellationToken)
+    {
+        var row = new TableRow(Partition(shard), Newest) { ["Height"] = checked((long)height), ["Checkpoint"] = note };
+        if (await _newest.WriteAsync(row, version, cancellationToken) is not { } written)
+        {
+            return false;
+        }
+
+        if (Interlocked.Increment(ref _writes) % WritesRemembered == 0)
+        {
+            _written.Clear();
+        }
+
+        _written[shard] = (height, written);
+        return true;
+    }
 
     private async ValueTask<TableRow?> FindOrCreateTableAsync(ShardKey shard, CancellationToken cancellationToken)
     {
