@@ -90,13 +90,14 @@ internal readonly record struct SlotGrainKey(ShardKey Shard, int Acceptor, Slot 
 internal sealed partial class GrainAcceptor(IGrainFactory grains, ShardKey shard, int number, ISlotStore votes, ILogger log) : IAcceptor
 {
     private readonly VoteReader _votes = new(shard, votes);
+    private GrainReference? _first;
 
     public async ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken)
     {
         try
         {
             var slot = new SlotGrainKey(shard, number, request.Slot);
-            return await grains.GetGrain<ISlotGrain>(slot.ToString()).AskAsync(request, cancellationToken);
+            return await GrainOf(slot.ToString()).AskAsync(request, cancellationToken);
         }
         catch (Exception e) when (e is not (OperationCanceledException or StoreException))
         {
@@ -108,6 +109,13 @@ internal sealed partial class GrainAcceptor(IGrainFactory grains, ShardKey shard
 
     public ValueTask<IReadOnlyList<SlotState>> ReadAsync(Slot first, int limit, CancellationToken cancellationToken) =>
         _votes.ReadAsync(first, limit, cancellationToken);
+
+    // The generic GetGrain reads the interface's attributes at each call.
+    private ISlotGrain GrainOf(string key)
+    {
+        var first = _first ??= (GrainReference)grains.GetGrain<ISlotGrain>(key);
+        return (ISlotGrain)grains.GetGrain(GrainId.Create(first.GrainId.Type, key), first.InterfaceType);
+    }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Acceptor {Number} of {Shard} did not answer: {Reason}")]
     private static partial void LogNoAnswer(ILogger log, int number, ShardKey shard, string reason);
