@@ -11,7 +11,7 @@ internal enum DeploymentKind
     /// <summary>Three nodes with local disks.</summary>
     Nodes,
 
-    /// <summary>Three silos with slot grains, and one acceptor on Azurite.</summary>
+    /// <summary>Silos with slot grains, and one acceptor on Azurite.</summary>
     Silos,
 
     /// <summary>The same behind the proxy that answers as late as Azure.</summary>
@@ -51,8 +51,7 @@ internal sealed class BenchDeployment : IAsyncDisposable
         if (kind != DeploymentKind.Server)
         {
             var plan = new ClusterPlan(parent, Acceptors: 1, build.Silo) { IsLate = kind == DeploymentKind.LateSilos, Launcher = launcher };
-            var cluster = await BenchCluster.StartAsync(plan, silos: 3, stop);
-            return new([.. cluster.Silos.Select(silo => silo.Program)], cluster.DisposeAsync);
+            return await StartSilosAsync(plan, silos: 3, stop);
         }
 
         var data = BenchDirectory.Create(parent);
@@ -71,6 +70,13 @@ internal sealed class BenchDeployment : IAsyncDisposable
             data.Dispose();
             throw;
         }
+    }
+
+    /// <summary>Starts any number of silos.</summary>
+    public static async Task<BenchDeployment> StartSilosAsync(ClusterPlan plan, int silos, CancellationToken stop)
+    {
+        var cluster = await BenchCluster.StartAsync(plan, silos, stop);
+        return new([.. cluster.Silos.Select(silo => silo.Program)], cluster.DisposeAsync);
     }
 
     /// <summary>Reads the time that a process has spent in the JIT compiler from its metrics.</summary>

@@ -11,7 +11,14 @@ namespace Synod.Benchmarks;
 /// <param name="Directory">The directory for the stores; null for the system's temporary directory.</param>
 internal sealed record DeploymentPlan(
     IReadOnlyList<BenchBuild> Builds, IReadOnlyList<LoadKind> Loads, int Rounds, TimeSpan Duration, TimeSpan LongestWarmUp,
-    string? Directory);
+    string? Directory)
+{
+    /// <summary>The number of silos on Azurite.</summary>
+    public required int Silos { get; init; }
+
+    /// <summary>The calls after which the programs compile a method again.</summary>
+    public required int CompileAfter { get; init; }
+}
 
 /// <summary>Measures the loads in one deployment, each after its warm-up, and then the idle processes.</summary>
 /// <param name="kind">The deployment.</param>
@@ -19,10 +26,6 @@ internal sealed record DeploymentPlan(
 /// <param name="progress">Gets each warm-up and result.</param>
 internal sealed class DeploymentBench(DeploymentKind kind, DeploymentPlan plan, TextWriter progress) : IAsyncDisposable
 {
-    // The programs compile a method again after 1,024 calls, and with profile-guided optimization once more after as many. Before each of
-    // three processes has had these, a quiet compiler means nothing.
-    private const int LeastRequests = 8_192;
-
     // The compiler also rests between these two steps, so one quiet round is not enough.
     private const int QuietRounds = 3;
 
@@ -36,24 +39,42 @@ internal sealed class DeploymentBench(DeploymentKind kind, DeploymentPlan plan, 
 
     private readonly List<BenchDeployment> _deployments = [];
 
+    private bool HasSilos => kind is DeploymentKind.Silos or DeploymentKind.LateSilos;
+
+    private bool HasQuietTenants => HasSilos && plan.Loads.Contains(LoadKind.Quiet);
+
+    // With profile-guided optimization a method is compiled again twice. Until each process has had those calls, a quiet compiler means
+    // nothing.
+    private int LeastRequests => 2 * plan.CompileAfter * (1 + (HasSilos ? plan.Silos : 3));
+
     /// <summary>Starts the builds, and measures them.</summary>
     /// <exception cref="BenchmarkException">A program does not start, or did not do the work that it acknowledged.</exception>
     public async Task<DeploymentResult> RunAsync(CancellationToken stop)
     {
         foreach (var build in plan.Builds)
         {
-            _deployments.Add(await BenchDeployment.StartAsync(kind, build, plan.Directory, stop));
+            _deployments.Add(await StartAsync(build, stop));
         }
+
+        // Quiet tenants get their standbys during the other loads, which also warm the processes for them.
+        await using var quiet = HasQuietTenants ? new QuietTenants(_deployments, progress) : null;
+        await (quiet?.PrepareAsync(stop) ?? Task.CompletedTask);
 
         // Many ledgers come first: every process leads some, and makes many blocks, which warms it soonest.
         var loads = new Dictionary<LoadKind, IReadOnlyList<IReadOnlyList<LoadMeasurement>>>();
-        foreach (var load in plan.Loads.Except([LoadKind.Idle]).OrderBy(load => load != LoadKind.Ledgers)
+        foreach (var load in plan.Loads.Except([LoadKind.Idle, LoadKind.Quiet])
+            .OrderBy(load => load is not (LoadKind.Ledgers or LoadKind.Tenants))
             .Where(load => load != LoadKind.Forwarded || kind != DeploymentKind.Server))
         {
             loads[load] = await MeasureAsync(load, stop);
         }
 
-        return new DeploymentResult(kind, loads, plan.Loads.Contains(LoadKind.Idle) ? await MeasureIdleAsync(stop) : []);
+        if (quiet is not null)
+        {
+            loads[LoadKind.Quiet] = await quiet.MeasureAsync(plan.Rounds, stop);
+        }
+
+        return new DeploymentResult(kind, loads, plan.Loads.Contains(LoadKind.Idle) ? await MeasureIdleAsync(stop) : [], plan.Silos);
     }
 
     public async ValueTask DisposeAsync()
@@ -73,7 +94,25 @@ internal sealed class DeploymentBench(DeploymentKind kind, DeploymentPlan plan, 
         }
 
         var asked = (BenchMachines.LeaderOf(ledger, programs) + (kind == LoadKind.Forwarded ? 1 : 0)) % programs.Count;
-        return HttpTarget.At(load.Plan.Mix(), load.Body, programs[asked].Address, ledger, deployment.Usage);
+        var target = HttpTarget.At(load.Plan.Mix(), load.Body, programs[asked].Address, ledger, deployment.Usage);
+        target.GatewaysOf = kind == LoadKind.Tenants ? _ => programs.Select(program => program.Address) : null;
+        return target;
+    }
+
+    private Task<BenchDeployment> StartAsync(BenchBuild build, CancellationToken stop)
+    {
+        if (!HasSilos)
+        {
+            return BenchDeployment.StartAsync(kind, build, plan.Directory, stop);
+        }
+
+        // Gateways forget unused ledgers only where ledgers may sleep.
+        var cluster = new ClusterPlan(plan.Directory, Acceptors: 1, build.Silo)
+        {
+            IsLate = kind == DeploymentKind.LateSilos,
+            SleepAfter = HasQuietTenants ? "1h" : null,
+        };
+        return BenchDeployment.StartSilosAsync(cluster, plan.Silos, stop);
     }
 
     private async Task<IReadOnlyList<IReadOnlyList<LoadMeasurement>>> MeasureAsync(LoadKind loadKind, CancellationToken stop)
@@ -85,10 +124,12 @@ internal sealed class DeploymentBench(DeploymentKind kind, DeploymentPlan plan, 
             {
                 var target = await PrepareAsync(deployment, loadKind, stop);
                 open.Add((target, new LoadSession(target, load.Plan)));
-                await WarmUpAsync(deployment, open[^1].Session, load, stop);
             }
 
-            // The first build was idle while the others warmed up.
+            // Together, since one build leaves a processor idle while it waits for its storage.
+            await Task.WhenAll(_deployments.Zip(open, (deployment, one) => WarmUpAsync(deployment, one.Session, load, stop)));
+
+            // The first build to be warm was idle since.
             open.ForEach(one => one.Session.Reconnect());
             var before = await Task.WhenAll(_deployments.Select(deployment => deployment.ReadCompilerTimesAsync(stop)));
             var builds = await Rounds.RunAsync(plan.Rounds, open, async one =>
@@ -131,7 +172,10 @@ internal sealed class DeploymentBench(DeploymentKind kind, DeploymentPlan plan, 
             (share, before) = (after.Zip(before, (now, then) => (now - then) / round.Took).Max(), after);
             deployment.Requests += round.Transactions / load.Plan.Batch;
             quiet = share > RestingShare ? 0 : quiet + 1;
-            isWarm = quiet >= QuietRounds && deployment.Requests >= LeastRequests;
+
+            // Where ledgers may sleep, a new one gets its standby at the next full minute.
+            isWarm = quiet >= QuietRounds && deployment.Requests >= LeastRequests
+                && (!HasQuietTenants || Stopwatch.GetElapsedTime(start) > QuietTenants.Minute);
         }
         while (!isWarm && Stopwatch.GetElapsedTime(start) < plan.LongestWarmUp);
 

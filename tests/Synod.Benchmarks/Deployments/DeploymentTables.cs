@@ -6,9 +6,10 @@ namespace Synod.Benchmarks;
 /// <param name="Kind">The deployment.</param>
 /// <param name="Loads">Those of each load.</param>
 /// <param name="Idle">The CPUs that its processes have used together after the loads; empty if that was not measured.</param>
+/// <param name="Silos">The number of silos, if it has any.</param>
 internal sealed record DeploymentResult(
     DeploymentKind Kind, IReadOnlyDictionary<LoadKind, IReadOnlyList<IReadOnlyList<LoadMeasurement>>> Loads,
-    IReadOnlyList<IReadOnlyList<double>> Idle);
+    IReadOnlyList<IReadOnlyList<double>> Idle, int Silos = 3);
 
 /// <summary>Prints Markdown tables with a column for each deployment, and a row for each load.</summary>
 internal sealed class DeploymentTables(IReadOnlyList<DeploymentResult> results, TextWriter output)
@@ -45,18 +46,18 @@ internal sealed class DeploymentTables(IReadOnlyList<DeploymentResult> results, 
     private static string Both(IReadOnlyList<IReadOnlyList<LoadMeasurement>> builds, Func<LoadMeasurement, double> figure) =>
         $"{Number(figure(LoadMeasurement.Of(builds[1])))} against {Number(figure(LoadMeasurement.Of(builds[0])))}";
 
-    private static string NameOf(DeploymentKind kind) => kind switch
+    private static string NameOf(DeploymentResult result) => result.Kind switch
     {
         DeploymentKind.Server => "One server",
         DeploymentKind.Nodes => "Three nodes",
-        DeploymentKind.Silos => "Three silos on Azurite",
+        DeploymentKind.Silos => result.Silos == 3 ? "Three silos on Azurite" : $"{result.Silos} silos on Azurite",
         _ => "The same with Azure's latency",
     };
 
     private void Write(string title, Func<IReadOnlyList<IReadOnlyList<LoadMeasurement>>, string> cell)
     {
         output.WriteLine();
-        WriteRow(title, result => NameOf(result.Kind));
+        WriteRow(title, NameOf);
         output.WriteLine(string.Concat(Enumerable.Repeat("|---", results.Count + 1)) + "|");
         foreach (var load in results.SelectMany(result => result.Loads.Keys).Distinct().Order())
         {

@@ -8,16 +8,20 @@ internal enum LoadKind
     Forwarded,
     Shards,
     Ledgers,
+    Tenants,
     Batches,
     BinaryBatches,
     ShardBatches,
     Transfers,
 
+    /// <summary>See <see cref="QuietTenants"/>. Only on silos.</summary>
+    Quiet,
+
     /// <summary>No requests, after all other loads.</summary>
     Idle,
 }
 
-/// <summary>A load on ledgers of its own. It goes to the process that leads its first shard, unless it is forwarded.</summary>
+/// <summary>A load on ledgers of its own. Most go to the process that leads their first shard.</summary>
 /// <param name="Name">Its name in reports.</param>
 /// <param name="Plan">Its requests.</param>
 /// <param name="Body">Their format.</param>
@@ -35,6 +39,8 @@ internal sealed record PaymentLoad(string Name, LoadPlan Plan, BodyKind Body = B
         LoadKind.Forwarded => new("64 connections, through another process", Many),
         LoadKind.Shards => new("64 connections, four shards", Many with { Shards = 4, CrossShardPercent = 75 }),
         LoadKind.Ledgers => new("64 connections, 64 ledgers", Many with { Ledgers = 64, Accounts = 30 }),
+        LoadKind.Tenants => Of(LoadKind.Ledgers) with { Name = "64 ledgers, random gateways" },
+        LoadKind.Quiet => new("Quiet tenants", One with { Connections = 240, Ledgers = 240, Accounts = 2, Rate = 20 }),
         LoadKind.Batches => new("Batches of 4,000", Batches),
         LoadKind.BinaryBatches => new("Batches of 4,000, binary", Batches, BodyKind.Binary),
         LoadKind.ShardBatches => new("Batches of 4,000, four shards", Batches with { Shards = 4, CrossShardPercent = 75 }),

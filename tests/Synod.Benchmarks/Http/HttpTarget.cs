@@ -56,6 +56,9 @@ internal sealed class HttpTarget : ISumsTarget
 
     public string Name => (_address.SocketFile is null ? "http, " : "http over a socket, ") + _kind.ToString().ToLowerInvariant();
 
+    /// <summary>The gateways of a connection, by its number. Each request goes to a random one. Null for the target's address.</summary>
+    public Func<int, IEnumerable<ServerAddress>>? GatewaysOf { get; set; }
+
     /// <summary>Starts a server on a fresh store.</summary>
     /// <param name="mix">The transfers.</param>
     /// <param name="kind">The format of the request bodies.</param>
@@ -118,7 +121,11 @@ internal sealed class HttpTarget : ISumsTarget
         };
     }
 
-    public ILoadConnection Connect() => new Connection(this, _ledgers[_connections++ % _ledgers.Length]);
+    public ILoadConnection Connect()
+    {
+        var number = _connections++;
+        return new Connection(this, _ledgers[number % _ledgers.Length], GatewaysOf?.Invoke(number) ?? [_address]);
+    }
 
     public ResourceUsage? Usage() => _server?.Usage() ?? _usage?.Invoke();
 
@@ -238,28 +245,36 @@ internal sealed class HttpTarget : ISumsTarget
         private readonly bool _isJson;
         private readonly bool _isBinary;
         private readonly TransactionBodies _bodies;
-        private readonly HttpConnection _http;
+        private readonly HttpConnection[] _gateways;
+        private int _chosen;
 
-        public Connection(HttpTarget target, string ledger)
+        public Connection(HttpTarget target, string ledger, IEnumerable<ServerAddress> gateways)
         {
             _isJson = target._kind == BodyKind.Json;
             _isBinary = target._kind == BodyKind.Binary;
             _bodies = new TransactionBodies(target._parts);
-            _http = new HttpConnection(target._answers, target._address, ledger + "/transactions", _bodies.ContentType, _bodies.Accept);
+            var path = ledger + "/transactions";
+            _gateways = [.. gateways.Select(one => new HttpConnection(target._answers, one, path, _bodies.ContentType, _bodies.Accept))];
         }
 
-        public void Make(long first, int count) => _bodies.Write(first, count);
+        private HttpConnection Http => _gateways[_chosen];
+
+        public void Make(long first, int count)
+        {
+            _chosen = (int)new SplitMix(0, first).Below((ulong)_gateways.Length);
+            _bodies.Write(first, count);
+        }
 
         public async Task SendAsync(CancellationToken cancellationToken) =>
-            await _http.SendAsync(_bodies.WithHeadRoom, TransactionBodies.HeadRoom, cancellationToken);
+            await Http.SendAsync(_bodies.WithHeadRoom, TransactionBodies.HeadRoom, cancellationToken);
 
         public Tally Check() => AnswerReader.Read(
-            (HttpStatusCode)_http.Status,
-            _http.Body,
+            (HttpStatusCode)Http.Status,
+            Http.Body,
             _bodies.Amounts.Length > 1 || !_isJson,
             _isBinary,
             _bodies.Amounts);
 
-        public void Dispose() => _http.Dispose();
+        public void Dispose() => Array.ForEach(_gateways, gateway => gateway.Dispose());
     }
 }
