@@ -47,11 +47,11 @@ internal sealed class RunningStandby : IAsyncDisposable
         Standby.Hear(height, block);
     }
 
-    /// <summary>Takes a block that the leader has pushed; true if this silo's acceptor gets the blocks too.</summary>
-    public bool HearLeader(ulong height, ReadOnlyMemory<byte> block)
+    /// <summary>Takes consecutive blocks that the leader has pushed; true if this silo's acceptor gets the blocks too.</summary>
+    public bool HearLeader(ulong first, ReadOnlyMemory<byte>[] blocks)
     {
-        Standby.Hear(height, block);
-        return Volatile.Read(ref _voted) is > 0 and var voted && voted + MaxAhead >= height;
+        Standby.HearAll(first, blocks);
+        return Volatile.Read(ref _voted) is > 0 and var voted && voted + MaxAhead >= first + (ulong)blocks.Length - 1;
     }
 
     /// <summary>Ends the reading. The standby keeps what it has read.</summary>

@@ -12,6 +12,10 @@ internal interface IStandbyGrain : IGrainWithStringKey
     /// <returns>True if the standby gets the blocks from its own acceptor, and needs no more of them.</returns>
     [Alias("hear")]
     Task<bool> HearAsync(ulong height, [Immutable] ReadOnlyMemory<byte> block);
+
+    /// <summary>The same for consecutive blocks. Version 1.6 lacks it.</summary>
+    [Alias("hear-all")]
+    Task<bool> HearAllAsync(ulong first, [Immutable] ReadOnlyMemory<byte>[] blocks);
 }
 
 /// <summary>Passes the leader's blocks to the shard's standby. <see cref="ComputedDirectory"/> places it on the standby's silo.</summary>
@@ -20,8 +24,10 @@ internal interface IStandbyGrain : IGrainWithStringKey
 [Reentrant]
 internal sealed class StandbyGrain(SiloShards silo) : Grain, IStandbyGrain
 {
-    public Task<bool> HearAsync(ulong height, ReadOnlyMemory<byte> block) =>
-        Task.FromResult(silo.Hear(ShardGrain.ParseKey(this.GetPrimaryKeyString()), height, block));
+    public Task<bool> HearAsync(ulong height, ReadOnlyMemory<byte> block) => HearAllAsync(height, [block]);
+
+    public Task<bool> HearAllAsync(ulong first, ReadOnlyMemory<byte>[] blocks) =>
+        Task.FromResult(silo.Hear(ShardGrain.ParseKey(this.GetPrimaryKeyString()), first, blocks));
 }
 
 /// <summary>
@@ -46,10 +52,12 @@ internal sealed class FeedingAcceptor(IAcceptor acceptor, StandbyFeed feed) : IA
 }
 
 /// <summary>Pushes each proposed block to the shard's standby once, however many acceptors are asked.</summary>
-internal sealed class StandbyFeed(IGrainFactory grains, ShardLocations places, ShardKey shard)
+internal sealed class StandbyFeed(IGrainFactory grains, ShardLocations places, LedgerSilos silos, ShardKey shard)
 {
     // Further groups would only queue up, each holding its blocks in memory.
     private const int MaxUnderWay = 4;
+    private const int MaxSmallUnderWay = 32;
+    private const int SmallBytes = 8 << 10;
     private const long Never = long.MinValue;
 
     // A standby that needs no pushes gets another one after this time, since its acceptor may have fallen out.
@@ -60,7 +68,9 @@ internal sealed class StandbyFeed(IGrainFactory grains, ShardLocations places, S
     private (Slot, Ballot) _told;
     private int _underWay;
 
-    private BlockGroups Groups => field ??= new(group => _ = TellAsync(group), ClusterPorts.SiloTime);
+    private IStandbyGrain Standby => field ??= grains.GetGrain<IStandbyGrain>(_key);
+
+    private BlockGroups Groups => field ??= new((first, blocks) => _ = TellAsync(first, blocks), ClusterPorts.SiloTime);
 
     private bool HasJustDeclined =>
         Volatile.Read(ref _declinedAt) is var since and not Never && ClusterPorts.SiloTime.GetElapsedTime(since) <= Respite;
@@ -73,22 +83,23 @@ internal sealed class StandbyFeed(IGrainFactory grains, ShardLocations places, S
         {
             _told = (accept.Slot, accept.Ballot);
 
-            // A standby that has declined needs one block to decline again. A silo's list of ledgers must not lag.
-            var mayWait = Volatile.Read(ref _declinedAt) == Never && shard != ShardKey.Directory;
-            Groups.Add(new PushedBlock(accept.Slot.Number, accept.Value), mayWait);
+            // A standby that has declined needs one block to decline again. A silo's list of ledgers must not lag. A standby of
+            // version 1.6 would poll for the held blocks.
+            var mayWait = Volatile.Read(ref _declinedAt) == Never && shard != ShardKey.Directory && silos.AllScale;
+            Groups.Add(accept.Slot.Number, accept.Value, mayWait);
         }
     }
 
-    // One call for each block, which a standby of version 1.5 understands too.
-    private async Task TellAsync(PushedBlock[] group)
+    private async Task TellAsync(ulong first, ReadOnlyMemory<byte>[] blocks)
     {
         try
         {
-            if (Interlocked.Increment(ref _underWay) <= MaxUnderWay)
+            if (Interlocked.Increment(ref _underWay) <= (blocks is [{ Length: <= SmallBytes }] ? MaxSmallUnderWay : MaxUnderWay))
             {
-                var standby = grains.GetGrain<IStandbyGrain>(_key);
-                var declined = await Task.WhenAll(Array.ConvertAll(group, block => standby.HearAsync(block.Height, block.Bytes)));
-                Volatile.Write(ref _declinedAt, declined[^1] ? ClusterPorts.SiloTime.GetTimestamp() : Never);
+                var declined = silos.AllScale
+                    ? await Standby.HearAllAsync(first, blocks)
+                    : await Standby.HearAsync(first + (ulong)blocks.Length - 1, blocks[^1]);
+                Volatile.Write(ref _declinedAt, declined ? ClusterPorts.SiloTime.GetTimestamp() : Never);
             }
         }
         catch (Exception)

@@ -7,10 +7,11 @@ namespace Synod.Grains;
 internal sealed class ClusterLedgers(
     IGrainFactory grains, ShardOptions options, ClusterPorts ports, ShardLocations places, SiloReadiness readiness, SiloShards shards,
     SiloReport report, ClusterReport cluster, ClusterWrites writes, ClusterLag lag, SiloFencing fencing, FormatGate format,
-    ILogger<GrainShard> log, ILogger<LedgerDeletions> deletionLog, ILogger<AmbiguityGuard> ambiguityLog)
+    LedgerSilos silos, ILogger<GrainShard> log, ILogger<LedgerDeletions> deletionLog, ILogger<AmbiguityGuard> ambiguityLog)
     : LedgerService
 {
     private readonly ConcurrentDictionary<LedgerName, OpenLedger> _open = new();
+    private readonly SiloTimes _times = new(silos, places);
     private readonly GrainShard _directory = new(grains, places, ShardKey.Directory, options, log);
 
     public override UnavailableException? Unavailable => fencing.Fence ?? readiness.Unavailable;
@@ -63,6 +64,10 @@ internal sealed class ClusterLedgers(
 
     protected override LedgerShards? FindOpen(LedgerName name) => _open.GetValueOrDefault(name)?.Use();
 
+    // A leader of version 1.6 answers reads of a deleted ledger until its own silo has read the tombstone.
+    protected override LedgerInfo? FindInCopy(LedgerName name) =>
+        silos is { AllScale: true, KnowsAll: true } ? shards.FindInCurrentCopy(name) : null;
+
     protected override Task<LedgerShards> OpenAsync(LedgerInfo info)
     {
         var open = _open.GetOrAdd(info.Name, _ =>
@@ -106,7 +111,7 @@ internal sealed class ClusterLedgers(
     }
 
     private Func<int, GrainShard> NewShard(LedgerInfo info) =>
-        number => new GrainShard(grains, places, new ShardKey(info.Name, number), options, log);
+        number => new GrainShard(grains, places, new ShardKey(info.Name, number), options, log) { Times = _times };
 
     private sealed class OpenLedger(LedgerShards router)
     {

@@ -57,7 +57,7 @@ public sealed record ClusterPorts(
     internal BlockCache Cache { get; } = new();
 
     /// <summary>The time of the silo, which all shards and standbys share.</summary>
-    internal ProcessClock Clock { get; } = new(Time);
+    internal ProcessClock Clock { get; } = new(Time) { Id = Guid.NewGuid() };
 
     /// <summary>Times the waits for other silos: they come and go in real time, also where a test has stopped the ledger's clock.</summary>
     internal static TimeProvider SiloTime => TimeProvider.System;

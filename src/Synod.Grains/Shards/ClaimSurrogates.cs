@@ -3,7 +3,11 @@ namespace Synod.Grains.Surrogates;
 // The register of ids between silos, and the conditions of a command. As in Grains.Abstractions: a field's id is its position.
 
 [GenerateSerializer, Immutable, Alias("synod.Validity")]
-internal record struct ValiditySurrogate(long Term, Timestamp? NotAfter, bool IsAtomic, bool IsPreview, bool IsRider);
+internal record struct ValiditySurrogate(
+    long Term, Timestamp? NotAfter, bool IsAtomic, bool IsPreview, bool IsRider, LeaderTime? BorrowedTime);
+
+[GenerateSerializer, Immutable, Alias("synod.LeaderTime")]
+internal record struct LeaderTimeSurrogate(Guid Process, Timestamp Time, TimeSpan Steady);
 
 [GenerateSerializer, Immutable, Alias("synod.IdsAndHomes")]
 internal record struct IdsAndHomesSurrogate(ulong[] Hashes, ReadOnlyMemory<byte> Homes);
@@ -17,6 +21,7 @@ internal record struct IdReleaseSurrogate(long Term, long Number, ulong[] Height
 [RegisterConverter]
 internal sealed class ClaimConverters :
     IConverter<Validity, ValiditySurrogate>,
+    IConverter<LeaderTime, LeaderTimeSurrogate>,
     IConverter<IdsAndHomes, IdsAndHomesSurrogate>,
     IConverter<IdClaim, IdClaimSurrogate>,
     IConverter<IdRelease, IdReleaseSurrogate>
@@ -27,10 +32,15 @@ internal sealed class ClaimConverters :
             IsAtomic = surrogate.IsAtomic,
             IsPreview = surrogate.IsPreview,
             IsRider = surrogate.IsRider,
+            BorrowedTime = surrogate.BorrowedTime,
         };
 
     public ValiditySurrogate ConvertToSurrogate(in Validity value) =>
-        new(value.Term, value.NotAfter, value.IsAtomic, value.IsPreview, value.IsRider);
+        new(value.Term, value.NotAfter, value.IsAtomic, value.IsPreview, value.IsRider, value.BorrowedTime);
+
+    public LeaderTime ConvertFromSurrogate(in LeaderTimeSurrogate surrogate) => new(surrogate.Process, surrogate.Time, surrogate.Steady);
+
+    public LeaderTimeSurrogate ConvertToSurrogate(in LeaderTime value) => new(value.Process, value.Time, value.Steady);
 
     public IdsAndHomes ConvertFromSurrogate(in IdsAndHomesSurrogate surrogate) => new(surrogate.Hashes, surrogate.Homes);
 

@@ -18,6 +18,9 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
 
     public ShardKey Key => key;
 
+    /// <summary>The times that this proxy shares with others; null if it asks its shard.</summary>
+    public SiloTimes? Times { get; init; }
+
     private IShardGrain Grain => field ??= grains.GetGrain<IShardGrain>(_name);
 
     // Queries are batched apart from commands, whose message waits for a block. A race may make a second batcher, which is harmless.
@@ -31,7 +34,7 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
         },
         Time);
 
-    private CommandSender Sender => field ??= new CommandSender(this, SendAsync, options, Time);
+    private CommandSender Sender => field ??= new CommandSender(this, SendAsync, options, Time) { FindBorrowed = () => Times?.Find(_name) };
 
     public ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken) =>
@@ -125,7 +128,9 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
             if (MayShareMessage(sent))
             {
                 var outcome = await Commands.CallAsync(SubmitCall.OfCaller(sent, validity), cancellationToken);
-                return outcome.As<Submitted>().Results;
+                var submitted = outcome.As<Submitted>();
+                Times?.Note(_name, submitted.Time);
+                return submitted.Results;
             }
 
             var results = await Grain.SubmitAsync(sent, validity, cancellationToken).WaitAsync(abandoned);
@@ -133,6 +138,7 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
         }
         catch (Exception e) when ((IsMoving(e) || e is UnavailableException) && !cancellationToken.IsCancellationRequested)
         {
+            Times?.Forget(_name);
             return null;
         }
     }

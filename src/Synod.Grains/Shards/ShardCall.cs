@@ -8,7 +8,7 @@ namespace Synod.Grains;
 internal abstract record ShardCall
 {
     /// <summary>Makes the call on the shard's own silo.</summary>
-    public async Task<CallOutcome> MakeAsync(IShardGrain shard)
+    public async Task<CallOutcome> MakeAsync(ShardGrain shard)
     {
         try
         {
@@ -20,7 +20,7 @@ internal abstract record ShardCall
         }
     }
 
-    protected abstract Task<object?> AnswerAsync(IShardGrain shard);
+    protected abstract Task<object?> AnswerAsync(ShardGrain shard);
 }
 
 /// <summary>The answer to a <see cref="ShardCall"/>, or its exception.</summary>
@@ -47,28 +47,28 @@ internal sealed record SubmitCall(IReadOnlyList<Command> Commands, Validity Vali
         commands, validity, Authorship.Current == AuthorId.None ? null : Authorship.Current.ToString(), Activity.Current?.Id,
         Activity.Current?.TraceStateString);
 
-    protected override async Task<object?> AnswerAsync(IShardGrain shard)
+    protected override async Task<object?> AnswerAsync(ShardGrain shard)
     {
         Authorship.Current = AuthorId.TryParse(Author, out var author) ? author : AuthorId.None;
         using var activity = ShardTracing.StartSubmission(Trace, TraceState);
-        return new Submitted((await shard.SubmitAsync(Commands, Validity, CancellationToken.None)).Value);
+        return new Submitted((await shard.SubmitAsync(Commands, Validity, CancellationToken.None)).Value, shard.ReadTime());
     }
 }
 
 /// <summary>The answer to a <see cref="SubmitCall"/>. Orleans sends any list only where it is declared as one.</summary>
 [GenerateSerializer, Immutable, Alias("synod.Submitted")]
-internal sealed record Submitted(IReadOnlyList<CommandResult> Results);
+internal sealed record Submitted(IReadOnlyList<CommandResult> Results, LeaderTime? Time);
 
 [GenerateSerializer, Immutable, Alias("synod.ClaimCall")]
 internal sealed record ClaimCall(IdsAndHomes Ids) : ShardCall
 {
-    protected override async Task<object?> AnswerAsync(IShardGrain shard) => await shard.ClaimAsync(Ids, CancellationToken.None);
+    protected override async Task<object?> AnswerAsync(ShardGrain shard) => await shard.ClaimAsync(Ids, CancellationToken.None);
 }
 
 [GenerateSerializer, Immutable, Alias("synod.ReleaseCall")]
 internal sealed record ReleaseCall(IdRelease Release) : ShardCall
 {
-    protected override async Task<object?> AnswerAsync(IShardGrain shard)
+    protected override async Task<object?> AnswerAsync(ShardGrain shard)
     {
         await shard.ReleaseAsync(Release);
         return null;
@@ -78,12 +78,12 @@ internal sealed record ReleaseCall(IdRelease Release) : ShardCall
 [GenerateSerializer, Immutable, Alias("synod.LookCall")]
 internal sealed record LookCall(TransactionId[] Ids, ulong Height) : ShardCall
 {
-    protected override async Task<object?> AnswerAsync(IShardGrain shard) =>
+    protected override async Task<object?> AnswerAsync(ShardGrain shard) =>
         (await shard.KnownAmongAsync(Ids, Height, CancellationToken.None)).ToArray();
 }
 
 [GenerateSerializer, Immutable, Alias("synod.FactsCall")]
 internal sealed record FactsCall(ShardQuestion<StepFacts> Question) : ShardCall
 {
-    protected override async Task<object?> AnswerAsync(IShardGrain shard) => await shard.AskAsync(Question, CancellationToken.None);
+    protected override async Task<object?> AnswerAsync(ShardGrain shard) => await shard.AskAsync(Question, CancellationToken.None);
 }

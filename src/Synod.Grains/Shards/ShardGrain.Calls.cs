@@ -6,6 +6,9 @@ namespace Synod.Grains;
 /// <content>The calls that the shard answers.</content>
 internal sealed partial class ShardGrain
 {
+    /// <inheritdoc cref="Shard.ReadTime"/>
+    public LeaderTime? ReadTime() => _shard?.ReadTime();
+
     private LeaderMemory Memory => field ??= ServiceProvider.GetRequiredService<LeaderMemory>();
 
     public async Task<Immutable<IReadOnlyList<CommandResult>>> SubmitAsync(
@@ -22,6 +25,11 @@ internal sealed partial class ShardGrain
         else if (!isFence)
         {
             refusal = await fencing.FindRefusalAsync(cancellationToken);
+        }
+
+        if (refusal is null && validity.BorrowedTime is not null && _shard!.Unavailable is not null)
+        {
+            refusal = await AwaitStartAsync(cancellationToken);
         }
 
         // The service's own commands are not counted. Other shards hold money for steps, and their coordinator has counted them.
@@ -48,10 +56,10 @@ internal sealed partial class ShardGrain
 
         if (validity.IsRider)
         {
-            return new(await AnswerAsync(s => QueueAsync(s, commands, validity), cancellationToken));
+            return new(await CallAsync(s => QueueAsync(s, commands, validity), cancellationToken));
         }
 
-        var results = await AnswerAsync(s => s.SubmitAsync(commands, validity, cancellationToken), cancellationToken);
+        var results = await CallAsync(s => s.SubmitAsync(commands, validity, cancellationToken), cancellationToken);
         if (results is [CommandResult.Done done] && TransactionOf(commands[0]) is { } id)
         {
             results = [await WithTransactionAsync(done, id, cancellationToken)];
@@ -160,6 +168,20 @@ internal sealed partial class ShardGrain
             // The caller would take a cancellation for a lost message, and ask again.
             throw new UnavailableException(
                 UnavailableReason.Overloaded, $"Shard {_shard!.Key} could not read the blocks in time. Ask again, or for a smaller page.");
+        }
+    }
+
+    // A sender with a borrowed time has not asked for the head, which waits for the start and reports its failure.
+    private async ValueTask<UnavailableException?> AwaitStartAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await HeadAsync(cancellationToken);
+            return null;
+        }
+        catch (UnavailableException e)
+        {
+            return e;
         }
     }
 

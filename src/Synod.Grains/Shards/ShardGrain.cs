@@ -165,7 +165,7 @@ internal sealed partial class ShardGrain(
 
     private AcceptorView Acceptors(ShardKey key)
     {
-        var feed = new StandbyFeed(GrainFactory, places, key);
+        var feed = new StandbyFeed(GrainFactory, places, ServiceProvider.GetRequiredService<LedgerSilos>(), key);
         return new AcceptorView(ports.Acceptors, (number, _) => Open(number) is { } one ? new FeedingAcceptor(one, feed) : null);
 
         IAcceptor? Open(int number)
@@ -181,7 +181,7 @@ internal sealed partial class ShardGrain(
         }
     }
 
-    // Looks up a ledger that was created a moment ago. Leadership is confirmed first, since a deposed leader may not know the ledger.
+    // For a ledger that was created or ended a moment ago. Leadership is confirmed first, since a deposed leader may not know of that.
     private async Task<LedgerInfo> AskLedgerAsync(LedgerName ledger, CancellationToken cancellationToken)
     {
         IShard directory = new GrainShard(GrainFactory, places, ShardKey.Directory, options, _log);
@@ -219,8 +219,20 @@ internal sealed partial class ShardGrain(
         }
     }
 
-    /// <summary>Asks the shard, which does not fall asleep meanwhile.</summary>
+    /// <summary>Asks the shard. After its last block only the directory knows whether the ledger may still be read.</summary>
     private async Task<T> AnswerAsync<T>(Func<Shard, ValueTask<T>> ask, CancellationToken cancellationToken, bool isUse = true)
+    {
+        var answer = await CallAsync(ask, cancellationToken, isUse);
+        if (_shard!.HasLastBlock && (await AskLedgerAsync(_shard.Key.Ledger, cancellationToken)).IsDeleted)
+        {
+            throw UnavailableException.Deleted(_shard.Key.Ledger);
+        }
+
+        return answer;
+    }
+
+    /// <summary>Calls the shard, which does not fall asleep meanwhile.</summary>
+    private async Task<T> CallAsync<T>(Func<Shard, ValueTask<T>> ask, CancellationToken cancellationToken, bool isUse = true)
     {
         var shard = _shard ?? throw RefuseAsDeleted();
         if (shard.Sleep is { } sleep && !sleep.TryBeginCall())

@@ -145,9 +145,9 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
         }
     }
 
-    /// <summary>Passes a leader's block to the shard's standby, if it is followed here.</summary>
+    /// <summary>Passes a leader's blocks to the shard's standby, if it is followed here.</summary>
     /// <returns>True if the standby gets the blocks from this silo's acceptor anyway.</returns>
-    public bool Hear(ShardKey shard, ulong height, ReadOnlyMemory<byte> block) => FindFollowed(shard)?.HearLeader(height, block) == true;
+    public bool Hear(ShardKey shard, ulong first, ReadOnlyMemory<byte>[] blocks) => FindFollowed(shard)?.HearLeader(first, blocks) == true;
 
     /// <summary>Stops following a shard that this silo is about to lead.</summary>
     /// <returns>Its standby, for the leader to start from; null if there was none.</returns>

@@ -36,7 +36,7 @@ internal sealed partial class ShardChain
         do
         {
             before = _state.Height;
-            await CatchUpAsync(toTheEnd: false, cancellationToken, cancellationToken);
+            await CatchUpAsync(ReadUntil.LastRange, cancellationToken, cancellationToken);
         }
         while (_state.Height > before && _state.Height < height);
 

@@ -181,21 +181,18 @@ internal sealed partial class ShardChain(
     /// <summary>Applies blocks as long as the acceptors' votes show that they are chosen. Writes no vote.</summary>
     /// <returns>The highest ballot that was seen on the slot after the last of them.</returns>
     public ValueTask<Ballot> CatchUpAsync(CancellationToken cancellationToken) =>
-        CatchUpAsync(toTheEnd: true, cancellationToken, cancellationToken);
+        CatchUpAsync(ReadUntil.End, cancellationToken, cancellationToken);
 
     /// <inheritdoc cref="CatchUpAsync(CancellationToken)"/>
-    /// <param name="toTheEnd">
-    /// False to stop within one range of the chain's end. Use it while another process leads, which may make blocks as fast as they are
-    /// read.
-    /// </param>
+    /// <param name="until">Where it stops.</param>
     /// <param name="stop">Stops between two blocks.</param>
     /// <param name="cancellationToken">Cancels at any point.</param>
-    public async ValueTask<Ballot> CatchUpAsync(bool toTheEnd, CancellationToken stop, CancellationToken cancellationToken)
+    public async ValueTask<Ballot> CatchUpAsync(ReadUntil until, CancellationToken stop, CancellationToken cancellationToken)
     {
         while (true)
         {
             var set = await acceptors.FindAsync(_state, stop);
-            if (await CatchUpAsync(set, toTheEnd, stop, cancellationToken) is { } seen)
+            if (await CatchUpAsync(set, until, stop, cancellationToken) is { } seen)
             {
                 return seen;
             }
@@ -204,7 +201,7 @@ internal sealed partial class ShardChain(
 
     // Returns null after a newer snapshot, and after a block that names another set: the votes that were read beyond it are the wrong ones.
     private async ValueTask<Ballot?> CatchUpAsync(
-        AcceptorSet set, bool toTheEnd, CancellationToken stop, CancellationToken cancellationToken)
+        AcceptorSet set, ReadUntil until, CancellationToken stop, CancellationToken cancellationToken)
     {
         var reading = new ChainReading(set, new Slot(_state.Height + 1), options, stop);
         var start = _state.Height;
@@ -247,8 +244,9 @@ internal sealed partial class ShardChain(
             }
 
             var mayBeNamed = open is not null && open.Any(s => s?.Vote is not null);
-            var mayBeEnough = !toTheEnd && !areFull && (open is null || _state.Height > start);
-            if (slots.Length == 0 || (open is not null && !mayBeNamed) || (mayBeEnough && await reading.EndsInRangeAsync()))
+            var mayBeEnough = until != ReadUntil.End && !areFull && (open is null || _state.Height > start);
+            if (slots.Length == 0 || (open is not null && !mayBeNamed)
+                || (mayBeEnough && (until == ReadUntil.ShortRange || await reading.EndsInRangeAsync())))
             {
                 return HighestOf(open ?? []);
             }

@@ -17,6 +17,10 @@ namespace Synod.Runtime;
 /// waking the loop costs more than executing one.
 /// </para>
 /// <para>
+/// A leader may also hold blocks back (<see cref="BlockGroups"/>). Polling quickly for them would cost more than their pushes. So after a
+/// group or a whole rest the standby is <i>patient</i>: it rests until the next group, unless a poll finds more than a group's blocks.
+/// </para>
+/// <para>
 /// The standby may be behind. So the next leader still runs leader recovery, and first checks that the standby's newest block is among
 /// the votes.
 /// </para>
@@ -27,11 +31,15 @@ public sealed class ShardStandby
     private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(2);
 
-    // For a standby that has every block that it heard of. The next one wakes it.
-    private static readonly TimeSpan Rest = TimeSpan.FromMinutes(1);
+    /// <summary>The pause of a standby that lacks at most the blocks that its leader holds back. A push ends it.</summary>
+    internal static readonly TimeSpan Rest = TimeSpan.FromMinutes(1);
 
     /// <summary>The most blocks that wait to be executed. Missing ones are read from the acceptors.</summary>
     private const int MaxHeard = 3 * BatchBlocks;
+    private const int MaxHeardInGroups = 3 * BlockGroups.MaxBlocks;
+
+    // About the payments that fill a group.
+    private const int MaxEntriesHeld = 512;
 
     // A batch has this many blocks or bytes. That bounds the work that a failover finds left.
     private const int BatchBlocks = 8;
@@ -47,6 +55,7 @@ public sealed class ShardStandby
     private ulong _awaited;
     private ulong? _newestHeard;
     private volatile bool _isResting;
+    private volatile bool _isPatient;
     private TaskCompletionSource _news = new();
     private bool _isLoaded;
     private bool _isBroken;
@@ -85,8 +94,10 @@ public sealed class ShardStandby
 
     /// <summary>True while it cannot read the votes or write its index, or is far behind. One that has ended permanently is not.</summary>
     /// <remarks>Neither is one that <see cref="AwaitsRepair"/>.</remarks>
-    public bool IsBehind =>
-        !_hasEnded && !_isResting && !_awaitsRepair && (_caughtUp is not { } at || _time.GetElapsedTime(at.Value) > 1.5 * MaxPause);
+    public bool IsBehind => !_hasEnded && !_isResting && !_awaitsRepair && !HasJustCaughtUp;
+
+    /// <summary>True if it has reached the end of the chain within the last seconds.</summary>
+    public bool HasJustCaughtUp => _caughtUp is { } at && _time.GetElapsedTime(at.Value) <= 1.5 * MaxPause;
 
     /// <summary>True while a damaged vote keeps it from reading on. No other process could read that vote either.</summary>
     public bool AwaitsRepair => _awaitsRepair;
@@ -107,17 +118,27 @@ public sealed class ShardStandby
     public LedgerInfo? FindListed(LedgerName name) => Chain.Read(state => LedgerInfo.FindIn(state, name));
 
     /// <summary>Receives a block that the leader proposes. The block may never be chosen, and may be dropped here.</summary>
-    public void Hear(ulong height, ReadOnlyMemory<byte> block)
+    public void Hear(ulong height, ReadOnlyMemory<byte> block) => HearAll(height, [block]);
+
+    /// <summary>The same for consecutive blocks, given the height of the first.</summary>
+    public void HearAll(ulong first, IReadOnlyList<ReadOnlyMemory<byte>> blocks)
     {
+        var isGroup = blocks.Count > 1;
+        var limit = isGroup ? MaxHeardInGroups : MaxHeard;
         lock (_lock)
         {
-            // Repairs and erasures write the votes of old blocks.
-            if (_heard.Count < MaxHeard && height >= _awaited)
+            for (var i = 0; i < blocks.Count && _heard.Count < limit; i++)
             {
-                (_heard[height], _newestHeard) = (block, height);
+                // Repairs and erasures write the votes of old blocks.
+                var height = first + (ulong)i;
+                if (height >= _awaited)
+                {
+                    (_heard[height], _newestHeard) = (blocks[i], height);
+                }
             }
 
-            if (HasBatch(_awaited) || (_isResting && height >= _awaited))
+            _isPatient = isGroup && _heard.Count < limit;
+            if (HasBatch(_awaited) || (_isResting && first + (ulong)blocks.Count > _awaited))
             {
                 _news.TrySetResult();
             }
@@ -143,7 +164,12 @@ public sealed class ShardStandby
             await Chain.RefillIndexAsync(stop);
             if (!await ApplyHeardAsync(stop))
             {
-                await Chain.CatchUpAsync(toTheEnd: false, stop, CancellationToken.None);
+                var entries = Chain.State.TreeSize;
+                await Chain.CatchUpAsync(_isPatient ? ReadUntil.ShortRange : ReadUntil.LastRange, stop, CancellationToken.None);
+                if (Height - before > BlockGroups.MaxBlocks || Chain.State.TreeSize - entries > MaxEntriesHeld)
+                {
+                    _isPatient = false;
+                }
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -174,7 +200,7 @@ public sealed class ShardStandby
             try
             {
                 pause = !await CatchUpAsync(stop) ? Longer(pause) : HasAllHeard() ? MaxPause : MinPause;
-                if (_caughtUp is null || pause > MinPause)
+                if (_caughtUp is null || pause > MinPause || _isPatient)
                 {
                     // Appends trail: only later blocks would show that one has failed, and the standby would seem current until then.
                     await Chain.Index.DrainAsync();
@@ -313,23 +339,17 @@ public sealed class ShardStandby
             // The next block is here and its successor is likely to follow, so reading it from the acceptors would be wasted.
             pause = _heard.ContainsKey(next) ? MaxPause : pause;
 
-            // Every silo follows the directory, and only one of them hears of its blocks.
-            _isResting = pause == MaxPause && _caughtUp is not null && Key != ShardKey.Directory && _heard.Keys.All(old => old < next);
+            // The last block of a group waits for the next group. Every silo follows the directory, and only one hears of its blocks.
+            var lacksNone = _isPatient ? _heard.Keys.All(old => old <= next) : pause == MaxPause && _heard.Keys.All(old => old < next);
+            _isResting = lacksNone && _caughtUp is not null && Key != ShardKey.Directory;
             _awaited = next;
             _news = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             news = _news.StayOnScheduler();
         }
 
-        try
-        {
-            // Awaited directly: after a cancellation, a continuation would run on the thread pool, not on the caller's scheduler.
-            await news.WaitAsync(_isResting ? Rest : pause, _time, stop);
-        }
-        catch (Exception e) when (e is TimeoutException or OperationCanceledException)
-        {
-            // No block was pushed, or the standby is stopping.
-        }
-
+        // Awaited directly: after a cancellation, a continuation would run on the thread pool, not on the caller's scheduler.
+        await news.WaitAsync(_isResting ? Rest : pause, _time, stop)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         if (_isResting)
         {
             _caughtUp = new(_time.GetTimestamp());
@@ -338,6 +358,10 @@ public sealed class ShardStandby
             {
                 // The block that has ended the rest is not chosen yet, and may begin a batch.
                 await PauseAsync(MinPause, stop);
+            }
+            else
+            {
+                _isPatient = true;
             }
         }
     }

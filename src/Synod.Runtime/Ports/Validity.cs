@@ -22,6 +22,9 @@ public readonly record struct Validity(long Term, Timestamp? NotAfter = null)
     /// </summary>
     public bool IsRider { get; init; }
 
+    /// <summary>The reading from which <see cref="NotAfter"/> was estimated, if it may be of another shard.</summary>
+    public LeaderTime? BorrowedTime { get; init; }
+
     /// <summary>True if the commands must be executed together, in one draft.</summary>
     internal bool IsIndivisible => IsAtomic || IsPreview;
 }

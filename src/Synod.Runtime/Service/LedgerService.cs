@@ -157,7 +157,10 @@ public abstract partial class LedgerService : ILedgerService
     /// <inheritdoc/>
     public ValueTask<LedgerCalendar> ReadCalendarAsync(LedgerName name, CancellationToken cancellationToken) => AnswerAsync(async () =>
         LedgerCalendars.Of(
-            name, FindOpen(name) is { } open ? [open.Info] : await FindLedgersAsync(ListLedgers.Named(name), cancellationToken)));
+            name,
+            (FindOpen(name)?.Info ?? FindInCopy(name)) is { } known
+                ? [known]
+                : await FindLedgersAsync(ListLedgers.Named(name), cancellationToken)));
 
     /// <inheritdoc/>
     public ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) => AnswerAsync(async () =>
@@ -227,6 +230,9 @@ public abstract partial class LedgerService : ILedgerService
 
     /// <summary>A ledger that is open here; null if it is not, whether or not there is one.</summary>
     protected abstract LedgerShards? FindOpen(LedgerName name);
+
+    /// <summary>A ledger in this process's copy of the directory, which may be behind; null if the directory must be asked.</summary>
+    protected virtual LedgerInfo? FindInCopy(LedgerName name) => null;
 
     /// <summary>Opens a ledger that the directory lists; completes when its shards answer.</summary>
     protected abstract Task<LedgerShards> OpenAsync(LedgerInfo info);
@@ -337,6 +343,12 @@ public abstract partial class LedgerService : ILedgerService
         if ((FindForDelivery(name) ?? FindOpen(name)) is { } ledger)
         {
             return ledger;
+        }
+
+        // A name is never used again, and its layout never changes. If the copy lacks a seal or a tombstone, the shards refuse.
+        if (FindInCopy(name) is { State: LedgerState.Open } copied)
+        {
+            return await OpenAsync(copied);
         }
 
         // Another process may have created it, so "no such ledger" counts only after leadership is confirmed.

@@ -42,6 +42,12 @@ public sealed partial class Shard
     /// <summary>How far the shard's time is ahead of this node's clock; less than 0 if it is behind.</summary>
     public TimeSpan AheadOfClock => Unavailable is null ? Role.ReadClock().Ahead : TimeSpan.Zero;
 
+    /// <summary>True once the shard has written its last block, before its ledger's tombstone.</summary>
+    public bool HasLastBlock => Read(state => state.Stage.HasEnded);
+
+    /// <summary>The shard's time; null while it takes no commands.</summary>
+    public LeaderTime? ReadTime() => Unavailable is null ? new LeaderTime(_ports.Clock.Id, Now(), _ports.Time.GetElapsedTime(0)) : null;
+
     /// <inheritdoc/>
     public ValueTask<ShardHead> HeadAsync(CancellationToken cancellationToken)
     {
@@ -204,7 +210,7 @@ public sealed partial class Shard
 
         while (!IsPast(asOf))
         {
-            if (Read(state => state.Stage.HasEnded))
+            if (HasLastBlock)
             {
                 throw UnavailableException.Deleted(Key.Ledger);
             }

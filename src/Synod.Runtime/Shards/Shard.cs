@@ -222,6 +222,11 @@ public sealed partial class Shard : IShard, ILeadership
     {
         var submission = new WaitingCommands(commands, validity);
         var refusal = _life.Unavailable ?? Role.FindClockDoubt();
+        if (refusal is null && validity.BorrowedTime is { } borrowed && ReadTime()?.Confirms(borrowed) != true)
+        {
+            refusal = new UnavailableException(UnavailableReason.TooLate, "The command's expiry is not in this shard's time. Try again.");
+        }
+
         refusal ??= _mailbox.TryAdd(submission);
         if (refusal is not null)
         {

@@ -17,6 +17,9 @@ public sealed class ProcessClock(TimeProvider time)
     private DateTimeOffset _certain = DateTimeOffset.UnixEpoch;
     private Timestamp _newest;
 
+    /// <summary>Tells this process's steady clock from those of the other silos.</summary>
+    public Guid Id { get; init; }
+
     /// <summary>The time of the newest block that was noted; the default before the first.</summary>
     public Timestamp NewestBlock
     {

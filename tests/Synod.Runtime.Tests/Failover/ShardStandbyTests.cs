@@ -216,6 +216,64 @@ public class ShardStandbyTests
         await running;
     }
 
+    [Theory]
+    [InlineData(0.1, 0)]
+    [InlineData(3, 0)]
+    [InlineData(30, 33)]
+    public async Task Beside_a_leader_that_holds_blocks_back_it_reads_at_most_once_a_minute(double secondsApart, int mostReads)
+    {
+        await using var machine = new Machine();
+        var leader = await machine.StartWithBankAsync();
+        var votes = machine.Stores[0];
+        var follower = Follow(machine, [votes], Simulated.Time);
+        var groups = new BlockGroups(follower.HearAll, Simulated.Time);
+        using var stop = new CancellationTokenSource();
+        var running = follower.RunAsync(stop.Token);
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(10));
+        var (height, reads) = (follower.Height, 0L);
+
+        for (var i = 0; i < 66; i++)
+        {
+            await leader.SubmitOneAsync(Pay($"t{i}", "world", "a", 1));
+            var before = votes.Reads;
+            groups.Add(++height, votes.Peek(BankShard, height)!.Vote!.Value, mayWait: true);
+            await Simulated.AdvanceAsync(TimeSpan.FromSeconds(secondsApart));
+            reads += votes.Reads - before;
+            Assert.InRange(height - follower.Height, 0UL, 16UL);
+            Assert.False(follower.IsBehind);
+        }
+
+        Assert.InRange(reads, 0, mostReads);
+        await Simulated.AdvanceAsync(TimeSpan.FromMinutes(1));
+        Assert.Equal(height, follower.Height);
+        stop.Cancel();
+        await running;
+    }
+
+    [Fact]
+    public async Task A_group_after_a_lost_one_makes_it_read_at_once()
+    {
+        await using var machine = new Machine();
+        var leader = await machine.StartWithBankAsync();
+        var votes = machine.Stores[0];
+        var follower = Follow(machine, [votes], Simulated.Time);
+        using var stop = new CancellationTokenSource();
+        var running = follower.RunAsync(stop.Token);
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(70));
+        var last = follower.Height + 6;
+        for (var i = 0; i < 6; i++)
+        {
+            await leader.SubmitOneAsync(Pay($"t{i}", "world", "a", 1));
+        }
+
+        follower.HearAll(last - 1, [votes.Peek(BankShard, last - 1)!.Vote!.Value, votes.Peek(BankShard, last)!.Vote!.Value]);
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(0.1));
+
+        Assert.Equal(last, follower.Height);
+        stop.Cancel();
+        await running;
+    }
+
     [Fact]
     public async Task An_idle_follower_asks_once_a_minute_stays_current_and_wakes_for_a_new_block()
     {

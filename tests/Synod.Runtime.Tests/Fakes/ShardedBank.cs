@@ -38,6 +38,9 @@ internal sealed class ShardedBank : IAsyncDisposable
 
     public LedgerShards Ledger { get; }
 
+    /// <summary>The time of shard 0.</summary>
+    public LeaderTime LeaderTime => _shards[0].ReadTime()!.Value;
+
     /// <summary>The name of an account on a shard, the same for the same numbers.</summary>
     public static AccountId On(int shard, int number) => Enumerable.Range(0, 1_000)
         .Select(i => AccountId.Parse($"n{i}"))

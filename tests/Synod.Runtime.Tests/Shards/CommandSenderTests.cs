@@ -123,6 +123,45 @@ public class CommandSenderTests
         Assert.False(Assert.IsType<CommandResult.Done>(result).IsRepeat);
     }
 
+    [Theory]
+    [InlineData(0, false, 1)]
+    [InlineData(-0.5, false, 1)]
+    [InlineData(-30, false, 2)]
+    [InlineData(0.2, false, 2)]
+    [InlineData(0, true, 2)]
+    public async Task A_borrowed_time_that_does_not_fit_costs_one_more_copy(double secondsAhead, bool isForeign, int copies)
+    {
+        await using var bank = await StartAsync();
+        var time = TimeAhead(bank, secondsAhead);
+        var link = new Link(bank, loses: 0) { Borrowed = isForeign ? time with { Process = Guid.AllBitsSet } : time };
+
+        var result = Assert.Single(await link.Sender.SubmitAsync([Covered], default, default));
+
+        Assert.False(Assert.IsType<CommandResult.Done>(result).IsRepeat);
+        Assert.Equal((link.Borrowed, copies), (link.Sent[0].BorrowedTime, link.Sent.Count));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3_600)]
+    public async Task A_refusal_is_final_after_a_lost_copy_with_a_borrowed_time(double secondsAhead)
+    {
+        await using var bank = await StartAsync();
+        var link = new Link(bank, loses: 2) { Borrowed = TimeAhead(bank, secondsAhead) };
+
+        await PassAsync(bank, link.Sender.SubmitAsync([Uncovered], default, default));
+
+        Assert.True((await bank.Shards[0].HeadAsync(default)).Timestamp >= link.Sent[1].NotAfter);
+        var late = await bank.Shards[0].SubmitAsync([Covered], link.Sent[0], default);
+        Assert.Equal(UnavailableReason.TooLate, ReasonOf(Assert.Single(late)));
+    }
+
+    private static LeaderTime TimeAhead(ShardedBank bank, double seconds)
+    {
+        var own = bank.LeaderTime;
+        return own with { Time = Timestamp.From(own.Time.ToDateTimeOffset().AddSeconds(seconds)) };
+    }
+
     private static UnavailableReason ReasonOf(CommandResult result) =>
         Assert.IsType<UnavailableException>(Assert.IsType<CommandResult.Failed>(result).Why).Reason;
 
@@ -153,9 +192,14 @@ public class CommandSenderTests
         /// <summary>How long copies are sent. By default so long that it does not run out while an answer waits for a thread.</summary>
         public TimeSpan Patience { get; init; } = TimeSpan.FromDays(1);
 
+        public LeaderTime? Borrowed { get; init; }
+
         public CommandSender Sender => field ??= new CommandSender(
             bank.Shards[0], SendAsync, new() { CommandLifetime = TimeSpan.FromSeconds(1), SubmitTimeout = Patience },
-            bank.Time);
+            bank.Time)
+        {
+            FindBorrowed = () => Borrowed is { } reading ? (reading, bank.Time.GetTimestamp()) : null,
+        };
 
         private async Task<IReadOnlyList<CommandResult>?> SendAsync(
             IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)

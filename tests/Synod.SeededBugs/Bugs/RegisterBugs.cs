@@ -124,6 +124,14 @@ internal static class RegisterBugs
         },
         new()
         {
+            Name = "borrowed-time-not-checked",
+            Checker = AcknowledgedOnce,
+            MaxSeeds = 1_000,
+            Harm = "A copy expires by the time of a shard that is ahead, and takes effect when a repeat may have been refused.",
+            Edits = [new("Synod.Runtime.Shard", "ReadTime()?.Confirms(borrowed) != true", "ReadTime()?.Process != borrowed.Process")],
+        },
+        new()
+        {
             Name = "lost-copy-not-waited-for",
             Checker = AcknowledgedOnce,
             MaxSeeds = 200,

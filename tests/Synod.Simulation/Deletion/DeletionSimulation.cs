@@ -7,7 +7,7 @@ namespace Synod.Simulation;
 
 /// <summary>
 /// One run in which a ledger is sealed, opened again and purged, beside payments, a follower and changes of the acceptors. An old leader
-/// sleeps through the purge, and then tries to pay.
+/// sleeps through the purge, and then tries to pay. So do silos whose copy of the directory lacks the deletion.
 /// </summary>
 internal sealed class DeletionSimulation
 {
@@ -28,6 +28,8 @@ internal sealed class DeletionSimulation
 
     private TenantServer _server;
     private TenantServer? _sleeper;
+    private LedgerInfo? _listedAsOpen;
+    private int _staleSilos;
     private int _changes;
     private int _answers;
 
@@ -82,6 +84,9 @@ internal sealed class DeletionSimulation
         Achieve(server => server.CreateAsync(Topology.Ledger, _shards), "The ledger is not created.");
         Achieve(server => server.CreateAsync(TenantServer.Neighbour, 1), "The other ledger is not created.");
         Achieve(server => server.PayAsync(Topology.Ledger), "The first payment fails.");
+        Achieve(
+            async server => (_listedAsOpen = (await server.Ledgers.FindLedgerAsync(Topology.Ledger, default))?.Info) is not null,
+            "The ledger is not listed.");
         if (_random.Chance(0.5))
         {
             RestartFollower();
@@ -118,6 +123,7 @@ internal sealed class DeletionSimulation
         }
 
         WakeUp();
+        PayThroughStaleSilo();
     }
 
     private void CheckEnd()
@@ -190,6 +196,9 @@ internal sealed class DeletionSimulation
             case 6 when _sleeper is null:
                 FallAsleep();
                 break;
+            case 8 when Checker.State >= LedgerState.Sealed:
+                PayThroughStaleSilo();
+                break;
             case 7 when Checker.State >= LedgerState.Ending:
                 WakeUp();
                 break;
@@ -255,6 +264,19 @@ internal sealed class DeletionSimulation
         sleeper.Process.Crash();
 
         // It may have deposed the server, which an idle server does not notice.
+        Restart();
+    }
+
+    private void PayThroughStaleSilo()
+    {
+        // Its number is beyond those of the servers, since ids are made from it.
+        var silo = new TenantServer(this, 1_000 + ++_staleSilos, new MemoryShardIndex(), WhenDeposed.WalkAgain, _listedAsOpen);
+        Task? payment = null;
+        silo.Process.Run(() => payment = silo.PayAsync(Topology.Ledger));
+        World.RunUntil(() => KeepAsleep() && payment is { IsCompleted: true }, World.Now + TimeSpan.FromSeconds(5));
+        silo.Process.Crash();
+
+        // It may have deposed the server.
         Restart();
     }
 

@@ -13,9 +13,11 @@ internal sealed class TenantServer
 
     private readonly DeletionSimulation _run;
     private readonly SimRandom _random;
+    private readonly StaleSilo? _stale;
     private int _payments;
 
-    public TenantServer(DeletionSimulation run, int incarnation, MemoryShardIndex index, WhenDeposed whenDeposed)
+    /// <summary>Starts a server. Given a copy of a ledger's listing, it only takes payments, as a <see cref="StaleSilo"/>.</summary>
+    public TenantServer(DeletionSimulation run, int incarnation, MemoryShardIndex index, WhenDeposed whenDeposed, LedgerInfo? copied = null)
     {
         (_run, _random, Index) = (run, run.World.Random.Fork(), index);
         Process = new SimProcess(run.World, "server", incarnation);
@@ -38,6 +40,12 @@ internal sealed class TenantServer
             WhenDeposed = whenDeposed,
         };
         Ledgers = new LocalLedgers(ports, options, new SimLogs(run.World, Process));
+        if (copied is not null)
+        {
+            _stale = new StaleSilo(copied, ports, options, new SimLogs(run.World, Process));
+            return;
+        }
+
         Process.Run(async () => HasFailed = !(IsStarted = await TryAsync(() => Ledgers.StartAsync(default))));
     }
 
@@ -72,7 +80,8 @@ internal sealed class TenantServer
             TransactionId.Parse($"t{Process.Incarnation}-{++_payments}"), [new(AccountOf(debit), AccountOf(debit + 1), new Amount(5))],
             _random.Chance(0.2) ? new PendingTerms(TimeoutSeconds: 1) : null, Metadata.None, default);
         CommandResult? result = null;
-        await TryAsync(async () => result = (await Ledgers.SubmitAsync(ledger, [payment], default))[0]);
+        var service = _stale ?? (LedgerService)Ledgers;
+        await TryAsync(async () => result = (await service.SubmitAsync(ledger, [payment], default))[0]);
         if (result is CommandResult.Done done)
         {
             DeletionChecker.Require(!isOver, $"{Process} acknowledges a payment after the tombstone.");

@@ -265,6 +265,7 @@ public sealed class Deployment : IDisposable
     {
         var others = _servers.Where(server => server.Name != process.Name).ToArray();
         var stores = _disks.Select(disk => NewStore(process, disk)).ToArray();
+        var groups = new Dictionary<ShardKey, BlockGroups>();
         var silo = new SimSilo(
             ports,
             new AcceptorView(ports.Store, OpenTelling),
@@ -283,10 +284,17 @@ public sealed class Deployment : IDisposable
         // Only the first acceptor that is not lost announces blocks to the other silos.
         IAcceptor? OpenTelling(int number, ShardKey shard) =>
             number == ports.Store.Plan.All.FirstOrDefault(place => ports.Store.Open(place.Number, shard) is not null)?.Number
-                ? new FeedingAcceptor(ports.Store.Open(number, shard)!, (height, block) => Tell(shard, height, block))
+                ? new FeedingAcceptor(ports.Store.Open(number, shard)!, (height, block) => Hold(shard, height, block))
                 : ports.Store.Open(number, shard);
 
-        void Tell(ShardKey shard, ulong height, ReadOnlyMemory<byte> block)
+        // Every second start of a silo pushes groups. They are short, since a silo follows only for seconds.
+        void Hold(ShardKey shard, ulong height, ReadOnlyMemory<byte> block)
+        {
+            groups.TryAdd(shard, new BlockGroups((first, blocks) => Tell(shard, first, blocks), process.Time));
+            groups[shard].Add(height, block, mayWait: process.Incarnation % 2 == 0 && shard != ShardKey.Directory && height % 10 != 0);
+        }
+
+        void Tell(ShardKey shard, ulong height, ReadOnlyMemory<byte>[] blocks)
         {
             foreach (var other in others)
             {
@@ -294,7 +302,7 @@ public sealed class Deployment : IDisposable
                     process, other.Name, other.Find, $"{shard} proposes {height}",
                     callee =>
                     {
-                        ((SimSilo)other.ContentOf(callee)).Hear(shard, height, block);
+                        ((SimSilo)other.ContentOf(callee)).Hear(shard, height, blocks);
                         return Task.FromResult(true);
                     },
                     mayRepeat: true);

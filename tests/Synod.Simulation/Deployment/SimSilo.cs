@@ -77,12 +77,12 @@ internal sealed class SimSilo(
         _leads = true;
     }
 
-    /// <summary>Tells of a block that another silo proposes.</summary>
-    public void Hear(ShardKey shard, ulong height, ReadOnlyMemory<byte> block)
+    /// <summary>Tells of consecutive blocks that another silo proposes.</summary>
+    public void Hear(ShardKey shard, ulong first, ReadOnlyMemory<byte>[] blocks)
     {
         if (_followed.TryGetValue(shard, out var followed))
         {
-            followed.Follower.Hear(height, block);
+            followed.Follower.HearAll(first, blocks);
         }
     }
 

@@ -12,6 +12,9 @@ namespace Synod.Simulation;
 /// </summary>
 public class DistantShard : DispatchProxy
 {
+    // The seconds by which the lender of a time is ahead of the shard. Most shards of a process agree.
+    private static readonly double[] Leads = [0, 3_600, 0, 0.09, 0, 30, 0, -0.5, 0, 5, 0, -30];
+
     private Link _link = null!;
 
     /// <summary>A shard of this process, behind such a link.</summary>
@@ -51,6 +54,10 @@ public class DistantShard : DispatchProxy
         // True after a lost copy: the next one often finds the shard overloaded.
         private bool _hasLost;
 
+        // The time in the last response, and the number of calls.
+        private (LeaderTime Reading, long At)? _heard;
+        private int _calls;
+
         public Shard Shard => shard;
 
         public CallBatcher<(IReadOnlyList<TransactionId> Ids, ulong Height), IReadOnlyList<TransactionId>> Looks =>
@@ -64,7 +71,10 @@ public class DistantShard : DispatchProxy
         public async Task<IReadOnlyList<CommandResult>> SubmitAsync(
             IReadOnlyList<Command> commands, Validity validity, CancellationToken token)
         {
-            var results = await Sender.SubmitAsync(commands, validity, token);
+            // Every second call is that of a front that has not used the ledger lately.
+            var sender = ++_calls % 2 == 0 ? new CommandSender(shard, SendAsync, options, process.Time) { FindBorrowed = Borrow } : Sender;
+            var results = await sender.SubmitAsync(commands, validity, token);
+            _heard = shard.ReadTime() is { } reading ? (reading, process.Time.GetTimestamp()) : _heard;
             _answers[commands] = (world.Now, results);
             foreach (var copy in _arrived.FindAll(copy => ReferenceEquals(copy.Commands, commands)))
             {
@@ -83,6 +93,10 @@ public class DistantShard : DispatchProxy
 
             return await shard.AskAsync(question, token);
         }
+
+        private (LeaderTime Reading, long At)? Borrow() => _heard is var (reading, at)
+            ? (reading with { Time = Timestamp.From(reading.Time.ToDateTimeOffset().AddSeconds(Leads[_calls / 2 % Leads.Length])) }, at)
+            : null;
 
         // The shard answers a second copy as a repeat. Histories record calls, not copies, so the first copy's result replaces that answer.
         // If the first copy's outcome is unknown, the history gets it as a call of its own.
@@ -155,9 +169,10 @@ public class DistantShard : DispatchProxy
             var sent = world.Now;
             await process.PassAsync(delay);
 
-            // Only a lost copy binds the sender. The margin allows for timers, which round down.
+            // Only a lost copy binds the sender. The margin allows for timers, which round down. A borrowed time needs none.
+            var over = validity.BorrowedTime is null ? sent + (0.99 * options.CommandLifetime) : TimeSpan.MaxValue;
             var toldEarly = isLost && _answers.TryGetValue(commands, out var answer)
-                && answer.At >= sent && answer.At < sent + (0.99 * options.CommandLifetime) ? answer.Results : [];
+                && answer.At >= sent && answer.At < over ? answer.Results : [];
             var results = ExecuteAsync(commands, validity, author);
             _arrived.Add((commands, results));
             CheckLateCopy(await results, validity, toldEarly);

@@ -20,8 +20,14 @@ public sealed class CommandSender(
     // A shard's time may run at 90% of the steady clock. So an estimate from a reading of this age is at most a second ahead.
     private static readonly TimeSpan ReadingLifetime = TimeSpan.FromSeconds(10);
 
+    // The shard checks a borrowed reading. So only the drift between two steady clocks limits its age.
+    private static readonly TimeSpan BorrowedLifetime = TimeSpan.FromMinutes(1);
+
     // The shard's time may be hours from this node's clock. So it is estimated from a reading plus the steady time since then.
     private volatile Reading? _reading;
+
+    /// <summary>Finds the newest time that any shard of the leader's process has sent, and the steady clock at its arrival.</summary>
+    public Func<(LeaderTime Reading, long At)?> FindBorrowed { get; init; } = () => null;
 
     /// <inheritdoc cref="IShard.SubmitAsync(IReadOnlyList{Command}, Validity, CancellationToken)"/>
     public async ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
@@ -56,18 +62,18 @@ public sealed class CommandSender(
         _ => false,
     };
 
-    /// <returns>The results of the last copy, and the lost copy that is valid longest; null if none was lost.</returns>
+    /// <returns>The results of the last copy, and the last lost copy; null if none was lost.</returns>
     private async ValueTask<(IReadOnlyList<CommandResult> Results, Copy? Lost)> SendUntilAnsweredAsync(
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
         Copy? lost = null;
-        while (true)
+        for (var isFirst = true; ; isFirst = false)
         {
             Copy copy;
             try
             {
-                copy = await NewCopyAsync(cancellationToken);
+                copy = (isFirst ? TryBorrow() : null) ?? await NewCopyAsync(cancellationToken);
             }
             catch (UnavailableException e) when (MayClearUp(e, lost))
             {
@@ -79,12 +85,10 @@ public sealed class CommandSender(
                 return (AllFailed(commands, e), lost);
             }
 
-            var results = await send(commands, validity with { NotAfter = copy.NotAfter }, cancellationToken);
+            var results = await send(commands, validity with { BorrowedTime = copy.Borrowed, NotAfter = copy.NotAfter }, cancellationToken);
             if (results is null)
             {
-                // Of all lost copies, keep the latest expiry and the latest send time.
-                var expiresLater = lost is not null && lost.NotAfter > copy.NotAfter;
-                lost = expiresLater ? lost! with { SentAt = copy.SentAt } : copy;
+                lost = copy with { Earlier = lost };
             }
             else if (results.Count == 0 || !results.All(result => IsWorthAnotherCopy(result, lost)))
             {
@@ -99,7 +103,11 @@ public sealed class CommandSender(
                 return (AllFailed(commands, new UnavailableException(UnavailableReason.Starting, why)), lost);
             }
 
-            await Task.Delay(Pause, time, cancellationToken);
+            // A refused estimate needs no pause: the next copy has the shard's own time.
+            if (copy.Borrowed is null || results is null)
+            {
+                await Task.Delay(Pause, time, cancellationToken);
+            }
         }
     }
 
@@ -118,22 +126,38 @@ public sealed class CommandSender(
     private static CommandResult[] AllFailed(IReadOnlyList<Command> commands, UnavailableException why) =>
         [.. Enumerable.Repeat(new CommandResult.Failed(why), commands.Count)];
 
+    private Reading? FindOwnReading() => _reading is { } reading && time.GetElapsedTime(reading.At) <= ReadingLifetime ? reading : null;
+
+    private Copy? TryBorrow()
+    {
+        if (FindOwnReading() is not null || FindBorrowed() is not var (borrowed, at) || time.GetElapsedTime(at) > BorrowedLifetime)
+        {
+            return null;
+        }
+
+        return CopyFrom(new Reading(borrowed.Time, at), options.CommandLifetime - LeaderTime.Tolerance) with { Borrowed = borrowed };
+    }
+
     private async ValueTask<Copy> NewCopyAsync(CancellationToken cancellationToken)
     {
-        var reading = _reading;
-        if (reading is null || time.GetElapsedTime(reading.At) > ReadingLifetime)
+        var reading = FindOwnReading();
+        if (reading is null)
         {
             var head = await shard.HeadAsync(cancellationToken);
             reading = new Reading(head.Now, time.GetTimestamp());
             _reading = reading;
         }
 
-        var now = time.GetTimestamp();
-        var notAfter = reading.Time.ToDateTimeOffset() + time.GetElapsedTime(reading.At, now) + options.CommandLifetime;
-        return new Copy(Timestamp.From(notAfter), now);
+        return CopyFrom(reading, options.CommandLifetime);
     }
 
-    /// <summary>Waits until a copy cannot take effect any more.</summary>
+    private Copy CopyFrom(Reading reading, TimeSpan lifetime)
+    {
+        var now = time.GetTimestamp();
+        return new Copy(Timestamp.From(reading.Time.ToDateTimeOffset() + time.GetElapsedTime(reading.At, now) + lifetime), now);
+    }
+
+    /// <summary>Waits until neither a copy nor those that were lost before it can take effect any more.</summary>
     private async Task OutliveAsync(Copy copy, CancellationToken cancellationToken)
     {
         var left = options.CommandLifetime - time.GetElapsedTime(copy.SentAt);
@@ -142,17 +166,29 @@ public sealed class CommandSender(
             await Task.Delay(left, time, cancellationToken);
         }
 
-        try
+        // The directory's refusals are final anyway.
+        if (shard.Key == ShardKey.Directory)
         {
-            // A block of that time binds every later leader, whatever its clock shows. The directory's refusals are final anyway.
-            if (shard.Key != ShardKey.Directory)
-            {
-                await shard.ReachAsync(copy.NotAfter, cancellationToken);
-            }
+            return;
         }
-        catch (Exception e) when (e is UnavailableException or NotYetException)
+
+        foreach (var expiry in copy.Expiries.OrderDescending())
         {
-            // The copy's expiry then depends on the next leader's clock. The answer is "unknown" either way.
+            try
+            {
+                // A block of that time binds every later leader, whatever its clock shows.
+                await shard.ReachAsync(expiry, cancellationToken);
+                return;
+            }
+            catch (NotYetException)
+            {
+                // This expiry is from another clock, such as a borrowed one that the shard refuses. The others must still pass.
+            }
+            catch (UnavailableException)
+            {
+                // The copy's expiry then depends on the next leader's clock. The answer is "unknown" either way.
+                return;
+            }
         }
     }
 
@@ -162,5 +198,13 @@ public sealed class CommandSender(
 
     /// <param name="NotAfter">The latest time of a block that may have it.</param>
     /// <param name="SentAt">The steady clock when it was sent.</param>
-    private sealed record Copy(Timestamp NotAfter, long SentAt);
+    private sealed record Copy(Timestamp NotAfter, long SentAt)
+    {
+        public LeaderTime? Borrowed { get; init; }
+
+        /// <summary>The copy that was lost before this one.</summary>
+        public Copy? Earlier { get; init; }
+
+        public IEnumerable<Timestamp> Expiries => (Earlier?.Expiries ?? []).Append(NotAfter);
+    }
 }

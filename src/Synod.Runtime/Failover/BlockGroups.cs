@@ -1,0 +1,48 @@
+namespace Synod.Runtime;
+
+/// <summary>
+/// Gathers a shard's small blocks, so that one call pushes many to its standby. A group that never fills is never pushed: the standby reads
+/// it at its next poll. Any thread may use it.
+/// </summary>
+/// <param name="push">Starts to send consecutive blocks with the height of the first, and does not block.</param>
+public sealed class BlockGroups(Action<ulong, ReadOnlyMemory<byte>[]> push, TimeProvider time)
+{
+    /// <summary>A group is sent when it has so many blocks.</summary>
+    internal const int MaxBlocks = 16;
+
+    /// <summary>A group is sent when it has so many bytes.</summary>
+    internal const int MaxBytes = 64 << 10;
+
+    private readonly Lock _lock = new();
+
+    // Both guarded by _lock.
+    private readonly Queue<(ReadOnlyMemory<byte> Block, long At)> _held = [];
+    private ulong? _next;
+
+    /// <summary>Holds a proposed block back, or sends it with those that are held.</summary>
+    public void Add(ulong height, ReadOnlyMemory<byte> block, bool mayWait)
+    {
+        ReadOnlyMemory<byte>[] group;
+        lock (_lock)
+        {
+            // After a recovery or an erasure, the held blocks may not be the stored ones. The standby has read older ones anyway.
+            var isOutOfOrder = _next is { } next && height != next;
+            while (_held.TryPeek(out var oldest) && (isOutOfOrder || time.GetElapsedTime(oldest.At) > ShardStandby.Rest))
+            {
+                _held.Dequeue();
+            }
+
+            _next = height + 1;
+            _held.Enqueue((block, time.GetTimestamp()));
+            if (mayWait && !isOutOfOrder && _held.Count < MaxBlocks && _held.Sum(held => held.Block.Length) < MaxBytes)
+            {
+                return;
+            }
+
+            group = [.. _held.Select(held => held.Block)];
+            _held.Clear();
+        }
+
+        push(height + 1 - (ulong)group.Length, group);
+    }
+}
