@@ -1,5 +1,5 @@
 using System.IO.Pipelines;
-using System.Net;
+using System.Reflection;
 using Microsoft.AspNetCore.Connections;
 using Orleans.Configuration;
 using Synod.Grains;
@@ -14,6 +14,12 @@ internal static class SilentConnections
 {
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromSeconds(0.5);
 
+    // Silos may share an IP address, and only the handshake names the silo of an inbound connection. Orleans keeps that in an internal
+    // class, which is among the connection's features under its base type.
+    private static readonly PropertyInfo RemoteSilo =
+        typeof(SiloConnectionOptions).Assembly.GetType("Orleans.Runtime.Messaging.SiloConnection")?.GetProperty("RemoteSiloAddress")
+        ?? throw new NotSupportedException("This version of Orleans does not name the silo of a connection.");
+
     public static void CloseSilentConnections(this ISiloBuilder silo) => silo.Configure<SiloConnectionOptions>(connections =>
     {
         connections.ConfigureSiloInboundConnection(Watch);
@@ -23,7 +29,7 @@ internal static class SilentConnections
     private static void Watch(IConnectionBuilder builder) => builder.Use(next => async connection =>
     {
         var silo = builder.ApplicationServices.GetRequiredService<SiloConnections>();
-        var (remote, pipe) = ((IPEndPoint)connection.RemoteEndPoint!, new CountingPipe(connection.Transport));
+        var (handshake, pipe) = (connection.Features[RemoteSilo.DeclaringType!.BaseType!], new CountingPipe(connection.Transport));
         connection.Transport = pipe;
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed);
         var watching = WatchAsync(ended.Token);
@@ -37,10 +43,12 @@ internal static class SilentConnections
             await watching;
         }
 
+        SiloAddress? Peer() => (SiloAddress?)RemoteSilo.GetValue(handshake);
+
         // Checks are counted, so that a pause of this process is not taken for silence of the other one.
         async Task WatchAsync(CancellationToken end)
         {
-            for (var (reads, silence) = (0L, TimeSpan.Zero); !end.IsCancellationRequested; silence += CheckPeriod)
+            for (var (reads, silence) = (0L, TimeSpan.Zero); !end.IsCancellationRequested;)
             {
                 (reads, silence) = (pipe.Reads, pipe.Reads == reads ? silence : TimeSpan.Zero);
                 if (silence >= silo.MaxSilence)
@@ -50,12 +58,16 @@ internal static class SilentConnections
                 }
 
                 await SharedTimer.NextAsync(CheckPeriod, TimeProvider.System, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                if (reads == 0 || Peer() is not { } awaited || silo.AwaitsAnswer(awaited))
+                {
+                    silence += CheckPeriod;
+                }
             }
 
             // A probe of the port has one read, which finds the end, and carries no calls.
-            if (pipe.Reads > 1)
+            if (pipe.Reads > 1 && Peer() is { } peer)
             {
-                silo.NoteClosed(remote.Address);
+                silo.NoteClosed(peer);
             }
         }
     });

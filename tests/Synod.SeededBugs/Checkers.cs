@@ -74,6 +74,9 @@ public static class Checkers
     /// <summary>At most half of the silos are demoted, and never one without a fault.</summary>
     public const string DemotesFew = "demotes few";
 
+    /// <summary>A healthy silo sends as few heartbeats among many silos as among five.</summary>
+    public const string SendsFew = "sends few";
+
     /// <summary>No origin has two trees, no event id two entries, and no reader a gap that it was not told of.</summary>
     public const string OneHistory = "one history";
 

@@ -17,4 +17,5 @@ public enum SimulationKind
     Blobs,
     Sleep,
     Grants,
+    ManySilos,
 }

@@ -46,6 +46,9 @@ public static class Simulations
             SimulationKind.Failover, "--failover", FailoverSimulation.Run,
             "Three or five silos with nothing but the rule that demotes them."),
         new(
+            SimulationKind.ManySilos, "--many-silos", FailoverSimulation.RunMany,
+            "The same rule on 6 to 100 silos, which watch only their neighbours."),
+        new(
             SimulationKind.Blobs, "--blobs", BlobsSimulation.Run,
             "Two leaders and a standby that share an index in blobs."),
     ];

@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace Synod.Grains;
 
 /// <summary>Lets a silo's owner watch its connections to other silos. It is among the silo's services.</summary>
@@ -10,13 +8,13 @@ public sealed class SiloConnections
 
     internal SiloConnections(SiloHeartbeats heartbeats, ShardLocations places) => (_heartbeats, _places) = (heartbeats, places);
 
-    /// <summary>A connection that delivers nothing for so long is broken, since heartbeats use it.</summary>
+    /// <summary>A connection that delivers nothing for so long while an answer is awaited is broken.</summary>
     public TimeSpan MaxSilence => FailoverLimit.Scale(_heartbeats.Limit, seconds: 3);
 
-    /// <summary>Repeats the calls to the silos at an address. Orleans would let them wait for their timeout.</summary>
-    /// <param name="address">The other end of a connection that has closed.</param>
-    public void NoteClosed(IPAddress address)
-    {
-        _places.AbandonCalls(silo => !silo.Equals(_places.Here) && silo.Endpoint.Address.MapToIPv6().Equals(address.MapToIPv6()));
-    }
+    /// <summary>True while a heartbeat to a silo is unanswered. At other times its connections may just be idle.</summary>
+    public bool AwaitsAnswer(SiloAddress silo) => _heartbeats.Awaits(silo);
+
+    /// <summary>Repeats the calls to a silo. Orleans would let them wait for their timeout.</summary>
+    /// <param name="silo">The other end of a connection that has closed.</param>
+    public void NoteClosed(SiloAddress silo) => _places.AbandonCalls(silo.Equals);
 }

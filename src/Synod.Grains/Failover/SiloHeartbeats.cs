@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 
 namespace Synod.Grains;
@@ -22,10 +23,13 @@ internal sealed partial class SiloHeartbeats
     private readonly TimeSpan _tick;
     private readonly Lock _lock = new();
 
+    // The heartbeats in flight, each with its recipient.
+    private readonly ConcurrentDictionary<Task, string> _unanswered = new();
+
     // All guarded by _lock.
     private readonly FailoverRule _rule;
     private Demotions _applied;
-    private string[] _others = [];
+    private (IReadOnlyList<SiloAddress> Active, string[] Others) _view = ([], []);
     private QuorumProbe? _quorum;
     private (Timestamp Time, long Ticks) _newestBlock;
 
@@ -55,6 +59,12 @@ internal sealed partial class SiloHeartbeats
 
     /// <summary>The silence after which a silo is demoted now. It grows while this silo is starved.</summary>
     public TimeSpan Limit => Read(rule => rule.Limit) * _tick;
+
+    /// <summary>True if this silo has joined more than four others of 1.7 or later, and hears all its neighbours.</summary>
+    public bool IsSettledOnRing => Read(rule => rule is { IsOnRing: true, MissesNeighbour: false });
+
+    /// <summary>True while a heartbeat to a silo is in flight.</summary>
+    public bool Awaits(SiloAddress silo) => _unanswered.Select(call => call.Value).Contains(silo.ToParsableString());
 
     /// <summary>Answers another silo's heartbeat.</summary>
     public Heartbeat Answer(Heartbeat beat)
@@ -100,11 +110,14 @@ internal sealed partial class SiloHeartbeats
 
     private void Tick(TimeSpan sinceLast, TimeSpan dozed)
     {
-        string[] others = [.. _silos.Active.Where(silo => !silo.Equals(_silos.Here)).Select(silo => silo.ToParsableString())];
-        var health = _shards.Health;
+        var (active, health) = (_silos.Active, _shards.Health);
         lock (_lock)
         {
-            _others = others;
+            if (!ReferenceEquals(_view.Active, active))
+            {
+                _view = (active, [.. active.Where(silo => !silo.Equals(_silos.Here)).Select(silo => silo.ToParsableString())]);
+            }
+
             _roused = new(TaskCreationOptions.RunContinuationsAsynchronously);
             var newest = _ports.Clock.NewestBlock;
             _newestBlock = (newest, newest == _newestBlock.Time ? _newestBlock.Ticks + 1 : 0);
@@ -118,8 +131,11 @@ internal sealed partial class SiloHeartbeats
                 sinceLast -= dozed - _tick;
             }
 
+            _rule.IsBesideOlder = !_silos.AllScale;
+            _rule.Suspect(Array.ConvertAll(_places.TickCalls(), silo => silo.ToParsableString()));
+
             // Slots are grains only on tables, which all silos share.
-            _rule.Tick(others, _ports.SlotStorages.Count > 0 ? health.Excuse(_acceptorTimeout) : health, sinceLast);
+            _rule.Tick(_view.Others, _ports.SlotStorages.Count > 0 ? health.Excuse(_acceptorTimeout) : health, sinceLast);
             Apply(_rule.IsBeatDue);
             _quorum = _rule.NeedsQuorumProbe ? _quorum ?? new QuorumProbe(_ports.Acceptors, _acceptorTimeout, Time) : null;
             _quorum?.Ask();
@@ -143,9 +159,9 @@ internal sealed partial class SiloHeartbeats
     {
         // A new list is sent before any call that follows it.
         var beat = BeatOf(_rule);
-        if (isBeatDue || !ReferenceEquals(_applied, beat.List))
+        foreach (var silo in _rule.Recipients(isBeatDue, isListNew: !ReferenceEquals(_applied, beat.List)))
         {
-            Array.ForEach(_others, silo => _ = SendAsync(silo, beat, timeout: 4 * _rule.Limit * _tick));
+            _ = SendAsync(silo, beat, timeout: 4 * _rule.Limit * _tick);
         }
 
         _places.Avoid(
@@ -171,7 +187,9 @@ internal sealed partial class SiloHeartbeats
 
         // Yields even for a call that fails at once, since the caller holds the lock.
         var call = _grains.GetGrain<ISiloGrain>(silo).BeatAsync(beat, late.Token);
+        _unanswered[call] = silo;
         await ((Task)call).ConfigureAwait(ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.SuppressThrowing);
+        _unanswered.TryRemove(call, out _);
         if (call.IsCompletedSuccessfully)
         {
             var answer = await call;

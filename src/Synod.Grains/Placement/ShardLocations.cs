@@ -15,7 +15,7 @@ namespace Synod.Grains;
 /// </remarks>
 internal sealed class ShardLocations(LedgerSilos silos)
 {
-    private readonly ConcurrentDictionary<SiloAddress, CancellationTokenSource> _calls = new();
+    private readonly ConcurrentDictionary<SiloAddress, SiloCalls> _calls = new();
     private volatile View _view = new([], new());
     private volatile SiloAddress[] _demoted = [];
     private volatile SiloAddress[] _unreachable = [];
@@ -73,18 +73,18 @@ internal sealed class ShardLocations(LedgerSilos silos)
 
     /// <summary>Prepares a call to a shard's leader.</summary>
     /// <param name="shard">The key of its grain.</param>
-    /// <param name="abandoned">Is cancelled when the caller should stop waiting, and send again.</param>
+    /// <param name="calls">The calls to that leader, through which the caller waits.</param>
     /// <returns>Why the call is refused; null if it is not.</returns>
-    public UnavailableException? BeginCall(string shard, out CancellationToken abandoned)
+    public UnavailableException? BeginCall(string shard, out SiloCalls calls)
     {
-        // The token first: a change of the lists that this call misses then cancels it.
+        // The calls first: a change of the lists that this call misses then abandons them.
         var leader = LeaderOf(shard);
         if (!Interlocked.Exchange(ref _hasCalled, true))
         {
             Called?.Invoke();
         }
 
-        abandoned = leader is null ? default : _calls.GetOrAdd(leader, _ => new()).Token;
+        calls = _calls.GetOrAdd(leader ?? Here, _ => new());
 
         // No silo is active when the last one stops. Orleans would log each attempt to place the grain as an error.
         return leader is null ? new UnavailableException(UnavailableReason.Draining, $"No active silo can lead shard {shard}.")
@@ -94,13 +94,18 @@ internal sealed class ShardLocations(LedgerSilos silos)
     /// <summary>True if a call has begun since this was last asked.</summary>
     public bool ForgetCalls() => Interlocked.Exchange(ref _hasCalled, false);
 
+    /// <summary>Counts a tick, and returns the silos with overdue calls. Calls must not overlap.</summary>
+    public SiloAddress[] TickCalls() => [.. _calls.Where(one => one.Value.Tick()).Select(one => one.Key)];
+
     /// <summary>Makes the callers of some silos stop waiting.</summary>
     public void AbandonCalls(Func<SiloAddress, bool> isLost)
     {
         foreach (var silo in _calls.Keys.Where(isLost))
         {
-            // Callers continue on other threads. The source has no timer, so it needs no disposal.
-            _ = _calls.TryRemove(silo, out var calls) ? calls.CancelAsync() : null;
+            if (_calls.TryRemove(silo, out var calls))
+            {
+                calls.Abandon();
+            }
         }
     }
 

@@ -114,7 +114,7 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
     private async Task<IReadOnlyList<CommandResult>?> SendAsync(
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
     {
-        if (places.BeginCall(_name, out var abandoned) is { } refusal)
+        if (places.BeginCall(_name, out var calls) is { } refusal)
         {
             return [.. commands.Select(_ => new CommandResult.Failed(refusal))];
         }
@@ -133,7 +133,7 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
                 return submitted.Results;
             }
 
-            var results = await Grain.SubmitAsync(sent, validity, cancellationToken).WaitAsync(abandoned);
+            var results = await calls.WaitAsync(Grain.SubmitAsync(sent, validity, cancellationToken));
             return results.Value;
         }
         catch (Exception e) when ((IsMoving(e) || e is UnavailableException) && !cancellationToken.IsCancellationRequested)
@@ -160,12 +160,12 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
 
     private Task<T> CallAsync<T>(Func<IShardGrain, Task<T>> call)
     {
-        if (places.BeginCall(_name, out var abandoned) is { } refusal)
+        if (places.BeginCall(_name, out var calls) is { } refusal)
         {
             throw refusal;
         }
 
-        return call(Grain).WaitAsync(abandoned);
+        return calls.WaitAsync(call(Grain));
     }
 
     private async ValueTask<T> RetryAsync<T>(Func<Task<T>> ask, CancellationToken cancellationToken)

@@ -7,7 +7,7 @@ namespace Synod.Runtime;
 /// </remarks>
 /// <param name="self">This silo's address.</param>
 /// <param name="tick">The time between two ticks of a silo that is not late.</param>
-public sealed class FailoverRule(string self, TimeSpan tick)
+public sealed partial class FailoverRule(string self, TimeSpan tick)
 {
     /// <summary>The ticks of silence after which a silo is demoted, unless this one is strained.</summary>
     public const int MinLimit = 5;
@@ -24,15 +24,20 @@ public sealed class FailoverRule(string self, TimeSpan tick)
     private const int MaxLimit = 50;
     private const int MaxRest = 32 * MinRest;
     private const int PaceTicks = 10;
+    private const int FitNeighbours = 3;
+    private const int TicksBetweenReturns = 3;
+    private const string Accusation = "It did not answer ";
     private const double StrainFactor = 8;
     private const double Decay = 0.98;
 
     private static readonly TimeSpan RestAfterStart = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan MaxRestAfterStart = TimeSpan.FromSeconds(10);
 
-    private readonly SortedDictionary<string, Peer> _peers = new(StringComparer.Ordinal);
+    // The watched silos.
+    private readonly Dictionary<string, Peer> _peers = new(StringComparer.Ordinal);
     private readonly Queue<double> _gaps = [];
     private double _lateness;
+    private double? _leastRoundTrip;
     private bool _isWell;
     private long _ticks;
     private double _sinceBeat;
@@ -44,14 +49,11 @@ public sealed class FailoverRule(string self, TimeSpan tick)
     public Demotions Newest { get; private set; } = new(0, []);
 
     /// <summary>The active silos of that list. None if they are more than half, as after the loss of others.</summary>
-    public Demotion[] Demoted =>
-        Newest.Silos.Where(one => one.Silo == self || _peers.ContainsKey(one.Silo)).ToArray() is var all && all.Length <= MaxDemoted
-            ? all
-            : [];
+    public Demotion[] Demoted { get; private set; } = [];
 
     /// <summary>The silos that have called <see cref="StandBy"/>, and that no tick has seen as active. They must not lead either.</summary>
     public IEnumerable<string> Announced => Newest.Silos.Where(HasJustStarted).Select(one => one.Silo)
-        .Where(silo => silo == self ? _ticks == 0 : !_peers.ContainsKey(silo));
+        .Where(silo => silo == self ? _ticks == 0 : !_members.ContainsKey(silo));
 
     /// <summary>True if this silo is demoted.</summary>
     public bool IsDemoted => Demoted.Any(one => one.Silo == self);
@@ -60,12 +62,12 @@ public sealed class FailoverRule(string self, TimeSpan tick)
     public bool IsStandingBy => Demoted.Any(one => one.Silo == self && HasJustStarted(one));
 
     /// <summary>The silos that lead and do not answer this one. An exchange in a full list waits four limits.</summary>
-    public string[] Silent => SilentFor(IsFull && !IsDemoted ? 4 : 1);
+    public string[] Silent => SilentFor(Patience);
 
-    /// <summary>Those, and busy leaders after ten ticks or the limit. Clients had better go elsewhere before one is demoted.</summary>
+    /// <summary>Those, and busy neighbours after ten ticks or the limit. Clients had better go elsewhere until a demotion.</summary>
     public string[] Doubted => IsFull && !IsDemoted
         ? Silent
-        : [.. Silent.Union(OtherLeaders.Where(one => one.Value.Missed > Math.Max(Limit, 2 * MinLimit)).Select(one => one.Key))];
+        : [.. Silent.Union(LeadingNeighbours.Where(one => one.Value.Missed > Math.Max(Limit, 2 * MinLimit)).Select(one => one.Key))];
 
     /// <summary>Those of <see cref="Silent"/> for which no call waits, since this silo cannot demote them.</summary>
     public string[] Unreachable => IsDemoted ? Silent : [.. Silent.Where(silo => _peers[silo].Missed > Limits(4))];
@@ -88,8 +90,10 @@ public sealed class FailoverRule(string self, TimeSpan tick)
 
     private int BeatPeriod => Limit / MinLimit;
 
-    // In ticks: the recent peak of this silo's lateness, or of its round trips to all others.
-    private double Strain => Math.Max(_lateness, _peers.Values.Select(peer => peer.RoundTrip).DefaultIfEmpty().Min());
+    private int Patience => IsFull && !IsDemoted ? 4 : 1;
+
+    // In ticks: the recent peak of this silo's lateness, or of its round trips to all neighbours.
+    private double Strain => Math.Max(_lateness, _leastRoundTrip ??= Neighbours.Select(peer => peer.RoundTrip).DefaultIfEmpty().Min());
 
     // The longest tick is left out, since one pause is not slowness.
     private double Pace => _gaps.Count == PaceTicks ? (_gaps.Sum() - _gaps.Max()) / PaceTicks : 1;
@@ -97,21 +101,32 @@ public sealed class FailoverRule(string self, TimeSpan tick)
     // Well below slowness, so that of equally starved silos none seems fit when the first one is slow.
     private bool IsStarved => Limit >= 4 * MinLimit || Pace > 1.4;
 
-    private int MaxDemoted => (_peers.Count + 1) / 2;
+    private int MaxDemoted => (_others.Length + 1) / 2;
 
     // A silo that has just started gives its place to one with a fault.
     private bool IsFull => Demoted.Count(one => !HasJustStarted(one)) >= MaxDemoted;
 
-    private bool HearsHalf => 2 * (1 + _peers.Values.Count(IsHeard)) >= _peers.Count + 1;
+    private bool HearsHalf => 2 * _peers.Values.Count(peer => !IsHeard(peer)) <= _others.Length + 1;
+
+    // A roll call from before a silo's silence does not show which of the two is cut off.
+    private string[] Accused => IsOnRing ? [.. Silent.Where(silo => HasRollCall && _peers[silo].IsAbsent)] : [.. Silent.Take(1)];
+
+    private bool HasSuccessors => LeadingNeighbours.All(one => one.Value.IsSuccessor)
+        || (IsOnRing && LeadingNeighbours.Count(one => one.Value.IsSuccessor) >= FitNeighbours);
+
+    // One shard that fails on every silo must not demote half of a large cluster.
+    private bool MayStepDown => !IsOnRing || Demoted.Count(HasSteppedDown) < Math.Max(2, (_others.Length + 1) / 10);
 
     private bool IsAllWell => _isWell && Limit == MinLimit && Demoted.Length == 0
         && _peers.Values.All(peer => peer is { CanTakeOver: true, Missed: 0, Failures: 0 });
 
     // With one other silo, either clock may be the wrong one.
-    private bool HasWrongClock => _peers.Count > 1 && _peers.Values.All(peer => peer.Skew > ShardClock.Tolerance);
+    private bool HasWrongClock => _others.Length > 1 && Neighbours.All(peer => peer.Skew > ShardClock.Tolerance);
 
     private IEnumerable<KeyValuePair<string, Peer>> OtherLeaders =>
         Newest.Silos.Count == 0 ? _peers : _peers.ExceptBy(Demoted.Select(one => one.Silo), peer => peer.Key);
+
+    private IEnumerable<KeyValuePair<string, Peer>> LeadingNeighbours => OtherLeaders.Where(one => one.Value.IsNeighbour);
 
     /// <summary>This silo's heartbeat.</summary>
     /// <param name="now">Its time of day.</param>
@@ -125,16 +140,22 @@ public sealed class FailoverRule(string self, TimeSpan tick)
     /// <param name="now">This silo's time of day.</param>
     public void Answered(string silo, Heartbeat answer, TimeSpan roundTrip, DateTimeOffset now)
     {
-        if (_peers.TryGetValue(silo, out var peer))
+        if (_peers.TryGetValue(silo, out var peer) && peer.IsNeighbour)
         {
+            _leastRoundTrip = null;
             _peers[silo] = new Peer
             {
                 Since = peer.Since,
+                IsNeighbour = true,
                 HasAnswered = true,
                 CanTakeOver = answer.CanTakeOver,
                 Skew = (answer.Clock - now).Duration() - roundTrip,
                 RoundTrip = Peak(peer.RoundTrip, roundTrip / tick),
             };
+        }
+        else
+        {
+            _peers.Remove(silo);
         }
 
         Adopt(answer.List);
@@ -155,7 +176,7 @@ public sealed class FailoverRule(string self, TimeSpan tick)
     /// <summary>Takes a list if it is newer.</summary>
     public void Adopt(Demotions list)
     {
-        if (!list.IsNewerThan(Newest))
+        if (ReferenceEquals(list, Newest) || !list.IsNewerThan(Newest))
         {
             return;
         }
@@ -170,7 +191,10 @@ public sealed class FailoverRule(string self, TimeSpan tick)
             _returnedAt = _ticks;
         }
 
+        // The wait for a turn to return begins anew.
+        _ticksWell = IsOnRing ? Math.Min(_ticksWell, _rest) : _ticksWell;
         Newest = list;
+        FindDemoted();
     }
 
     /// <summary>Demotes this silo for a short rest, before its first tick. It does nothing if the list is full.</summary>
@@ -196,7 +220,7 @@ public sealed class FailoverRule(string self, TimeSpan tick)
         var stuck = shards.Failure ?? (shards.LongestTurn > longestTurn ? "One of its shards was stuck in a block." : null);
         var unfit = IsSlow ? "It was starved of CPU." : HasWrongClock ? "Its clock was far from those of the others." : null;
         _isWell = (stuck ?? unfit) is null && shards.FollowsAll && shards.QuorumWait <= longestTurn;
-        if (_peers.Count == 0 && Newest.Silos.Any(one => one.Silo == self && HasJustStarted(one)))
+        if (_others.Length == 0 && Newest.Silos.Any(one => one.Silo == self && HasJustStarted(one)))
         {
             // A silo that is left alone leads. Its entry would count again when the next one joins, and take that one's place.
             Publish(Newest.Silos.Where(one => one.Silo != self));
@@ -210,20 +234,29 @@ public sealed class FailoverRule(string self, TimeSpan tick)
         {
             // This silo is the one that is cut off.
         }
-        else if (Silent is [var silent, ..] && shards.QuorumWait <= TimeSpan.Zero)
+        else if (Accused is [_, ..] accused && shards.QuorumWait <= TimeSpan.Zero)
         {
             // An accuser without a quorum would fill the list with a sound silo, and keep shards that it cannot lead.
-            Demote(new(silent, $"It did not answer {self}."), mayReturn: one => IsHeard(_peers[one.Silo]));
+            Demote(accused, $"{Accusation}{self}.", mayReturn: one => !_peers.TryGetValue(one.Silo, out var peer) || IsHeard(peer));
         }
-        else if ((stuck ?? unfit) is { } why && OtherLeaders.All(leader => leader.Value.IsSuccessor))
+        else if ((stuck ?? unfit) is { } why && HasSuccessors && MayStepDown)
         {
             // A shard may fail on every silo. So a silo that has just returned does not hand it back at once.
             var mayExchange = stuck is not null && !(_ticks - _returnedAt < _rest);
-            Demote(new(self, why), mayReturn: one => (mayExchange || HasJustStarted(one)) && _peers[one.Silo].IsSuccessor);
+            Demote([self], why, one => (mayExchange || HasJustStarted(one)) && _peers.GetValueOrDefault(one.Silo) is { IsSuccessor: true });
+        }
+
+        // One tick ahead, so that the roll call does not delay the accusation.
+        if (IsOnRing && !IsDemoted && OtherLeaders.Any(one => one.Value.Failures > 0 || one.Value.Missed >= LimitOf(one.Value, Patience)))
+        {
+            CallRoll();
         }
     }
 
     private static bool HasJustStarted(Demotion demotion) => demotion.Reason == Demotion.JustStarted;
+
+    private static bool HasSteppedDown(Demotion demotion) =>
+        !HasJustStarted(demotion) && !demotion.Reason.StartsWith(Accusation, StringComparison.Ordinal);
 
     private static double Peak(double peak, double sample) => Math.Max(peak, Math.Min(sample, MaxLimit / StrainFactor));
 
@@ -232,11 +265,19 @@ public sealed class FailoverRule(string self, TimeSpan tick)
 
     private bool IsHeard(Peer peer) => peer is { HasAnswered: true, Failures: 0 } && peer.Missed <= BeatPeriod + 1;
 
-    private string[] SilentFor(int limits) => [.. OtherLeaders.Where(one => IsSilent(one.Value, limits)).Select(one => one.Key)];
+    private string[] SilentFor(int limits) =>
+        [.. OtherLeaders.Where(one => IsSilent(one.Value, limits)).Select(one => one.Key).Order(StringComparer.Ordinal)];
 
-    // A silo that has just joined, or was not fit at its last answer, is more likely busy than gone.
-    private bool IsSilent(Peer peer, int limits) =>
-        peer.Failures >= 2 || peer.Missed > Limits(_ticks - peer.Since < ColdTicks || !peer.CanTakeOver ? 4 : limits);
+    private bool IsSilent(Peer peer, int limits) => peer.Failures >= 2 || peer.Missed > LimitOf(peer, limits);
+
+    // A silo that has just joined, or is not known to be fit, is more likely busy than gone.
+    private int LimitOf(Peer peer, int limits) => Limits(_ticks - peer.Since < ColdTicks || !peer.CanTakeOver ? 4 : limits);
+
+    private void FindDemoted()
+    {
+        Demotion[] active = [.. Newest.Silos.Where(one => one.Silo == self || _members.ContainsKey(one.Silo))];
+        Demoted = active.Length <= MaxDemoted ? active : [];
+    }
 
     private void Count(IReadOnlyCollection<string> others, double gap, bool isIdle)
     {
@@ -247,10 +288,10 @@ public sealed class FailoverRule(string self, TimeSpan tick)
             _gaps.Dequeue();
         }
 
-        Array.ForEach([.. _peers.Keys.Except(others)], gone => _peers.Remove(gone));
-        foreach (var silo in others)
+        ChooseNeighbours(others);
+        _leastRoundTrip = null;
+        foreach (var peer in _peers.Values)
         {
-            var peer = _peers.GetValueOrDefault(silo) ?? (_peers[silo] = new Peer { Since = _ticks });
             peer.RoundTrip *= Decay;
         }
 
@@ -279,33 +320,50 @@ public sealed class FailoverRule(string self, TimeSpan tick)
 
         // A start is no fault, so its rest ends even if the silo is not well. An unfit one is then demoted like any other.
         var endsStandingBy = IsStandingBy && (!hearsLeaders || _ticks >= MaxRestAfterStart / tick);
-        if (_ticksWell >= _rest || endsStandingBy)
+
+        // Many silos return in the order of the list. Of simultaneous lists only one would win, and the others would count as relapses.
+        var turn = IsOnRing ? TicksBetweenReturns * Array.FindIndex(Demoted, one => one.Silo == self) : 0;
+        var hasRested = _ticksWell >= _rest + turn;
+        var reachesAll = !IsOnRing || (HasRollCall && !OtherLeaders.Any(one => one.Value.IsAbsent));
+        if ((hasRested && reachesAll) || endsStandingBy)
         {
             Publish(Demoted.Where(one => one.Silo != self));
+        }
+        else if (hasRested)
+        {
+            CallRoll();
         }
     }
 
     // A full list takes a silo only in exchange for another one.
-    private void Demote(Demotion demotion, Func<Demotion, bool> mayReturn)
+    private void Demote(string[] silos, string reason, Func<Demotion, bool> mayReturn)
     {
         if (Demoted.Length < MaxDemoted)
         {
-            Publish([.. Demoted, demotion]);
+            Publish([.. Demoted, .. silos.Take(MaxDemoted - Demoted.Length).Select(silo => new Demotion(silo, reason))]);
         }
         else if (Demoted.OrderByDescending(HasJustStarted).FirstOrDefault(mayReturn) is { } returning)
         {
-            Publish([.. Demoted.Except([returning]), demotion]);
+            Publish([.. Demoted.Except([returning]), new(silos[0], reason)]);
         }
     }
 
-    private void Publish(IEnumerable<Demotion> silos) =>
-        Adopt(new Demotions(Newest.Version + 1, [.. silos.OrderBy(one => one.Silo, StringComparer.Ordinal)]));
+    private void Publish(IEnumerable<Demotion> silos)
+    {
+        _authored = new Demotions(Newest.Version + 1, [.. silos.OrderBy(one => one.Silo, StringComparer.Ordinal)]);
+        Adopt(_authored);
+    }
 
-    /// <summary>Another silo, by its last answer and the ticks since.</summary>
+    /// <summary>A watched silo, by its last answer and the ticks since.</summary>
     private sealed class Peer
     {
         /// <summary>The tick at which it was first seen.</summary>
         public long Since { get; init; }
+
+        public bool IsNeighbour { get; set; }
+
+        /// <summary>True if it was not heard when the last roll call began, and has not answered since.</summary>
+        public bool IsAbsent { get; set; }
 
         public bool HasAnswered { get; init; }
 

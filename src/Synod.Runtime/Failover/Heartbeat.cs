@@ -1,6 +1,6 @@
 namespace Synod.Runtime;
 
-/// <summary>A message that each silo sends to every other one at each tick, and the answer to it.</summary>
+/// <summary>A message that each silo sends to those that it watches at each tick, and the answer to it.</summary>
 /// <param name="List">The newest list that the sender knows.</param>
 /// <param name="CanTakeOver">True if the sender is well, and is not starved.</param>
 /// <param name="Clock">The sender's time of day.</param>

@@ -186,7 +186,7 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
         var paying = PayAsync(_third, "t-1");
         await lost.Task;
 
-        Get<SiloConnections>(_third).NoteClosed(_leader.SiloAddress.Endpoint.Address);
+        Get<SiloConnections>(_third).NoteClosed(_leader.SiloAddress);
 
         await paying;
     }

@@ -92,7 +92,36 @@ public class ShardPlacesTests
         Assert.Equal(
             before.Select(both => Silo(2).Equals(both.Leader) ? (both.Follower, both.Leader) : both),
             Keys.Select(key => (places.LeaderOf(key), places.FollowerOf(key))));
-        Assert.Equal((true, true, false), (moved.IsCompleted, toDemoted.IsCancellationRequested, toOther.IsCancellationRequested));
+        Assert.Equal((true, true, false), (moved.IsCompleted, IsAbandoned(toDemoted), IsAbandoned(toOther)));
+    }
+
+    [Fact]
+    public void A_closed_connection_abandons_no_call_to_another_silo_at_the_same_IP_address()
+    {
+        var neighbour = SiloAddress.New(Silo(2).Endpoint.Address, 999, 1);
+        var places = new Members(Silo(1), Silo(2), neighbour).SeenFrom(Silo(1));
+        places.BeginCall(Keys.First(key => Silo(2).Equals(places.LeaderOf(key))), out var toClosed);
+        places.BeginCall(Keys.First(key => neighbour.Equals(places.LeaderOf(key))), out var toOther);
+
+        new SiloConnections(null!, places).NoteClosed(Silo(2));
+
+        Assert.Equal((true, false), (IsAbandoned(toClosed), IsAbandoned(toOther)));
+    }
+
+    [Fact]
+    public async Task A_call_is_overdue_after_two_whole_ticks_until_it_ends()
+    {
+        var (places, answer) = (new Members(Silo(1), Silo(2)).SeenFrom(Silo(1)), new TaskCompletionSource<int>());
+        places.BeginCall(Keys.First(key => Silo(2).Equals(places.LeaderOf(key))), out var calls);
+        var call = calls.WaitAsync(answer.Task);
+
+        Assert.Empty(places.TickCalls());
+        Assert.Empty(places.TickCalls());
+        Assert.Equal([Silo(2)], places.TickCalls());
+
+        answer.SetResult(1);
+        await call;
+        Assert.Empty(places.TickCalls());
     }
 
     [Fact]
@@ -109,6 +138,8 @@ public class ShardPlacesTests
     [Fact]
     public void A_cluster_without_an_active_silo_has_no_leaders() =>
         Assert.Null(new Members().SeenFrom(Silo(1)).LeaderOf("bank/0"));
+
+    private static bool IsAbandoned(SiloCalls calls) => calls.WaitAsync(new TaskCompletionSource<int>().Task).IsCanceled;
 
     private static SiloAddress Silo(int number, int generation = 1) =>
         SiloAddress.New(IPAddress.Parse("10.0.0." + number), 11111, generation);

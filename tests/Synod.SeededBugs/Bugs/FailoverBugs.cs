@@ -23,15 +23,22 @@ internal static class FailoverBugs
             new(Rule, "peer.Missed += 1;", "peer.Missed += Math.Max(1, (int)gap);")),
         Bug(
             "list-without-maximum", DemotesFew, "Most silos are demoted, and one leads all shards.",
-            new(Rule, "=> (_peers.Count + 1) / 2;", "=> _peers.Count + 1;")),
+            new(Rule, "=> (_others.Length + 1) / 2;", "=> _others.Length + 1;")),
         Bug(
             "rest-never-doubles", DoesNotFlap, "A fault that keeps coming back causes a failover each time.",
             new(Rule, "Math.Min(2 * _rest, MaxRest)", "Math.Min(_rest, MaxRest)")),
         Bug(
             "limit-ignores-strain", DemotesFew, "Silos that are only busy demote each other.",
             new(Rule, "Math.Max(MinLimit, StrainFactor * Strain)", "Math.Max(MinLimit, 0 * Strain)")),
+        Bug(
+            "old-roll-call-counts", DemotesFew, "A silo that is cut off after a roll call demotes its neighbours.",
+            new(Rule, "HasRollCall && _peers[silo].IsAbsent", "HasRollCall"), SimulationKind.ManySilos),
+        Bug(
+            "return-without-roll-call", DoesNotFlap, "The demoted end of a cut link returns again and again.",
+            new(Rule, "(hasRested && reachesAll)", "(hasRested && (reachesAll || IsOnRing))"), SimulationKind.ManySilos),
     ];
 
-    private static SeededBug Bug(string name, string checker, string harm, SourceEdit edit) =>
-        new() { Name = name, Checker = checker, MaxSeeds = 500, Kind = SimulationKind.Failover, Harm = harm, Edits = [edit] };
+    private static SeededBug Bug(
+        string name, string checker, string harm, SourceEdit edit, SimulationKind kind = SimulationKind.Failover) =>
+        new() { Name = name, Checker = checker, MaxSeeds = 500, Kind = kind, Harm = harm, Edits = [edit] };
 }

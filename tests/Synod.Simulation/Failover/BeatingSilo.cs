@@ -45,9 +45,19 @@ internal sealed class BeatingSilo
     /// <summary>By how many ticks each of its steps is late at most.</summary>
     public double Starvation { get; set; }
 
+    /// <summary>The silos to which it has overdue calls while they lead.</summary>
+    public List<BeatingSilo> Overdue { get; } = [];
+
+    public int Heartbeats { get; set; }
+
+    /// <summary>How often it has taken itself off the list.</summary>
+    public int Returns { get; private set; }
+
+    public bool LogsHeartbeats { get; set; }
+
     private DateTimeOffset Clock => DateTimeOffset.UnixEpoch + _world.Now + ClockError;
 
-    private IEnumerable<BeatingSilo> Others => _all.Where(silo => silo != this);
+    private Dictionary<string, BeatingSilo> Others => field ??= _all.Where(silo => silo != this).ToDictionary(silo => silo.Name);
 
     public void StandStill(TimeSpan time) => _process.PausedUntil = _world.Now + time;
 
@@ -63,28 +73,34 @@ internal sealed class BeatingSilo
             var turn = Rule.IsDemoted ? default : (_world.Now - VotesCutAt) ?? 5 * Delay();
             var failure = HasFullDisk && !Rule.IsDemoted ? "The disk is full." : null;
             var health = new ShardsHealth(failure, turn, FollowsAll: !Rule.IsDemoted || (!HasFullDisk && VotesCutAt is null));
-            Rule.Tick([.. Others.Select(silo => silo.Name)], health with { IsIdle = IsIdle }, _world.Now - _lastTick);
-            if (Rule.IsBeatDue || !ReferenceEquals(_sent, Rule.Newest))
-            {
-                Beat();
-            }
+            Rule.Suspect([.. Overdue.Select(silo => silo.Name).Where(silo => !Rule.Newest.Has(silo))]);
+            Rule.Tick(Others.Keys, health with { IsIdle = IsIdle }, _world.Now - _lastTick);
+            Returns += _sent.Has(Name) && !Rule.Newest.Has(Name) ? 1 : 0;
+            Beat(Rule.IsBeatDue);
         }
 
         _lastTick = _world.Now;
         _world.Schedule(Tick + Delay(), _process, OnTick);
     }
 
-    private void Beat()
+    private void Beat(bool isDue)
     {
-        if (!ReferenceEquals(_sent, Rule.Newest))
+        var isListNew = !ReferenceEquals(_sent, Rule.Newest);
+        if (isListNew)
         {
             _sent = Rule.Newest;
             _world.Log($"{Name} has list {_sent.Version}: {string.Join(' ', _sent.Silos.Select(one => $"{one.Silo} ({one.Reason})"))}");
         }
 
         var (beat, start) = (Rule.Beat(Clock), _world.Now);
-        foreach (var other in Others)
+        foreach (var other in Rule.Recipients(isDue, isListNew).Select(name => Others[name]))
         {
+            Heartbeats++;
+            if (LogsHeartbeats)
+            {
+                _world.Log($"{Name} to {other}: {beat.List.Version} {beat.CanTakeOver} {Rule.Doubted.Length} {Rule.Unreachable.Length}");
+            }
+
             if (other.IsDown)
             {
                 Rule.Failed(other.Name);
@@ -107,7 +123,7 @@ internal sealed class BeatingSilo
             handle();
             if (!ReferenceEquals(_sent, Rule.Newest))
             {
-                Beat();
+                Beat(isDue: false);
             }
         }
     });

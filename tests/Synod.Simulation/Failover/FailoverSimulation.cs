@@ -2,8 +2,8 @@ using Synod.Runtime;
 
 namespace Synod.Simulation;
 
-/// <summary>One run of the <see cref="FailoverRule"/> on three or five silos, with one story of faults.</summary>
-internal sealed class FailoverSimulation
+/// <summary>One run of the <see cref="FailoverRule"/>, with one story of faults.</summary>
+internal sealed partial class FailoverSimulation
 {
     // The ticks within which a lasting fault must be handled. A slow silo has as many of its own, each five times as long.
     private const int Promised = 25;
@@ -16,12 +16,12 @@ internal sealed class FailoverSimulation
     // The silos that a fault has touched. No other one may ever be demoted.
     private readonly HashSet<string> _touched = [];
 
-    private FailoverSimulation(RunOptions options)
+    private FailoverSimulation(RunOptions options, int[] sizes)
     {
         _world = options.NewWorld();
         _random = _world.Random.Fork();
         var idleShare = _random.Pick([0, 0, 0.5, 1]);
-        foreach (var number in Enumerable.Range(1, _random.Pick([3, 5])))
+        foreach (var number in Enumerable.Range(1, _random.Pick(sizes)))
         {
             _silos.Add(new BeatingSilo(_world, $"silo-{number}", _silos) { IsIdle = _random.Chance(idleShare) });
         }
@@ -32,14 +32,33 @@ internal sealed class FailoverSimulation
         Kill, Freeze, CutOff, Link, OneWay, Votes, FullDisk, Clock, Slow,
     }
 
-    /// <summary>Runs a seed.</summary>
-    public static RunResult Run(RunOptions options)
+    /// <summary>Runs a seed on three or five silos.</summary>
+    public static RunResult Run(RunOptions options) =>
+        Run(options, [3, 5], run => [run.OneFault, run.OneFault, run.OneFault, run.Starve, run.Stutter, run.Recur, run.ManyFaults]);
+
+    /// <summary>The hash of all heartbeats and lists under overlapping faults, to compare versions of the rule.</summary>
+    public static string Trace(ulong seed, int silos, bool isBesideOlder)
     {
-        var run = new FailoverSimulation(options);
+        var run = new FailoverSimulation(new RunOptions(seed), [silos]);
+        run._silos.ForEach(silo => (silo.LogsHeartbeats, silo.Rule.IsBesideOlder) = (true, isBesideOlder));
+        run._touched.UnionWith(run._silos.Select(silo => silo.Name));
+        for (var faults = 0; faults < 8; faults++)
+        {
+            run.Pass(run._random.Between(1, 120));
+            var heal = run.Inflict(run._random.Pick(Enum.GetValues<Fault>()), run._random.Pick(run._silos));
+            run._world.Schedule(run._random.Between(1, 100) * BeatingSilo.Tick, null, heal);
+        }
+
+        return run._world.Transcript.Hash;
+    }
+
+    private static RunResult Run(RunOptions options, int[] sizes, Func<FailoverSimulation, Action[]> stories)
+    {
+        var run = new FailoverSimulation(options, sizes);
         try
         {
             run.Pass(FailoverRule.ColdTicks + run._random.Between(2, 50));
-            run._random.Pick<Action>([run.OneFault, run.OneFault, run.OneFault, run.Starve, run.Stutter, run.Recur, run.ManyFaults])();
+            run._random.Pick(stories(run))();
         }
         catch (SimulationFailedException failure)
         {
@@ -61,11 +80,30 @@ internal sealed class FailoverSimulation
 
     private static string ListOf(BeatingSilo silo) => string.Join(' ', silo.Rule.Demoted.Select(one => one.Silo));
 
-    private void OneFault()
+    private void OneFault() => OneFault(_random.Pick(Enum.GetValues<Fault>()));
+
+    private void OneFault(Fault fault)
     {
-        var (fault, victim) = (_random.Pick(Enum.GetValues<Fault>()), _random.Pick(_silos));
+        var victim = _random.Pick(_silos);
         var heal = Inflict(fault, victim);
-        Pass(fault == Fault.Slow ? SlowFactor * Promised : Promised);
+        if (victim.Rule.IsOnRing && fault is Fault.Link or Fault.OneWay)
+        {
+            // One end calls the other, or both do.
+            var other = victim.DeafTo.Single();
+            Pass(2);
+            victim.Overdue.Add(other);
+            other.Overdue.AddRange(_random.Chance(0.5) ? [victim] : []);
+            Pass(PromisedForLink - 2);
+        }
+        else
+        {
+            Pass(fault switch
+            {
+                Fault.Slow => SlowFactor * Promised,
+                Fault.Kill or Fault.Freeze or Fault.CutOff when victim.Rule.IsOnRing => PromisedForFreeze + IdleDelay,
+                _ => Promised,
+            });
+        }
 
         // A silo that hears no other one cannot learn of the list, and leads only in its own eyes.
         var informed = _silos.Where(silo => silo != victim || fault is not (Fault.Kill or Fault.Freeze or Fault.CutOff)).ToArray();

@@ -1,0 +1,40 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace Synod.Grains;
+
+/// <summary>This silo's calls to the shards of one silo.</summary>
+[SuppressMessage("Reliability", "CA1001", Justification = "The source has no timer, and callers use its token after it is cancelled.")]
+internal sealed class SiloCalls
+{
+    private readonly CancellationTokenSource _abandoned = new();
+    private long _begun;
+    private long _ended;
+    private (long OneTickAgo, long TwoTicksAgo) _begunBefore;
+
+    /// <summary>Waits for a call.</summary>
+    /// <exception cref="OperationCanceledException">The calls were abandoned, and the caller should send again.</exception>
+    public async Task<T> WaitAsync<T>(Task<T> call)
+    {
+        Interlocked.Increment(ref _begun);
+        try
+        {
+            return await call.WaitAsync(_abandoned.Token).ConfigureAwait(false);
+        }
+        finally
+        {
+            Interlocked.Increment(ref _ended);
+        }
+    }
+
+    /// <summary>Ends all waits, also later ones. Callers continue on other threads.</summary>
+    public void Abandon() => _ = _abandoned.CancelAsync();
+
+    /// <summary>Counts a tick of the <see cref="FailoverRule"/>.</summary>
+    /// <returns>True if a call is overdue: fewer have ended than had begun two ticks ago.</returns>
+    public bool Tick()
+    {
+        var isOverdue = Volatile.Read(ref _ended) < _begunBefore.TwoTicksAgo;
+        _begunBefore = (Volatile.Read(ref _begun), _begunBefore.OneTickAgo);
+        return isOverdue;
+    }
+}
