@@ -1,12 +1,9 @@
-// The storage account of an acceptor: its table of votes, and in the first one the list of silos as well.
+// The storage account of an acceptor: its votes, the store's description and the list of silos.
 param name string
 param location string
 param tags object
 param siloPrincipalId string
 param backupPrincipalId string
-
-@description('True for the first account, in which a backup records its time.')
-param hasBackupNote bool
 
 var tableDataContributor = subscriptionResourceId(
   'Microsoft.Authorization/roleDefinitions',
@@ -51,12 +48,12 @@ resource tables 'Microsoft.Storage/storageAccounts/tableServices@2023-05-01' exi
 }
 
 // Declared here as the scope of a role, so that the backup job can write its note but no vote.
-resource store 'Microsoft.Storage/storageAccounts/tableServices/tables@2023-05-01' = if (hasBackupNote) {
+resource store 'Microsoft.Storage/storageAccounts/tableServices/tables@2023-05-01' = {
   parent: tables
   name: 'SynodStore'
 }
 
-resource note 'Microsoft.Authorization/roleAssignments@2022-04-01' = if (hasBackupNote) {
+resource note 'Microsoft.Authorization/roleAssignments@2022-04-01' = {
   scope: store
   name: guid(store.id, backupPrincipalId, tableDataContributor)
   properties: { principalId: backupPrincipalId, principalType: 'ServicePrincipal', roleDefinitionId: tableDataContributor }

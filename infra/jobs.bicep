@@ -1,4 +1,4 @@
-// The service that azd deploys: the backup job, and a job with which roll.sh checks the silos' health from inside their network.
+// The service that azd deploys: the backup job, and a job with which roll.sh runs synod in the silos' network and with their identity.
 @description('The image that azd has pushed.')
 param image string
 

@@ -16,6 +16,9 @@ param principalId string
 @allowed([1, 3])
 param acceptorAccounts int = 1
 
+@description('The numbers in the names of those accounts, such as 2,3,4 after the first was replaced; empty to count from 1.')
+param acceptorNumbers string = ''
+
 @description('Deprecated: the size of a share for the indexes of all silos, 100 GiB or more. With 0, the index is in blobs.')
 @minValue(0)
 param indexGib int = 0
@@ -25,7 +28,12 @@ param indexSubnet string = '10.0.255.0/28'
 
 var tags = { 'azd-env-name': environmentName }
 var token = toLower(uniqueString(subscription().id, environmentName, location))
-var accounts = map(range(1, acceptorAccounts), number => 'stsynod${number}${token}')
+var numbers = empty(acceptorNumbers) ? range(1, acceptorAccounts) : map(split(acceptorNumbers, ','), text => int(trim(text)))
+// The name of an account has room for four digits.
+var usable = filter(union(numbers, []), number => number >= 1 && number <= 9999)
+var accounts = length(numbers) == acceptorAccounts && length(usable) == acceptorAccounts
+  ? map(numbers, number => 'stsynod${number}${token}')
+  : fail('SYNOD_ACCEPTOR_NUMBERS needs ${acceptorAccounts} different numbers from 1 to 9999, as many as SYNOD_ACCEPTOR_ACCOUNTS.')
 
 resource group 'Microsoft.Resources/resourceGroups@2024-03-01' = {
   name: 'rg-${environmentName}'
@@ -85,7 +93,6 @@ module acceptors 'acceptor.bicep' = [
       tags: tags
       siloPrincipalId: identity.outputs.principalId
       backupPrincipalId: backupIdentity.outputs.principalId
-      hasBackupNote: account == accounts[0]
     }
   }
 ]

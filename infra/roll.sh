@@ -1,5 +1,6 @@
 #!/bin/sh
 # Replaces the silos on Azure one at a time (docs/operate/azure.md, "Upgrading"). azd runs it after each deploy. After a failure, run it again.
+# It also changes the number of silos, and upgrades their store.
 #
 # Container Apps starts a new replica before it stops the old one. Two silos at one address declare each other dead, so this script stops
 # the old one first.
@@ -11,6 +12,10 @@ pause_seconds=5
 most_polls=120
 most_tries=4
 polls_between_notices=12
+# The pauses between these tries outlast the 90 s for which a killed silo counts as running.
+most_upgrades=4
+upgrade_pause_seconds=40
+setting_names='s/^((AZURE|SERVICE|SYNOD)_[A-Z_]+)=.*/\1/p'
 
 fail() {
   echo "roll.sh: $*" >&2
@@ -18,7 +23,7 @@ fail() {
 }
 
 usage() {
-  echo "Usage: infra/roll.sh [--force] [--rebuild N], or infra/roll.sh --together" >&2
+  echo "Usage: infra/roll.sh [--force] [--rebuild N], or infra/roll.sh --together | --scale N | --upgrade-store" >&2
   exit 2
 }
 
@@ -43,7 +48,7 @@ try_azure() {
 }
 
 azure() {
-  try_azure "$@" || fail "'az $1 $2 $3' failed. Run infra/roll.sh again when its cause is gone."
+  try_azure "$@" || fail "'az $1 $2 $3' failed. Run infra/roll.sh again, with the same options, when its cause is gone."
 }
 
 # The same for a call that only reads. It is repeated, since one failure could otherwise leave a silo stopped.
@@ -96,20 +101,28 @@ run_job() {
   return 1
 }
 
+# run_synod ARGUMENTS FIELDS: runs the job health with these arguments and further fields of its container, both in JSON.
+run_synod() {
+  # In a file, since az takes the dashes of --args for options of its own.
+  cat >"$job_file" <<END || fail "$job_file cannot be written."
+{ "containers": [{ "name": "health", "image": "$SERVICE_JOBS_IMAGE_NAME", "args": $1, $2 }] }
+END
+  run_job health --yaml "$job_file"
+}
+
+# json_list WORD...
+json_list() {
+  printf '[%s]' "$(printf '%s\n' "$@" | sed 's/["\\]/\\&/g; s/.*/"&"/' | paste -sd , -)"
+}
+
 # are ready|whole SECONDS NUMBERS: true if these silos pass in time. A job asks them, since the deployer is outside their network.
 are() {
   servers='' whole=''
   for asked in $3; do servers="${servers:+$servers,}https://silo-$asked.$domain"; done
   [ -n "$servers" ] || return 0
-  [ "$1" = ready ] || whole=', "--whole"'
+  [ "$1" = ready ] || whole=--whole
   echo "Waiting up to $2 s for /health/$1 of $servers"
-
-  # In a file, since az takes the dashes of --args for options of its own.
-  cat >"$job_file" <<END || fail "$job_file cannot be written."
-{ "containers": [{ "name": "health", "image": "$SERVICE_JOBS_IMAGE_NAME", "resources": { "cpu": 0.25, "memory": "0.5Gi" },
-  "args": ["health", "--server", "$servers", "--wait", "$2"$whole] }] }
-END
-  run_job health --yaml "$job_file"
+  run_synod "$(json_list health --server "$servers" --wait "$2" ${whole:+"$whole"})" '"resources": { "cpu": 0.25, "memory": "0.5Gi" }'
 }
 
 # deactivate_old N: deactivates the revisions that this run has not made, and leaves their names in $old.
@@ -140,10 +153,13 @@ stop() {
   done
 }
 
-# deploy create|validate N. The settings are arguments, since a Windows az under WSL lacks this shell's variables.
-deploy() {
-  azure deployment group "$1" --name "silo-$2" --template-file infra/silos.bicep --parameters \
-    number="$2" \
+# with_template N COMMAND...: appends the template of a silo and its settings to a command. They are arguments, since a Windows az under
+# WSL lacks this shell's variables.
+with_template() {
+  number=$1
+  shift
+  "$@" --template-file infra/silos.bicep --parameters \
+    number="$number" \
     revisionSuffix="$suffix" \
     image="$SERVICE_JOBS_IMAGE_NAME" \
     siloCpus="${SYNOD_SILO_CPUS:-1}" \
@@ -169,6 +185,43 @@ deploy() {
     identityName="$SYNOD_IDENTITY_NAME" \
     registryEndpoint="$AZURE_CONTAINER_REGISTRY_ENDPOINT" \
     vaultName="$AZURE_KEY_VAULT_NAME"
+}
+
+# deploy create|validate N
+deploy() {
+  with_template "$2" azure deployment group "$1" --name "silo-$2"
+}
+
+# compare_settings N EXEMPT ARGUMENT...: fails unless the last deployment of a silo had each NAME=VALUE, except that of the name EXEMPT.
+compare_settings() {
+  compared=silo-$1 exempt=$2 query=''
+  shift 2
+  for setting in "$@"; do
+    shift
+    case $setting in
+      revisionSuffix=* | "$exempt"=*) ;;
+      *=*) query="${query:+$query,}${setting%%=*}.value" && set -- "$@" "$setting" ;;
+    esac
+  done
+
+  ask deployment group show --name "$compared" --query "properties.parameters.[$query]"
+  for setting in "$@"; do
+    IFS= read -r deployed || deployed=''
+    [ "$deployed" = "${setting#*=}" ] || fail "$compared runs with ${setting%%=*} '$deployed', but this azd environment has" \
+      "'${setting#*=}'. Nothing was changed. Correct the environment, or deploy it first with 'azd deploy'."
+  done <<END
+$answer
+END
+}
+
+# check_running EXEMPT: the running silos must have this environment's image and settings. Leaves the numbers of the others in $idle.
+check_running() {
+  idle=''
+  for n in $present; do
+    ask containerapp show --name "silo-$n" --query properties.latestReadyRevisionName
+    [ -z "$answer" ] || ask containerapp revision list --name "silo-$n" --query '[?properties.active].name'
+    if [ -n "$answer" ]; then with_template "$n" compare_settings "$n" "$1"; else idle="$idle $n"; fi
+  done
 }
 
 runs_alone() {
@@ -243,8 +296,81 @@ roll() {
   for n in $up; do replace "$n" whole; done
 }
 
-force=false together=false rebuild=''
-[ "$*" != --together ] || { together=true && shift; }
+save() {
+  azd env set "$1" "$2" --environment "$AZURE_ENV_NAME" || fail "$1 was not saved. Run this command again."
+}
+
+# The job health and two values of the azd environment list the silos' addresses.
+deploy_jobs() {
+  # A Windows az under WSL gets only the variables that WSLENV names.
+  passed=$(env | sed -En "$setting_names" | paste -sd : -)
+  export SYNOD_SILO_COUNT="$count" WSLENV="${WSLENV:+${WSLENV}:}SYNOD_SILO_COUNT:$passed"
+
+  # Azure changes the case of the outputs' names, so their values are told apart by their form.
+  azure deployment group create --name jobs --parameters infra/jobs.bicepparam --query 'properties.outputs.*.value[]'
+  save SYNOD_SILO_URLS "$(json_list "$(printf '%s\n' "$answer" | grep '^https:')")"
+  save SYNOD_SILO_GATEWAYS "$(json_list "$(printf '%s\n' "$answer" | grep -v '^https:')")"
+}
+
+scale() {
+  check_running ''
+  [ "$idle" != "$present" ] || fail "None of the first $count silos runs. Start them with infra/roll.sh."
+
+  # The saved number covers all silos even if this run fails, so that the next deployment leaves none on an old image.
+  [ -n "$surplus" ] || save SYNOD_SILO_COUNT "$count"
+  for n in $idle; do stop "$n"; done
+  for n in $idle $missing; do start "$n"; done
+  require_whole "$idle $missing"
+  for n in $surplus; do
+    stop "$n"
+    clear_index "$n"
+    echo "Deleting silo-$n"
+    azure containerapp delete --name "silo-$n" --yes
+    require_whole ''
+  done
+  [ -z "$surplus" ] || save SYNOD_SILO_COUNT "$count"
+  deploy_jobs
+  echo "The number of silos is $count."
+}
+
+# run_upgrade [--check]: true if 'synod store upgrade' succeeds.
+run_upgrade() {
+  for account in $SYNOD_STORE; do set -- "$@" --store "$account"; done
+  run_synod "$(json_list store upgrade "$@" --service-id "${SYNOD_SERVICE_ID:-synod}")" \
+    '"resources": { "cpu": 1, "memory": "2Gi" }, "env": [{ "name": "AZURE_CLIENT_ID", "value": "'"$client_id"'" }]'
+}
+
+upgrade_store() {
+  [ "${SYNOD_MAX_FORMAT:-8}" -ge 8 ] 2>/dev/null ||
+    fail "--upgrade-store needs format 8, but SYNOD_MAX_FORMAT is '${SYNOD_MAX_FORMAT}'. To give up the rollback, set it to ''."
+  [ -z "$surplus" ] || fail "Silos beyond SYNOD_SILO_COUNT would keep running. Run 'infra/roll.sh --scale N' first."
+  check_running maxFormat
+  ask identity show --name "$SYNOD_IDENTITY_NAME" --query clientId
+  client_id=$answer
+  logs="az containerapp job logs show -g $AZURE_RESOURCE_GROUP -n health --container health --execution"
+
+  echo "Checking the store"
+  run_upgrade --check || fail "The store cannot be upgraded now, so no silo was stopped. '$logs $execution' says why."
+  for n in $present; do stop "$n"; done
+  echo "Upgrading the store"
+  upgrades=1
+  until run_upgrade; do
+    [ "$upgrades" -lt "$most_upgrades" ] || fail "The store was not upgraded, and ALL SILOS ARE STOPPED. '$logs $execution' says why." \
+      "Run this command again. If the upgrade has not begun, 'infra/roll.sh --together' starts the silos without it."
+    upgrades=$((upgrades + 1))
+    sleep "$upgrade_pause_seconds"
+  done
+  for n in $all; do start "$n"; done
+  require_whole "$all"
+  echo "The store is upgraded."
+}
+
+force=false together=false upgrade=false rebuild='' scale_to=''
+case $#:${1-} in
+  1:--together) together=true && shift ;;
+  1:--upgrade-store) upgrade=true && shift ;;
+  2:--scale) require_number --scale "$2" 1 100 && scale_to=$2 && shift 2 ;;
+esac
 while [ $# -gt 0 ]; do
   case $1 in
     --force) force=true ;;
@@ -256,14 +382,14 @@ done
 
 # azd gives its hooks the environment's values. A run by hand fetches them.
 if [ -z "${SERVICE_JOBS_IMAGE_NAME-}" ]; then
-  for name in $(azd env get-values | sed -En 's/^((AZURE|SERVICE|SYNOD)_[A-Z_]+)=.*/\1/p'); do
+  for name in $(azd env get-values | sed -En "$setting_names"); do
     value=$(azd env get-value "$name")
     export "$name=$value"
   done
   [ -n "${SERVICE_JOBS_IMAGE_NAME-}" ] || fail "This azd environment has no image yet. Run 'azd deploy'."
 fi
 
-count=${SYNOD_SILO_COUNT:-3} patience=${SYNOD_ROLL_WAIT:-7200} failover=${SYNOD_FAILOVER_AFTER:-0.5}
+count=${scale_to:-${SYNOD_SILO_COUNT:-3}} patience=${SYNOD_ROLL_WAIT:-7200} failover=${SYNOD_FAILOVER_AFTER:-0.5}
 require_number SYNOD_SILO_COUNT "$count" 1 100
 require_number SYNOD_ROLL_WAIT "$patience" 1 86400
 printf '%s\n' "$failover" | grep -Eqx '0\.[1-9][0-9]*|[1-4](\.[0-9]+)?|5(\.0+)?' ||
@@ -297,8 +423,18 @@ present='' missing=''
 for n in $all; do
   if exists "$n"; then present="$present $n"; else missing="$missing $n"; fi
 done
+surplus=''
+for n in $(printf '%s\n' "$apps" | sed -En 's/^silo-([1-9][0-9]?)$/\1/p' | sort -rn); do
+  [ "$n" -lt "$count" ] || surplus="$surplus $n"
+done
+[ -z "$surplus" ] || [ -n "$scale_to" ] ||
+  echo "These silos are beyond SYNOD_SILO_COUNT, and stay as they are:$surplus. 'infra/roll.sh --scale $count' removes them."
 
-if [ -n "$rebuild" ] && ! exists "$rebuild"; then
+if [ -n "$scale_to" ]; then
+  scale
+elif $upgrade; then
+  upgrade_store
+elif [ -n "$rebuild" ] && ! exists "$rebuild"; then
   clear_index "$rebuild"
 elif [ -n "$rebuild" ]; then
   [ "$rebuild" -lt "$count" ] || fail "silo-$rebuild is beyond SYNOD_SILO_COUNT. Delete its app first."

@@ -1,5 +1,5 @@
 // A silo: an app of exactly one replica, because a silo of Orleans is a member with an address of its own. roll.sh deploys
-// this file once for each silo.
+// this file once for each silo. It does not have the number of silos, so a change of that number restarts none.
 @description('The image that azd has pushed.')
 param image string
 
@@ -167,7 +167,8 @@ resource silo 'Microsoft.App/containerApps@2025-01-01' = {
             { name: 'SYNOD_ACCEPTORS', value: string(length(stores)) }
             { name: 'SYNOD_ORIGIN', value: origin }
             { name: 'SYNOD_SERVICE_ID', value: serviceId }
-            { name: 'SYNOD_CLUSTER', value: stores[0] }
+            // The store says where its silos are listed. The first of its accounts may change during a rollout.
+            { name: 'SYNOD_CLUSTER', value: '' }
             { name: 'SYNOD_CLUSTER_ID', value: environmentName }
             { name: 'SYNOD_SILO_PORT', value: string(siloPort) }
             { name: 'SYNOD_GATEWAY_PORT', value: string(gatewayPort) }

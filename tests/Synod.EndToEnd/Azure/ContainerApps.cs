@@ -10,11 +10,12 @@ namespace Synod.Silo.Tests;
 /// <summary>Runs infra/roll.sh, and answers its calls of <c>az</c> as Container Apps would. Subclasses run the replicas.</summary>
 internal abstract class ContainerApps : IAsyncDisposable
 {
-    // Sends its name and arguments to the test, and gets an exit code and the output.
+    // Sends its name and arguments to the test, and gets an exit code and the output. A parameter file reads variables, as under WSL.
     private const string Shim = """
         #!/bin/bash
         exec 3<>"/dev/tcp/127.0.0.1/$TEST_PORT"
         IFS=$'\t'
+        [[ $* != *.bicepparam* || :$WSLENV: != *:SYNOD_SILO_COUNT:* ]] || set -- "$@" "siloCount=$SYNOD_SILO_COUNT"
         echo "${0##*/}$IFS$*" >&3
         read -r code <&3
         while read -r line <&3; do echo "$line"; done
@@ -22,6 +23,7 @@ internal abstract class ContainerApps : IAsyncDisposable
         """;
 
     private readonly List<Revision> _revisions = [];
+    private readonly Dictionary<string, string[]> _deployments = [];
     private int _toClear;
 
     /// <summary>The values of the azd environment.</summary>
@@ -37,7 +39,7 @@ internal abstract class ContainerApps : IAsyncDisposable
         ["SYNOD_STORE"] = "https://one.test https://two.test https://three.test",
     };
 
-    /// <summary>The starts and stops of replicas, and the deleted indexes, in the last run.</summary>
+    /// <summary>The starts and stops of replicas, the deleted indexes and apps, and the runs of the upgrade, in the last run.</summary>
     public List<string> Events { get; } = [];
 
     /// <summary>Selects calls of <c>az</c> that take effect, and then fail.</summary>
@@ -45,6 +47,9 @@ internal abstract class ContainerApps : IAsyncDisposable
 
     /// <summary>True if a deployment activates the old revision again. The new one then waits for its end.</summary>
     public bool RevivesOldRevisions { get; set; }
+
+    /// <summary>Says whether a "check" or an "upgrade" of the store succeeds.</summary>
+    public Func<string, bool> StoreAllows { get; set; } = _ => true;
 
     protected Scratch Folder { get; } = new();
 
@@ -69,7 +74,7 @@ internal abstract class ContainerApps : IAsyncDisposable
             using var caller = await call;
             using var reader = new StreamReader(caller.GetStream());
             var words = (await reader.ReadLineAsync())!.Split('\t');
-            var lines = await AnswerAsync(words);
+            var lines = words[0] == "azd" ? AnswerAzd(words) : await AnswerAsync(words);
 
             // The line ends are those of a Windows az under WSL.
             var (code, end) = words[0] == "az" ? (Fails(string.Join(' ', words)) ? 1 : 0, "\r\n") : (0, "\n");
@@ -101,6 +106,9 @@ internal abstract class ContainerApps : IAsyncDisposable
 
     private static int NumberIn(string name) => int.Parse(string.Concat(name.Where(char.IsAsciiDigit)), CultureInfo.InvariantCulture);
 
+    private static string ParameterIn(string[] words, string name) =>
+        words.Select(word => word.Split('=', 2)).Single(pair => pair[0] == name)[1];
+
     // A copy, since the script writes beside its folder.
     private async Task<string> InstallAsync()
     {
@@ -110,14 +118,33 @@ internal abstract class ContainerApps : IAsyncDisposable
         return Folder["infra/roll.sh"];
     }
 
+    private IEnumerable<string> AnswerAzd(string[] words)
+    {
+        switch (words)
+        {
+            case [_, "env", "get-values"]:
+                return Settings.Select(setting => $"{setting.Key}=\"{setting.Value}\"");
+            case [_, "env", "get-value", var name]:
+                return [Settings[name]];
+            case [_, "env", "set", var name, var value, "--environment", "bank"]:
+                Settings[name] = value;
+                return [];
+            default:
+                throw new NotSupportedException(string.Join(' ', words));
+        }
+    }
+
     private async Task<IEnumerable<string>> AnswerAsync(string[] words)
     {
         switch (string.Join(' ', words.TakeWhile(word => !word.StartsWith('-'))))
         {
-            case "azd env get-values":
-                return Settings.Select(setting => $"{setting.Key}=\"{setting.Value}\"");
-            case var _ when words is ["azd", "env", "get-value", var name]:
-                return [Settings[name]];
+            case "az identity show":
+                return ["client-of-" + Option("--name")];
+            case "az containerapp delete" when words.Contains("--yes"):
+                Assert.DoesNotContain(OfApp(), one => one.HasReplica);
+                Events.Add($"delete {NumberIn(Option("--name"))}");
+                _revisions.RemoveAll(one => one.Silo == NumberIn(Option("--name")));
+                return [];
             case "az containerapp env show":
                 return ["apps.test"];
             case "az containerapp list":
@@ -140,7 +167,14 @@ internal abstract class ContainerApps : IAsyncDisposable
             case "az deployment group create" when Option("--name") == "clear-index":
                 _toClear = NumberIn(Parameter("number"));
                 return [];
+            case "az deployment group show":
+                return Option("--query").Split('[', ']')[1].Split(',')
+                    .Select(path => ParameterIn(_deployments[Option("--name")], path[..^".value".Length]));
+            case "az deployment group create" when Option("--name") == "jobs":
+                return Enumerable.Range(0, NumberIn(Parameter("siloCount")))
+                    .SelectMany(silo => new[] { $"https://silo-{silo}.apps.test", $"10.0.0.4:{30000 + silo}" });
             case "az deployment group create":
+                _deployments[Option("--name")] = words;
                 OfApp().LastOrDefault()?.IsActive |= RevivesOldRevisions;
                 _revisions.Add(new Revision(
                     NumberIn(Parameter("number")), Parameter("revisionSuffix"), Parameter("image"),
@@ -161,7 +195,7 @@ internal abstract class ContainerApps : IAsyncDisposable
         }
 
         string Option(string name) => words.SkipWhile(word => word != name).ElementAt(1);
-        string Parameter(string name) => words.Select(word => word.Split('=', 2)).Single(pair => pair[0] == name)[1];
+        string Parameter(string name) => ParameterIn(words, name);
         IEnumerable<Revision> OfApp() => _revisions.Where(one => $"silo-{one.Silo}" == Option("--name"));
         Revision Named() => OfApp().Single(one => one.Name == Option("--revision"));
     }
@@ -193,7 +227,17 @@ internal abstract class ContainerApps : IAsyncDisposable
     private async Task<bool> RunHealthJobAsync(string file)
     {
         using var job = JsonDocument.Parse(await File.ReadAllTextAsync(file));
-        var arguments = job.RootElement.GetProperty("containers")[0].GetProperty("args").Deserialize<string[]>()!;
+        var container = job.RootElement.GetProperty("containers")[0];
+        var arguments = container.GetProperty("args").Deserialize<string[]>()!;
+        if (arguments is ["store", "upgrade", .. var options])
+        {
+            var stores = Settings["SYNOD_STORE"].Split(' ').SelectMany(store => new[] { "--store", store });
+            Assert.Equal(stores.Concat(["--service-id", "synod"]), options.Where(option => option != "--check"));
+            Assert.Equal("""[{"name":"AZURE_CLIENT_ID","value":"client-of-id"}]""", JsonSerializer.Serialize(container.GetProperty("env")));
+            Events.Add(options.Contains("--check") ? "check" : "upgrade");
+            return StoreAllows(Events[^1]);
+        }
+
         Assert.Matches(@"^health --server (https://silo-\d+\.apps\.test,?)+$", string.Join(' ', arguments[..3]));
         int[] silos = [.. arguments[2].Split(',').Select(NumberIn)];
 

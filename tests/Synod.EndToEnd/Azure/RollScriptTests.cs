@@ -129,6 +129,96 @@ public sealed class RollScriptTests
         await apps.AssertFailsAsync("SYNOD_SILO_COUNT is a number from 1 to 100", "", "new");
     }
 
+    [FactIf(Has.Linux)]
+    public async Task Scaling_restarts_no_running_silo_and_saves_the_addresses()
+    {
+        await using var apps = await Apps.DeployAsync();
+        await apps.RollAsync("old", "--scale", "5");
+        Assert.Equal(("start 3, start 4", "5"), (apps.Story, apps.Settings["SYNOD_SILO_COUNT"]));
+
+        await apps.RollAsync("old", "--scale", "2");
+        Assert.Equal(("stop 4, delete 4, stop 3, delete 3, stop 2, delete 2", "2"), (apps.Story, apps.Settings["SYNOD_SILO_COUNT"]));
+        Assert.Equal("""["https://silo-0.apps.test","https://silo-1.apps.test"]""", apps.Settings["SYNOD_SILO_URLS"]);
+        Assert.Equal("""["10.0.0.4:30000","10.0.0.4:30001"]""", apps.Settings["SYNOD_SILO_GATEWAYS"]);
+    }
+
+    [FactIf(Has.Linux)]
+    public async Task Scaling_refuses_bad_input_and_an_environment_that_differs_from_the_running_silos()
+    {
+        await using var apps = await Apps.DeployAsync();
+        await apps.AssertFailsAsync("--scale is a number from 1 to 100, which '0' is not.", "", "old", "--scale", "0");
+        await apps.AssertFailsAsync("Usage:", "", "old", "--scale", "4", "--force");
+        await apps.AssertFailsAsync("silo-0 runs with image 'old', but this azd environment has 'new'.", "", "new", "--scale", "4");
+
+        apps.Settings["SYNOD_CONSOLE_SCOPE"] = "openid a=b";
+        await apps.RollAsync("old", "--rebuild", "0");
+        await apps.AssertFailsAsync("silo-1 runs with consoleScope '', but", "", "old", "--scale", "4");
+        Assert.False(apps.Settings.ContainsKey("SYNOD_SILO_COUNT"));
+    }
+
+    [FactIf(Has.Linux)]
+    public async Task Scaling_in_stops_a_silo_only_while_the_cluster_is_whole()
+    {
+        await using var apps = await Apps.DeployAsync();
+        apps.Fails = _ =>
+        {
+            apps.Images[0] = apps.Images.Count == 3 ? "old" : "broken";
+            return false;
+        };
+        await apps.AssertFailsAsync("are not whole", "stop 2, delete 2", "old", "--scale", "1");
+        await apps.AssertFailsAsync("are not whole", "", "old", "--scale", "1");
+        Assert.False(apps.Settings.ContainsKey("SYNOD_SILO_COUNT"));
+    }
+
+    [TheoryIf(Has.Linux)]
+    [Trait("Tier", "Long")]
+    [InlineData("5", "group create --name silo-3", "5", "start 4")]
+    [InlineData("2", "revision deactivate", "2", "stop 2, delete 2")]
+    [InlineData("2", "revision deactivate", "3", "stop 2, start 2")]
+    [InlineData("2", "containerapp delete", "2", "")]
+    public async Task Scaling_that_was_interrupted_is_completed_or_undone(string first, string call, string second, string events)
+    {
+        await using var apps = await Apps.DeployAsync();
+        apps.Fails = line => line.Contains(call, StringComparison.Ordinal);
+        Assert.Equal(1, (await apps.TryRollAsync("old", "--scale", first)).ExitCode);
+
+        apps.Fails = _ => false;
+        await apps.RollAsync("old", "--scale", second);
+        Assert.Equal((events, second), (apps.Story, apps.Settings["SYNOD_SILO_COUNT"]));
+    }
+
+    [FactIf(Has.Linux)]
+    public async Task The_store_is_upgraded_after_all_checks_and_while_no_silo_runs()
+    {
+        await using var apps = new Apps { StoreAllows = _ => false };
+        (apps.Settings["SYNOD_SILO_COUNT"], apps.Settings["SYNOD_MAX_FORMAT"]) = ("2", "7");
+        await apps.RollAsync("old");
+        await apps.AssertFailsAsync("needs format 8, but SYNOD_MAX_FORMAT is '7'", "", "old", "--upgrade-store");
+        (apps.Settings["SYNOD_SILO_COUNT"], apps.Settings["SYNOD_MAX_FORMAT"]) = ("1", "");
+        await apps.AssertFailsAsync("would keep running", "", "old", "--upgrade-store");
+        apps.Settings["SYNOD_SILO_COUNT"] = "2";
+        await apps.AssertFailsAsync("runs with image 'old'", "", "new", "--upgrade-store");
+        await apps.AssertFailsAsync("no silo was stopped", "check", "old", "--upgrade-store");
+
+        apps.StoreAllows = _ => true;
+        await apps.RollAsync("old", "--upgrade-store");
+        Assert.Equal("check, stop 0, stop 1, upgrade, start 0, start 1", apps.Story);
+    }
+
+    [FactIf(Has.Linux)]
+    public async Task An_upgrade_of_the_store_that_keeps_failing_starts_no_silo_and_is_completed_by_the_next()
+    {
+        await using var apps = new Apps { StoreAllows = run => run == "check" };
+        apps.Settings["SYNOD_SILO_COUNT"] = "1";
+        await apps.RollAsync("old");
+        await apps.AssertFailsAsync("ALL SILOS ARE STOPPED", "check, stop 0, upgrade, upgrade, upgrade, upgrade", "old", "--upgrade-store");
+        await apps.AssertFailsAsync("None of the first 2 silos runs", "", "old", "--scale", "2");
+
+        apps.StoreAllows = _ => true;
+        await apps.RollAsync("old", "--upgrade-store");
+        Assert.Equal("check, upgrade, start 0", apps.Story);
+    }
+
     private sealed class Apps : ContainerApps
     {
         /// <summary>The image of each running silo. One with "broken" opens its port, and is never ready.</summary>

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text.Json;
 
 namespace Synod.Silo.Tests;
 
@@ -20,5 +21,41 @@ public sealed class TemplateTests
 
         Assert.True(exitCode == 0 && error.Length == 0, error);
         Assert.Equal(Directory.GetFiles(Infra, "*.bicep").Length, Directory.GetFiles(scratch.Root, "*.json").Length);
+    }
+
+    [TheoryIf(Has.Bicep)]
+    [Trait("Tier", "Long")]
+    [InlineData("", "123")]
+    [InlineData("4, 2,3", "234")]
+    [InlineData("2,3,3", null)]
+    [InlineData("1,2,3,4", null)]
+    public async Task Each_listed_account_gets_the_role_for_the_note_of_backups(string numbers, string? accounts)
+    {
+        using var scratch = new Scratch();
+        var parameters = scratch.Write("main.bicepparam", $"""
+            using '{Path.GetRelativePath(scratch.Root, Infra)}/main.bicep'
+            param environmentName = 'bank'
+            param location = 'westeurope'
+            param principalId = 'deployer'
+            param acceptorAccounts = 3
+            param acceptorNumbers = '{numbers}'
+            """);
+
+        // A snapshot evaluates the templates without Azure.
+        var (exitCode, _, error) = await Tool.TryAsync(new ProcessStartInfo(
+            "bicep", ["snapshot", parameters, "--mode", "overwrite", "--subscription-id", $"{Guid.Empty}", "--location", "westeurope"]));
+
+        if (accounts is null)
+        {
+            Assert.Contains("needs 3 different numbers", error, StringComparison.Ordinal);
+            return;
+        }
+
+        Assert.True(exitCode == 0, error);
+        using var snapshot = JsonDocument.Parse(await File.ReadAllTextAsync(scratch["main.snapshot.json"]));
+        var roles = snapshot.RootElement.GetProperty("predictedResources").EnumerateArray()
+            .Where(resource => resource.GetProperty("type").GetString() == "Microsoft.Authorization/roleAssignments")
+            .Select(role => role.GetProperty("id").GetString()!).Where(id => id.Contains("SynodStore", StringComparison.Ordinal));
+        Assert.Equal(accounts, string.Concat(roles.Select(id => id.Split("stsynod")[1][0]).Order()));
     }
 }
