@@ -37,6 +37,8 @@ internal sealed partial class ServerProcess : IAsyncDisposable
 
     public string Url { get; private set; } = "";
 
+    public int Id => _process.Id;
+
     public bool HasEnded => _process.HasExited;
 
     /// <summary>Everything that it printed so far.</summary>
@@ -88,6 +90,13 @@ internal sealed partial class ServerProcess : IAsyncDisposable
         start.Environment.Remove("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT");
         (start.RedirectStandardOutput, start.RedirectStandardError) = (true, true);
         return new ServerProcess(start);
+    }
+
+    /// <summary>Starts any program, and appends its output to a file. It waits for nothing.</summary>
+    public static ServerProcess StartLogging(ProcessStartInfo start, string file)
+    {
+        start.Environment["LOG_FILE"] = file;
+        return Start(After("exec >>\"$LOG_FILE\" 2>&1", start));
     }
 
     /// <summary>Starts a server whose files cannot grow past a size: a full disk that needs no disk.</summary>

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using Synod.EndToEnd;
 
 namespace Synod.Benchmarks;
 
@@ -41,7 +42,8 @@ internal sealed class MachineFaultBench(BenchMachines machines, FaultInjector in
         var counts = _payers.CheckAsync(cancellationToken);
         await machines.ExpectAsync(Task.WhenAll(counts, _recorded.EndAsync(cancellationToken)), Unanswered, cancellationToken);
         var audit = await machines.AuditAsync(cancellationToken);
-        return [await counts, _recorded.Check(), new Finding(audit is not null, audit ?? "The audit has passed.")];
+        var history = _recorded.Check();
+        return [await counts, new(!history.IsLinearizable, history.Text), new(audit is not null, audit ?? "The audit has passed.")];
     }
 
     public ValueTask DisposeAsync()

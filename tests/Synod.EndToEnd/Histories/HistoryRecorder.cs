@@ -34,6 +34,9 @@ internal sealed class HistoryRecorder
     /// <summary>The least time after which a silo sends a command again whose answer it has lost; null if none does.</summary>
     public TimeSpan? ResendsAfter { get; init; }
 
+    /// <summary>Gets the error of each call without an answer.</summary>
+    public Action<SynodException>? Failed { get; init; }
+
     /// <summary>The calls so far.</summary>
     public IReadOnlyList<Call> Calls
     {
@@ -70,8 +73,9 @@ internal sealed class HistoryRecorder
 
             return CallEnd.Answered;
         }
-        catch (SynodOutcomeUnknownException)
+        catch (SynodOutcomeUnknownException exception)
         {
+            Failed?.Invoke(exception);
             Write(new Call(client, invoked, null, operation, null));
             return CallEnd.Unknown;
         }
@@ -79,6 +83,7 @@ internal sealed class HistoryRecorder
             exception is SynodUnavailableException or SynodProblemException { Status: 429 or 503 }
             || (operation is not Operation.Do && exception is SynodProblemException { Status: 504 }))
         {
+            Failed?.Invoke(exception);
             return CallEnd.Nothing;
         }
     }
