@@ -101,7 +101,7 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
     public async Task A_follower_that_has_ended_for_good_does_not_keep_a_failing_silo_from_being_demoted()
     {
         IndexOf(_follower).BeforeAppend = () => throw new InvalidOperationException("A bug.");
-        await PayAsync(_third, "t-1");
+        await PayUntilPushedAsync();
         await Eventually.TrueAsync(() => Get<ILedgerService>(_follower).Warnings.Any(
             warning => warning.Contains("has stopped, so a failover would be slow", StringComparison.Ordinal)));
         IndexOf(_follower).BeforeAppend = () => Task.CompletedTask;
@@ -120,10 +120,7 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
             reached.TrySetResult();
             return goesOn.Task;
         };
-        foreach (var number in Enumerable.Range(1, 5))
-        {
-            await PayAsync(_third, $"t-{number}");
-        }
+        await PayUntilPushedAsync();
 
         // The activation waits for the follower, which waits for its index.
         await reached.Task;
@@ -230,6 +227,15 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
     private static Task<IReadOnlyList<CommandResult>> PayAsync(InProcessSiloHandle silo, string id) => Eventually.ReadAsync(
         () => Get<ILedgerService>(silo).SubmitAsync(LedgerCluster.Bank, [LedgerCluster.Pay(id, "world", "a", 1)], default).AsTask(),
         results => results is [CommandResult.Done]);
+
+    // A resting standby would read fewer blocks only after a minute.
+    private async Task PayUntilPushedAsync()
+    {
+        foreach (var number in Enumerable.Range(1, 20))
+        {
+            await PayAsync(_third, $"t-{number}");
+        }
+    }
 
     private void Demote(InProcessSiloHandle silo, int version)
     {
