@@ -176,6 +176,7 @@ resource silo 'Microsoft.App/containerApps@2025-01-01' = {
             { name: 'SYNOD_SILO_TLS', value: 'false' }
             { name: 'SYNOD_GATEWAY_TLS', value: 'false' }
             { name: 'SYNOD_ALONE', value: 'false' }
+            { name: 'SYNOD_SILO_NAME', value: 'silo-${number}' }
             { name: 'SYNOD_FAILOVER_AFTER', value: failoverAfter }
             { name: 'SYNOD_PRIVATE_WEBHOOKS', value: 'false' }
             { name: 'SYNOD_FIRST_KEY', value: firstKey }

@@ -127,6 +127,10 @@ public sealed partial class StartingLedgers : ILedgerService
         Ledgers.ReadHeadPageAsync(after, ledgers, cancellationToken);
 
     /// <inheritdoc/>
+    public ValueTask<BlockVotes?> ReadVotesAsync(ShardKey shard, ulong height, CancellationToken cancellationToken) =>
+        Ledgers.ReadVotesAsync(shard, height, cancellationToken);
+
+    /// <inheritdoc/>
     public ValueTask<bool> NoteFollowerAsync(LedgerName ledger, NoteFollower note, bool readsAll, CancellationToken cancellationToken) =>
         Ledgers.NoteFollowerAsync(ledger, note, readsAll, cancellationToken);
 

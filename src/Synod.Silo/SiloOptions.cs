@@ -50,6 +50,9 @@ public sealed record SiloOptions(IReadOnlyList<string> Stores, string Key, strin
     /// <summary>True for a cluster of one silo that no other silo can join, for a first run.</summary>
     public bool IsAlone { get; init; }
 
+    /// <summary>The silo's name for people; null for the name of its host.</summary>
+    public string? Name { get; init; }
+
     /// <summary>True to encrypt the traffic between silos, and to admit only silos to their port.</summary>
     public bool HasSiloTls { get; init; }
 

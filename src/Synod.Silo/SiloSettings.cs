@@ -56,6 +56,9 @@ public sealed class SiloSettings
     private readonly Option<string?> _clusterId = Make.Text(
         "--cluster-id", "ID", "The Orleans cluster id. Silos with the same id form a cluster.", "synod");
 
+    private readonly Option<string?> _name = Make.Text(
+        "--silo-name", "NAME", "The name under which the console shows this silo. Default: the name of its host.");
+
     private readonly Option<int?> _siloPort = Make.Number("--silo-port", "The port for traffic between silos.", 11111);
 
     private readonly Option<int?> _gatewayPort = Make.Number("--gateway-port", "The port for Orleans clients.", 30000);
@@ -83,7 +86,7 @@ public sealed class SiloSettings
     public IReadOnlyList<Option> All =>
     [
         _stores, _machines, _nodePort, _key, _data, _urls, _acceptors, _origin, _serviceId, _cluster, _clusterId, _siloPort, _gatewayPort,
-        _advertise, _siloTls, _gatewayTls, _isAlone, _failoverAfter, _exclusiveIndex, .. _service.All,
+        _advertise, _siloTls, _gatewayTls, _isAlone, _failoverAfter, _exclusiveIndex, _name, .. _service.All,
     ];
 
     /// <summary>The options that say which node of a store this is.</summary>
@@ -114,6 +117,7 @@ public sealed class SiloSettings
             ServiceId = parsed.GetValue(_serviceId),
             Cluster = parsed.GetValue(_cluster),
             ClusterId = parsed.GetValue(_clusterId)!,
+            Name = parsed.GetValue(_name),
             IsAlone = parsed.GetValue(_isAlone),
             HasSiloTls = parsed.GetValue(_siloTls),
             HasGatewayTls = parsed.GetValue(_gatewayTls),

@@ -25,6 +25,11 @@ internal static class SynodCluster
             silo.UseTlsForClients(certificate!);
         }
 
+        if (!string.IsNullOrWhiteSpace(options.Name))
+        {
+            silo.Services.AddSingleton(new SiloLabel(options.Name));
+        }
+
         silo.Configure<ClusterOptions>(cluster =>
         {
             cluster.ClusterId = options.ClusterId;

@@ -68,7 +68,12 @@ public sealed record CopiesDetails(bool SurviveALoss, string Verdict);
 /// <param name="Acceptors">The acceptors as it reaches them.</param>
 /// <param name="Disk">The disk of its index, and of its ledgers if the store is a directory; null if unknown.</param>
 public sealed record ProcessDetails(
-    string Name, string Status, string? Reason, string? Version, IReadOnlyList<AcceptorDetails> Acceptors, DiskDetails? Disk);
+    string Name, string Status, string? Reason, string? Version, IReadOnlyList<AcceptorDetails> Acceptors, DiskDetails? Disk)
+{
+    /// <summary>The <c>--silo-name</c> of a silo that answers, or the name of its host; otherwise omitted.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Label { get; init; }
+}
 
 /// <summary>An acceptor, as a process reaches it.</summary>
 /// <param name="Number">Its number, from 1.</param>
@@ -94,7 +99,16 @@ public sealed record DiskDetails(string Path, long FreeBytes);
 /// <param name="Followers">The processes that follow its chain, ready to take over.</param>
 public sealed record ShardDetails(
     LedgerName Ledger, int Shard, string Status, string? Reason, string? Leader, ulong Height, Timestamp? Timestamp, long SecondsAhead,
-    int Waiting, IReadOnlyList<FollowerDetails> Followers);
+    int Waiting, IReadOnlyList<FollowerDetails> Followers)
+{
+    /// <summary>When its leader took it over, started or woke it; omitted if unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Timestamp? LedSince { get; init; }
+
+    /// <summary>The first height that was undecided at that time; omitted if unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ulong? LedFrom { get; init; }
+}
 
 /// <summary>A process that follows a shard's chain.</summary>
 /// <param name="Process">Its name.</param>

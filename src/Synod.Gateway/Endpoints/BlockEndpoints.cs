@@ -37,6 +37,16 @@ internal static class BlockEndpoints
                 OtherType = Binary,
                 Problems = [ProblemType.LedgerNotFound, ProblemType.ShardNotFound, ProblemType.BlockNotFound],
             });
+        routes.MapGet("/v1/ledgers/{ledger}/shards/{shard}/blocks/{height}/votes", VotesAsync)
+            .Produces<BlockVotesBody>().Document(new()
+            {
+                Id = "GetBlockVotes",
+                Tag = Tag,
+                Summary = "Shows each acceptor's vote on a block",
+                Description = "From the stored records. It needs no majority, and wakes no ledger.",
+                Right = Right.Administer,
+                Problems = [ProblemType.LedgerNotFound, ProblemType.ShardNotFound, ProblemType.BlockNotFound],
+            });
     }
 
     /// <summary>The "not found" answer: for the ledger or the shard if it does not exist, else the given problem.</summary>
@@ -79,5 +89,28 @@ internal static class BlockEndpoints
         return HeaderInput.Prefers(call.Http.Request, Binary)
             ? new WholeAnswer(block, Binary)
             : Answers.Json(BlockBody.From(BlockCodec.Decode(block)));
+    }
+
+    private static async Task<IResult> VotesAsync(string ledger, string shard, string height, GatewayCall call)
+    {
+        var (name, number, slot) = (call.Path.Ledger(ledger), call.Path.Shard(shard), call.Path.Height(height));
+        call.Errors.ThrowIfAny();
+
+        // The answer is small, but each acceptor's record has the whole block.
+        await call.Turn.TakeAsync(name);
+        call.ThrowIfRevoked();
+        if (await call.ReadVotesAsync(new ShardKey(name, number), slot) is { } votes)
+        {
+            return Answers.Json(BlockVotesBody.From(votes, withReasons: call.Caller.May(Right.Read, null)));
+        }
+
+        // NotFoundAsync would wake the ledger.
+        var shards = name == LedgerName.Directory ? 1 : (await call.FindListedAsync(name))?.Shards;
+        if (shards is null)
+        {
+            return new ProblemAnswer(Missing.Ledger(name));
+        }
+
+        return new ProblemAnswer(number >= shards ? Missing.Shard(name, number) : Missing.Block(name, number, slot));
     }
 }

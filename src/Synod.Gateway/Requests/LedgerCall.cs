@@ -46,6 +46,9 @@ internal abstract partial class LedgerCall
     public Task<ShardHeads> AddStoredHeadAsync(ShardHeads recent, LedgerName ledger) =>
         ReadAsync("read-heads", null, (ledgers, token) => ledgers.AddStoredHeadAsync(recent, ledger, token));
 
+    public Task<BlockVotes?> ReadVotesAsync(ShardKey shard, ulong height) =>
+        ReadAsync("read-votes", shard.Ledger, (ledgers, token) => ledgers.ReadVotesAsync(shard, height, token));
+
     public Task<bool> NoteFollowerAsync(LedgerName ledger, NoteFollower note, bool readsAll) =>
         ReadAsync(note.Kind, ledger, (ledgers, token) => ledgers.NoteFollowerAsync(ledger, note, readsAll, token));
 

@@ -43,13 +43,20 @@ internal static partial class Details
     private static ProcessDetails Of(ProcessStatus process) => new(
         process.Name, StateOf(process.Unavailable), process.Unavailable?.Message, process.Version,
         [.. process.Acceptors.Select((why, i) => new AcceptorDetails(process.Copies?.Acceptors[i].Number ?? i + 1, why is null, why))],
-        process.Disk is { } disk ? new DiskDetails(disk.Path, disk.FreeBytes) : null);
+        process.Disk is { } disk ? new DiskDetails(disk.Path, disk.FreeBytes) : null)
+    {
+        Label = process.Label,
+    };
 
     private static ShardDetails Of(ShardStatus shard) => new(
         shard.Key.Ledger, shard.Key.Number, StateOf(shard.Unavailable), shard.Unavailable?.Message, shard.Leader,
         shard.Led?.Height ?? shard.Followers.Max(follower => follower.Height), shard.Led?.Timestamp,
         (long)(shard.Led?.AheadOfClock.TotalSeconds ?? 0), shard.Led?.Waiting ?? 0,
-        [.. shard.Followers.Select(follower => new FollowerDetails(follower.Name, follower.Height, follower.Behind))]);
+        [.. shard.Followers.Select(follower => new FollowerDetails(follower.Name, follower.Height, follower.Behind))])
+    {
+        LedSince = shard.Led?.Term?.Since,
+        LedFrom = shard.Led?.Term?.FirstSlot,
+    };
 
     private static string StateOf(UnavailableException? unavailable) =>
         unavailable is null ? "ready" : Outcomes.StateOf(unavailable).Type.Name;

@@ -96,6 +96,7 @@ internal static class GatewayJson
 [JsonSerializable(typeof(TransactionRequestBody))]
 [JsonSerializable(typeof(PendingRefundRequestBody))]
 [JsonSerializable(typeof(BlockBody))]
+[JsonSerializable(typeof(BlockVotesBody))]
 [JsonSerializable(typeof(ResultsBody))]
 [JsonSerializable(typeof(BatchResultsBody))]
 [JsonSerializable(typeof(ProblemBody))]

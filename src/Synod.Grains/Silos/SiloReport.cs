@@ -3,7 +3,7 @@ namespace Synod.Grains;
 /// <summary>The report of this silo for load balancers and operators.</summary>
 internal sealed class SiloReport(
     SiloShards shards, SiloReadiness readiness, SiloHeartbeats heartbeats, ShardLocations places, ClusterPorts ports, SiloFencing fencing,
-    BackgroundTasks background, ShardOptions options, FormatGate format)
+    BackgroundTasks background, ShardOptions options, FormatGate format, SiloLabel? label = null)
     : IDisposable
 {
     private readonly TroubleGauge? _gauge = ports.HasGauges ? new(() => background.Troubles) : null;
@@ -43,6 +43,7 @@ internal sealed class SiloReport(
     public async ValueTask<ProcessStatus> ReadAsync(CancellationToken cancellationToken) =>
         new(places.Here.Endpoint.ToString(), await CheckAsync(cancellationToken))
         {
+            Label = label?.Text ?? Environment.MachineName,
             Copies = await _quorum.ReadAsync(cancellationToken),
             Warnings = Warnings,
             Mending = shards.Repair?.Summaries ?? [],

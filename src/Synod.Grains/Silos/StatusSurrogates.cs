@@ -7,7 +7,7 @@ namespace Synod.Grains.Surrogates;
 [GenerateSerializer, Immutable, Alias("synod.ProcessStatus")]
 internal record struct ProcessStatusSurrogate(
     string Name, Trouble? Trouble, string? Version, string?[] Acceptors, string? DiskPath, long FreeBytes, LedShard[] Led,
-    FollowedSurrogate[] Followed, string[]? Warnings, string[]? Mending, CopiesSurrogate? Copies, string[]? Witnessed);
+    FollowedSurrogate[] Followed, string[]? Warnings, string[]? Mending, CopiesSurrogate? Copies, string[]? Witnessed, string? Label);
 
 [GenerateSerializer, Immutable, Alias("synod.Copies")]
 internal record struct CopiesSurrogate(int[] Numbers, bool SurviveALoss, string Verdict);
@@ -27,7 +27,7 @@ internal record struct FollowedSurrogate(LedgerName Ledger, int Shard, ulong Hei
 [GenerateSerializer, Immutable, Alias("synod.LedShard")]
 internal record struct LedShardSurrogate(
     LedgerName Ledger, int Shard, Trouble? Trouble, ulong Height, Timestamp Timestamp, TimeSpan AheadOfClock, int Waiting,
-    bool HasJustWoken, Hash256? Hash);
+    bool HasJustWoken, Hash256? Hash, Timestamp? Since, ulong FirstSlot);
 
 [RegisterConverter]
 internal sealed class StatusConverters : IConverter<ProcessStatus, ProcessStatusSurrogate>, IConverter<LedShard, LedShardSurrogate>
@@ -35,6 +35,7 @@ internal sealed class StatusConverters : IConverter<ProcessStatus, ProcessStatus
     public ProcessStatus ConvertFromSurrogate(in ProcessStatusSurrogate surrogate) => new(surrogate.Name, surrogate.Trouble?.Exception)
     {
         Version = surrogate.Version,
+        Label = surrogate.Label,
         Acceptors = surrogate.Acceptors,
         Copies = surrogate.Copies is var (numbers, survive, verdict)
             ? new Copies([.. numbers.Zip(surrogate.Acceptors)], survive, verdict)
@@ -52,7 +53,7 @@ internal sealed class StatusConverters : IConverter<ProcessStatus, ProcessStatus
         value.Name, Trouble.Of(value.Unavailable), value.Version, [.. value.Acceptors], value.Disk?.Path, value.Disk?.FreeBytes ?? 0,
         [.. value.Led], FollowedIn(value), [.. value.Warnings], [.. value.Mending],
         value.Copies is var (acceptors, survive, verdict) ? new([.. acceptors.Select(one => one.Number)], survive, verdict) : null,
-        [.. value.Witnessed]);
+        [.. value.Witnessed], value.Label);
 
     public LedShard ConvertFromSurrogate(in LedShardSurrogate surrogate) => new(
         new ShardKey(surrogate.Ledger, surrogate.Shard), surrogate.Trouble?.Exception, surrogate.Height, surrogate.Timestamp,
@@ -60,11 +61,12 @@ internal sealed class StatusConverters : IConverter<ProcessStatus, ProcessStatus
     {
         HasJustWoken = surrogate.HasJustWoken,
         Hash = surrogate.Hash,
+        Term = surrogate.Since is { } since ? new LeaderTerm(since, surrogate.FirstSlot) : null,
     };
 
     public LedShardSurrogate ConvertToSurrogate(in LedShard value) => new(
         value.Key.Ledger, value.Key.Number, Trouble.Of(value.Unavailable), value.Height, value.Timestamp, value.AheadOfClock,
-        value.Waiting, value.HasJustWoken, value.Hash);
+        value.Waiting, value.HasJustWoken, value.Hash, value.Term?.Since, value.Term?.FirstSlot ?? 0);
 
     private static FollowedSurrogate[] FollowedIn(ProcessStatus status) =>
     [

@@ -40,7 +40,7 @@ public sealed class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan ti
         SlotProposer proposer, SlotRequest request, CancellationToken cancellationToken)
     {
         var failures = new List<Exception>();
-        var pending = AskAll((acceptor, token) => acceptor.AskAsync(request, token), cancellationToken);
+        var pending = AskAll((acceptor, token) => acceptor.AskAsync(request, token), cancellationToken, request);
         while (proposer.Phase is ProposerPhase.Preparing or ProposerPhase.Accepting && pending.Count > 0)
         {
             var (number, answer) = await NextAsync(pending, failures);
@@ -69,7 +69,7 @@ public sealed class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan ti
     /// <exception cref="NoQuorumException">No majority answered: the outcome is unknown.</exception>
     public async ValueTask<IReadOnlyList<SlotAnswer?>> AskEachAsync(SlotRequest request, CancellationToken cancellationToken)
     {
-        var answers = await Task.WhenAll(AskAll((acceptor, token) => acceptor.AskAsync(request, token), cancellationToken));
+        var answers = await Task.WhenAll(AskAll((acceptor, token) => acceptor.AskAsync(request, token), cancellationToken, request));
         cancellationToken.ThrowIfCancellationRequested();
         if (answers.Count(answer => answer.Answer is not null) < Quorum.Majority(Count))
         {
@@ -82,7 +82,7 @@ public sealed class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan ti
     /// <summary>Sends a request to every acceptor, and returns the answers of those that gave one, however few.</summary>
     internal async ValueTask<Dictionary<int, SlotAnswer>> OfferAsync(SlotRequest request, CancellationToken cancellationToken)
     {
-        var answers = await Task.WhenAll(AskAll((acceptor, token) => acceptor.AskAsync(request, token), cancellationToken));
+        var answers = await Task.WhenAll(AskAll((acceptor, token) => acceptor.AskAsync(request, token), cancellationToken, request));
         cancellationToken.ThrowIfCancellationRequested();
         return answers.Where(one => one.Answer is not null).ToDictionary(one => Numbers[one.Number], one => one.Answer!);
     }
@@ -253,13 +253,13 @@ public sealed class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan ti
     }
 
     private List<Task<(int Number, T? Answer, Exception? Failure)>> AskAll<T>(
-        Func<IAcceptor, CancellationToken, ValueTask<T>> ask, CancellationToken cancellationToken)
+        Func<IAcceptor, CancellationToken, ValueTask<T>> ask, CancellationToken cancellationToken, SlotRequest? request = null)
         where T : class =>
-        [.. Enumerable.Range(0, Count).Select(position => AskOneAsync(position, ask, cancellationToken))];
+        [.. Enumerable.Range(0, Count).Select(position => AskOneAsync(position, ask, request, cancellationToken))];
 
     // Never throws: the phase may be decided without this task, and its exception would go unobserved.
     private async Task<(int Number, T? Answer, Exception? Failure)> AskOneAsync<T>(
-        int position, Func<IAcceptor, CancellationToken, ValueTask<T>> ask, CancellationToken cancellationToken)
+        int position, Func<IAcceptor, CancellationToken, ValueTask<T>> ask, SlotRequest? request, CancellationToken cancellationToken)
         where T : class
     {
         if (acceptors[position] is not { } acceptor)
@@ -268,9 +268,9 @@ public sealed class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan ti
             return (position, null, Lost(position));
         }
 
-        using var activity = ShardTracing.StartVote(Numbers[position]);
+        using var activity = ShardTracing.StartVote(Numbers[position], request);
         var start = time.GetTimestamp();
-        var isAnswered = false;
+        T? answer = null;
 
         // One source for both the timeout and the caller's token. A linked source would be one more allocation for each block and
         // acceptor.
@@ -280,8 +280,7 @@ public sealed class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan ti
         try
         {
             // A store that hangs on its disk ignores the token, so the wait is cancelled instead.
-            var answer = await ask(acceptor, limit.Token).AsTask().WaitAsync(limit.Token);
-            isAnswered = true;
+            answer = await ask(acceptor, limit.Token).AsTask().WaitAsync(limit.Token);
             return (position, answer, null);
         }
         catch (OperationCanceledException e)
@@ -294,7 +293,8 @@ public sealed class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan ti
         }
         finally
         {
-            ShardMetrics.CountVote(Numbers[position], isAnswered, time.GetElapsedTime(start));
+            ShardTracing.NoteOutcome(activity, answer as SlotAnswer);
+            ShardMetrics.CountVote(Numbers[position], answer is not null, time.GetElapsedTime(start));
             Requests?.End();
         }
     }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using Synod.Consensus;
 
 namespace Synod.Runtime;
 
@@ -42,8 +43,27 @@ public static class ShardTracing
 
     /// <summary>Starts the span of an acceptor's vote on a traced block.</summary>
     /// <param name="acceptor">The acceptor's number, from 1.</param>
-    internal static Activity? StartVote(int acceptor) =>
-        Activity.Current?.Source == Source ? Source.StartActivity("vote")?.SetTag("synod.acceptor", acceptor) : null;
+    /// <param name="request">The request; null for a read, which is no vote and has no span.</param>
+    internal static Activity? StartVote(int acceptor, SlotRequest? request)
+    {
+        if (request is null || Activity.Current?.Source != Source)
+        {
+            return null;
+        }
+
+        return Source.StartActivity("vote")?.SetTag("synod.acceptor", acceptor).SetTag("synod.slot", (long)request.Slot.Number)
+            .SetTag("synod.ballot", request.Ballot.ToString()).SetTag("synod.phase", request is PrepareRequest ? "prepare" : "accept");
+    }
+
+    /// <summary>Adds the outcome to the span of a vote. Without an answer, the span has failed.</summary>
+    internal static void NoteOutcome(Activity? vote, SlotAnswer? answer) =>
+        vote?.SetStatus(answer is null ? ActivityStatusCode.Error : ActivityStatusCode.Unset).SetTag("synod.outcome", answer switch
+        {
+            Promise => "promised",
+            Accepted => "accepted",
+            Rejected => "rejected",
+            _ => "unreachable",
+        });
 }
 
 /// <summary>A process's metrics of blocks and votes, under the name <see cref="ShardTracing.Name"/>.</summary>

@@ -80,6 +80,9 @@ public sealed record ProcessStatus(string Name, UnavailableException? Unavailabl
     /// <summary>The version of its program, by default of this one; null if unknown.</summary>
     public string? Version { get; init; } = OwnVersion;
 
+    /// <summary>A silo's name for people; null for another process, and for a silo that does not say.</summary>
+    public string? Label { get; init; }
+
     /// <summary>Why each acceptor does not answer it, in the order of their numbers; null for one that does.</summary>
     public IReadOnlyList<string?> Acceptors
     {
@@ -134,6 +137,9 @@ public sealed record LedShard(
     /// <summary>The hash of its newest block; null if it has none, or version 1.5 reports or has stored it.</summary>
     public Hash256? Hash { get; init; }
 
+    /// <summary>The beginning of its leader's term; null during the first recovery, or if a version before 1.7 reports it.</summary>
+    public LeaderTerm? Term { get; init; }
+
     /// <summary>
     /// Why no ledger takes writes; null if one does, or is starting. If there are no ledgers, the directory's shard decides.
     /// </summary>
@@ -145,6 +151,11 @@ public sealed record LedShard(
         return counted.All(why => why is { Reason: not UnavailableReason.Starting }) ? counted.FirstOrDefault() : null;
     }
 }
+
+/// <summary>The beginning of a leader's term.</summary>
+/// <param name="Since">When its first recovery ended.</param>
+/// <param name="FirstSlot">The first slot that was open then.</param>
+public sealed record LeaderTerm(Timestamp Since, ulong FirstSlot);
 
 /// <summary>The status of a shard, combined from all processes.</summary>
 /// <param name="Key">Which shard.</param>

@@ -140,6 +140,10 @@ public partial interface ILedgerService
     ValueTask<ShardHeads> ReadHeadPageAsync(LedgerName? after, int ledgers, CancellationToken cancellationToken) =>
         ReadHeadsAsync(cancellationToken);
 
+    /// <summary>The stored votes of a slot; null if it has none. This needs no majority, and wakes no ledger.</summary>
+    ValueTask<BlockVotes?> ReadVotesAsync(ShardKey shard, ulong height, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("This service does not support reading votes.");
+
     /// <summary>Notes a read replica that asks for a ledger's blocks; false if it cannot be noted now.</summary>
     /// <param name="note">The read replica.</param>
     /// <param name="readsAll">True if the caller may read all ledgers. Where they sleep, one note then stands for all.</param>

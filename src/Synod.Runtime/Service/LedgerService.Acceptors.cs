@@ -1,11 +1,25 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
+using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <content>The service's part in a change of the acceptors (docs/internals/acceptors.md).</content>
+/// <content>The acceptors' votes, and the service's part in a change of the acceptors (docs/internals/acceptors.md).</content>
 public abstract partial class LedgerService
 {
+    private VoteInspector Inspector => field ??= DeletionPorts is { } ports
+        ? new VoteInspector(ports.Acceptors, ports.Time)
+        : throw new UnavailableException(
+            UnavailableReason.Follower, "A read replica copies blocks without their votes. Ask the service that it follows.");
+
+    /// <inheritdoc/>
+    public ValueTask<BlockVotes?> ReadVotesAsync(ShardKey shard, ulong height, CancellationToken cancellationToken) =>
+        AnswerAsync(async () =>
+        {
+            ThrowIfDeleted(shard.Ledger);
+            return await Inspector.ReadAsync(shard, new Slot(height)).WaitAsync(cancellationToken);
+        });
+
     /// <summary>Keeps a store's plan up to date, and carries out its changes while this process leads the directory.</summary>
     /// <param name="store">The acceptors. Nothing is done for those that never change.</param>
     /// <param name="notes">Keeps the progress of a change across restarts; null if nothing does.</param>

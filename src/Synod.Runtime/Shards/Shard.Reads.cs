@@ -21,6 +21,7 @@ public sealed partial class Shard
             {
                 HasJustWoken = Sleep?.HasJustWoken == true,
                 Hash = height > 0 ? hash : null,
+                Term = _life.Term,
             };
         }
     }

@@ -34,6 +34,9 @@ internal sealed class ShardLife(
     /// <summary>Completes when the shard first answers; faults if it never will.</summary>
     public Task<ShardRecovery> Recovered => _recovered.StayOnScheduler();
 
+    /// <summary>Null until the first recovery has ended.</summary>
+    public LeaderTerm? Term { get; private set; }
+
     /// <inheritdoc cref="Shard.Started"/>
     public Task Started => _started.StayOnScheduler();
 
@@ -114,6 +117,7 @@ internal sealed class ShardLife(
     {
         Open();
         var state = chain.State;
+        Term ??= new LeaderTerm(Timestamp.From(ports.Time.GetUtcNow()), state.Height + 1);
         var recovery = new ShardRecovery(
             _snapshotHeight!.Value, state.Height, state.TreeSize, state.AccountCount, ports.Time.GetElapsedTime(_start));
         if (_recovered.TrySetResult(recovery))

@@ -36,6 +36,9 @@ public static class Timeouts
     /// <summary>The wait for one of several storage accounts, where the others are enough.</summary>
     public static TimeSpan SpareAccount => Seconds(1);
 
+    /// <summary>An operator's wait for one acceptor's record of a slot.</summary>
+    internal static TimeSpan InspectedVote => Seconds(1);
+
     /// <summary>How long after its last read of the key log a process accepts keys.</summary>
     public static TimeSpan KeyLog => Seconds(60);
 

@@ -153,5 +153,20 @@ public partial class Scenario
         await bank.GetAsync("shards/9/checkpoint").Refuses("404 shard-not-found");
     });
 
+    [ContractFact]
+    public Task A_majority_has_voted_for_a_payments_block() => RunAsync(async bank =>
+    {
+        var paid = await bank.PayAsync("my:1", 1).Is(201);
+        var blocks = $"shards/{paid["shard"]}/blocks";
+
+        var slot = await bank.GetAsync($"{blocks}/{paid["height"]}/votes").Is(200, "chosen=true");
+
+        Assert.InRange(slot.At("votes.*.state").Count(state => state == "accepted"), int.Parse(slot["majority"], null), 7);
+        await bank.GetAsync(blocks + "/999/votes").Refuses("404 block-not-found");
+        await bank.GetAsync($"{blocks}/{ulong.MaxValue}/votes").Refuses("404 block-not-found");
+        await bank.GetAsync("shards/9/blocks/1/votes").Refuses("404 shard-not-found");
+        await bank.GetAsync(blocks + "/0/votes").IsMalformed("path.height");
+    });
+
     private static async Task<IReadOnlyList<VerifierKey>> KeysAsync(Bank bank) => TrustedKeys.Parse(await bank.TextAsync("key/history"));
 }

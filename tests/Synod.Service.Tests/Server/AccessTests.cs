@@ -12,7 +12,7 @@ namespace Synod.Server.Tests;
 public sealed class AccessTests : IAsyncLifetime
 {
     private static readonly string[] OnlyForAdministrators =
-        ["ListKeys", "GetKeyLog", "GetDeletion", "ListWebhooks", "GetWebhook", "ListFailedEvents"];
+        ["ListKeys", "GetKeyLog", "GetDeletion", "ListWebhooks", "GetWebhook", "ListFailedEvents", "GetBlockVotes"];
     private const string Redacted = "An account has insufficient funds. Only a caller that may read it is shown its balance.";
     private static readonly string[] OfSellers = ["bank/read:sellers:*", "bank/debit:sellers:*", "bank/credit:till"];
 

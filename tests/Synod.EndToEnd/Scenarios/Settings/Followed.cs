@@ -40,8 +40,8 @@ public sealed partial class Followed : Setting
     [GeneratedRegex("^/v1/ledgers/[a-z0-9-]+")]
     private static partial Regex LedgerOf();
 
-    // Reads that write an entry, that need the signing key, or that must know that no newer block exists.
-    [GeneratedRegex(@"/proof$|/key/logs|witnessed=true|/statement\b|consistency=strong|[?&]at=\d{4}-")]
+    // Reads that write an entry, that need the signing key or the votes, or that must know that no newer block exists.
+    [GeneratedRegex(@"/proof$|/votes\b|/key/logs|witnessed=true|/statement\b|consistency=strong|[?&]at=\d{4}-")]
     private static partial Regex NeedsTheService();
 
     private async Task CatchUpAsync(string ledger)

@@ -14,6 +14,9 @@ internal class ForwardedLedgers(ILedgerService next) : ILedgerService
 
     public ValueTask<ServiceStatus> StatusAsync(CancellationToken cancellationToken) => next.StatusAsync(cancellationToken);
 
+    public ValueTask<BlockVotes?> ReadVotesAsync(ShardKey shard, ulong height, CancellationToken cancellationToken) =>
+        next.ReadVotesAsync(shard, height, cancellationToken);
+
     public virtual ValueTask<LedgerCreation> CreateLedgerAsync(CreateLedger ledger, CancellationToken cancellationToken) =>
         next.CreateLedgerAsync(ledger, cancellationToken);
 
