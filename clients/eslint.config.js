@@ -26,7 +26,7 @@ export default [
     },
   },
   {
-    files: ['console/*.js', 'console/actions/*.js', 'console/pages/*.js'],
+    files: ['console/*.js', 'console/actions/*.js', 'console/cluster/*.js', 'console/pages/*.js'],
     rules: {
       'no-console': 'error',
       'no-restricted-globals': ['error', { name: 'parseFloat', message: 'Amounts are BigInts.' }],

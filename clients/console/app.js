@@ -11,7 +11,6 @@ import { findLedger, isDeleted, readLedgers } from './listing.js';
 import { door } from './pages/door.js';
 import { ledgers, missing, sealed } from './pages/ledgers.js';
 import { overview } from './pages/overview.js';
-import { status } from './pages/status.js';
 import { rightsOf } from './rights.js';
 import { search } from './search.js';
 import { comeBack } from './sign-in.js';
@@ -79,8 +78,16 @@ async function show(handed = {}) {
     listed.catch(() => {});
     caller = /** @type {Api.Caller} */ (await ask('/caller', signal));
     useCaller(caller);
+    const block = /^\/ledgers\/([^/]+)\/shards\/(\d+)\/blocks\/(\d+)\/votes$/.exec(currentPath())?.slice(1);
     if (currentPath() === '/status') {
-      draw(header(caller, [], null), status(listed.catch(() => []), signal));
+      const { status } = await import('./pages/status.js');
+      signal.throwIfAborted();
+      draw(header(caller, [], null), status(caller, listed.catch(() => []), signal));
+    } else if (block) {
+      const { votes } = await import('./pages/votes.js');
+      signal.throwIfAborted();
+      draw(header(caller, [], null),
+        rightsOf(caller, block[0]).administers ? votes(block, rightsOf(caller).readsAll, signal) : forbidden('administers', block[0]));
     } else if (currentPath() === '/keys') {
       const { keys } = await import('./pages/keys.js');
       signal.throwIfAborted();

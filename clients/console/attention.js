@@ -2,11 +2,11 @@
 // The matters in a ledger that need a person. A check that was incomplete, failed or is not permitted never counts as passed.
 
 import { ask, path, withQuery } from './api.js';
+import { troublesOf } from './cluster/troubles.js';
 import { h } from './dom.js';
 import { counted, dayOf, monthAfter, period, today } from './format.js';
 import { toTransaction } from './links.js';
 import { toPending } from './pending.js';
-import { troublesOf } from './shards.js';
 
 const DAY = 86_400_000;
 const STALE_DAYS = 7;

@@ -27,6 +27,21 @@ export const s = (name, ...content) => fill(document.createElementNS('http://www
 export const put = (element, ...children) => element.replaceChildren(fragment(children));
 
 /**
+ * Replaces the children of an element only if they differ, so that a selection and a screen reader keep their place.
+ * A link keeps its focus.
+ * @param {Element} element
+ * @param {Child[]} children
+ */
+export function update(element, ...children) {
+  const content = h('div', children);
+  if (!content.isEqualNode(element.firstChild)) {
+    const focused = element.querySelector('a:focus')?.getAttribute('href');
+    put(element, content);
+    [...content.querySelectorAll('a')].find(link => link.getAttribute('href') === focused)?.focus({ preventScroll: true });
+  }
+}
+
+/**
  * An element that is there at once, and is filled when the promise resolves. A failure is shown in its place.
  * @param {Promise<Child>} promise
  * @param {string} waiting

@@ -8,26 +8,11 @@ import { table } from './table.js';
 // Of more shards, only those in trouble are listed.
 const MOST_SHARDS = 80;
 
-// A reason may name its shard, so that thousands differ.
-const MOST_REASONS = 10;
-
 /**
  * A state as a word.
  * @param {string} status
  */
 export const state = status => h(status === 'ready' ? 'span.good' : 'span.bad', status);
-
-/**
- * The problems and warnings of the service. Many shards may give one reason, and a process's reason includes that of its acceptor.
- * @param {Api.Status} status
- */
-export function troublesOf({ reason, warnings, processes, shards }) {
-  const parts = [{ reason }, ...processes, ...processes.flatMap(one => one.acceptors)];
-  const ofShards = [...new Set(shards.flatMap(one => one.reason ?? []))].slice(0, MOST_REASONS);
-  const all = [...new Set([...parts.flatMap(one => one.reason ?? []), ...ofShards])];
-  const problems = all.filter(one => !all.some(other => other !== one && other.includes(one)));
-  return [...problems.map(text => ({ kind: 'Problem', text })), ...warnings.map(text => ({ kind: 'Warning', text }))];
-}
 
 /** @param {Api.Status['processes'][number]} [process] */
 export function acceptors(process) {
@@ -62,8 +47,9 @@ export function shownAmong(shards) {
  * The shards that are shown, and the number of the others.
  * @param {Api.Status} status
  * @param {Api.Ledger[]} ledgers
+ * @param {(process: string) => string} nameOf
  */
-export function shardTable({ shards, processes, lastBackup }, ledgers) {
+export function shardTable({ shards, processes, lastBackup }, ledgers, nameOf) {
   // A backup has the ledgers that existed when it began.
   /** @param {string} name */
   const backup = name => lastBackup && !ledgers.some(one => one.name === name && one.createdAt > lastBackup) ? recent(lastBackup) : 'none';
@@ -73,7 +59,7 @@ export function shardTable({ shards, processes, lastBackup }, ledgers) {
   return [listed.length > 0 && table('table.stacked', [
     ['Shard', 'name', one => `${one.ledger}/${one.shard}`],
     ['State', '', one => state(one.status)],
-    ['Leader', '', one => one.leader ?? 'none'],
+    ['Leader', '', one => one.leader ? nameOf(one.leader) : 'none'],
     ['Acceptors', 'number', one => acceptors(processes.find(process => process.name === one.leader))],
     ['Standby lag', 'number', ({ followers }) =>
       followers.length > 0 ? counted(Math.max(...followers.map(one => one.behind)), 'block') : '—'],

@@ -7,6 +7,7 @@ declare namespace Api {
   type Author = Schemas['Author'];
   type Balance = Schemas['Balance'];
   type Balances = Schemas['Balances'];
+  type BlockVotes = Schemas['BlockVotes'];
   type Caller = Schemas['Caller'];
   type Chart = Schemas['Chart'];
   type Events = Schemas['Events'];
@@ -20,15 +21,18 @@ declare namespace Api {
   type ListedGrant = GrantList['grants'][number];
   type MovedTransaction = Schemas['MovedTransaction'];
   type Problem = Schemas['ItemProblem'] & { status: number };
+  type Process = Schemas['Process'];
   type ProtectedResource = Schemas['ProtectedResource'];
   type Reconciliation = Schemas['Reconciliation'];
   type Results = Schemas['Results'];
+  type Shard = Schemas['ShardStatus'];
   type StatedBalances = Schemas['StatedBalances'];
   type Statement = Schemas['Statement'];
   type Status = Schemas['Status'];
   type Transaction = Schemas['Transaction'];
   type TransactionList = Schemas['TransactionList'];
   type Transfer = Schemas['Transfer'];
+  type Vote = Schemas['AcceptorVote'];
   type Webhook = Schemas['Webhook'];
 }
 

@@ -1,21 +1,26 @@
 // @ts-check
-// The service for an operator in trouble: problems first, then shards and processes.
+// The service for an operator in trouble: problems first, then the drawing of the cluster, its shards and its processes.
 
 import { ask, pause } from '../api.js';
-import { fact, failure, h, isAbort, put } from '../dom.js';
+import { troublesOf } from '../cluster/troubles.js';
+import { ClusterWatch } from '../cluster/watch.js';
+import { fact, failure, h, isAbort, put, update } from '../dom.js';
 import { count, time } from '../format.js';
 import { findLedger } from '../listing.js';
-import { acceptors, shardTable, shownAmong, state, troublesOf } from '../shards.js';
+import { acceptors, shardTable, shownAmong, state } from '../shards.js';
 import { table } from '../table.js';
 
-const REFRESH_MILLISECONDS = 5_000;
+/** @param {Api.Status | Error} answer A status asks every silo for all its shards, so a large service is asked less often. */
+const pauseAfter = answer => answer instanceof Error || (answer.processes.length <= 7 && answer.shards.length <= 100) ? 1_500 : 5_000;
 
 /**
+ * @param {Api.Caller} caller
  * @param {Promise<Api.Ledger[]>} listed The first ledgers. They may take long while the service is in trouble.
  * @param {AbortSignal} signal
  */
-export function status(listed, signal) {
-  const place = h('div', { 'aria-busy': 'true' }, h('p.quiet', 'Loading …'));
+export function status(caller, listed, signal) {
+  const [top, cluster, bottom] = [h('div', h('p.quiet', 'Loading …')), new ClusterWatch(caller, signal), h('div')];
+  const place = h('div', { 'aria-busy': 'true' }, top, cluster.element, bottom);
   /** @type {Map<string, Promise<Api.Ledger | undefined>>} */
   const asked = new Map();
 
@@ -32,18 +37,22 @@ export function status(listed, signal) {
   }
 
   async function refresh() {
-    for (let shown = ''; ; await pause(REFRESH_MILLISECONDS, signal)) {
+    for (;;) {
       const answer = await ask('/status', signal).catch(error => isAbort(error) ? Promise.reject(error) : error);
-      const ledgers = await Promise.race([answer instanceof Error ? [] : ledgersOf(answer), pause(1_000, signal).then(() => [])]);
-      const content = h('div', answer instanceof Error ? failure(answer) : report(answer, ledgers));
-
-      // Only a change replaces the page, so that a selection and a screen reader keep their place.
-      if (content.textContent !== shown) {
-        shown = content.textContent;
-        put(place, content);
+      if (answer instanceof Error) {
+        update(top, failure(answer));
+        cluster.element.hidden = true;
+        put(bottom);
+      } else {
+        const drawn = cluster.show(answer);
+        update(top, summary(answer, cluster.changes.labels));
+        const ledgers = await Promise.race([ledgersOf(answer), pause(1_000, signal).then(() => [])]);
+        update(bottom, tables(answer, ledgers, cluster.changes.nameOf));
+        await drawn;
       }
 
       place.ariaBusy = null;
+      await pause(pauseAfter(answer), signal);
     }
   }
 
@@ -53,17 +62,30 @@ export function status(listed, signal) {
 
 /**
  * @param {Api.Status} service
- * @param {Api.Ledger[]} ledgers
+ * @param {Record<string, string>} labels
  */
-const report = (service, ledgers) => [
+const summary = (service, labels) => [
   h('dl.facts.large', fact('State', state(service.status)),
+    service.sleep && [
+      fact('Ledgers awake', count(service.sleep.awake)), fact('Asleep', count(service.sleep.asleep)),
+      fact('Overdue', h(service.sleep.overdue > 0 ? 'span.bad' : 'span', count(service.sleep.overdue))),
+    ],
     fact('Last backup', service.lastBackup ? time(service.lastBackup) : ['none: run ', h('code', 'synod backup')])),
-  service.copies ? h('p', service.copies.verdict) : [],
-  (service.mending ?? []).map(line => h('p', `Repair: ${line}`)),
-  troublesOf(service).map(({ kind, text }) => h('div.note.warning', h('strong', kind), h('p', text))),
-  h('h2', 'Shards'), shardTable(service, ledgers),
+  h('ul.attention', troublesOf(service, labels).map(({ kind, text }) =>
+    h(kind === 'Problem' ? 'li.grave' : 'li', h('strong', kind), ' ', text))),
+];
+
+/**
+ * @param {Api.Status} service
+ * @param {Api.Ledger[]} ledgers
+ * @param {(process: string) => string} nameOf
+ */
+const tables = (service, ledgers, nameOf) => [
+  service.copies && [h('h2', 'Copies'), h('p', service.copies.verdict)],
+  (service.mending ?? []).map(line => h('p', `Repair: ${line.replace(/^\S+(?=: )/, nameOf)}`)),
+  h('h2', 'Shards'), shardTable(service, ledgers, nameOf),
   h('h2', 'Processes'), table('table.stacked', [
-    ['Process', 'name', one => one.name],
+    ['Process', 'name', ({ name }) => [nameOf(name), nameOf(name) !== name && h('div.quiet.small', name)]],
     ['State', '', one => state(one.status)],
     ['Version', '', one => one.version?.replace(/(\+.{7}).*/, '$1') ?? '—'],
     ['Disk', '', one => one.disk?.path ?? '—'],

@@ -166,7 +166,9 @@ async function details(page, shown) {
       shown.reference && fact('Reference', shown.reference),
       shown.partOf && fact('Capture of', to(shown.partOf)),
       shown.reverses && fact(reversalOf(shown), to(shown.reverses)),
-      author),
+      author,
+      page.rights.administers && fact('Votes',
+        h('a', { href: path(ledger, 'shards', shown.shard, 'blocks', shown.height, 'votes') }, `Block ${count(shown.height)}`))),
     grantChanges(ledger, shown),
     metadata === null ? h('p.quiet', 'Its metadata was erased.') : Object.keys(metadata).length > 0
       && [h('h2', 'Metadata'), h('dl.facts', Object.entries(metadata).map(([key, value]) => fact(key, value)))],

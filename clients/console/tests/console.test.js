@@ -7,7 +7,9 @@ import { promises } from './harness.js';
 import { close, TIMEOUT } from './world.js';
 
 const lanes = [];
-for (const files of [['verifying', 'using', 'money', 'month', 'payments', 'credits'], ['access', 'rules', 'acting', 'tenants']]) {
+for (const files of [
+  ['verifying', 'using', 'money', 'month', 'payments', 'credits'], ['access', 'rules', 'acting', 'tenants', 'cluster'],
+]) {
   for (const file of files) {
     await import(`./${file}.js`);
   }

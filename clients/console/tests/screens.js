@@ -93,6 +93,7 @@ async function* withoutKeys(page, front) {
 
   yield await at('report-incomplete', `${DEMO}/report?income=income&assets=bank`);
   yield await at('service', '/status');
+  yield await at('votes', '/ledgers/demo/shards/0/blocks/2/votes');
   await read(page, `${DEMO}/verify`);
   await drop(page, 'order-today.tlog-proof', await open.send('GET', `${DEMO}/transactions/order-today/receipt`));
   yield ['verify', page];

@@ -1,0 +1,35 @@
+// @ts-check
+// How one block was voted. It needs no list of ledgers, so it also shows while there is no majority.
+
+import { ask, path, withQuery } from '../api.js';
+import { voteLabel, votesFor } from '../cluster/drawing.js';
+import { fact, h, later } from '../dom.js';
+import { count, counted } from '../format.js';
+import { table } from '../table.js';
+
+/**
+ * @param {string[]} place The ledger, the shard and the height.
+ * @param {boolean} seesService
+ * @param {AbortSignal} signal
+ */
+export function votes([ledger, shard, height], seesService, signal) {
+  /** @param {Api.BlockVotes} slot */
+  const show = slot => [
+    h('dl.facts.large',
+      fact('Outcome', slot.chosen ? h('span.good', 'chosen') : h('span.bad', 'not known to be chosen')),
+      fact('Votes', votesFor(slot)),
+      fact('Majority', count(slot.majority)),
+      slot.bytes > 0 && fact('Size', counted(slot.bytes, 'byte'))),
+    table('table.stacked', [
+      ['Acceptor', 'name', one => `Acceptor ${one.acceptor}`],
+      ['State', 'text', one => [voteLabel(one.state), one.reason && h('div.quiet.small', one.reason)]],
+      ['Round', '', one => one.ballot ? count(one.ballot.round) : '—'],
+      ['Proposer', '', one => one.ballot ? h('code', one.ballot.proposer) : '—'],
+    ], slot.votes),
+    seesService && h('p.actions', h('a', { href: withQuery('/status', { shard: `${ledger}/${shard}` }) }, 'Watch this shard')),
+  ];
+  return [
+    h('h1', `Votes on block ${count(BigInt(height))} `, h('span.quiet', `of ${ledger}/${shard}`)),
+    later(ask(path(ledger, 'shards', shard, 'blocks', height, 'votes'), signal).then(show)),
+  ];
+}
