@@ -1,6 +1,8 @@
+using System.Globalization;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Synod.AppHosting;
 
 namespace Aspire.Hosting;
 
@@ -21,20 +23,46 @@ public static class SynodClusterAppHost
     /// <param name="silos">How many silos, at least one.</param>
     public static IResourceBuilder<IResourceWithConnectionString> AddSynodCluster(
         this IDistributedApplicationBuilder builder, string name, int silos) =>
-        Add(builder, name, silos, silo => builder.AddExecutable(silo, "synod", builder.AppHostDirectory, "silo").WithOtlpExporter());
+        Add(builder, name, silos, acceptors: null, silo => AddTool(builder, silo));
 
     /// <summary>The same, with silos that are built from the project <c>Synod.Silo</c> in a clone of Synod.</summary>
     public static IResourceBuilder<IResourceWithConnectionString> AddSynodCluster<TSilo>(
         this IDistributedApplicationBuilder builder, string name, int silos)
         where TSilo : IProjectMetadata, new() =>
-        Add(builder, name, silos, silo => builder.AddProject<TSilo>(silo, launchProfileName: null));
+        Add(builder, name, silos, acceptors: null, silo => builder.AddProject<TSilo>(silo, launchProfileName: null));
+
+    /// <summary>
+    /// Adds a cluster whose acceptors each have their own Azurite. The dashboard disconnects and reconnects them, and links to the console.
+    /// The silos trace only what their callers trace. A project also gets <c>LEDGER_STORES</c>: all stores, separated by spaces.
+    /// </summary>
+    /// <param name="builder">The app host.</param>
+    /// <param name="name">The resource's name.</param>
+    /// <param name="silos">How many silos, at least one.</param>
+    /// <param name="acceptors">How many acceptors: 1, 3, 5 or 7.</param>
+    public static IResourceBuilder<IResourceWithConnectionString> AddSynodCluster(
+        this IDistributedApplicationBuilder builder, string name, int silos, int acceptors) =>
+        Add(builder, name, silos, acceptors, silo => AddTool(builder, silo));
+
+    /// <summary>The same, with silos that are built from the project <c>Synod.Silo</c> in a clone of Synod.</summary>
+    public static IResourceBuilder<IResourceWithConnectionString> AddSynodCluster<TSilo>(
+        this IDistributedApplicationBuilder builder, string name, int silos, int acceptors)
+        where TSilo : IProjectMetadata, new() =>
+        Add(builder, name, silos, acceptors, silo => builder.AddProject<TSilo>(silo, launchProfileName: null));
+
+    private static IResourceBuilder<ExecutableResource> AddTool(IDistributedApplicationBuilder builder, string name) =>
+        builder.AddExecutable(name, "synod", builder.AppHostDirectory, "silo").WithOtlpExporter();
 
     private static IResourceBuilder<ConnectionStringResource> Add<T>(
-        IDistributedApplicationBuilder builder, string name, int silos, Func<string, IResourceBuilder<T>> addSilo)
+        IDistributedApplicationBuilder builder, string name, int silos, int? acceptors, Func<string, IResourceBuilder<T>> addSilo)
         where T : class, IResourceWithEndpoints, IResourceWithEnvironment, IResourceWithWaitSupport
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(silos);
+        if (acceptors is not (null or 1 or 3 or 5 or 7))
+        {
+            throw new ArgumentOutOfRangeException(nameof(acceptors), acceptors, "A store has 1, 3, 5 or 7 acceptors.");
+        }
+
         if (builder.ExecutionContext.IsPublishMode)
         {
             throw new NotSupportedException(
@@ -42,11 +70,15 @@ public static class SynodClusterAppHost
         }
 
         var folder = AddScratchFolder(builder);
-        var (tables, store) = AddAzurite(builder, $"{name}-tables", "table", folder);
+        Azurite[] tables = acceptors is { } count
+            ? [.. Enumerable.Range(1, count).Select(number => AddAcceptor(builder, name, number, folder))]
+            : [AddAzurite(builder, $"{name}-tables", "table", folder)];
+        var store = tables.Select(one => one.Connection).Aggregate((some, next) => ReferenceExpression.Create($"{some} {next}"));
         var (blobs, index) = AddAzurite(builder, $"{name}-blobs", "blob", folder);
 
         // Two downloads of the emulator at once would damage npm's cache.
-        blobs.WaitFor(tables);
+        Array.ForEach(tables[1..], one => one.Emulator.WaitFor(tables[0].Emulator));
+        Array.ForEach(tables, one => blobs.WaitFor(one.Emulator));
         var (all, addresses) = (new List<IResourceBuilder<T>>(), new ReferenceExpressionBuilder());
         while (all.Count < silos)
         {
@@ -66,14 +98,30 @@ public static class SynodClusterAppHost
             all.Add(all is [var first, ..] ? silo.WaitFor(first) : silo.WaitFor(blobs));
         }
 
-        var cluster = builder.AddConnectionString(name, addresses.Build()).WithConnectionProperty("Store", store);
+        var cluster = builder.AddConnectionString(name, addresses.Build()).WithConnectionProperty("Store", tables[0].Connection);
         all.ForEach(silo => cluster.WaitFor(silo));
-        return cluster;
+        if (acceptors is null)
+        {
+            return cluster;
+        }
+
+        // Aspire's own sampler would make a trace of each heartbeat and poll.
+        all.ForEach(silo => silo.WithEnvironment("OTEL_TRACES_SAMPLER", "parentbased_always_off")
+            .WithEnvironment("SYNOD_ACCEPTORS", tables.Length.ToString(CultureInfo.InvariantCulture))
+            .WithEnvironment("SYNOD_SILO_NAME", silo.Resource.Name));
+        RelayResource.AddConsole(builder, $"{name}-console", [.. all.Select(silo => silo.GetEndpoint("http"))]);
+        return cluster.WithConnectionProperty("Stores", store);
+    }
+
+    private static Azurite AddAcceptor(IDistributedApplicationBuilder builder, string cluster, int number, string folder)
+    {
+        var (emulator, _) = AddAzurite(builder, $"{cluster}-tables-{number}", "table", folder);
+        var relay = RelayResource.AddAcceptor(builder, $"{cluster}-acceptor-{number}", emulator.GetEndpoint("http"));
+        return new(emulator.WithParentRelationship(relay), ConnectionTo("TableEndpoint", ReferenceExpression.Create($"{relay}/{Account}")));
     }
 
     // The service is "table" or "blob".
-    private static (IResourceBuilder<ExecutableResource> Emulator, ReferenceExpression Connection) AddAzurite(
-        IDistributedApplicationBuilder builder, string name, string service, string folder)
+    private static Azurite AddAzurite(IDistributedApplicationBuilder builder, string name, string service, string folder)
     {
         var azurite = builder
             .AddExecutable(
@@ -86,10 +134,11 @@ public static class SynodClusterAppHost
         // The endpoint's host is localhost. The blob SDK finds the account in the path only after an IP address.
         var address = ReferenceExpression.Create(
             $"http://{http.Property(EndpointProperty.IPV4Host)}:{http.Property(EndpointProperty.Port)}/{Account}");
-        return (
-            azurite.WithArgs($"--{service}Port", http.Property(EndpointProperty.TargetPort)),
-            ReferenceExpression.Create($"DefaultEndpointsProtocol=http;AccountName={Account};AccountKey={Key};{setting}={address}"));
+        return new(azurite.WithArgs($"--{service}Port", http.Property(EndpointProperty.TargetPort)), ConnectionTo(setting, address));
     }
+
+    private static ReferenceExpression ConnectionTo(string setting, ReferenceExpression address) =>
+        ReferenceExpression.Create($"DefaultEndpointsProtocol=http;AccountName={Account};AccountKey={Key};{setting}={address}");
 
     private static string AddScratchFolder(IDistributedApplicationBuilder builder)
     {
@@ -102,4 +151,6 @@ public static class SynodClusterAppHost
         });
         return folder.FullName;
     }
+
+    private sealed record Azurite(IResourceBuilder<ExecutableResource> Emulator, ReferenceExpression Connection);
 }

@@ -47,6 +47,7 @@ public class AppHostTests
         Assert.EndsWith(
             ":{ledger-blobs.bindings.http.port}/devstoreaccount1", variables["SYNOD_INDEX_BLOBS"], StringComparison.Ordinal);
         Assert.Throws<ArgumentOutOfRangeException>(() => builder.AddSynodCluster("none", silos: 0));
+        Assert.Throws<ArgumentOutOfRangeException>(() => builder.AddSynodCluster("even", silos: 1, acceptors: 2));
     }
 
     private static Task<IExecutionConfigurationResult> ConfigurationOf(
