@@ -11,7 +11,11 @@ import { paxos, silos } from './drawing.js';
 import { Slots } from './slots.js';
 import { keyOf, majorityOf } from './troubles.js';
 
-const MOST_CHOICES = 200;
+const MOST_CHOICES = 80;
+
+/** @param {Api.Shard[]} shards Those in trouble come first, then those with the newest blocks. */
+const byInterest = shards => shards.toSorted((one, other) =>
+  Number(one.status === 'ready') - Number(other.status === 'ready') || (other.timestamp ?? '').localeCompare(one.timestamp ?? ''));
 
 export class ClusterWatch {
   changes = new Changes();
@@ -43,9 +47,8 @@ export class ClusterWatch {
   /** @param {Api.Status} status The changes are noted at once. The promise waits for the votes. */
   async show(status) {
     this.#status = status;
-    const busiest = status.shards.filter(one => one.ledger !== 'synod')
-      .sort((one, other) => (other.timestamp ?? '').localeCompare(one.timestamp ?? '')).at(0);
-    this.#chosen ??= busiest ? keyOf(busiest) : null;
+    const offered = byInterest(status.shards).slice(0, MOST_CHOICES).map(keyOf);
+    this.#chosen ??= offered.find(one => one !== 'synod/0') ?? null;
     const key = this.#chosen ?? 'synod/0';
     const shard = status.shards.find(one => keyOf(one) === key);
     this.changes.note(status, shard);
@@ -56,7 +59,7 @@ export class ClusterWatch {
       return;
     }
 
-    const keys = [...new Set([...status.shards.slice(0, MOST_CHOICES).map(keyOf), key])];
+    const keys = [...new Set([...offered, key])].sort();
     if (!this.#picker.matches(':focus-within')) {
       update(this.#picker, choice('Shard', 'shard', keys.map(one => [one, one]), key));
     }
