@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Synod.Consensus;
+using Synod.Ledger;
 using static Synod.Runtime.Tests.Machine;
 using static Synod.Runtime.VoteState;
 
