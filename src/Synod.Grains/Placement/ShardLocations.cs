@@ -94,7 +94,7 @@ internal sealed class ShardLocations(LedgerSilos silos)
     /// <summary>True if a call has begun since this was last asked.</summary>
     public bool ForgetCalls() => Interlocked.Exchange(ref _hasCalled, false);
 
-    /// <summary>Counts a tick, and returns the silos with overdue calls. Calls must not overlap.</summary>
+    /// <summary>Counts a tick, and returns the silos with overdue or undelivered calls. Calls must not overlap.</summary>
     public SiloAddress[] TickCalls() => [.. _calls.Where(one => one.Value.Tick()).Select(one => one.Key)];
 
     /// <summary>Makes the callers of some silos stop waiting.</summary>

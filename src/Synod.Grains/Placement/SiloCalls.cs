@@ -9,6 +9,7 @@ internal sealed class SiloCalls
     private readonly CancellationTokenSource _abandoned = new();
     private long _begun;
     private long _ended;
+    private bool _hasFailed;
     private (long OneTickAgo, long TwoTicksAgo) _begunBefore;
 
     /// <summary>Waits for a call.</summary>
@@ -20,6 +21,12 @@ internal sealed class SiloCalls
         {
             return await call.WaitAsync(_abandoned.Token).ConfigureAwait(false);
         }
+        catch (OrleansException)
+        {
+            // Over a refused connection, calls fail too fast to become overdue.
+            Volatile.Write(ref _hasFailed, true);
+            throw;
+        }
         finally
         {
             Interlocked.Increment(ref _ended);
@@ -30,11 +37,11 @@ internal sealed class SiloCalls
     public void Abandon() => _ = _abandoned.CancelAsync();
 
     /// <summary>Counts a tick of the <see cref="FailoverRule"/>.</summary>
-    /// <returns>True if a call is overdue: fewer have ended than had begun two ticks ago.</returns>
+    /// <returns>True if a call was not delivered, or is overdue: fewer have ended than had begun two ticks ago.</returns>
     public bool Tick()
     {
         var isOverdue = Volatile.Read(ref _ended) < _begunBefore.TwoTicksAgo;
         _begunBefore = (Volatile.Read(ref _begun), _begunBefore.OneTickAgo);
-        return isOverdue;
+        return Interlocked.Exchange(ref _hasFailed, false) || isOverdue;
     }
 }

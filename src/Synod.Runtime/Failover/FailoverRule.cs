@@ -216,6 +216,7 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
     public void Tick(IReadOnlyCollection<string> others, ShardsHealth shards, TimeSpan sinceLast)
     {
         Count(others, sinceLast / tick, shards.IsIdle);
+        var hasQuorum = shards.QuorumWait <= TimeSpan.Zero;
         var longestTurn = Limits(IsFull || _ticks < ColdTicks ? 4 : 2) * tick;
         var stuck = shards.Failure ?? (shards.LongestTurn > longestTurn ? "One of its shards was stuck in a block." : null);
         var unfit = IsSlow ? "It was starved of CPU." : HasWrongClock ? "Its clock was far from those of the others." : null;
@@ -234,7 +235,7 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
         {
             // This silo is the one that is cut off.
         }
-        else if (Accused is [_, ..] accused && shards.QuorumWait <= TimeSpan.Zero)
+        else if (Accused is [_, ..] accused && hasQuorum)
         {
             // An accuser without a quorum would fill the list with a sound silo, and keep shards that it cannot lead.
             Demote(accused, $"{Accusation}{self}.", mayReturn: one => !_peers.TryGetValue(one.Silo, out var peer) || IsHeard(peer));
@@ -246,8 +247,8 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
             Demote([self], why, one => (mayExchange || HasJustStarted(one)) && _peers.GetValueOrDefault(one.Silo) is { IsSuccessor: true });
         }
 
-        // One tick ahead, so that the roll call does not delay the accusation.
-        if (IsOnRing && !IsDemoted && OtherLeaders.Any(one => one.Value.Failures > 0 || one.Value.Missed >= LimitOf(one.Value, Patience)))
+        // One tick ahead, so that the roll call does not delay the accusation. Without a quorum, a second one would be in vain.
+        if (IsOnRing && !IsDemoted && OtherLeaders.Any(one => IsNearlySilent(one.Value) && (hasQuorum || !one.Value.IsAbsent)))
         {
             CallRoll();
         }
@@ -269,6 +270,8 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
         [.. OtherLeaders.Where(one => IsSilent(one.Value, limits)).Select(one => one.Key).Order(StringComparer.Ordinal)];
 
     private bool IsSilent(Peer peer, int limits) => peer.Failures >= 2 || peer.Missed > LimitOf(peer, limits);
+
+    private bool IsNearlySilent(Peer peer) => peer.Failures > 0 || peer.Missed >= LimitOf(peer, Patience);
 
     // A silo that has just joined, or is not known to be fit, is more likely busy than gone.
     private int LimitOf(Peer peer, int limits) => Limits(_ticks - peer.Since < ColdTicks || !peer.CanTakeOver ? 4 : limits);

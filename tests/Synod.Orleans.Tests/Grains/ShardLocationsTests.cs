@@ -109,6 +109,16 @@ public class ShardPlacesTests
     }
 
     [Fact]
+    public async Task A_call_that_is_not_delivered_counts_in_the_next_tick()
+    {
+        var calls = new SiloCalls();
+
+        await Assert.ThrowsAsync<SiloUnavailableException>(() => calls.WaitAsync(Task.FromException<int>(new SiloUnavailableException())));
+
+        Assert.Equal((true, false), (calls.Tick(), calls.Tick()));
+    }
+
+    [Fact]
     public async Task A_call_is_overdue_after_two_whole_ticks_until_it_ends()
     {
         var (places, answer) = (new Members(Silo(1), Silo(2)).SeenFrom(Silo(1)), new TaskCompletionSource<int>());

@@ -82,6 +82,18 @@ public class FailoverRingTests
     }
 
     [Fact]
+    public void A_silo_without_a_quorum_repeats_its_roll_call_only_when_it_has_one_again()
+    {
+        (_silent, _shards) = ([Near[0]], _shards with { QuorumWait = Tick });
+        Pass(50);
+        Assert.Single(_asked, Far[0]);
+
+        _shards = _shards with { QuorumWait = default };
+        Pass(2);
+        Assert.Equal(_silent, Demoted);
+    }
+
+    [Fact]
     public void Only_its_author_sends_a_list_to_all()
     {
         _silent = [Near[0]];
