@@ -14,11 +14,21 @@ internal interface IGatewaySource
 }
 
 /// <summary>Gives Orleans the gateways of a source. Once it has had some, it keeps them while the source fails.</summary>
-internal sealed class GatewayList(IGatewaySource source, DiscoveryLog log, TimeProvider time) : IGatewayListProvider
+/// <remarks>Orleans asks every second. A long list is read only every ten seconds, unless a connection was lost lately.</remarks>
+internal sealed class GatewayList(IGatewaySource source, DiscoveryLog log, TimeProvider time)
+    : IGatewayListProvider, IClusterConnectionStatusObserver
 {
+    private const int FewGateways = 5;
+
+    // So many seconds leave the silos time to declare the lost one dead.
+    private const int ReadsAfterLoss = 30;
+
+    private static readonly TimeSpan KeptFor = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     private volatile Uri[]? _last;
+    private volatile int _readsDue;
+    private long _readAt;
 
     public TimeSpan MaxStaleness => source.AvoidFor;
 
@@ -30,6 +40,12 @@ internal sealed class GatewayList(IGatewaySource source, DiscoveryLog log, TimeP
 
     public async Task<IList<Uri>> GetGatewaysAsync(CancellationToken cancellationToken)
     {
+        if (_last is { Length: > FewGateways } kept && _readsDue == 0 && time.GetElapsedTime(Volatile.Read(ref _readAt)) < KeptFor)
+        {
+            return [.. kept];
+        }
+
+        _readsDue = Math.Max(0, _readsDue - 1);
         try
         {
             // A slow search is reported and not cancelled, because fetching the first token can take longer.
@@ -38,6 +54,7 @@ internal sealed class GatewayList(IGatewaySource source, DiscoveryLog log, TimeP
                 _last = await source.FindAsync(cancellationToken);
             }
 
+            Volatile.Write(ref _readAt, time.GetTimestamp());
             log.FoundSilos();
         }
         catch (SiloUnavailableException error) when (_last is null)
@@ -51,6 +68,16 @@ internal sealed class GatewayList(IGatewaySource source, DiscoveryLog log, TimeP
 
         return [.. _last!];
     }
+
+    public void NotifyGatewayCountChanged(int currentNumberOfGateways, int previousNumberOfGateways, bool connectionRecovered)
+    {
+        if (currentNumberOfGateways < previousNumberOfGateways)
+        {
+            _readsDue = ReadsAfterLoss;
+        }
+    }
+
+    public void NotifyClusterConnectionLost() => _readsDue = ReadsAfterLoss;
 
     private void ReportSilence()
     {

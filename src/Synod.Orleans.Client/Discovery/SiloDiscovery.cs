@@ -69,8 +69,10 @@ internal static class SiloDiscovery
 
     private static void Use(IClientBuilder client, Func<IServiceProvider, IGatewaySource> source)
     {
-        client.Services.AddSingleton<IGatewayListProvider>(
+        client.Services.AddSingleton(
             services => new GatewayList(source(services), services.GetRequiredService<DiscoveryLog>(), TimeProvider.System));
+        client.Services.AddSingleton<IGatewayListProvider>(services => services.GetRequiredService<GatewayList>());
+        client.Services.AddSingleton<IClusterConnectionStatusObserver>(services => services.GetRequiredService<GatewayList>());
 
         // By default an app would keep a dead silo for a minute.
         client.Configure<GatewayOptions>(gateways => gateways.GatewayListRefreshPeriod = ReadyGateways.Period);
