@@ -1,3 +1,4 @@
+using Orleans.Configuration;
 using Synod.Consensus;
 using Synod.Orleans;
 
@@ -38,6 +39,9 @@ internal sealed class NodeCluster(NodeSiloStore store) : IClusterKind
         silo.Services.AddSingleton<IMembershipTable>(services => DecidedMembership.Create(
             services, store.Machines.Acceptors.TextOf(ReplicatedValue.Silos), store.Machines.ExchangeSignsOfLifeAsync, NodeId, clock));
         DecidedMembership.Configure(silo, probeTimeout);
+
+        // Nodes are few, and their signs of life are stale after 15 seconds.
+        silo.Configure<ClusterMembershipOptions>(membership => membership.TableRefreshTimeout = MembershipPoll.Period);
     }
 
     public async Task<bool> ServesWithAsync(int others, CancellationToken cancellationToken)

@@ -56,9 +56,6 @@ internal static class SynodCluster
             // That eviction compares the clocks of two silos. Probes find a silo that has ended while it joined.
             membership.EvictWhenMaxJoinAttemptTimeExceeded = false;
 
-            // How soon a silo that reaches only its storage learns that it was declared dead. The default is a minute.
-            membership.TableRefreshTimeout = TimeSpan.FromSeconds(5);
-
             // After all silos have crashed, a joining silo waits for the old ones until their last sign of life is three such periods old.
             membership.IAmAliveTablePublishTimeout = LivenessPeriod.Own;
         });

@@ -57,6 +57,7 @@ internal sealed class TableCluster(SiloStore store, SharedTables tables, string 
 
         silo.ReadShardsBeforeReplacing();
         LivenessPeriod.AddTo(silo.Services);
+        MembershipPoll.AddTo(silo.Services);
     }
 
     public Task<bool> ServesWithAsync(int others, CancellationToken cancellationToken) => Task.FromResult(others > 0);
