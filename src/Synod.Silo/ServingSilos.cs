@@ -30,8 +30,11 @@ internal static class ServingSilos
     /// <summary>Counts the active silos at other addresses whose last sign of life is not overdue.</summary>
     public static int Count(IEnumerable<MembershipEntry> silos, SiloAddress here, DateTime now) => silos
         .Where(silo => silo.Status == SiloStatus.Active && !silo.SiloAddress.Endpoint.Equals(here.Endpoint))
-        .Where(silo => now - silo.IAmAliveTime <= LivenessPeriod.Of(silo.SiloName) + Slack)
+        .Where(silo => !IsOverdue(silo, now))
         .DistinctBy(silo => silo.SiloAddress.Endpoint).Count();
+
+    /// <summary>True if a silo has missed a sign of life.</summary>
+    public static bool IsOverdue(MembershipEntry silo, DateTime now) => now - silo.IAmAliveTime > LivenessPeriod.Of(silo.SiloName) + Slack;
 
     private static async Task<bool> TryAsync(Task<bool> question, CancellationToken cancellationToken)
     {

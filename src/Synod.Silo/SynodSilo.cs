@@ -97,6 +97,10 @@ public sealed class SynodSilo : IAsyncDisposable
             if (ownsProcess && !options.IsAlone)
             {
                 await RehearseAsync(orleans.Services, kind, host, output, cancellationToken);
+                if (machine is not null && !orleans.Services.GetRequiredService<StandbyFirst>().IsWanted)
+                {
+                    await EndedSilos.TryDeclareDeadAsync(orleans.Services.GetRequiredService<IMembershipTable>(), cancellationToken);
+                }
             }
 
             silo = new SynodSilo(options, orleans, store, indexLock, host, output);
