@@ -27,6 +27,9 @@ param store string
 @description('The CPUs of a silo. A backup executes the same blocks, so it gets as much memory.')
 param siloCpus int
 
+@description('True to leave the backup job as it is.')
+param onlyHealth bool = false
+
 param serviceId string
 param backupIdentityName string
 param environmentName string
@@ -86,7 +89,7 @@ var backupTrigger = backupCron == 'off'
 var storeArgs = flatten(map(split(store, ' '), tables => ['--store', tables]))
 var placeArgs = ['-o', 'azure://backups/${backupFolder}', '--blobs', blobs]
 
-resource backup 'Microsoft.App/jobs@2025-01-01' = {
+resource backup 'Microsoft.App/jobs@2025-01-01' = if (!onlyHealth) {
   name: 'backup'
   location: location
   tags: { 'azd-env-name': environmentName }

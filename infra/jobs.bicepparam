@@ -4,6 +4,8 @@ using 'jobs.bicep'
 param image = readEnvironmentVariable('SERVICE_JOBS_IMAGE_NAME')
 param siloCount = int(readEnvironmentVariable('SYNOD_SILO_COUNT', '3'))
 param siloCpus = int(readEnvironmentVariable('SYNOD_SILO_CPUS', '1'))
+// Set by roll.sh --scale.
+param onlyHealth = bool(readEnvironmentVariable('SYNOD_ONLY_HEALTH', 'false'))
 param backupCron = readEnvironmentVariable('SYNOD_BACKUP_CRON', '0 * * * *')
 param backupTimeout = int(readEnvironmentVariable('SYNOD_BACKUP_TIMEOUT', '3300'))
 param backupFolder = readEnvironmentVariable('SYNOD_BACKUP_FOLDER', 'ledgers')

@@ -219,8 +219,16 @@ check_running() {
   idle=''
   for n in $present; do
     ask containerapp show --name "silo-$n" --query properties.latestReadyRevisionName
-    [ -z "$answer" ] || ask containerapp revision list --name "silo-$n" --query '[?properties.active].name'
-    if [ -n "$answer" ]; then with_template "$n" compare_settings "$n" "$1"; else idle="$idle $n"; fi
+    ready=$answer
+    [ -z "$ready" ] || ask containerapp revision list --name "silo-$n" --query '[?properties.active].name'
+    if [ -z "$answer" ]; then
+      idle="$idle $n"
+      continue
+    fi
+
+    ask deployment group show --name "silo-$n" --query 'properties.parameters.[revisionSuffix.value]'
+    [ "$ready" = "silo-$n--$answer" ] || fail "silo-$n does not run its last deployment. Run 'infra/roll.sh --rebuild $n' first."
+    with_template "$n" compare_settings "$n" "$1"
   done
 }
 
@@ -301,10 +309,12 @@ save() {
 }
 
 # The job health and two values of the azd environment list the silos' addresses.
-deploy_jobs() {
+deploy_health_job() {
+  export SYNOD_SILO_COUNT="$count" SYNOD_ONLY_HEALTH=true
+
   # A Windows az under WSL gets only the variables that WSLENV names.
   passed=$(env | sed -En "$setting_names" | paste -sd : -)
-  export SYNOD_SILO_COUNT="$count" WSLENV="${WSLENV:+${WSLENV}:}SYNOD_SILO_COUNT:$passed"
+  export WSLENV="${WSLENV:+${WSLENV}:}$passed"
 
   # Azure changes the case of the outputs' names, so their values are told apart by their form.
   azure deployment group create --name jobs --parameters infra/jobs.bicepparam --query 'properties.outputs.*.value[]'
@@ -329,18 +339,29 @@ scale() {
     require_whole ''
   done
   [ -z "$surplus" ] || save SYNOD_SILO_COUNT "$count"
-  deploy_jobs
+  deploy_health_job
   echo "The number of silos is $count."
 }
 
-# run_upgrade [--check]: true if 'synod store upgrade' succeeds.
+# run_upgrade FIELDS [OPTION...]: true if 'synod store upgrade' succeeds.
 run_upgrade() {
+  fields=$1
+  shift
   for account in $SYNOD_STORE; do set -- "$@" --store "$account"; done
   run_synod "$(json_list store upgrade "$@" --service-id "${SYNOD_SERVICE_ID:-synod}")" \
-    '"resources": { "cpu": 1, "memory": "2Gi" }, "env": [{ "name": "AZURE_CLIENT_ID", "value": "'"$client_id"'" }]'
+    "$fields"'"resources": { "cpu": 1, "memory": "2Gi" }, "env": [{ "name": "AZURE_CLIENT_ID", "value": "'"$client_id"'" }]'
+}
+
+# A job reports only success or failure, so a shell in it reads the command's output.
+is_upgraded() {
+  run_upgrade "\"command\": $(json_list sh -c 'synod "$@" | grep already-upgraded' sh), " --check --json
 }
 
 upgrade_store() {
+  case $SYNOD_STORE in
+    *' '*) ;;
+    *) fail "--upgrade-store is for a store on several accounts, and this one has only $SYNOD_STORE." ;;
+  esac
   [ "${SYNOD_MAX_FORMAT:-8}" -ge 8 ] 2>/dev/null ||
     fail "--upgrade-store needs format 8, but SYNOD_MAX_FORMAT is '${SYNOD_MAX_FORMAT}'. To give up the rollback, set it to ''."
   [ -z "$surplus" ] || fail "Silos beyond SYNOD_SILO_COUNT would keep running. Run 'infra/roll.sh --scale N' first."
@@ -350,18 +371,24 @@ upgrade_store() {
   logs="az containerapp job logs show -g $AZURE_RESOURCE_GROUP -n health --container health --execution"
 
   echo "Checking the store"
-  run_upgrade --check || fail "The store cannot be upgraded now, so no silo was stopped. '$logs $execution' says why."
-  for n in $present; do stop "$n"; done
+  run_upgrade '' --check || fail "The store cannot be upgraded now, so no silo was stopped. '$logs $execution' says why."
+  stopped=$present state='ALL SILOS ARE STOPPED'
+  if is_upgraded; then
+    # The command still runs, since an earlier run may have missed its last writes.
+    echo "The store has no home already, so the running silos stay."
+    stopped=$idle state='no silo was started'
+  fi
+  for n in $stopped; do stop "$n"; done
   echo "Upgrading the store"
   upgrades=1
-  until run_upgrade; do
-    [ "$upgrades" -lt "$most_upgrades" ] || fail "The store was not upgraded, and ALL SILOS ARE STOPPED. '$logs $execution' says why." \
+  until run_upgrade ''; do
+    [ "$upgrades" -lt "$most_upgrades" ] || fail "The upgrade has not finished, and $state. '$logs $execution' says why." \
       "Run this command again. If the upgrade has not begun, 'infra/roll.sh --together' starts the silos without it."
     upgrades=$((upgrades + 1))
     sleep "$upgrade_pause_seconds"
   done
-  for n in $all; do start "$n"; done
-  require_whole "$all"
+  for n in $stopped $missing; do start "$n"; done
+  require_whole "$stopped $missing"
   echo "The store is upgraded."
 }
 

@@ -15,7 +15,7 @@ internal abstract class ContainerApps : IAsyncDisposable
         #!/bin/bash
         exec 3<>"/dev/tcp/127.0.0.1/$TEST_PORT"
         IFS=$'\t'
-        [[ $* != *.bicepparam* || :$WSLENV: != *:SYNOD_SILO_COUNT:* ]] || set -- "$@" "siloCount=$SYNOD_SILO_COUNT"
+        [[ $* != *.bicepparam* ]] || for name in ${WSLENV//:/$IFS}; do set -- "$@" "$name=${!name}"; done
         echo "${0##*/}$IFS$*" >&3
         read -r code <&3
         while read -r line <&3; do echo "$line"; done
@@ -25,6 +25,7 @@ internal abstract class ContainerApps : IAsyncDisposable
     private readonly List<Revision> _revisions = [];
     private readonly Dictionary<string, string[]> _deployments = [];
     private int _toClear;
+    private bool _isUpgraded;
 
     /// <summary>The values of the azd environment.</summary>
     public Dictionary<string, string> Settings { get; } = new()
@@ -53,6 +54,8 @@ internal abstract class ContainerApps : IAsyncDisposable
 
     protected Scratch Folder { get; } = new();
 
+    private string SearchPath => $"{Folder.Root}:{Environment.GetEnvironmentVariable("PATH")}";
+
     /// <summary>Runs the script: without options as azd's hook, and otherwise by hand.</summary>
     public async Task<(int ExitCode, string Output, string Error)> TryRollAsync(string image, params string[] options)
     {
@@ -61,7 +64,7 @@ internal abstract class ContainerApps : IAsyncDisposable
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
         var start = new ProcessStartInfo("sh", [await InstallAsync(), .. options]);
-        start.Environment["PATH"] = $"{Folder.Root}:{Environment.GetEnvironmentVariable("PATH")}";
+        start.Environment["PATH"] = SearchPath;
         start.Environment["TEST_PORT"] = $"{((IPEndPoint)listener.LocalEndpoint).Port}";
         foreach (var (name, value) in Settings.Where(_ => options.Length == 0))
         {
@@ -171,7 +174,8 @@ internal abstract class ContainerApps : IAsyncDisposable
                 return Option("--query").Split('[', ']')[1].Split(',')
                     .Select(path => ParameterIn(_deployments[Option("--name")], path[..^".value".Length]));
             case "az deployment group create" when Option("--name") == "jobs":
-                return Enumerable.Range(0, NumberIn(Parameter("siloCount")))
+                Assert.Equal("true", Parameter("SYNOD_ONLY_HEALTH"));
+                return Enumerable.Range(0, NumberIn(Parameter("SYNOD_SILO_COUNT")))
                     .SelectMany(silo => new[] { $"https://silo-{silo}.apps.test", $"10.0.0.4:{30000 + silo}" });
             case "az deployment group create":
                 _deployments[Option("--name")] = words;
@@ -232,9 +236,15 @@ internal abstract class ContainerApps : IAsyncDisposable
         if (arguments is ["store", "upgrade", .. var options])
         {
             var stores = Settings["SYNOD_STORE"].Split(' ').SelectMany(store => new[] { "--store", store });
-            Assert.Equal(stores.Concat(["--service-id", "synod"]), options.Where(option => option != "--check"));
+            Assert.Equal(stores.Concat(["--service-id", "synod"]), options.Where(option => option is not ("--check" or "--json")));
             Assert.Equal("""[{"name":"AZURE_CLIENT_ID","value":"client-of-id"}]""", JsonSerializer.Serialize(container.GetProperty("env")));
+            if (container.TryGetProperty("command", out var command))
+            {
+                return await RunShellAsync([.. command.Deserialize<string[]>()!, .. arguments]);
+            }
+
             Events.Add(options.Contains("--check") ? "check" : "upgrade");
+            _isUpgraded |= Events[^1] == "upgrade" && StoreAllows("upgrade");
             return StoreAllows(Events[^1]);
         }
 
@@ -244,6 +254,14 @@ internal abstract class ContainerApps : IAsyncDisposable
         // The ingress leads only to active revisions.
         return silos.All(silo => _revisions.Any(one => one.Silo == silo && one is { IsActive: true, WasReady: true }))
             && await CheckAsync(silos, arguments[3..]);
+    }
+
+    private async Task<bool> RunShellAsync(string[] command)
+    {
+        var result = _isUpgraded ? "already-upgraded" : "ready";
+        await Tool.RunAsync("chmod", "+x", Folder.Write("synod", $"#!/bin/sh\n[ $1 = store ] && echo {result}"));
+        var start = new ProcessStartInfo(command[0], command[1..]) { Environment = { ["PATH"] = SearchPath } };
+        return (await Tool.TryAsync(start)).ExitCode == 0;
     }
 
     /// <summary>Where a replica has its index: in the blobs of a connection that is not empty, on the share, or on its own disk.</summary>

@@ -157,6 +157,19 @@ public sealed class RollScriptTests
     }
 
     [FactIf(Has.Linux)]
+    public async Task Scaling_refuses_a_silo_whose_last_deployment_has_left_the_old_revision()
+    {
+        await using var apps = new Apps { RevivesOldRevisions = true };
+        apps.Settings["SYNOD_SILO_COUNT"] = "1";
+        await apps.RollAsync("old");
+        apps.Fails = line => apps.Images.Count == 0 && !line.Contains("replica list", StringComparison.Ordinal);
+        await apps.AssertFailsAsync("silo-0 was not deployed", "stop 0", "new");
+
+        apps.Fails = _ => false;
+        await apps.AssertFailsAsync("silo-0 does not run its last deployment", "", "new", "--scale", "2");
+    }
+
+    [FactIf(Has.Linux)]
     public async Task Scaling_in_stops_a_silo_only_while_the_cluster_is_whole()
     {
         await using var apps = await Apps.DeployAsync();
@@ -203,6 +216,11 @@ public sealed class RollScriptTests
         apps.StoreAllows = _ => true;
         await apps.RollAsync("old", "--upgrade-store");
         Assert.Equal("check, stop 0, stop 1, upgrade, start 0, start 1", apps.Story);
+        await apps.RollAsync("old", "--upgrade-store");
+        Assert.Equal("check, upgrade", apps.Story);
+
+        apps.Settings["SYNOD_STORE"] = "https://one.test";
+        await apps.AssertFailsAsync("is for a store on several accounts", "", "old", "--upgrade-store");
     }
 
     [FactIf(Has.Linux)]
