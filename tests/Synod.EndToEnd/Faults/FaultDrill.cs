@@ -26,7 +26,7 @@ internal sealed class FaultDrill : IAsyncDisposable
         _log = log;
         _cluster = new FaultyCluster(mostSilos, startAccount, log);
         _keys = new KeyRotation(_cluster);
-        _busy = Record("busy", shards, clients: 3, TimeSpan.FromSeconds(1));
+        _busy = Record("busy", shards, clients: 3, TimeSpan.FromMilliseconds(300));
         _tenant = Record("tenant", shards: 1, clients: 2, TimeSpan.FromMilliseconds(250));
     }
 
@@ -83,7 +83,7 @@ internal sealed class FaultDrill : IAsyncDisposable
             await _cluster.SuperviseAsync(clients.EndAsync(CancellationToken.None), "the closing reads");
             var result = clients.Check();
             _log.Report($"{clients.Ledger}: {result.Text}");
-            Assert.True(result.IsLinearizable, result.Text);
+            Assert.True(result.IsLinearizable && clients.ServerErrors == 0, result.Text);
         }
 
         await _cluster.AuditAsync();
@@ -141,6 +141,11 @@ internal sealed class FaultDrill : IAsyncDisposable
     // The silo comes first, so that it has to start and join without the account.
     private async Task HealAsync(Strike strike, Func<Task>? healAccount)
     {
+        if (strike.OfSilo is SiloFault.Killed or SiloFault.Lost)
+        {
+            _keys.ExpectRefusalsAt(_cluster.Silos[strike.Silo - 1].Url);
+        }
+
         if (strike.OfSilo != SiloFault.None)
         {
             _cluster.Silos[strike.Silo - 1].Heal(strike.OfSilo);

@@ -5,6 +5,7 @@ namespace Synod.Silo.Tests;
 /// <summary>The successive processes of one silo, which all have the same HTTP address.</summary>
 internal sealed class FaultySilo(int number, Scratch scratch, FaultLog log) : IAsyncDisposable
 {
+    private readonly string _logFile = Path.Combine(log.Folder, $"silo-{number}.log");
     private string _siloPort = Ports.Free();
     private ServerProcess? _process;
 
@@ -24,6 +25,7 @@ internal sealed class FaultySilo(int number, Scratch scratch, FaultLog log) : IA
         if (_process is not null)
         {
             log.Report($"Silo {number} has ended by itself, with code {await _process.EndAsync()}.");
+            Assert.DoesNotContain("Unhandled exception.", await File.ReadAllTextAsync(_logFile), StringComparison.Ordinal);
             await DisposeAsync();
         }
 
@@ -32,8 +34,7 @@ internal sealed class FaultySilo(int number, Scratch scratch, FaultLog log) : IA
             .. options, "--data", scratch["index-" + _siloPort], "--urls", Url.GetLeftPart(UriPartial.Authority),
             "--advertise", "127.0.0.1", "--silo-port", _siloPort, "--gateway-port", Ports.Free(),
         ];
-        _process = ServerProcess.StartLogging(
-            ServerProcess.Program("Synod.Silo.dll", command), Path.Combine(log.Folder, $"silo-{number}.log"));
+        _process = ServerProcess.StartLogging(ServerProcess.Program("Synod.Silo.dll", command), _logFile);
     }
 
     public async Task BeginAsync(SiloFault fault)

@@ -40,6 +40,9 @@ internal sealed class KeyRotation(FaultyCluster cluster)
         await Eventually.TrueAsync(async () => await AcceptsAsync(silo, _valid!) == true, $"{silo} to accept {_valid!.Name}");
     }));
 
+    /// <summary>Call it before a silo starts again. A process must never accept a key that was revoked before its start.</summary>
+    public void ExpectRefusalsAt(Uri silo) => _revoked.ForEach(key => _refusals[(silo, key.Name)] = true);
+
     /// <summary>Keeps trying the last revoked key during some work. An account or a silo that returns has missed its revocation.</summary>
     public async Task WatchAsync(Task work)
     {

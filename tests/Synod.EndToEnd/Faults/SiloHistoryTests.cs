@@ -7,8 +7,8 @@ namespace Synod.Silo.Tests;
 [Trait("Tier", "Long")]
 public sealed class SiloHistoryTests(ITestOutputHelper output)
 {
-    // A silo that cannot read the API keys for a minute refuses them all.
-    private static readonly TimeSpan PastStaleKeys = TimeSpan.FromSeconds(Effort.Of(5, 65));
+    // A silo that cannot read the key log for a minute refuses all API keys.
+    private static readonly Strike LongHang = Strike.Of(AccountFault.Hanging, 1) with { Hold = TimeSpan.FromSeconds(65) };
 
     // The frozen silo has the time to be declared dead.
     private static readonly Strike[] Pairs =
@@ -40,12 +40,12 @@ public sealed class SiloHistoryTests(ITestOutputHelper output)
     [
         Strike.None,
         Strike.Of(AccountFault.Refusing, victim),
-        victim == 1 ? Strike.Of(AccountFault.Hanging, victim) with { Hold = PastStaleKeys } : Strike.Of(AccountFault.Hanging, victim),
         Strike.Of(AccountFault.CutOff, victim),
         Strike.Of(SiloFault.Killed, victim),
         Strike.Of(SiloFault.Frozen, victim),
         Strike.Of(SiloFault.Lost, victim),
         .. Pairs.Where(pair => pair.Account == victim),
+        victim == 1 ? LongHang : Strike.Of(AccountFault.Hanging, victim),
         Strike.Of(AccountFault.Lost, victim),
     ];
 
@@ -53,17 +53,15 @@ public sealed class SiloHistoryTests(ITestOutputHelper output)
     {
         await using var drill = new FaultDrill(mostSilos: 3, shards: 4, startAccount, new FaultLog(name, output));
         await drill.StartAsync(silos: 3, accounts: 3);
-        for (var victim = 1; victim <= Effort.Of(1, 3); victim++)
+        foreach (var strike in Enumerable.Range(1, Effort.Of(1, 3)).SelectMany(StrikesOf))
         {
-            if (victim == 2)
+            // So both forms of the keys meet faults of the first account.
+            if (strike == LongHang)
             {
                 await drill.UpgradeKeysAsync();
             }
 
-            foreach (var strike in StrikesOf(victim))
-            {
-                await drill.StrikeAsync(strike);
-            }
+            await drill.StrikeAsync(strike);
         }
 
         await drill.CheckAsync();

@@ -44,13 +44,16 @@ internal sealed class RecordedClients : IDisposable
 
     public int Clients { get; init; } = 4;
 
-    /// <summary>The time between two calls of a client.</summary>
+    /// <summary>About the time between two calls of a client.</summary>
     public TimeSpan Pace { get; init; } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Selects the machines whose calls count in <see cref="Waits"/>. The history has all calls.</summary>
     public Func<Uri, bool> IsMeasured { get; init; } = _ => true;
 
     public CallWaits Waits { get; } = new();
+
+    /// <summary>How many calls got the status 500.</summary>
+    public int ServerErrors => _serverErrors.Count;
 
     private Call[] Calls => [.. _recorder.Calls, .. _serverErrors];
 
@@ -99,7 +102,7 @@ internal sealed class RecordedClients : IDisposable
         return result with
         {
             Text = $"History: {result.Text} {calls.Count(call => call.Answer is null)} calls had an unknown outcome, "
-                + $"{_serverErrors.Count} of them by a 500. The check took {result.Steps:N0} steps.",
+                + $"{ServerErrors} of them by a 500. The check took {result.Steps:N0} steps.",
         };
     }
 
@@ -111,7 +114,8 @@ internal sealed class RecordedClients : IDisposable
 
     private async Task RunAsync(int client)
     {
-        using var pace = new PeriodicTimer(Pace);
+        // The periods differ, so that calls sometimes meet, and otherwise cover the time between.
+        using var pace = new PeriodicTimer(Pace * (0.9 + (0.04 * client)));
         long? waitingSince = null;
         var (operation, isOpen) = (Next(), false);
         while (await pace.WaitForNextTickAsync() && !_isOver)
