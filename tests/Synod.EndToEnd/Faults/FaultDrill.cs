@@ -34,7 +34,10 @@ internal sealed class FaultDrill : IAsyncDisposable
     {
         await _cluster.StartAsync(silos, accounts);
         _sound = _cluster.Urls;
-        await _cluster.SuperviseAsync(Task.WhenAll(CreateAsync(_busy), CreateAsync(_tenant)), "the ledgers");
+
+        // In this order, since the oldest ledger never sleeps.
+        await _cluster.SuperviseAsync(CreateAsync(_busy), "the busy ledger");
+        await _cluster.SuperviseAsync(CreateAsync(_tenant), "the tenant's ledger");
         _busy.Start();
         await WorkAsync(TimeSpan.Zero);
         Report("warm-up");
