@@ -22,6 +22,16 @@ internal interface ISubscriptionGrain : IGrainWithStringKey
     Task<SubscriptionStatus> WakeAsync(bool hasGrown);
 }
 
+/// <summary>Wakes a set of subscriptions for the whole cluster. Its key is a hash of theirs.</summary>
+[Alias("synod.IWatchGrain")]
+internal interface IWatchGrain : IGrainWithStringKey
+{
+    /// <summary>Starts the watch in a new activation, and keeps the activation.</summary>
+    /// <returns>The subscriptions that do not rest, by their keys.</returns>
+    [Alias("keep")]
+    Task<Dictionary<string, SubscriptionStatus>> KeepAsync();
+}
+
 /// <summary>The state of a delivery.</summary>
 /// <param name="IsResting">True if it has delivered everything and has stopped reading, so that its ledger can sleep.</param>
 /// <param name="Problem">Why or where its last attempt has failed; null if it has not.</param>

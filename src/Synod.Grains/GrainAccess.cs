@@ -67,7 +67,7 @@ internal sealed class GrainAccess(ClusterPorts ports, IOptions<DedicatedSiloOpti
     // A subscriber is a grain of the application, and silos without the ledger host and wake subscriptions too.
     private bool IsGuarded(IGrainCallContext context) =>
         context.InterfaceMethod.DeclaringType is { } called && called != typeof(IApiGrain)
-        && called != typeof(ISynodSubscriber) && called != typeof(ISubscriptionGrain)
+        && called != typeof(ISynodSubscriber) && called != typeof(ISubscriptionGrain) && called != typeof(IWatchGrain)
         && (called.Assembly == typeof(GrainAccess).Assembly || called.Assembly == typeof(ILedgerGrain).Assembly
             || (called == typeof(IManagementGrain) && silo.Value.IsDedicated));
 

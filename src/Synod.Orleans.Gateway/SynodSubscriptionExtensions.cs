@@ -46,7 +46,7 @@ public static class SynodSubscriptionExtensions
         silo.Services.AddSingleton(subscription).AddHostedService<SubscriptionWaker>().TryAddSingleton(SubscriptionPace.Default);
         silo.Services.AddSingleton<IConfigurationValidator>(services => new Requirements(subscription, services));
         silo.Services.AddHealthChecks().AddCheck($"synod-subscription:{subscription.Key}", subscription);
-        return silo.Configure<GrainTypeOptions>(types => types.Classes.Add(SubscriptionGrain.Class));
+        return silo.Configure<GrainTypeOptions>(types => types.Classes.UnionWith([SubscriptionGrain.Class, WatchGrain.Class]));
     }
 
     /// <inheritdoc cref="AddSynodSubscription{TGrain}(ISiloBuilder, LedgerName, SynodSubscriptionOptions)"/>

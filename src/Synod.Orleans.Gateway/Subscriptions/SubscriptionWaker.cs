@@ -1,66 +1,57 @@
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Synod.Client;
 using Synod.Grains;
 
 namespace Synod.Orleans;
 
 /// <summary>
-/// Calls the grain of each subscription periodically, unless it rests and its ledger has not grown. Every silo does so. A grain therefore
-/// comes back after the end of its silo, without reminders.
+/// Calls the <see cref="WatchGrain"/> of this silo's subscriptions periodically, and takes their statuses from it. Every silo does so. The
+/// grain therefore comes back after the end of its silo, without reminders.
 /// </summary>
 internal sealed partial class SubscriptionWaker(
-    IEnumerable<Subscription> subscriptions, SubscriptionPace pace, IServiceProvider services, IGrainFactory grains,
-    ILogger<SubscriptionWaker> log) : BackgroundService
+    IEnumerable<Subscription> subscriptions, SubscriptionPace pace, IGrainFactory grains, ILogger<SubscriptionWaker> log)
+    : BackgroundService
 {
+    private static readonly SubscriptionStatus Resting = new(IsResting: true);
+
+    private bool _hasFailed;
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        // Not injected: the host creates this service before the silo can explain that the client is missing.
-        var client = services.GetRequiredService<ISynodClient>();
-        var heads = new HeadWatch(client, subscriptions.Select(one => one.Ledger).ToHashSet(), log);
-        var calls = subscriptions.ToDictionary(one => one, _ => Task.FromResult(true));
-        var grown = new HashSet<Subscription>();
+        var key = WatchGrain.KeyOf(subscriptions);
         using var timer = new PeriodicTimer(pace.Period);
         do
         {
-            var ledgers = await heads.FindGrownAsync(stoppingToken);
-            grown.UnionWith(subscriptions.Where(one => ledgers.Contains(one.Ledger)));
-
-            // A call to a dead silo hangs, and must not hold up the other subscriptions.
-            foreach (var one in subscriptions.Where(one => calls[one].IsCompleted))
+            var working = await AskAsync(key, stoppingToken);
+            foreach (var one in subscriptions)
             {
-                // A failed call may not have arrived, so its news is sent again.
-                var hasGrown = grown.Remove(one) || !await calls[one];
-                if (hasGrown || !one.Status.IsResting)
-                {
-                    calls[one] = TryWakeAsync(one, hasGrown, stoppingToken);
-                }
+                one.Status = working.GetValueOrDefault(one.Key, Resting);
             }
         }
         while (await timer.WaitForNextTickAsync(stoppingToken));
     }
 
-    private async Task<bool> TryWakeAsync(Subscription subscription, bool hasGrown, CancellationToken stop)
+    private async Task<Dictionary<string, SubscriptionStatus>> AskAsync(string key, CancellationToken stop)
     {
         try
         {
-            subscription.Status = await grains.GetGrain<ISubscriptionGrain>(subscription.Key).WakeAsync(hasGrown);
-            return true;
+            var working = await grains.GetGrain<IWatchGrain>(key).KeepAsync().WaitAsync(stop);
+            _hasFailed = false;
+            return working;
         }
         catch (Exception e)
         {
-            var problem = $"Its grain does not respond, or cannot read its position: {e.Message}";
-            if (subscription.Status.Problem is null && !stop.IsCancellationRequested)
+            if (!_hasFailed && !stop.IsCancellationRequested)
             {
-                LogSilent(log, subscription.Key, problem);
+                LogSilent(log, e.Message);
             }
 
-            subscription.Status = new SubscriptionStatus(IsResting: false, problem, IsPassing: true);
-            return false;
+            _hasFailed = true;
+            var problem = $"The grain that wakes it does not respond: {e.Message}";
+            return subscriptions.ToDictionary(one => one.Key, _ => new SubscriptionStatus(IsResting: false, problem, IsPassing: true));
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The subscription '{Subscription}' delivers nothing. {Problem}")]
-    private static partial void LogSilent(ILogger log, string subscription, string problem);
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The grain that wakes the subscriptions does not respond: {Problem}")]
+    private static partial void LogSilent(ILogger log, string problem);
 }
