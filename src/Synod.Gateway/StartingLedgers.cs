@@ -119,6 +119,10 @@ public sealed partial class StartingLedgers : ILedgerService
         Ledgers.AddChangedHeadsAsync(recent, since, cancellationToken);
 
     /// <inheritdoc/>
+    public ValueTask<ShardHeads> AddNewHeadsAsync(ShardHeads recent, Timestamp since, CancellationToken cancellationToken) =>
+        Ledgers.AddNewHeadsAsync(recent, since, cancellationToken);
+
+    /// <inheritdoc/>
     public ValueTask<ShardHeads> AddStoredHeadAsync(ShardHeads recent, LedgerName ledger, CancellationToken cancellationToken) =>
         Ledgers.AddStoredHeadAsync(recent, ledger, cancellationToken);
 

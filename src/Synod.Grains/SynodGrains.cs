@@ -48,6 +48,8 @@ public static class SynodGrains
         silo.Services.AddSingleton<ClusterReport>();
         silo.Services.AddSingleton<ClusterLag>();
         silo.Services.AddSingleton<ClusterWrites>();
+        silo.Services.AddSingleton<ClusterHeads>();
+        silo.Services.AddSingleton<ClusterPoller>();
         silo.Services.AddSingleton<ClusterLedgers>();
         silo.Services.AddSingleton<LedgerService>(services => services.GetRequiredService<ClusterLedgers>());
         silo.Services.TryAddSingleton<ILedgerService>(services => services.GetRequiredService<ClusterLedgers>());

@@ -28,7 +28,7 @@ public sealed class StandbyFirstTests
             await moved;
         }
 
-        Assert.Contains(second.Details.SiloAddress, places.Leaders);
+        Assert.Contains(second.Details.SiloAddress, second.Services.GetRequiredService<LedgerSilos>().Active.Except(places.Demoted));
         await Bank.SubmitAsync(second.Grains, Bank.Pay("t-1"));
 
         static Task WantStandby(IServiceProvider services, CancellationToken stop)

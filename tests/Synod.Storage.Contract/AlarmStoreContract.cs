@@ -48,6 +48,19 @@ public abstract class AlarmStoreContract : StoreContract<IAlarmStore>
     }
 
     [ContractFact]
+    public async Task The_alarms_of_consecutive_ledgers_are_found_also_where_one_name_begins_another()
+    {
+        var rows = await OpenAsync();
+        LedgerName[] names = [.. "a bank bank-1 bank-19 bank-2 bank7 banks c".Split().Select(name => LedgerName.Parse(name))];
+        await Task.WhenAll(names.Select(name => rows.SetAsync(AlarmOf(name, 1, 0), default).AsTask()));
+
+        foreach (var some in Enumerable.Range(1, 4).SelectMany(size => names.Chunk(size)))
+        {
+            Assert.Empty(some.Except((await rows.ReadAmongAsync(some, default)).Select(alarm => alarm.Ledger)));
+        }
+    }
+
+    [ContractFact]
     public async Task Timers_are_read_in_pages_by_time_and_then_by_name_up_to_a_time()
     {
         var (rows, other) = (await OpenAsync(), await OpenAsync());

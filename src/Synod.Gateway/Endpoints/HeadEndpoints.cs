@@ -52,7 +52,7 @@ internal static class HeadEndpoints
         }
         else if ((since ?? changedSince) is { } time)
         {
-            heads = await call.AddChangedHeadsAsync(heads, time);
+            heads = await (since is null ? call.AddChangedHeadsAsync(heads, time) : call.AddNewHeadsAsync(heads, time));
         }
         else if (!heads.Covers(null))
         {

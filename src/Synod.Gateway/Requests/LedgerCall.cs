@@ -43,6 +43,9 @@ internal abstract partial class LedgerCall
     public Task<ShardHeads> AddChangedHeadsAsync(ShardHeads recent, Timestamp since) =>
         ReadAsync("read-heads", null, (ledgers, token) => ledgers.AddChangedHeadsAsync(recent, since, token));
 
+    public Task<ShardHeads> AddNewHeadsAsync(ShardHeads recent, Timestamp since) =>
+        ReadAsync("read-heads", null, (ledgers, token) => ledgers.AddNewHeadsAsync(recent, since, token));
+
     public Task<ShardHeads> AddStoredHeadAsync(ShardHeads recent, LedgerName ledger) =>
         ReadAsync("read-heads", null, (ledgers, token) => ledgers.AddStoredHeadAsync(recent, ledger, token));
 

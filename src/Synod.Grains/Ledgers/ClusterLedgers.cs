@@ -7,7 +7,8 @@ namespace Synod.Grains;
 internal sealed class ClusterLedgers(
     IGrainFactory grains, ShardOptions options, ClusterPorts ports, ShardLocations places, SiloReadiness readiness, SiloShards shards,
     SiloReport report, ClusterReport cluster, ClusterWrites writes, ClusterLag lag, SiloFencing fencing, FormatGate format,
-    LedgerSilos silos, ILogger<GrainShard> log, ILogger<LedgerDeletions> deletionLog, ILogger<AmbiguityGuard> ambiguityLog)
+    LedgerSilos silos, ClusterHeads heads, ClusterPoller poller, ILogger<GrainShard> log, ILogger<LedgerDeletions> deletionLog,
+    ILogger<AmbiguityGuard> ambiguityLog)
     : LedgerService
 {
     private readonly ConcurrentDictionary<LedgerName, OpenLedger> _open = new();
@@ -54,6 +55,8 @@ internal sealed class ClusterLedgers(
 
     protected override AlarmWatch? Alarms => shards.Alarms;
 
+    protected override ISleepPeers SleepPeers => poller;
+
     protected override LedgerCensus? Census => shards.Census;
 
     protected override LedgerShards DirectoryShards =>
@@ -80,11 +83,10 @@ internal sealed class ClusterLedgers(
 
     protected override Shard? FindLed(ShardKey shard) => shards.FindLed(shard);
 
-    protected override Task<(LedShard[] Heads, bool Sleeps)> ListRecentAsync() => writes.ListRecentAsync();
+    protected override Task<(LedShard[] Heads, bool Sleeps)> ListRecentAsync() => heads.ListAsync();
 
     protected override void ForgetUnused()
     {
-        places.ForgetRanks();
         foreach (var unused in _open.Where(one => one.Value.ResetAndCheckUnused()))
         {
             _open.TryRemove(unused);

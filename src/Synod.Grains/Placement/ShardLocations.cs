@@ -15,8 +15,12 @@ namespace Synod.Grains;
 /// </remarks>
 internal sealed class ShardLocations(LedgerSilos silos)
 {
+    // About 25 MB. Most ranks in a full cache are those of ledgers that sleep by now.
+    private const int MaxRanks = 100_000;
+
     private readonly ConcurrentDictionary<SiloAddress, SiloCalls> _calls = new();
-    private volatile View _view = new([], new());
+    private volatile View _view = new([]);
+    private volatile SiloLayout _layout = new([], []);
     private volatile SiloAddress[] _demoted = [];
     private volatile SiloAddress[] _unreachable = [];
     private bool _hasCalled;
@@ -37,22 +41,36 @@ internal sealed class ShardLocations(LedgerSilos silos)
     /// <inheritdoc cref="LedgerSilos.HasOlder"/>
     public bool HasOlder => silos.HasOlder;
 
-    /// <summary>The silos that lead shards now. Shards move exactly when these change.</summary>
-    public SiloAddress[] Leaders => [.. silos.Active.Except(_demoted).Order()];
-
-    /// <summary>Drops the cached ranks, most of which may be those of sleeping ledgers.</summary>
-    public void ForgetRanks() => _view.Ranks.Clear();
+    /// <summary>The same instance until the holders of shards change.</summary>
+    public SiloLayout Layout => _layout is var last && last.Is(silos.Active, _demoted) ? last : _layout = new(silos.Active, _demoted);
 
     /// <summary>The silo that leads a shard; null while the cluster has no active silo.</summary>
     /// <param name="shard">The key of its grain.</param>
-    public SiloAddress? LeaderOf(string shard) => RanksOf(shard) is [var first, ..] ranks
-        ? _demoted is [_, ..] demoted ? ranks.Except(demoted).FirstOrDefault(first) : first
-        : null;
+    public SiloAddress? LeaderOf(string shard)
+    {
+        var (ranking, demoted) = (RankingOf(shard), _demoted);
+        if (ranking.Second is null || !demoted.Contains(ranking.First!))
+        {
+            return ranking.First;
+        }
+
+        return demoted.Contains(ranking.Second)
+            ? silos.Active.Except(demoted).MaxBy(silo => ScoreOf(silo, shard)) ?? ranking.First
+            : ranking.Second;
+    }
 
     /// <summary>The silo that follows a shard; null if there is only one.</summary>
     /// <param name="shard">The key of its grain.</param>
     public SiloAddress? FollowerOf(string shard) =>
-        RanksOf(shard) is [var first, var second, ..] ? second.Equals(LeaderOf(shard)) ? first : second : null;
+        RankingOf(shard) is (var first, { } second, _) ? second.Equals(LeaderOf(shard)) ? first : second : null;
+
+    /// <summary>The silos for which <see cref="IsHeldHere"/> is true.</summary>
+    /// <param name="shard">The key of its grain.</param>
+    public IEnumerable<SiloAddress> HoldersOf(string shard)
+    {
+        var (first, second, _) = RankingOf(shard);
+        return new[] { first, second, LeaderOf(shard) }.OfType<SiloAddress>().Distinct();
+    }
 
     /// <summary>True if this silo leads a shard or follows it, or will as soon as it is active.</summary>
     /// <param name="shard">The key of its grain.</param>
@@ -117,6 +135,8 @@ internal sealed class ShardLocations(LedgerSilos silos)
         AbandonCalls(silo => demoted.Contains(silo) || unreachable.Contains(silo) || !silos.IsListed(silo));
         if (hasMoved)
         {
+            // A demotion may end before anything has asked for its layout.
+            _layout = new(silos.Active, demoted);
             Interlocked.Exchange(ref _moved, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
         }
     }
@@ -134,28 +154,42 @@ internal sealed class ShardLocations(LedgerSilos silos)
     /// <summary>True while this silo takes part in the cluster.</summary>
     public bool IsActive => silos.IsActive;
 
-    private SiloAddress[] RanksOf(string shard) => RankingOf(shard).Silos;
-
-    // Cached, since each score is a hash, and a silo looks at all its shards every second.
+    // Cached, since it takes a hash for each silo.
     private Ranking RankingOf(string shard)
     {
         var (active, view) = (silos.Active, _view);
-        if (!ReferenceEquals(view.Active, active))
+        if (!ReferenceEquals(view.Active, active) || view.Count >= MaxRanks)
         {
-            _view = view = new View(active, new());
+            _view = view = new View(active);
         }
 
-        return view.Ranks.TryGetValue(shard, out var ranking) ? ranking : view.Ranks[shard] = Rank(view.Active, shard);
+        if (!view.Ranks.TryGetValue(shard, out var ranking))
+        {
+            view.Ranks[shard] = ranking = Rank(active, shard);
+            view.Count++;
+        }
+
+        return ranking;
     }
 
     private Ranking Rank(IReadOnlyList<SiloAddress> active, string shard) =>
-        new([.. active.OrderByDescending(silo => ScoreOf(silo, shard))], IsHeldAmong(active, shard));
+        active.OrderByDescending(silo => ScoreOf(silo, shard)).Take(2).ToArray() switch
+        {
+            [var first, var second] => new(first, second, IsHeld: ScoreOf(Here, shard) >= ScoreOf(second, shard)),
+            var fewer => new(fewer.FirstOrDefault(), null, IsHeld: true),
+        };
 
     // Scored by endpoint, so that a restarted silo gets back the shards whose index is on its disk.
     private static ulong ScoreOf(SiloAddress silo, string shard) =>
         BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes($"{silo.Endpoint} {shard}")));
 
-    private sealed record View(IReadOnlyList<SiloAddress> Active, ConcurrentDictionary<string, Ranking> Ranks);
+    private sealed record View(IReadOnlyList<SiloAddress> Active)
+    {
+        public ConcurrentDictionary<string, Ranking> Ranks { get; } = new();
 
-    private sealed record Ranking(SiloAddress[] Silos, bool IsHeld);
+        // It may miss a concurrent addition. The dictionary's own count takes all its locks.
+        public int Count { get; set; }
+    }
+
+    private readonly record struct Ranking(SiloAddress? First, SiloAddress? Second, bool IsHeld);
 }

@@ -11,7 +11,7 @@ internal sealed partial class SiloShards
     private static readonly TimeSpan TimeForStandby = TimeSpan.FromMinutes(2);
 
     // The silos at the last check. Used only by the periodic check.
-    private SiloAddress[] _leaders = [];
+    private SiloLayout? _layout;
 
     // True if another silo served when this one started.
     private volatile bool _hasStartedBesideOthers;
@@ -48,13 +48,12 @@ internal sealed partial class SiloShards
         }
     }
 
-    /// <summary>The led shards and the <see cref="AlarmWatch.Unstored"/> ones. The time is 0 unless ledgers sleep here.</summary>
-    /// <remarks>A silo of 1.5 reads the stored heads for each earlier time. It takes <see cref="Timestamp.Max"/> for no answer.</remarks>
-    public (LedShard[] Heads, Timestamp CompleteAfter) ListRecent()
+    /// <summary>The led shards, those of <see cref="AlarmWatch.ListUnstored"/>, and whether ledgers sleep here.</summary>
+    public (LedShard[] Heads, bool Sleeps) ListRecent()
     {
         // In this order: a shard is remembered before it falls asleep.
         var led = LedStatus;
-        return Alarms is { IsOn: true } ? ([.. led, .. Alarms.Unstored], new Timestamp(Timestamp.Max.Microseconds - 1)) : (led, default);
+        return Alarms is { IsOn: true } ? ([.. led, .. Alarms.ListUnstored()], true) : (led, false);
     }
 
     private LedgerInfo? FindListed(LedgerName ledger) =>
@@ -85,23 +84,6 @@ internal sealed partial class SiloShards
         }
     }
 
-    /// <summary>The shards to follow while ledgers sleep, whichever silo holds them.</summary>
-    private HashSet<ShardKey> ListAwake()
-    {
-        // The full list is unused while ledgers sleep.
-        _ledgers = [];
-        var followed = Held(() => _followed.Keys).ToHashSet();
-        if (Census is not { } census)
-        {
-            return followed;
-        }
-
-        var due = Alarms!.Armed.Select(ledger => new ShardKey(ledger, 0)).Where(key => followed.Contains(key) || NeedsStandby(key));
-
-        // A new standby of the directory has an older list at first.
-        return [.. census.AlwaysAwake.SelectMany(ShardsOf), .. due, .. followed.Where(key => Find(key.Ledger) is null)];
-    }
-
     // The silo that is to lead a ledger wakes it at a limited rate. It reads ahead only what it would take from a silo that serves.
     private bool NeedsStandby(ShardKey armed) =>
         (_readiness.NotJoined is null ? IsElsewhere(armed) : _hasStartedBesideOthers) && Find(armed.Ledger) is not null;
@@ -116,10 +98,10 @@ internal sealed partial class SiloShards
             return;
         }
 
-        var leaders = _places.Leaders;
-        if (!leaders.SequenceEqual(_leaders))
+        var layout = _places.Layout;
+        if (layout != _layout)
         {
-            _leaders = leaders;
+            _layout = layout;
             Alarms.NoteMove();
         }
     }

@@ -356,8 +356,7 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
             await ReadLedgersAsync();
         }
 
-        var all = LedgersSleep ? ListAwake() : _ledgers.Values.SelectMany(ShardsOf);
-        var held = all.Where(key => isHeld(key.ToString())).Append(ShardKey.Directory).ToHashSet();
+        var held = ListHeld(isHeld).Append(ShardKey.Directory).ToHashSet();
         RunningStandby[] left;
         Led[] moved;
         lock (_lock)
@@ -392,6 +391,12 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
             leader = _led.GetValueOrDefault(ShardKey.Directory)?.Shard;
         }
 
+        var height = standby?.Height ?? leader?.Status.Height;
+        if (height == _listedAt)
+        {
+            return;
+        }
+
         try
         {
             var ledgers = standby?.Ledgers;
@@ -404,6 +409,8 @@ internal sealed partial class SiloShards : ILifecycleParticipant<ISiloLifecycle>
             {
                 _ledgers = ledgers.ToDictionary(ledger => ledger.Name);
             }
+
+            _listedAt = height;
         }
         catch (UnavailableException)
         {

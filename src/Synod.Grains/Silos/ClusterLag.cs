@@ -7,12 +7,15 @@ internal sealed class ClusterLag
     private readonly ClusterReport _cluster;
     private readonly ShardLocations _places;
     private readonly SiloShards _shards;
+    private readonly ClusterPoller _poller;
     private readonly StartupLag _startup = new(ClusterPorts.SiloTime);
     private readonly CachedCall<(ShardLag? Any, ShardLag? OfStartup)> _lag;
+    private readonly CachedCall<(SiloLayout Layout, ShardLag[] Lags)> _forAll;
 
-    public ClusterLag(ClusterReport cluster, ShardLocations places, SiloShards shards)
+    public ClusterLag(ClusterReport cluster, ShardLocations places, SiloShards shards, ClusterPoller poller)
     {
-        (_cluster, _places, _shards) = (cluster, places, shards);
+        (_cluster, _places, _shards, _poller) = (cluster, places, shards, poller);
+        _forAll = new(async () => (_places.Layout, await CollectAsync()), ClusterPorts.SiloTime);
         _lag = new(ReadAsync, ClusterPorts.SiloTime);
     }
 
@@ -27,9 +30,18 @@ internal sealed class ClusterLag
     public async ValueTask<UnavailableException?> FindAtStartupAsync(CancellationToken cancellationToken) =>
         _startup.HasPassed ? null : (await _lag.Ask().Answer.WaitAsync(cancellationToken)).OfStartup?.Problem;
 
+    /// <summary>The poller's answer to a silo; null if it is for another layout, such as the one before that silo joined.</summary>
+    public async Task<ShardLag[]?> AnswerAsync(string layoutOfSilo)
+    {
+        var (layout, lags) = await _forAll.Ask().Answer;
+        return layout.Text == layoutOfSilo ? lags : null;
+    }
+
+    private async Task<ShardLag[]> CollectAsync() => ShardLag.In(await _cluster.ReadReportsAsync(CancellationToken.None), HoldersOf);
+
     private async Task<(ShardLag?, ShardLag?)> ReadAsync()
     {
-        var lags = ShardLag.In(await _cluster.ReadReportsAsync(CancellationToken.None), HoldersOf);
+        var lags = await _poller.TryAskAsync(poller => poller.LagsAsync(_places.Layout.Text)) ?? await CollectAsync();
         return (lags.FirstOrDefault(), _startup.Note(lags));
     }
 

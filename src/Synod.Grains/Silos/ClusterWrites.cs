@@ -9,18 +9,26 @@ internal sealed class ClusterWrites
     private readonly SiloShards _shards;
     private readonly TimeProvider _time;
     private readonly CachedCall<UnavailableException?> _question;
+    private readonly CachedCall<UnavailableException?> _ofPoller;
+    private readonly ClusterPoller _poller;
 
-    public ClusterWrites(IGrainFactory grains, LedgerSilos silos, ShardLocations places, SiloShards shards, ClusterPorts ports)
+    public ClusterWrites(
+        IGrainFactory grains, LedgerSilos silos, ShardLocations places, SiloShards shards, ClusterPoller poller, ClusterPorts ports)
     {
         (_grains, _silos, _places, _shards, _time) = (grains, silos, places, shards, ports.Time);
         _question = new CachedCall<UnavailableException?>(FindProblemAsync, _time);
+        _ofPoller = new CachedCall<UnavailableException?>(AskPollerAsync, _time);
+        _poller = poller;
     }
+
+    private bool TakesWritesHere => _shards.LedStatus.Any(shard => IsOfLedger(shard) && shard.Unavailable is null);
 
     /// <summary>Why no ledger takes writes; null if one does, or may.</summary>
     public async ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) =>
-        _shards.LedStatus.Any(shard => IsOfLedger(shard) && shard.Unavailable is null)
-            ? null
-            : await _question.Ask().Answer.WaitAsync(cancellationToken);
+        TakesWritesHere ? null : await (_poller.HavePoller ? _ofPoller : _question).Ask().Answer.WaitAsync(cancellationToken);
+
+    /// <summary>The same, as the poller's answer to another silo.</summary>
+    public async Task<UnavailableException?> AnswerAsync() => TakesWritesHere ? null : await _question.Ask().Answer;
 
     /// <summary>The shards that the answering silos lead.</summary>
     public async Task<LedShard[]> ListLedAsync()
@@ -29,33 +37,11 @@ internal sealed class ClusterWrites
         return [.. led.SelectMany(shards => shards), .. _shards.LedStatus];
     }
 
-    /// <summary>The awake shards of all silos, and those that are falling asleep there.</summary>
-    /// <returns>Also whether any silo lets ledgers sleep. This one need not have the option.</returns>
-    public async Task<(LedShard[] Heads, bool Sleeps)> ListRecentAsync()
-    {
-        if (_silos.HasOlder)
-        {
-            return (await ListLedAsync(), false);
-        }
-
-        var timeout = _shards.Alarms is { IsOn: true } ? Timeouts.Acceptor : Timeouts.SiloReport;
-        var others = await Task.WhenAll(_silos.Active.Except([_places.Here, .. _places.Demoted]).Select(async silo =>
-        {
-            try
-            {
-                return await _grains.GetGrain<ISiloGrain>(silo.ToParsableString()).RecentAsync().WaitAsync(timeout, _time);
-            }
-            catch (Exception)
-            {
-                // Its shards count as having no leader.
-                return (Heads: [], CompleteAfter: default(Timestamp));
-            }
-        }));
-        var all = others.Append(_shards.ListRecent()).ToArray();
-        return ([.. all.SelectMany(one => one.Heads)], all.Any(one => one.CompleteAfter != default));
-    }
-
     private static bool IsOfLedger(LedShard shard) => shard.Key != ShardKey.Directory;
+
+    // If it does not answer, its ledgers may take writes.
+    private async Task<UnavailableException?> AskPollerAsync() =>
+        (await _poller.TryAskAsync(poller => poller.WhyNoWritesAsync().WaitAsync(Timeouts.SiloReport, _time)))?.Exception;
 
     private async Task<UnavailableException?> FindProblemAsync()
     {

@@ -29,6 +29,19 @@ internal record struct LedShardSurrogate(
     LedgerName Ledger, int Shard, Trouble? Trouble, ulong Height, Timestamp Timestamp, TimeSpan AheadOfClock, int Waiting,
     bool HasJustWoken, Hash256? Hash, Timestamp? Since, ulong FirstSlot);
 
+[GenerateSerializer, Immutable, Alias("synod.ShardLag")]
+internal record struct ShardLagSurrogate(LedgerName Ledger, int Shard, string Silo, ulong Height, ulong Tip, bool Answers);
+
+[RegisterConverter]
+internal sealed class ShardLagConverter : IConverter<ShardLag, ShardLagSurrogate>
+{
+    public ShardLag ConvertFromSurrogate(in ShardLagSurrogate surrogate) =>
+        new(new ShardKey(surrogate.Ledger, surrogate.Shard), surrogate.Silo, surrogate.Height, surrogate.Tip, surrogate.Answers);
+
+    public ShardLagSurrogate ConvertToSurrogate(in ShardLag value) =>
+        new(value.Shard.Ledger, value.Shard.Number, value.Silo, value.Height, value.Tip, value.Answers);
+}
+
 [RegisterConverter]
 internal sealed class StatusConverters : IConverter<ProcessStatus, ProcessStatusSurrogate>, IConverter<LedShard, LedShardSurrogate>
 {

@@ -131,6 +131,13 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
             .OrderBy(alarm => alarm.Due).ThenBy(alarm => alarm.Ledger.Value, StringComparer.Ordinal).DistinctBy(alarm => alarm.Ledger)];
     }
 
+    /// <summary>Those of some consecutive ledgers that have an alarm that is due at once.</summary>
+    public async Task<IEnumerable<LedgerName>> FindArmedAsync(IReadOnlyList<LedgerName> ledgers, CancellationToken cancellationToken)
+    {
+        var answers = await ReadAsync((rows, token) => rows.ReadAmongAsync(ledgers, token), cancellationToken);
+        return answers.SelectMany(alarms => alarms).Where(alarm => alarm.Due == default).Select(alarm => alarm.Ledger).Intersect(ledgers);
+    }
+
     /// <summary>The time of a ledger's earliest alarm; null if it has none.</summary>
     public async Task<Timestamp?> FindDueAsync(LedgerName ledger, CancellationToken cancellationToken)
     {

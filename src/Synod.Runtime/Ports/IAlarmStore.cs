@@ -22,6 +22,12 @@ public interface IAlarmStore
     /// <summary>All alarms that are due at a time or before it, in any order.</summary>
     ValueTask<IReadOnlyList<Alarm>> ReadDueAsync(Timestamp until, CancellationToken cancellationToken);
 
+    /// <summary>The alarms that are due at once of some ledgers, in any order. Other alarms may be among them.</summary>
+    /// <param name="ledgers">At least one name. They are in ordinal order, and few other ledgers lie between them.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    ValueTask<IReadOnlyList<Alarm>> ReadAmongAsync(IReadOnlyList<LedgerName> ledgers, CancellationToken cancellationToken) =>
+        ReadDueAsync(default, cancellationToken);
+
     /// <summary>Writes a timer: an alarm whose time is part of its key. The methods for alarms do not see it.</summary>
     ValueTask SetTimerAsync(Alarm timer, CancellationToken cancellationToken);
 

@@ -132,6 +132,10 @@ public partial interface ILedgerService
     ValueTask<ShardHeads> AddChangedHeadsAsync(ShardHeads recent, Timestamp since, CancellationToken cancellationToken) =>
         ReadHeadsAsync(cancellationToken);
 
+    /// <summary>The same for a reader that polls, and uses only <see cref="ShardHeads.Since"/>. It reads far fewer rows.</summary>
+    ValueTask<ShardHeads> AddNewHeadsAsync(ShardHeads recent, Timestamp since, CancellationToken cancellationToken) =>
+        AddChangedHeadsAsync(recent, since, cancellationToken);
+
     /// <summary>Adds the head of one ledger, if it sleeps, to an earlier result of <see cref="ReadRecentHeadsAsync"/>.</summary>
     ValueTask<ShardHeads> AddStoredHeadAsync(ShardHeads recent, LedgerName ledger, CancellationToken cancellationToken) =>
         ReadHeadsAsync(cancellationToken);

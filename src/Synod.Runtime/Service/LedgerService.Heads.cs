@@ -6,14 +6,9 @@ namespace Synod.Runtime;
 /// </content>
 public abstract partial class LedgerService
 {
-    // A change row has the time of its leader's clock, which may be a little behind the time of its block.
-    private static readonly TimeSpan BlockAheadOfRow = TimeSpan.FromSeconds(5);
-
     private static readonly Timestamp AtOnce = new(0);
 
-    // Readers ask for so short a time each second, which is too often to read all alarms.
-    private static readonly TimeSpan MaxPollWindow = TimeSpan.FromSeconds(30);
-
+    private readonly NewHeads _newHeads = new();
     private readonly HeadCache _allHeads = new();
 
     /// <summary>The acceptors with the stored heads. A silo without the option reads them too, while others let ledgers sleep.</summary>
@@ -37,24 +32,43 @@ public abstract partial class LedgerService
     });
 
     /// <inheritdoc/>
-    public ValueTask<ShardHeads> ReadHeadsAsync(CancellationToken cancellationToken) =>
-        ReadHeadPageAsync(null, int.MaxValue, cancellationToken);
+    public ValueTask<ShardHeads> ReadHeadsAsync(CancellationToken cancellationToken) => AnswerAsync(async () =>
+    {
+        var recent = await ReadRecentHeadsAsync(cancellationToken);
+        var leaderless = await FindLeaderlessAsync(recent, cancellationToken);
+        var stored = recent.Sleeps ? await ReadStoredAsync(null, int.MaxValue, cancellationToken) : [];
+        var asleep = WithoutDeleted(stored.ExceptBy(leaderless, head => head.Ledger).Select(AsLed));
+        return recent with { Led = [.. recent.Led, .. asleep], CompleteAfter = null };
+    });
 
     /// <inheritdoc/>
     public ValueTask<ShardHeads> ReadHeadPageAsync(
         LedgerName? after, int ledgers, CancellationToken cancellationToken) => AnswerAsync(async () =>
     {
         var recent = await ReadRecentHeadsAsync(cancellationToken);
-        var all = new List<LedShard>(recent.Led);
-        var leaderless = await FindLeaderlessAsync(recent, cancellationToken);
-        while (recent.Sleeps && all.Count - recent.Led.Count < ledgers
-            && await StoredHeads.ReadHeadsAsync(after, cancellationToken) is [.., var last] page)
+        var found = new List<LedShard>();
+        while (recent.Sleeps && await ReadStoredAsync(after, ledgers - found.Count, cancellationToken) is [.., var last] stored)
         {
+            found.AddRange(WithoutDeleted(await ConfirmStoredAsync(stored, after, recent, cancellationToken)));
             after = last.Ledger;
-            all.AddRange(WithoutDeleted(page.ExceptBy(leaderless, head => head.Ledger).Select(AsLed)));
         }
 
-        return recent with { Led = all, CompleteAfter = null };
+        return recent with { Led = [.. recent.Led, .. found], CompleteAfter = null };
+    });
+
+    /// <inheritdoc/>
+    public ValueTask<ShardHeads> AddNewHeadsAsync(
+        ShardHeads recent, Timestamp since, CancellationToken cancellationToken) => AnswerAsync(async () =>
+    {
+        if (!recent.Covers(since) && IsPoll(recent, since) && await _newHeads.ReadAsync(recent, since, ReadAsync) is { } heads)
+        {
+            return recent with { Led = [.. WithoutDeleted(heads)], CompleteAfter = since };
+        }
+
+        return await AddChangedHeadsAsync(recent, since, cancellationToken);
+
+        async Task<IEnumerable<LedShard>?> ReadAsync(Timestamp from) =>
+            (await ReadChangedAsync(from, TimeSpan.Zero, cancellationToken))?.Select(AsLed);
     });
 
     /// <inheritdoc/>
@@ -67,9 +81,10 @@ public abstract partial class LedgerService
         }
 
         var from = since < recent.Now ? since : recent.Now;
-        var isPoll = recent.Now.ToDateTimeOffset() - from.ToDateTimeOffset() < MaxPollWindow;
-        var leaderless = isPoll ? [] : await FindLeaderlessAsync(recent, cancellationToken);
-        if (await ReadChangedAsync(from, BlockAheadOfRow, cancellationToken) is { } changed)
+
+        // Polls come each second, which is too often to read all alarms.
+        var leaderless = IsPoll(recent, since) ? [] : await FindLeaderlessAsync(recent, cancellationToken);
+        if (await ReadChangedAsync(from, NewHeads.BlockAheadOfRow, cancellationToken) is { } changed)
         {
             _allHeads.DropIfStale(DirectoryShards.Time);
             LedShard[] heads = [.. recent.Led, .. WithoutDeleted(changed.ExceptBy(leaderless, head => head.Ledger).Select(AsLed))];
@@ -91,12 +106,12 @@ public abstract partial class LedgerService
             ? recent with { Led = [.. recent.Led, .. WithoutDeleted([AsLed(head)])] }
             : recent);
 
-    /// <summary>The awake shards of all processes, then their <see cref="AlarmWatch.Unstored"/> ones.</summary>
+    /// <summary>The awake shards of all processes, then their <see cref="AlarmWatch.ListUnstored"/> ones.</summary>
     /// <returns>Also whether any process lets ledgers sleep.</returns>
     protected virtual async Task<(LedShard[] Heads, bool Sleeps)> ListRecentAsync()
     {
         var led = await ListLedAsync();
-        return Alarms is { IsOn: true } watch ? ([.. led, .. watch.Unstored], true) : (led, false);
+        return Alarms is { IsOn: true } watch ? ([.. led, .. watch.ListUnstored()], true) : (led, false);
     }
 
     /// <inheritdoc cref="ChangedLedgers.ReadAsleepAsync"/>
@@ -108,6 +123,36 @@ public abstract partial class LedgerService
 
     private static LedShard AsLed(SleepingHead head) =>
         new(new ShardKey(head.Ledger, 0), null, head.Height, head.Time, TimeSpan.Zero, Waiting: 0) { Hash = head.Hash };
+
+    private static bool IsPoll(ShardHeads recent, Timestamp since) =>
+        since > Timestamp.From(recent.Now.ToDateTimeOffset() - NewHeads.Window);
+
+    /// <summary>So many stored heads after a name, or all that there are.</summary>
+    private async Task<List<SleepingHead>> ReadStoredAsync(LedgerName? after, int count, CancellationToken cancellationToken)
+    {
+        var heads = new List<SleepingHead>();
+        while (heads.Count < count && await StoredHeads.ReadHeadsAsync(after, cancellationToken) is [.., var last] page)
+        {
+            after = last.Ledger;
+            heads.AddRange(page.Take(count - heads.Count));
+        }
+
+        return heads;
+    }
+
+    /// <summary>Leaves the leaderless ledgers out of consecutive stored heads. It reads only the alarms of these ledgers.</summary>
+    private async Task<IEnumerable<LedShard>> ConfirmStoredAsync(
+        List<SleepingHead> stored, LedgerName? after, ShardHeads recent, CancellationToken stop)
+    {
+        var armed = await StoredHeads.FindArmedAsync([.. stored.Select(head => head.Ledger)], stop);
+        var leaderless = armed.Except(recent.Led.Select(head => head.Key.Ledger));
+
+        // A ledger may have raised its head and given up its alarm between the two reads.
+        IEnumerable<SleepingHead>? newer = await ReadChangedAsync(recent.Now, NewHeads.BlockAheadOfRow, stop);
+        var changed = (newer ?? await ReadStoredAsync(after, stored.Count, stop)).ToLookup(head => head.Ledger);
+        return stored.ExceptBy(leaderless, head => head.Ledger)
+            .Select(head => AsLed(changed[head.Ledger].Prepend(head).MaxBy(one => one.Height)!));
+    }
 
     /// <summary>The ledgers that have not fallen asleep, and that no leader reports. They may be above their stored heads.</summary>
     /// <remarks>Call it before reading those heads, since a leader raises the head before it gives up its alarm.</remarks>

@@ -21,6 +21,9 @@ public abstract partial class LedgerService
     /// <summary>The census in this process's state of the directory; null while it has none.</summary>
     protected virtual LedgerCensus? Census => null;
 
+    /// <summary>The other silos; null for a process that has none.</summary>
+    protected virtual ISleepPeers? SleepPeers => null;
+
     /// <summary>The advice to let ledgers sleep, for a store that could, and has many; otherwise nothing.</summary>
     public static IEnumerable<string> AdviseSleep(IStoreAcceptors store, ShardOptions options, LedgerCensus? census) =>
         store is { KeepsAlarms: true } && options is { SleepAfter: null } && census is { Count: > MaxAwakeWithoutAdvice and var count }
@@ -36,6 +39,15 @@ public abstract partial class LedgerService
     public Task KeepSleepAsync(ulong maxBlocks, TimeProvider time, ILogger log, CancellationToken stop) =>
         CreateSleepKeeper(token => RequireFormatAsync(StoreFeature.Sleep.Format, StoreFeature.Sleep.Name, token), maxBlocks, log)
             ?.RunAsync(time, stop) ?? Task.CompletedTask;
+
+    /// <summary>Reads the alarms once for all silos that ask at about the same time.</summary>
+    /// <returns>Null unless this process is the poller, and can read the alarms and the timers.</returns>
+    public Task<AlarmShare?> ShareAlarmsAsync() => _sleep?.ShareAsync() ?? Task.FromResult<AlarmShare?>(null);
+
+    /// <summary>Serves a timer that the poller has found. A process whose ledgers do not sleep has nothing to do for it.</summary>
+    /// <returns>Why the ledger does not wake; null if it does.</returns>
+    public Task<string?> ServeTimerAsync(TimeKey timer) =>
+        _sleep?.ServeForPollerAsync(timer) ?? Task.FromResult(Alarms is null ? null : $"The silo of '{timer.Ledger}' is starting.");
 
     /// <summary>Adds the numbers of awake and sleeping ledgers to a status, if they sleep.</summary>
     protected ServiceStatus AddSleep(ServiceStatus status)
@@ -59,6 +71,7 @@ public abstract partial class LedgerService
         {
             FindLed = FindLed,
             Format = Format,
+            Peers = SleepPeers,
         });
 
     private bool SendsEventsOf(ShardKey shard) => Leads(shard) && (Alarms is null || FindLed(shard) is not null);

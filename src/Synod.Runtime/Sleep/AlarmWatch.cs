@@ -10,17 +10,19 @@ public sealed class AlarmWatch
 {
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Memory = TimeSpan.FromHours(1);
+    private static readonly TimeSpan MaxReaderPause = TimeSpan.FromSeconds(10);
 
     private readonly ProcessClock _clock;
 
     // The heads that were about to be stored, and since when. They may be old and still above the stored ones.
     private readonly ConcurrentDictionary<LedgerName, (LedShard Head, Timestamp Since)> _unstored = new();
     private readonly Lock _lock = new();
-    private volatile Alarm[] _due = [];
+    private volatile IReadOnlyList<TimeKey> _due = [];
     private SweepNote? _sweep;
     private volatile bool _isOn;
 
-    // Both guarded by _lock.
+    // All guarded by _lock.
+    private long? _listedAt;
     private DateTimeOffset _polledAt;
     private TimeSpan _pause = TimeSpan.Zero;
 
@@ -56,16 +58,17 @@ public sealed class AlarmWatch
     public bool IsStoreNew { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>The ledgers whose alarms were due at once at the last poll: they are awake, or their leader has gone.</summary>
-    public IEnumerable<LedgerName> Armed => _due.Where(alarm => alarm.Due == default).Select(alarm => alarm.Ledger);
+    /// <remarks>Among many silos, it may lack those that this one does not hold.</remarks>
+    public IEnumerable<LedgerName> Armed => _due.Where(alarm => alarm.Time == default).Select(alarm => alarm.Ledger!.Value);
 
-    /// <summary>The heads of the ledgers that are falling asleep here, or have failed to store their heads.</summary>
-    public IEnumerable<LedShard> Unstored => _unstored.Select(one => one.Value.Head);
+    /// <summary>How many polls have renewed <see cref="Armed"/>.</summary>
+    public int Polls { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     /// <summary>How many ledgers had timed work at the last two polls that was due over a minute ago.</summary>
     public int Overdue { get; private set; }
 
     /// <summary>The earliest alarm of each ledger that had one due soon at the last poll. Timers are not among them.</summary>
-    internal IReadOnlyList<Alarm> Due => _due;
+    internal IReadOnlyList<TimeKey> Due => _due;
 
     internal IStoreAcceptors Store { get; }
 
@@ -95,16 +98,47 @@ public sealed class AlarmWatch
         }
     }
 
+    /// <summary>True while a read replica or a subscription polls the heads, through any process.</summary>
+    internal bool HasReaders
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _listedAt is { } at && Time.GetElapsedTime(at) < MaxReaderPause;
+            }
+        }
+    }
+
+    /// <summary>The heads of the ledgers that are falling asleep here, or have failed to store their heads.</summary>
+    /// <remarks>It also notes that the heads have a reader.</remarks>
+    public IEnumerable<LedShard> ListUnstored()
+    {
+        lock (_lock)
+        {
+            _listedAt = Time.GetTimestamp();
+        }
+
+        return _unstored.Select(one => one.Value.Head);
+    }
+
+    /// <summary>Notes that shards have moved between processes, so their alarms are needed now.</summary>
+    public void NoteMove() => PollWithin(TimeSpan.Zero);
+
     /// <summary>Reads the note of the sweep, and the alarms that are due soon.</summary>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
     /// <exception cref="StoreException">The plan of the acceptors cannot be read.</exception>
-    public async Task PollAsync(CancellationToken cancellationToken)
+    public Task PollAsync(CancellationToken cancellationToken) => PollAsync(askAsync: null, cancellationToken);
+
+    /// <summary>The same, with the alarms from the poller if that answers. All silos then poll next at the full minute.</summary>
+    /// <returns>The poller's answer.</returns>
+    internal async Task<AlarmShare?> PollAsync(Func<CancellationToken, Task<AlarmShare?>>? askAsync, CancellationToken cancellationToken)
     {
         var now = Time.GetUtcNow();
         lock (_lock)
         {
             _polledAt = now;
-            _pause = PollPeriod;
+            _pause = askAsync is null ? PollPeriod : PollPeriod - TimeSpan.FromTicks(now.UtcTicks % PollPeriod.Ticks);
         }
 
         foreach (var old in _unstored.Where(one => one.Value.Since <= Timestamp.From(now - Memory)))
@@ -112,7 +146,9 @@ public sealed class AlarmWatch
             _unstored.TryRemove(old);
         }
 
-        await StoreHome.TryReadAsync(Store, Store.RefreshAsync, Time, cancellationToken);
+        // First, so that a slow store does not spread the silos' requests over several reads.
+        var share = askAsync is null ? null : await askAsync(cancellationToken);
+        await RefreshPlanAsync(cancellationToken);
         var before = Sweep;
         var sweep = await ReadSweepAsync(cancellationToken);
 
@@ -120,19 +156,27 @@ public sealed class AlarmWatch
         Interlocked.CompareExchange(ref _sweep, sweep, before);
         _clock.Note(new Timestamp(sweep?.NewestBlock ?? 0));
 
-        var due = await Rows.ReadDueAsync(Timestamp.From(now + ShardSleep.Lookahead), cancellationToken);
-        Overdue = due.Intersect(_due).Count(alarm => alarm.Due != default && alarm.Due.ToDateTimeOffset() < now - PollPeriod);
+        var due = share?.Due ?? await ReadDueAsync(cancellationToken);
+        Overdue = due.Intersect(_due).Count(alarm => alarm.Time != default && alarm.Time.ToDateTimeOffset() < now - PollPeriod);
         _due = due;
+        Polls++;
 
         // The first sweep began only after the format was raised, which keeps older programs out.
         if (sweep is not null)
         {
             _isOn = true;
         }
+
+        return share;
     }
 
-    /// <summary>Notes that shards have moved between processes, so their alarms are needed now.</summary>
-    public void NoteMove() => PollWithin(TimeSpan.Zero);
+    /// <summary>Reads the plan, which names the acceptors that have the alarms.</summary>
+    internal async Task RefreshPlanAsync(CancellationToken cancellationToken) =>
+        await StoreHome.TryReadAsync(Store, Store.RefreshAsync, Time, cancellationToken);
+
+    /// <summary>Reads the alarms of all ledgers that are due soon.</summary>
+    internal async Task<TimeKey[]> ReadDueAsync(CancellationToken cancellationToken) => Array.ConvertAll(
+        await Rows.ReadDueAsync(Timestamp.From(Time.GetUtcNow() + ShardSleep.Lookahead), cancellationToken), alarm => alarm.Key);
 
     /// <summary>Reads the note of the sweep; null if there is none, or it is damaged.</summary>
     internal async Task<SweepNote?> ReadSweepAsync(CancellationToken cancellationToken)

@@ -29,6 +29,9 @@ internal sealed class DueQueue
     private bool _isRereadDue;
     private bool _takesNewest;
 
+    /// <summary>How many keys may be taken at once.</summary>
+    public int Limit { get; set; } = SleepKeeper.WakingsAtOnce;
+
     private SortedSet<TimeKey>[] Lanes => [_alarms, _oldest, _newest];
 
     /// <summary>Takes the alarms of a poll, and asks for a new pass over the timers.</summary>
@@ -118,13 +121,13 @@ internal sealed class DueQueue
     }
 
     /// <summary>Takes a due key, until <see cref="End"/>: one that is due at once, or else the oldest and the newest in turn.</summary>
-    /// <returns>Null if none is due, or <see cref="SleepKeeper.WakingsAtOnce"/> are taken.</returns>
+    /// <returns>Null if none is due, or <see cref="Limit"/> are taken.</returns>
     public TimeKey? Take(Timestamp now)
     {
         lock (_lock)
         {
             var due = Lanes.Where(lane => lane.Count > 0 && lane.Min.Time <= now).ToArray();
-            if (due.Length == 0 || _running.Count >= SleepKeeper.WakingsAtOnce)
+            if (due.Length == 0 || _running.Count >= Limit)
             {
                 return null;
             }

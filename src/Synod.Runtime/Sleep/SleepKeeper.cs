@@ -8,7 +8,7 @@ namespace Synod.Runtime;
 /// One process's work in the background while ledgers sleep (docs/internals/sleeping.md). It offers sleep to idle shards, wakes the ledgers
 /// whose alarms and timers are due, and runs the sweep. None of these waits for another, or for a poll.
 /// </summary>
-internal sealed class SleepKeeper
+internal sealed partial class SleepKeeper
 {
     /// <summary>How many ledgers are woken at once for due work, and for the sweep. Callers' wakings have no limit.</summary>
     public const int WakingsAtOnce = 16;
@@ -25,7 +25,12 @@ internal sealed class SleepKeeper
     private readonly TimerPoll _timers;
     private readonly DueWakings _wakings;
     private readonly ChangeKeeper _changes;
+    private readonly LingeringShards _lingering;
+    private readonly RemoteWakings? _remote;
     private readonly ConcurrentDictionary<string, string> _troubles = new();
+
+    // The ledgers that have fallen asleep here since the last poll began.
+    private readonly ConcurrentDictionary<LedgerName, bool> _justAsleep = new();
 
     // Both set when the work begins.
     private CancellationToken _stop;
@@ -37,12 +42,14 @@ internal sealed class SleepKeeper
         _host = host;
         _time = watch.Time;
         _sweep = new LedgerSweep(watch, host.Directory, TryVisitAsync);
-        _timers = new TimerPoll(watch, _queue, host.Leads);
+        _timers = new TimerPoll(watch, _queue, shard => IsPoller || host.Leads(shard));
         _wakings = new DueWakings(_queue, watch.Time, ServeAsync);
         _changes = new ChangeKeeper(watch, host);
+        _lingering = new LingeringShards(watch.Time);
+        _remote = host.Peers is null ? null : new RemoteWakings(host.Peers);
     }
 
-    private int Overdue => _watch.Overdue + _timers.Overdue;
+    private int Overdue => _share?.Overdue ?? (_watch.Overdue + _timers.Overdue);
 
     // A second, unless a test lets its ledgers sleep sooner.
     private TimeSpan Tick => TimeSpan.FromSeconds(Math.Clamp(_watch.Options.SleepAfter!.Value.TotalSeconds, 0.005, 1));
@@ -168,7 +175,8 @@ internal sealed class SleepKeeper
         {
             // Read before the poll: a ledger that falls asleep meanwhile must not be woken by its old alarm.
             Shard[] led = [.. _host.Led()];
-            await _watch.PollAsync(stop);
+            _justAsleep.Clear();
+            await ReadAlarmsAsync(stop);
             var unarmed = FindUnarmed(led);
             await TryTurnOnAsync(stop);
             _host.ForgetUnused();
@@ -181,7 +189,7 @@ internal sealed class SleepKeeper
             _queue.Renew(ListDue(led));
             _wakings.Start(stop);
             await RestoreAlarmsAsync(unarmed, stop);
-            await _timers.CountOverdueAsync(stop);
+            await (_share is null ? _timers.CountOverdueAsync(stop) : Task.CompletedTask);
             await KeepChangesAsync(stop);
             hasPolled = true;
             return Overdue > 0 ? $"{Overdue} sleeping ledgers are over a minute late for timed work." : null;
@@ -201,9 +209,11 @@ internal sealed class SleepKeeper
         var alwaysAwake = _host.ReadCensus()?.AlwaysAwake.Select(ledger => new TimeKey(default, ledger.Name)) ?? [];
         return
         [
-            .. alwaysAwake.Union(_watch.Due.Select(alarm => alarm.Key))
-                .Where(key => key.Ledger is { } ledger && !awake.Contains(ledger) && _host.Leads(new ShardKey(ledger, 0))),
+            .. alwaysAwake.Union(_watch.Due)
+                .Where(key => key.Ledger is { } ledger && !WasAwake(ledger) && _host.Leads(new ShardKey(ledger, 0))),
         ];
+
+        bool WasAwake(LedgerName ledger) => awake.Contains(ledger) || IsBeingServed(ledger) || _justAsleep.ContainsKey(ledger);
     }
 
     private void WakeDue(CancellationToken stop)
@@ -220,9 +230,9 @@ internal sealed class SleepKeeper
 
     private async Task ReadTimersAsync(CancellationToken stop)
     {
-        await TryAsync($"{MayBeLate} The timers cannot be read.", async () =>
+        _haveTimersFailed = !await TryAsync($"{MayBeLate} The timers cannot be read.", async () =>
         {
-            await _timers.FillAsync(stop);
+            await (_share is null ? _timers.FillAsync(stop) : Task.CompletedTask);
             return null;
         });
         _wakings.Start(stop);
@@ -260,14 +270,9 @@ internal sealed class SleepKeeper
 
     /// <summary>Wakes a due ledger, waits for its timed work, and offers it sleep. So the ledgers that are awake for it are few.</summary>
     /// <returns>Why the ledger does not wake; null if it does.</returns>
-    private async Task<string?> ServeAsync(TimeKey due, CancellationToken stop)
+    private async Task<string?> ServeHereAsync(TimeKey due, CancellationToken stop)
     {
         var key = new ShardKey(due.Ledger!.Value, 0);
-        if (!_host.Leads(key))
-        {
-            return null;
-        }
-
         try
         {
             if (await VisitAsync(key.Ledger, new VisitShard(), stop) is { } failure)
@@ -309,9 +314,10 @@ internal sealed class SleepKeeper
             return;
         }
 
-        if (_host.ReadCensus() is { } census && MaySleep(shard, census))
+        var next = due != default && _watch.HasReaders ? _lingering.Add(shard) : shard;
+        if (next is not null && _host.ReadCensus() is { } census && MaySleep(next, census))
         {
-            await TryOfferAsync(shard, stop);
+            await TryOfferAsync(next, stop);
         }
     }
 
@@ -351,11 +357,9 @@ internal sealed class SleepKeeper
 
     private Task<bool> OfferAsync(LedgerCensus census, CancellationToken stop) => TryAsync("Some ledgers stay awake.", async () =>
     {
-        Shard[] idle =
-        [
-            .. _host.Led().Where(shard => MaySleep(shard, census) && !_queue.IsRunning(shard.Key.Ledger))
-                .OrderBy(shard => shard.Key.Ledger.Value, StringComparer.Ordinal),
-        ];
+        // In this order: a shard begins to linger while it is being served.
+        Shard[] resting = [.. _host.Led().Where(shard => MaySleep(shard, census) && !IsBeingServed(shard.Key.Ledger))];
+        Shard[] idle = [.. resting.Except(_lingering.List()).OrderBy(shard => shard.Key.Ledger.Value, StringComparer.Ordinal)];
         await Workers.RunAsync(idle, OffersAtOnce, shard => TryOfferAsync(shard, stop), stop);
         return null;
     });
@@ -386,6 +390,11 @@ internal sealed class SleepKeeper
         {
             // The shard's own status reports the reason.
             sleep.Postpone();
+        }
+
+        if (sleep.HasFallenAsleep)
+        {
+            _justAsleep[shard.Key.Ledger] = true;
         }
 
         if (sleep.HasFallenAsleep || !sleep.IsClosed)
@@ -469,26 +478,4 @@ internal sealed class SleepKeeper
 
         _troubles[harm] = $"{harm} {failure}";
     }
-}
-
-/// <summary>All that a <see cref="SleepKeeper"/> asks of its service.</summary>
-/// <param name="Directory">The list of ledgers.</param>
-/// <param name="ReadCensus">Reads this process's state of that list; null while it has none.</param>
-/// <param name="Led">Returns the awake shards of ledgers that this process leads.</param>
-/// <param name="Leads">True if this process is to lead a shard.</param>
-/// <param name="FindAsync">Finds a ledger. That does not count as a use of it.</param>
-/// <param name="RequireFormatAsync">Raises the store's format for sleep, unless an older process runs.</param>
-/// <param name="ForgetUnused">Called after each poll, so that the service drops ledgers that it has not used since.</param>
-/// <param name="MaxBlocks">A longer chain stays awake.</param>
-/// <param name="Log">Gets a warning when a trouble begins.</param>
-internal sealed record SleepHost(
-    IShard Directory, Func<LedgerCensus?> ReadCensus, Func<IEnumerable<Shard>> Led, Func<ShardKey, bool> Leads,
-    Func<LedgerName, CancellationToken, ValueTask<LedgerShards>> FindAsync, Func<CancellationToken, ValueTask> RequireFormatAsync,
-    Action ForgetUnused, ulong MaxBlocks, ILogger Log)
-{
-    /// <summary>Finds an awake shard that this process leads.</summary>
-    public Func<ShardKey, Shard?> FindLed { get; init; } = _ => null;
-
-    /// <summary>Raises the store's format for timers; null if the service cannot.</summary>
-    public FormatGate? Format { get; init; }
 }

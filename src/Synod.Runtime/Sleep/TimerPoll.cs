@@ -1,10 +1,10 @@
 namespace Synod.Runtime;
 
-/// <summary>Reads the timers of the ledgers that a process is to lead into its queue, a page at a time.</summary>
+/// <summary>Reads the timers of the ledgers that a process is to wake into its queue, a page at a time.</summary>
 /// <param name="watch">Has the rows and the clock.</param>
 /// <param name="queue">Gets the timers.</param>
-/// <param name="leads">True if this process is to lead a shard.</param>
-internal sealed class TimerPoll(AlarmWatch watch, DueQueue queue, Func<ShardKey, bool> leads)
+/// <param name="wakes">True if this process is to wake a shard.</param>
+internal sealed class TimerPoll(AlarmWatch watch, DueQueue queue, Func<ShardKey, bool> wakes)
 {
     private static readonly TimeSpan MaxDelay = TimeSpan.FromMinutes(1);
 
@@ -48,5 +48,5 @@ internal sealed class TimerPoll(AlarmWatch watch, DueQueue queue, Func<ShardKey,
     }
 
     private TimeKey[] OwnIn(RowPage<Alarm> page) =>
-        [.. page.Rows.Where(timer => leads(new ShardKey(timer.Ledger, 0))).Select(timer => timer.Key)];
+        [.. page.Rows.Where(timer => wakes(new ShardKey(timer.Ledger, 0))).Select(timer => timer.Key)];
 }

@@ -40,6 +40,21 @@ internal sealed class TableAlarmStore(IStoreTable table, string serviceId, int a
     public ValueTask<IReadOnlyList<Alarm>> ReadDueAsync(Timestamp until, CancellationToken cancellationToken) => ReadAsync(
         KeyRange.In(_alarms), int.MaxValue, row => AlarmIn(row) is var alarm && alarm.Due <= until ? alarm : null, cancellationToken);
 
+    public async ValueTask<IReadOnlyList<Alarm>> ReadAmongAsync(IReadOnlyList<LedgerName> ledgers, CancellationToken cancellationToken)
+    {
+        var last = ledgers[^1].Value;
+        var range = KeyRange.In(_alarms, after: ledgers[0].Value, before: last);
+        List<Alarm> alarms = [.. ledgers.Count > 1 ? await ReadAsync(range, int.MaxValue, AlarmIn, cancellationToken) : []];
+
+        // The underscore follows the digits, so the keys of "t1" are after those of "t19", and beyond a range that ends there.
+        foreach (var ledger in ledgers.Where(ledger => last.StartsWith(ledger.Value, StringComparison.Ordinal)))
+        {
+            alarms.AddRange(await ReadAsync(ledger, cancellationToken));
+        }
+
+        return alarms;
+    }
+
     public ValueTask SetTimerAsync(Alarm timer, CancellationToken cancellationToken) => PutAsync(RowOf(timer), cancellationToken);
 
     public ValueTask DeleteTimerAsync(Alarm timer, CancellationToken cancellationToken) =>

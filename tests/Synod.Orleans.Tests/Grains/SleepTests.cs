@@ -60,7 +60,7 @@ public class SleepTests
         var with = cluster.Silos.Single(silo => ShardsOf(silo).Alarms is not null);
         var without = cluster.Silos.Single(silo => silo != with);
         var places = with.ServiceProvider.GetRequiredService<ShardLocations>();
-        await Eventually.TrueAsync(() => places.Leaders.Length == 2);
+        await Eventually.TrueAsync(() => places.HasOthers && places.Demoted.Count == 0);
         var shard = Enumerable.Range(0, 1_000).Select(number => new ShardKey(LedgerName.Parse($"tenant-{number}"), 0))
             .First(key => with.SiloAddress.Equals(places.LeaderOf(key.ToString())));
         await cluster.Client.GetGrain<ILedgerGrain>("oldest").CreateAsync(1, default);

@@ -47,6 +47,22 @@ public sealed class SleepingCopiesTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_lapse_wakes_its_ledger_once_although_the_replica_fetches_its_block()
+    {
+        await StartAsync();
+        var expiry = Timestamp.From(Simulated.Time.GetUtcNow() + (1.5 * Idle));
+        await Server.SubmitOneAsync(Pay("grant", "world", "a", 30) with { Expiries = [new(0, expiry)] });
+        await Simulated.AdvanceAsync(Idle);
+        Assert.Equal("30", await _follower.BalanceAsync("a", ReadConsistency.Local));
+        var sleeps = 0;
+        _machine.Stores[0].Alarms.BeforeHead = _ => Task.FromResult(++sleeps);
+
+        await Simulated.AdvanceAsync(Idle);
+
+        Assert.Equal((1, "0"), (sleeps, await _follower.BalanceAsync("a", ReadConsistency.Local)));
+    }
+
+    [Fact]
     public async Task A_copy_is_open_only_for_a_minute_after_a_block_or_a_read()
     {
         await StartAsync();
@@ -497,8 +513,11 @@ public sealed class SleepingCopiesTests : IAsyncDisposable
             Pages = 0;
         }
 
-        public async ValueTask<ShardHeights?> ReadHeadsAsync(Timestamp? since, CancellationToken token) =>
-            Show((await ReadSinceAsync(since!.Value, token)).Since(HidesFresh ? Timestamp.Max : since));
+        public async ValueTask<ShardHeights?> ReadHeadsAsync(Timestamp? since, CancellationToken token)
+        {
+            var heads = await Up.AddNewHeadsAsync(await Up.ReadRecentHeadsAsync(token), since!.Value, token);
+            return Show(heads.Since(HidesFresh ? Timestamp.Max : since));
+        }
 
         public async ValueTask<ShardHeights?> ReadChangedHeadsAsync(Timestamp since, CancellationToken token) =>
             IsOld ? await ReadHeadsAsync(since, token) : (await ReadSinceAsync(since, token)).AsChanges();

@@ -73,7 +73,7 @@ public sealed partial class SleepTests
         await Simulated.AdvanceAsync(Asleep);
 
         Assert.Empty(whileWaking);
-        Assert.Equal([4ul, 4ul, 4ul], await ReadHeightsAsync());
+        Assert.Equal([4ul, 4ul, 4ul, 4ul], await ReadHeightsAsync());
 
         async Task<List<ulong>> ReadHeightsAsync()
         {
@@ -81,10 +81,49 @@ public sealed partial class SleepTests
             ShardHeads[] lists =
             [
                 await server.ReadHeadsAsync(default), await server.AddStoredHeadAsync(recent, Bank, default),
-                await server.AddChangedHeadsAsync(recent, since, default),
+                await server.AddChangedHeadsAsync(recent, since, default), await server.ReadHeadPageAsync(null, 5, default),
             ];
             return [.. lists.SelectMany(list => list.Since(null).Heights).Where(head => head.Key == BankShard).Select(head => head.Value)];
         }
+    }
+
+    [Fact]
+    public async Task Polls_read_a_change_row_three_times_and_keep_a_head_whose_row_comes_late()
+    {
+        var (cache, written, reads) = (new NewHeads(), Timestamp.From(Simulated.Time.GetUtcNow().AddSeconds(-0.5)), 0);
+        var stored = new LedShard(BankShard, null, 1, written, TimeSpan.Zero, 0);
+        var late = stored with { Key = new ShardKey(LedgerName.Parse("late"), 0) };
+        for (var second = 0; second < 40; second++)
+        {
+            var recent = new ShardHeads(Now, second == 0 ? [late] : []);
+            var since = Timestamp.From(Simulated.Time.GetUtcNow().AddSeconds(-15));
+            for (var reader = 0; reader < 3; reader++)
+            {
+                Assert.Equal(second < 30 ? 2 : 0, (await cache.ReadAsync(recent, since, ReadAsync))!.Length);
+            }
+
+            await Simulated.AdvanceAsync(TimeSpan.FromSeconds(1));
+        }
+
+        Assert.Equal(3, reads);
+
+        Task<IEnumerable<LedShard>?> ReadAsync(Timestamp from)
+        {
+            LedShard[] rows = from <= written ? [stored] : [];
+            reads += rows.Length;
+            return Task.FromResult<IEnumerable<LedShard>?>(rows);
+        }
+    }
+
+    [Fact]
+    public async Task The_oldest_lingering_shard_makes_room_and_the_others_leave_after_their_period()
+    {
+        var (shards, lingering) = ((await StartWithBankAsync()).Shards.ToArray(), new LingeringShards(Simulated.Time));
+        Assert.All(Enumerable.Repeat(shards[1], LingeringShards.Max - 1).Prepend(shards[0]), shard => Assert.Null(lingering.Add(shard)));
+
+        Assert.Same(shards[0], lingering.Add(shards[1]));
+        await Simulated.AdvanceAsync(LingeringShards.Period);
+        Assert.Empty(lingering.List());
     }
 
     [Fact]

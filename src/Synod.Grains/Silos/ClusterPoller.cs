@@ -1,0 +1,98 @@
+namespace Synod.Grains;
+
+/// <summary>
+/// The calls to and from the poller. Among many silos, that is the directory's leader: it does the work that needs all alarms or all silos
+/// once, for all of them.
+/// </summary>
+internal sealed class ClusterPoller(IGrainFactory grains, LedgerSilos silos, ShardLocations places) : ISleepPeers
+{
+    private const int MaxSilosWithoutPoller = 5;
+
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _lock = new();
+
+    // The newest read of the alarms, by the silos that hold their ledgers. Guarded by _lock.
+    private (AlarmShare All, SiloLayout Layout, Task<ILookup<SiloAddress, TimeKey>> BySilo)? _split;
+
+    public bool HavePoller => silos.AllScale && silos.Active.Count > MaxSilosWithoutPoller;
+
+    public TimeSpan DrawPause() => MaxPause * Random.Shared.NextDouble();
+
+    public async Task<AlarmShare?> AskShareAsync(CancellationToken stop) =>
+        (await TryAskAsync(poller => poller.ShareAlarmsAsync(places.Here, places.Layout.Text)).WaitAsync(stop))?.ToShare();
+
+    public string NameLeaderOf(LedgerName ledger) => LedgerSilos.NameOf(places.LeaderOf(new ShardKey(ledger, 0).ToString()) ?? places.Here);
+
+    public Task<string?> ServeAsync(TimeKey timer, CancellationToken stop)
+    {
+        var ledger = timer.Ledger!.Value;
+        return CallLeaderAsync(new ShardKey(ledger, 0), silo => silo.ServeTimerAsync(ledger, timer.Time)).WaitAsync(stop);
+    }
+
+    /// <summary>Asks the poller; the default if there is none, or it does not answer.</summary>
+    public async Task<T?> TryAskAsync<T>(Func<ISiloGrain, Task<T?>> ask)
+    {
+        try
+        {
+            return HavePoller ? await CallLeaderAsync(ShardKey.Directory, ask) : default;
+        }
+        catch (Exception)
+        {
+            // Each caller can do without the poller.
+            return default;
+        }
+    }
+
+    /// <summary>The alarms of the ledgers that a silo holds. The poller gets them all, and so does a silo with another layout.</summary>
+    public async Task<SiloAlarms> SelectAsync(AlarmShare all, SiloAddress silo, string layoutOfSilo)
+    {
+        var layout = places.Layout;
+        if (silo.Equals(places.Here) || layout.Text != layoutOfSilo)
+        {
+            return SiloAlarms.Of(all);
+        }
+
+        var bySilo = await SplitAsync(all, layout);
+        return SiloAlarms.Of(places.Layout == layout ? all with { Due = [.. bySilo[silo]] } : all);
+    }
+
+    private Task<ILookup<SiloAddress, TimeKey>> SplitAsync(AlarmShare all, SiloLayout layout)
+    {
+        lock (_lock)
+        {
+            if (_split is not { } split || !ReferenceEquals(split.All, all) || split.Layout != layout)
+            {
+                var held = from alarm in all.Due
+                           from silo in places.HoldersOf(new ShardKey(alarm.Ledger!.Value, 0).ToString())
+                           select (Silo: silo, Alarm: alarm);
+                _split = (all, layout, Task.Run(() => held.ToLookup(one => one.Silo, one => one.Alarm)));
+            }
+
+            return _split.Value.BySilo;
+        }
+    }
+
+    // These calls may take long on a sound silo. As calls to a shard's leader, they end when the failure detector gives that silo up.
+    private async Task<T> CallLeaderAsync<T>(ShardKey shard, Func<ISiloGrain, Task<T>> ask)
+    {
+        var key = shard.ToString();
+        if (places.BeginCall(key, out var calls) is { } refusal)
+        {
+            throw refusal;
+        }
+
+        var leader = grains.GetGrain<ISiloGrain>((places.LeaderOf(key) ?? places.Here).ToParsableString());
+        return await calls.WaitAsync(ask(leader));
+    }
+}
+
+/// <summary>An <see cref="AlarmShare"/> between silos.</summary>
+[GenerateSerializer, Immutable, Alias("synod.SiloAlarms")]
+internal sealed record SiloAlarms(LedgerName[] Ledgers, Timestamp[] Times, int Overdue)
+{
+    public static SiloAlarms Of(AlarmShare share) =>
+        new([.. share.Due.Select(alarm => alarm.Ledger!.Value)], [.. share.Due.Select(alarm => alarm.Time)], share.Overdue);
+
+    public AlarmShare ToShare() => new([.. Times.Zip(Ledgers, (time, ledger) => new TimeKey(time, ledger))], Overdue);
+}

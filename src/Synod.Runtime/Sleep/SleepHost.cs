@@ -1,0 +1,28 @@
+using Microsoft.Extensions.Logging;
+
+namespace Synod.Runtime;
+
+/// <summary>All that a <see cref="SleepKeeper"/> asks of its service.</summary>
+/// <param name="Directory">The list of ledgers.</param>
+/// <param name="ReadCensus">Reads this process's state of that list; null while it has none.</param>
+/// <param name="Led">Returns the awake shards of ledgers that this process leads.</param>
+/// <param name="Leads">True if this process is to lead a shard.</param>
+/// <param name="FindAsync">Finds a ledger. That does not count as a use of it.</param>
+/// <param name="RequireFormatAsync">Raises the store's format for sleep, unless an older process runs.</param>
+/// <param name="ForgetUnused">Called after each poll, so that the service drops ledgers that it has not used since.</param>
+/// <param name="MaxBlocks">A longer chain stays awake.</param>
+/// <param name="Log">Gets a warning when a trouble begins.</param>
+internal sealed record SleepHost(
+    IShard Directory, Func<LedgerCensus?> ReadCensus, Func<IEnumerable<Shard>> Led, Func<ShardKey, bool> Leads,
+    Func<LedgerName, CancellationToken, ValueTask<LedgerShards>> FindAsync, Func<CancellationToken, ValueTask> RequireFormatAsync,
+    Action ForgetUnused, ulong MaxBlocks, ILogger Log)
+{
+    /// <summary>Finds an awake shard that this process leads.</summary>
+    public Func<ShardKey, Shard?> FindLed { get; init; } = _ => null;
+
+    /// <summary>Raises the store's format for timers; null if the service cannot.</summary>
+    public FormatGate? Format { get; init; }
+
+    /// <summary>The other silos; null for a server.</summary>
+    public ISleepPeers? Peers { get; init; }
+}
