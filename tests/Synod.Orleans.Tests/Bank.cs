@@ -14,17 +14,21 @@ internal static class Bank
 
     public static ILedgerGrain Of(IGrainFactory grains) => grains.GetGrain<ILedgerGrain>(Name.Value);
 
-    public static async Task OpenAsync(IGrainFactory grains, int shards = 1)
+    public static Task OpenAsync(IGrainFactory grains, int shards = 1) => OpenAsync(Of(grains), shards);
+
+    public static async Task OpenAsync(ILedgerGrain ledger, int shards = 1)
     {
-        Assert.IsType<CommandResult.Done>((await Of(grains).CreateAsync(shards, default)).Result);
-        await SubmitAsync(grains, new OpenAccount(World, Euro) { Overdraft = Overdraft.Unlimited }, new OpenAccount(Till, Euro));
+        Assert.IsType<CommandResult.Done>((await ledger.CreateAsync(shards, default)).Result);
+        await SubmitAsync(ledger, new OpenAccount(World, Euro) { Overdraft = Overdraft.Unlimited }, new OpenAccount(Till, Euro));
     }
 
     /// <summary>Pays a cent into the till.</summary>
     public static SubmitTransaction Pay(string id) => new(TransactionId.Parse(id), new Transfer(World, Till, new Amount(1)));
 
-    public static async Task SubmitAsync(IGrainFactory grains, params Command[] commands) =>
-        Assert.All(await Of(grains).SubmitAsync(commands, default), result => Assert.IsType<CommandResult.Done>(result));
+    public static Task SubmitAsync(IGrainFactory grains, params Command[] commands) => SubmitAsync(Of(grains), commands);
+
+    public static async Task SubmitAsync(ILedgerGrain ledger, params Command[] commands) =>
+        Assert.All(await ledger.SubmitAsync(commands, default), result => Assert.IsType<CommandResult.Done>(result));
 
     public static async Task<int> TillAsync(IGrainFactory grains) =>
         (int)(await Of(grains).FindAccountAsync(Till, null, ReadConsistency.Strong, default))!.Account.Totals

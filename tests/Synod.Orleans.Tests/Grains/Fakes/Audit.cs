@@ -6,20 +6,22 @@ namespace Synod.Grains.Tests;
 /// <summary>Reads a shard's whole chain as a client, and audits it.</summary>
 internal static class Audit
 {
-    public static async Task<(AuditReport Report, IReadOnlyList<Entry> Entries)> OfBankAsync(LedgerCluster cluster)
+    public static Task<(AuditReport Report, IReadOnlyList<Entry> Entries)> OfBankAsync(LedgerCluster cluster) => OfAsync(cluster.Ledger);
+
+    public static async Task<(AuditReport Report, IReadOnlyList<Entry> Entries)> OfAsync(ILedgerGrain ledger)
     {
         // Blocks are served only up to the leader's known height. This read brings the leader up to date.
-        await cluster.Ledger.FindAsync(default);
-        var keys = await cluster.Ledger.VerifierKeysAsync(default);
-        var auditor = new ChainAuditor(new ShardKey(cluster.Name, 0), VerifierKey.Parse(keys[0]));
+        await ledger.FindAsync(default);
+        var keys = await ledger.VerifierKeysAsync(default);
+        var auditor = new ChainAuditor(new ShardKey(LedgerName.Parse(ledger.GetPrimaryKeyString()), 0), VerifierKey.Parse(keys[0]));
         var entries = new List<Entry>();
-        for (ulong height = 1; await cluster.Ledger.FindBlockAsync(0, height, default) is { } block; height++)
+        for (ulong height = 1; await ledger.FindBlockAsync(0, height, default) is { } block; height++)
         {
             auditor.Add(block);
             entries.AddRange(BlockCodec.Decode(block).Entries);
         }
 
-        auditor.AddCheckpoint((await cluster.Ledger.CheckpointAsync(0, default))!);
+        auditor.AddCheckpoint((await ledger.CheckpointAsync(0, default))!);
         return (auditor.Finish(), entries);
     }
 

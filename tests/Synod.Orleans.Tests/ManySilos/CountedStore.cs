@@ -1,0 +1,69 @@
+using Orleans.Storage;
+using Synod.Grains;
+using Synod.Hosting;
+using Synod.Index;
+using Synod.Runtime;
+using Synod.Storage.Memory;
+using Synod.Storage.Tables;
+using Synod.Storage.Tables.Tests;
+
+namespace Synod.Orleans.Tests;
+
+/// <summary>A store on tables, with an account in memory for each acceptor. Its slots are grains.</summary>
+internal sealed class CountedStore : ITableBackend, IDisposable
+{
+    private readonly Scratch _scratch = new();
+    private readonly MemoryAccount[] _accounts;
+    private readonly PemCheckpointSigner _signer;
+
+    public CountedStore(int accounts, Action<string, int> count)
+    {
+        _accounts = [.. Enumerable.Range(1, accounts).Select(number => new MemoryAccount($"account{number}") { OnRequest = count })];
+        _signer = SigningKeyFile.Open(_scratch["signing.key"], storeIsNew: true);
+    }
+
+    /// <summary>Opens the store for one silo. The first call creates it.</summary>
+    public async Task<SiloStore> OpenAsync(CancellationToken cancellationToken)
+    {
+        var tables = await SharedTables.OpenOrCreateAsync(
+            this, [.. _accounts.Select(one => one.Name)], _accounts.Length, null, null, _ => _signer, TimeProvider.System,
+            cancellationToken);
+        return new OfSilo(tables, _signer);
+    }
+
+    public ITableService Connect(string connection) => _accounts.Single(account => account.Name == connection);
+
+    public IIndexBlobs ConnectIndex(string connection) => throw new NotSupportedException();
+
+    public RemoteSigning ConnectVault(Uri key) => throw new NotSupportedException();
+
+    public void Dispose()
+    {
+        _signer.Dispose();
+        _scratch.Dispose();
+    }
+
+    private sealed class OfSilo(SharedTables tables, ICheckpointSigner signer) : SiloStore
+    {
+        public override string Id => tables.StoreId;
+
+        public override string Origin => tables.Origin;
+
+        public override StoreAcceptors Acceptors => tables.Sets;
+
+        public override IShardIndex Index { get; } = new MemoryShardIndex();
+
+        public override ICheckpointSigner Signer => signer;
+
+        public override IAccessStore Keys => tables.Access;
+
+        public override IStoreFormat Format => tables.Format;
+
+        public override ICheckpointLog Checkpoints => tables.Checkpoints;
+
+        public override IReadOnlyDictionary<int, IGrainStorage> CreateSlotStorages(IServiceProvider services) =>
+            tables.Acceptors.ToDictionary(one => one.Number, IGrainStorage (one) => new VotesAsGrainStorage(one.Store!));
+
+        public override ValueTask DisposeAsync() => default;
+    }
+}
