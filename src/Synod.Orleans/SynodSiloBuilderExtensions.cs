@@ -33,7 +33,7 @@ public static class SynodSiloBuilderExtensions
         }
 
         ValidateOptions(silo);
-        silo.Services.AddSingleton<HostedStore>().AddHostedService<KeyRefresh>();
+        silo.Services.AddSingleton<HostedStore>().AddHostedService<KeyRefresh>().AddHostedService<UpgradeWatch>();
         return AddOver(silo, services =>
         {
             var hosted = services.GetRequiredService<HostedStore>();

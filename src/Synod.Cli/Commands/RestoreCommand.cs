@@ -234,6 +234,12 @@ internal static class RestoreCommand
             var written = await WriteAsync(session, run, [.. store.Acceptors.Select(one => one.Store!)], requests: 64, session.Cancel);
             await RestoredHeads.WriteAsync(session, store.Sets, format, run.Heads, isTables: true);
             await store.EndRestoreAsync(session.Cancel);
+            if (store.Home is not null && store.Acceptors.DistinctBy(one => one.Endpoint).Count() > 1)
+            {
+                session.Output.Note(
+                    "This store needs its first account for every start. To let any majority do, run 'synod store upgrade' now.");
+            }
+
             return written;
         }
         finally

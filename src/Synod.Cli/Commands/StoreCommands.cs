@@ -19,18 +19,24 @@ internal sealed class StoreCommands
         Description = "Only check that the store can be upgraded. The service may be running.",
     };
 
+    private readonly Option<bool> _skipLost = new("--skip-lost")
+    {
+        Description = "Finish an interrupted upgrade without a minority of the accounts. Replace those afterwards.",
+    };
+
     public Command Build(CommonOptions options)
     {
         var upgrade = new Command("upgrade", "Let a stopped store work with any majority of its accounts. Version 1.6 cannot open it then.")
         {
-            _tables.Stores, _tables.ServiceId, _cluster, _clusterId, _check,
+            _tables.Stores, _tables.ServiceId, _cluster, _clusterId, _check, _skipLost,
         };
         return new Command("store", "Maintain a store on tables.") { upgrade.Does(options, UpgradeAsync) };
     }
 
     private async Task UpgradeAsync(CommandSession session)
     {
-        var upgrade = _tables.Require(session).Upgrade(session.Get(_cluster), session.Get(_clusterId), session.Host.Clock);
+        var upgrade = _tables.Require(session)
+            .Upgrade(session.Get(_cluster), session.Get(_clusterId), session.Get(_skipLost), session.Host.Clock);
         var isCheck = session.Get(_check);
         bool hadHome;
         try

@@ -17,8 +17,8 @@ internal sealed class StoreOnTables(ITableBackend backend, string[] connections,
         SharedTables.OpenOrCreateAsync(
             backend, connections, acceptors, origin, serviceId, signerOf, session.Host.Clock, session.Cancel, isRestore: true, format);
 
-    public StoreUpgrade Upgrade(string? cluster, string? clusterId, TimeProvider clock) =>
-        new(backend, connections, serviceId, clock) { Cluster = cluster, ClusterId = clusterId };
+    public StoreUpgrade Upgrade(string? cluster, string? clusterId, bool skipsLost, TimeProvider clock) =>
+        new(backend, connections, serviceId, clock) { Cluster = cluster, ClusterId = clusterId, SkipsLost = skipsLost };
 
     public override async Task<StoreReader> ReadAsync(CancellationToken cancellationToken)
     {

@@ -72,10 +72,14 @@ internal sealed class AccessRow(IStoreTable table, IStoreAcceptors acceptors) : 
         }
     }
 
+    /// <summary>The row, if it has a text that was set aside.</summary>
+    public static async Task<TableRow?> FindSavedAsync(IStoreTable table, CancellationToken cancellationToken) =>
+        await table.GetAsync(PartitionKey, RowKey, cancellationToken) is { } row && row.Has(Saved) ? row : null;
+
     /// <summary>Deletes the text that was set aside, since no erasure of a name would reach it.</summary>
     public static async Task DeleteSavedAsync(IStoreTable table, CancellationToken cancellationToken)
     {
-        if (await table.GetIfTableExistsAsync(PartitionKey, RowKey, cancellationToken) is { } row && row.Has(Saved))
+        if (await FindSavedAsync(table, cancellationToken) is { } row)
         {
             row[Saved] = null;
             await table.PutAsync(row, cancellationToken);

@@ -60,7 +60,8 @@ internal sealed class MemberTable(IStoreTable table)
     }
 
     /// <summary>Marks the silos of some rows as dead, and deletes the rows that have long been so.</summary>
-    public async Task SweepAsync(IReadOnlyList<TableRow> rows, IReadOnlyCollection<string> dead, CancellationToken cancellationToken)
+    public async Task SweepAsync(
+        string cluster, IReadOnlyList<TableRow> rows, IReadOnlyCollection<string> dead, CancellationToken cancellationToken)
     {
         var newest = rows.Max(row => row.WrittenAt);
         foreach (var old in rows.Where(row => row[Status] is Dead && newest - row.WrittenAt > DeadKeptFor).Take(1))
@@ -68,17 +69,19 @@ internal sealed class MemberTable(IStoreTable table)
             await table.DeleteAsync(old, cancellationToken);
         }
 
-        await MarkDeadAsync([.. rows.Where(row => dead.Contains(row.RowKey))], rows, cancellationToken);
+        await MarkDeadAsync([.. rows.Where(row => dead.Contains(row.RowKey))], cluster, cancellationToken);
     }
 
     /// <summary>Marks all silos as dead.</summary>
     public async Task CloseAsync(string? cluster, CancellationToken cancellationToken)
     {
         var rows = await ReadAsync(cluster, cancellationToken);
-        await MarkDeadAsync([.. rows.Where(row => row.Has(Status))], rows, cancellationToken);
+        await MarkDeadAsync([.. rows.Where(row => row.Has(Status))], cluster, cancellationToken);
     }
 
     private static bool IsLiving(TableRow row) => row[Status] is string and not Dead;
+
+    private static int VersionOf(TableRow row) => int.TryParse(row[Version] as string, CultureInfo.InvariantCulture, out var one) ? one : 0;
 
     private static string TextOf(int number) => number.ToString(CultureInfo.InvariantCulture);
 
@@ -87,7 +90,7 @@ internal sealed class MemberTable(IStoreTable table)
         ? time
         : default;
 
-    private async Task MarkDeadAsync(TableRow[] silos, IReadOnlyList<TableRow> all, CancellationToken cancellationToken)
+    private async Task MarkDeadAsync(TableRow[] silos, string? cluster, CancellationToken cancellationToken)
     {
         if (silos.Length == 0)
         {
@@ -101,12 +104,18 @@ internal sealed class MemberTable(IStoreTable table)
         }
 
         // A silo that still uses this table for its clustering takes only a higher version. Orleans may keep that in several rows.
-        var versions = all.Where(row => !row.Has(Status) && row.Has(Version)).ToArray();
-        var highest = versions.Max(row => int.TryParse(row[Version] as string, CultureInfo.InvariantCulture, out var one) ? (int?)one : 0);
-        foreach (var row in versions)
+        // They are read anew, since a silo may have joined meanwhile.
+        var isRaised = false;
+        while (!isRaised)
         {
-            row[Version] = TextOf(highest.GetValueOrDefault() + 1);
-            await table.PutAsync(row, cancellationToken);
+            var counters = (await ReadAsync(cluster, cancellationToken)).Where(row => !row.Has(Status) && row.Has(Version)).ToArray();
+            var next = TextOf(counters.Select(VersionOf).DefaultIfEmpty().Max() + 1);
+            isRaised = true;
+            foreach (var row in counters)
+            {
+                row[Version] = next;
+                isRaised &= await table.WriteAsync(row, row.Version, cancellationToken) is not null;
+            }
         }
     }
 }

@@ -36,7 +36,16 @@ internal sealed class LateVotes : ISlotStore
         ShardKey shard, Slot first, int limit, CancellationToken cancellationToken)
     {
         await RequireVerifiedAsync(cancellationToken);
-        return await _votes.Value.ReadRangeAsync(shard, first, limit, cancellationToken);
+        try
+        {
+            return await _votes.Value.ReadRangeAsync(shard, first, limit, cancellationToken);
+        }
+        catch (MissingTableException error)
+        {
+            // Each poll of a decided plan comes here. An emptied account's alarms and checkpoints would otherwise read as none.
+            _loss = new AcceptorLoss(error.Message);
+            throw;
+        }
     }
 
     public async ValueTask<int> CountAsync(ShardKey shard, Slot first, int limit, CancellationToken cancellationToken)

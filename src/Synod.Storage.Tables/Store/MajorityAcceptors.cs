@@ -60,9 +60,9 @@ internal sealed class MajorityAcceptors : TableAcceptors
 
         var sets = new MajorityAcceptors(search, row, use, areCopies, clock);
         await sets.FindAccountsAsync(clock, cancellationToken);
-        if (use == StoreUse.Service)
+        if (use == StoreUse.Service && sets.HasMajority())
         {
-            await FinishRowsAsync(search, cancellationToken);
+            await sets.FinishRowsAsync(cancellationToken);
         }
 
         TableAcceptor[] acceptors = [.. sets.Plan.Acceptors.Select(place =>
@@ -78,17 +78,6 @@ internal sealed class MajorityAcceptors : TableAcceptors
             Processes = new MajorityProcesses(sets, sets._accounts, sets.TextOf(ReplicatedValue.Servers)),
             Members = new StoreMembers(sets._accounts, sets.TextOf(ReplicatedValue.Silos)),
         };
-    }
-
-    /// <summary>Marks the rows that the last step of a creation, restore or upgrade did not reach. The others may get lost.</summary>
-    public static async Task FinishRowsAsync(StoreSearch search, CancellationToken cancellationToken)
-    {
-        foreach (var (tables, row) in search.Rows.Where(one => one.Service.IsOriginal(one.Row) && Finish(one.Row) != one.Row))
-        {
-            await tables.ChangeRowAsync(row.Acceptor, Finish, cancellationToken);
-        }
-
-        static StoreRow Finish(StoreRow row) => row with { Mode = StoreMode.Majority, Complete = true, Restoring = false };
     }
 
     public override ISlotStore? VotesOf(int number)
@@ -181,8 +170,18 @@ internal sealed class MajorityAcceptors : TableAcceptors
         var checks = Plan.All.Select(place => _accounts.Of(place).Votes.CheckAsync().WaitAsync(cancellationToken));
         await SlowAccounts.WaitAsync(checks, HasMajority, _use == StoreUse.Service, clock, cancellationToken);
         _accounts.HighestAtOpening = Plan.Highest;
+    }
 
-        bool HasMajority() => Plan.Acceptors.Count(place => LossProblem(place.Number) is null) >= Quorum.Majority(Plan.Acceptors.Count);
+    private bool HasMajority() =>
+        Plan.Acceptors.Count(place => LossProblem(place.Number) is null) >= Quorum.Majority(Plan.Acceptors.Count);
+
+    // The last step of a creation, restore or upgrade may have reached only one row, and the store must not depend on that one.
+    private async Task FinishRowsAsync(CancellationToken cancellationToken)
+    {
+        var (_, failure) = await MajorityAnswers.AskAsync(
+            Plan.Acceptors, place => ChangeRowAsync(place, row => row.Finished(), cancellationToken));
+        cancellationToken.ThrowIfCancellationRequested();
+        TableStoreException.ThrowIf(failure);
     }
 
     private async Task<IEnumerable<AcceptorPlan>> ReadCopiesAsync(AcceptorPlan known, CancellationToken cancellationToken)

@@ -18,8 +18,11 @@ internal sealed class MajorityCheckpoints(StoreAccounts accounts) : IStoredCheck
         accounts.WriteAsync((tables, token) => tables.Checkpoints.DeleteAsync(shard, read, token), cancellationToken);
 
     // It fails while an account is away, so the deletion repeats it.
-    public async ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken) =>
+    public async ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken)
+    {
         await accounts.WriteEachAsync((tables, _) => tables.Checkpoints.DropAsync(shard, cancellationToken).AsTask(), cancellationToken);
+        await accounts.TryWriteRetiredAsync((tables, token) => tables.Checkpoints.DropAsync(shard, token), cancellationToken);
+    }
 
     public async ValueTask<ulong> HeightAsync(ShardKey shard, CancellationToken cancellationToken) =>
         (await FindAsync(shard, cancellationToken))?.Height ?? 0;

@@ -137,7 +137,7 @@ public sealed record SharedTables(
     {
         var services = StoreTables.Of(backend, [.. connections, home]);
         var search = await StoreSearch.RunQuicklyAsync(services, isServing: false, TimeProvider.System, cancellationToken);
-        if (search.Home is not null || search.Rows.Any(one => one.Row.Mode != StoreMode.Home))
+        if (search.Home is not null || search.Rows.Any(one => one.Row.Account is not null))
         {
             return false;
         }

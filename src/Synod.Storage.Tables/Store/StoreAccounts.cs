@@ -11,7 +11,7 @@ internal sealed class StoreAccounts(StoreSearch search, StoreRow store, Func<Acc
     /// <summary>True for an audit or a backup of tables that were copied to other accounts.</summary>
     public bool AreCopies { get; init; }
 
-    /// <summary>True for an audit or a backup, which takes what is left of a store without a majority.</summary>
+    /// <summary>True for an audit or a backup, which reads what is left of a store without a majority.</summary>
     public bool AcceptsMinority { get; init; }
 
     /// <summary>The highest acceptor's number at the end of the opening; null until then.</summary>
@@ -33,20 +33,8 @@ internal sealed class StoreAccounts(StoreSearch search, StoreRow store, Func<Acc
 
     /// <summary>Sends a request to every account, and returns the answers of a majority of the newest set.</summary>
     /// <exception cref="StoreException">No majority answers.</exception>
-    public async Task<IReadOnlyList<T>> AskAsync<T>(Func<StoreTables, CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
-    {
-        var known = plan();
-        var sent = new ConcurrentDictionary<StoreTables, Lazy<Task<T>>>();
-        var calls = known.All.ToDictionary(place => place, place => AskOneAsync(place, AskOnceAsync, cancellationToken));
-        var (answers, failure) = await MajorityAnswers.AskAsync(known.Newest, place => calls[place]);
-        cancellationToken.ThrowIfCancellationRequested();
-        return failure is null || (AcceptsMinority && answers.Count > 0)
-            ? answers
-            : throw new StoreException($"No majority of the store's accounts answers. {failure}");
-
-        Task<T> AskOnceAsync(StoreTables tables, CancellationToken token) =>
-            sent.GetOrAdd(tables, new Lazy<Task<T>>(() => ask(tables, token))).Value;
-    }
+    public Task<IReadOnlyList<T>> AskAsync<T>(Func<StoreTables, CancellationToken, Task<T>> ask, CancellationToken cancellationToken) =>
+        AskAsync(ask, AcceptsMinority, cancellationToken);
 
     /// <summary>Sends a write to every account, and waits for a majority of the newest set.</summary>
     /// <exception cref="StoreException">No majority answers.</exception>
@@ -57,12 +45,28 @@ internal sealed class StoreAccounts(StoreSearch search, StoreRow store, Func<Acc
                 await write(tables, token);
                 return true;
             },
-            cancellationToken);
+            acceptsMinority: false, cancellationToken);
 
     /// <summary>Runs a write for each acceptor, with its account and number, and waits for all of them.</summary>
     /// <exception cref="StoreException">One has failed.</exception>
     public Task WriteEachAsync(Func<StoreTables, int, Task> write, CancellationToken cancellationToken) =>
         Task.WhenAll(plan().All.Select(async place => await write(await Of(place).RequireAsync(cancellationToken), place.Number)));
+
+    /// <summary>Runs a write in the accounts of the retired acceptors that answer. The status names the others.</summary>
+    public Task TryWriteRetiredAsync(Func<StoreTables, CancellationToken, ValueTask> write, CancellationToken cancellationToken) =>
+        Task.WhenAll(plan().Retired.Select(async place =>
+        {
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            limit.CancelAfter(Timeouts.Acceptor);
+            try
+            {
+                await write(await OfRetired(place).VerifyAsync(limit.Token), limit.Token);
+            }
+            catch (Exception error) when (error is StoreException or OperationCanceledException)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+            }
+        }));
 
     /// <summary>Sends a request to the account of one acceptor, with the timeout of a vote.</summary>
     /// <exception cref="StoreException">It is lost, or does not answer.</exception>
@@ -83,6 +87,22 @@ internal sealed class StoreAccounts(StoreSearch search, StoreRow store, Func<Acc
         {
             throw new StoreException($"The row of acceptor {place.Number} cannot be read: {error.Message}.", error);
         }
+    }
+
+    private async Task<IReadOnlyList<T>> AskAsync<T>(
+        Func<StoreTables, CancellationToken, Task<T>> ask, bool acceptsMinority, CancellationToken cancellationToken)
+    {
+        var known = plan();
+        var sent = new ConcurrentDictionary<StoreTables, Lazy<Task<T>>>();
+        var calls = known.All.ToDictionary(place => place, place => AskOneAsync(place, AskOnceAsync, cancellationToken));
+        var (answers, failure) = await MajorityAnswers.AskAsync(known.Newest, place => calls[place]);
+        cancellationToken.ThrowIfCancellationRequested();
+        return failure is null || (acceptsMinority && answers.Count > 0)
+            ? answers
+            : throw new StoreException($"No majority of the store's accounts answers. {failure}");
+
+        Task<T> AskOnceAsync(StoreTables tables, CancellationToken token) =>
+            sent.GetOrAdd(tables, new Lazy<Task<T>>(() => ask(tables, token))).Value;
     }
 
     private AcceptorAccount Open(AcceptorPlace place) =>

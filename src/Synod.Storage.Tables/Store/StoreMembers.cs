@@ -52,7 +52,7 @@ public sealed class StoreMembers
             // The rows come first: a silo writes its row only after the list has it.
             var rows = await tables.Members.ReadAsync(cluster, token);
             MemberSign[] signs = [.. MemberTable.SignsIn(rows)];
-            await tables.Members.SweepAsync(rows, await findDead([.. signs.Select(sign => sign.Key)]), token);
+            await tables.Members.SweepAsync(cluster, rows, await findDead([.. signs.Select(sign => sign.Key)]), token);
             return signs;
         }
     }

@@ -118,6 +118,11 @@ internal sealed record StoreRow(
         Addresses = string.Join('\n', PlanOrFirst.Acceptors.Select(place => $"{place.Number} {addressOf(place)}")),
     };
 
+    /// <summary>The row of a store without a home after its creation, restore or upgrade; null if it is that already.</summary>
+    public StoreRow? Finished() => Mode == StoreMode.Majority && Complete && !Restoring
+        ? null
+        : this with { Mode = StoreMode.Majority, Complete = true, Restoring = false };
+
     /// <summary>The same description as the row of another acceptor.</summary>
     public StoreRow For(int acceptor, StoreTables tables) => Mode == StoreMode.Home
         ? this with { Acceptor = acceptor, Complete = false, Restoring = false }

@@ -38,10 +38,12 @@ internal sealed class StoreSearch
     /// <summary>The first service that has no row, or did not answer; null if there is none.</summary>
     public StoreTables? Blank => Services.FirstOrDefault(service => !AcceptorsIn(service).Any());
 
+    private Exception? Unreadable { get; init; }
+
     /// <summary>Asks all services at once. Creates nothing.</summary>
     /// <exception cref="TableStoreException">This program does not understand a row.</exception>
     public static async Task<StoreSearch> RunAsync(IReadOnlyList<StoreTables> services, CancellationToken cancellationToken) =>
-        Of(services, await Task.WhenAll(services.Select(service => AskAsync(service, cancellationToken))));
+        Of(services, await Task.WhenAll(services.Select(service => AskAsync(service, cancellationToken)))).RequireReadable();
 
     /// <summary>As <see cref="RunAsync"/>, but leaves out a slow service that the store can be opened without.</summary>
     public static async Task<StoreSearch> RunQuicklyAsync(
@@ -49,7 +51,7 @@ internal sealed class StoreSearch
     {
         var requests = services.Select(service => AskAsync(service, cancellationToken)).ToArray();
         await SlowAccounts.WaitAsync(requests, () => SoFar().IsEnough(isServing), isServing, clock, cancellationToken);
-        return SoFar();
+        return SoFar().RequireReadable();
 
         StoreSearch SoFar() => Of(services, [.. requests.Where(one => one.IsCompletedSuccessfully).Select(one => one.Result)]);
     }
@@ -105,6 +107,11 @@ internal sealed class StoreSearch
         if (Newest(_rows) is not var (service, row))
         {
             return Failure;
+        }
+
+        if (_rows.Any(one => one.Row is { Mode: StoreMode.Upgrading, Account: not null }))
+        {
+            return new TableStoreException("None of the connections leads to the store's home. If it is lost, pass --skip-lost.");
         }
 
         var cause = Failure is null ? "" : " " + Failure.Message.TrimEnd();
@@ -164,11 +171,21 @@ internal sealed class StoreSearch
         {
             return new Answer(service, [], e);
         }
+        catch (TableStoreException e)
+        {
+            return new Answer(service, [], null, e);
+        }
     }
 
     private static StoreSearch Of(IReadOnlyList<StoreTables> services, Answer[] answers) => new(
         services, [.. answers.SelectMany(answer => answer.Rows, (answer, row) => (answer.Service, row))],
-        answers.Select(answer => answer.Failure).OfType<StoreException>().FirstOrDefault());
+        answers.Select(answer => answer.Failure).OfType<StoreException>().FirstOrDefault())
+    {
+        Unreadable = answers.Select(answer => answer.Unreadable).FirstOrDefault(error => error is not null),
+    };
+
+    // Without a home, such an account is only lost. A newer format is in a majority of the rows, so the store then does not open.
+    private StoreSearch RequireReadable() => Unreadable is { } error && !IsMajority ? throw error : this;
 
     private bool IsEnough(bool isServing)
     {
@@ -193,5 +210,5 @@ internal sealed class StoreSearch
         rows.OrderByDescending(one => one.Row.PlanOrFirst.Revision).ThenBy(one => one.Row.Acceptor)
             .ToArray() is [var first, ..] ? first : null;
 
-    private sealed record Answer(StoreTables Service, IReadOnlyList<StoreRow> Rows, StoreException? Failure);
+    private sealed record Answer(StoreTables Service, IReadOnlyList<StoreRow> Rows, StoreException? Failure, Exception? Unreadable = null);
 }

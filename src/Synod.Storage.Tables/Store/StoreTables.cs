@@ -109,9 +109,14 @@ internal sealed class StoreTables
                 return new AcceptorLoss($"'{this}' does not hold it.");
             }
 
+            if (store.Mode == StoreMode.Home && row.Mode != StoreMode.Home)
+            {
+                return new AcceptorLoss($"'{this}' has had 'synod store upgrade', and the home is from before it.");
+            }
+
             if (refusesCopy && !IsOriginal(row))
             {
-                return new AcceptorLoss($"'{this}' has only a copy of its tables, which may lack votes.");
+                return new AcceptorLoss($"'{this}' has only a copy of its tables, or has missed the store's upgrade.");
             }
 
             return await Votes.ExistsAsync(cancellationToken)

@@ -8,6 +8,9 @@ namespace Synod.Storage.Tables;
 /// <param name="clock">The clock with which signs of life are compared.</param>
 public sealed class StoreUpgrade(ITableBackend backend, IReadOnlyList<string> connections, string? serviceId, TimeProvider clock)
 {
+    private const string NeedsAll =
+        "The upgrade needs every account. Replace a lost one first, or pass --skip-lost if the upgrade has begun.";
+
     // Three periods of a silo before version 1.6.
     private static readonly TimeSpan SignCountsFor = TimeSpan.FromSeconds(90);
 
@@ -17,8 +20,11 @@ public sealed class StoreUpgrade(ITableBackend backend, IReadOnlyList<string> co
     /// <summary>The silos' cluster id; null if all listed silos are the store's.</summary>
     public string? ClusterId { get; init; }
 
+    /// <summary>True to finish an interrupted upgrade without a minority of the accounts, which must then be replaced.</summary>
+    public bool SkipsLost { get; init; }
+
     /// <summary>Checks that the store can be upgraded once its processes have stopped. It writes nothing.</summary>
-    /// <returns>False if the store has no home already.</returns>
+    /// <returns>False if nothing is left to do.</returns>
     /// <exception cref="TableStoreException">It cannot be upgraded.</exception>
     /// <exception cref="StoreException">An account does not answer.</exception>
     public async Task<bool> CheckAsync(CancellationToken cancellationToken)
@@ -26,11 +32,12 @@ public sealed class StoreUpgrade(ITableBackend backend, IReadOnlyList<string> co
         var search = await SearchAsync(cancellationToken);
         if (search.IsMajority)
         {
-            return false;
+            var all = await SearchAllAsync(search, cancellationToken);
+            var saved = await Task.WhenAll(all.Rows.Select(one => AccessRow.FindSavedAsync(one.Service.Store, cancellationToken)));
+            return saved.Any(row => row is not null) || all.Rows.Any(one => one.Row is { Mode: StoreMode.Upgrading, Account: not null });
         }
 
-        var store = await OpenAsync(search, cancellationToken);
-        await store.Members.ReadAsync(ClusterId, cancellationToken);
+        await OpenAsync(search, cancellationToken);
         return true;
     }
 
@@ -42,23 +49,45 @@ public sealed class StoreUpgrade(ITableBackend backend, IReadOnlyList<string> co
     public async Task<bool> RunAsync(CancellationToken cancellationToken)
     {
         var search = await SearchAsync(cancellationToken);
-        if (!search.IsMajority)
+        if (HasLostHomeAfterCopy(search))
+        {
+            var closed = search.Rows.Where(one => one.Row.Mode == StoreMode.Upgrading).Select(one => (one.Row.Acceptor, one.Service));
+            await PrepareAsync(closed, search.DescribeMajority().Row, cancellationToken);
+        }
+        else if (!search.IsMajority)
         {
             var store = await OpenAsync(search, cancellationToken);
             await CloseAsync(store, cancellationToken);
             await CopyAsync(store, cancellationToken);
         }
 
-        var (_, row) = search.RequireStore(serviceId);
-        var added = row.PlanOrFirst.All.Where(place => place.At.Length > 0).Select(place => search.Connect(place.At));
-        var all = await StoreSearch.RunAsync([.. search.Services.Union(added)], cancellationToken);
-        await MajorityAcceptors.FinishRowsAsync(all.Failure is { } failure ? throw failure : all, cancellationToken);
-        foreach (var tables in all.Services)
+        var all = await SearchAllAsync(search, cancellationToken);
+        RequireAnswers(all);
+        foreach (var (tables, row) in all.Rows.Where(one => one.Service.IsOriginal(one.Row)))
         {
+            await tables.ChangeRowAsync(row.Acceptor, stored => stored.Finished(), cancellationToken);
             await AccessRow.DeleteSavedAsync(tables.Store, cancellationToken);
         }
 
         return !search.IsMajority;
+    }
+
+    // Includes the accounts that only the plan names.
+    private static Task<StoreSearch> SearchAllAsync(StoreSearch search, CancellationToken cancellationToken)
+    {
+        var plan = search.Rows.Select(one => one.Row.PlanOrFirst).MaxBy(one => one.Revision)!;
+        var added = plan.All.Where(place => place.At.Length > 0).Select(place => search.Connect(place.At));
+        return StoreSearch.RunAsync([.. search.Services.Union(added)], cancellationToken);
+    }
+
+    private static async Task PrepareAsync(
+        IEnumerable<(int Number, StoreTables Tables)> rows, StoreRow description, CancellationToken cancellationToken)
+    {
+        var prepared = description with { Mode = StoreMode.Upgrading };
+        foreach (var (number, tables) in rows)
+        {
+            await tables.ChangeRowAsync(number, row => row.Account is null ? prepared.For(number, tables) : null, cancellationToken);
+        }
     }
 
     private static async Task CopyAsync(OldStore store, CancellationToken cancellationToken)
@@ -76,11 +105,7 @@ public sealed class StoreUpgrade(ITableBackend backend, IReadOnlyList<string> co
         }
 
         var (secret, _) = await store.Sets.ReadIndexSecretAsync(cancellationToken);
-        var prepared = store.Row.WithoutHome(store.Home, secret, store.Sets.Describe) with { Mode = StoreMode.Upgrading };
-        foreach (var (number, tables) in store.Rows)
-        {
-            await tables.ChangeRowAsync(number, row => row.Account is null ? prepared.For(number, tables) : null, cancellationToken);
-        }
+        await PrepareAsync(store.Rows, store.Row.WithoutHome(store.Home, secret, store.Sets.Describe), cancellationToken);
 
         ReplicatedValue TextOf(ShardKey chain) => new(chain, store.Sets, new CryptographicEntropy(), TimeProvider.System);
     }
@@ -88,13 +113,30 @@ public sealed class StoreUpgrade(ITableBackend backend, IReadOnlyList<string> co
     private async Task<StoreSearch> SearchAsync(CancellationToken cancellationToken)
     {
         var search = await StoreSearch.RunAsync(StoreTables.Of(backend, connections), cancellationToken);
-        if (search.Failure is { } failure)
+        if (search.IsMajority)
         {
-            throw new StoreException($"The upgrade needs every account. {failure.Message}", failure);
+            search.RequireStore(serviceId);
+        }
+        else
+        {
+            RequireAnswers(search);
         }
 
-        search.RequireStore(serviceId);
         return search;
+    }
+
+    private bool MaySkip(StoreSearch search) => SkipsLost && search.Rows.Any(one => one.Row.Mode != StoreMode.Home);
+
+    // A row is prepared only after everything else has left the home.
+    private bool HasLostHomeAfterCopy(StoreSearch search) => SkipsLost && !search.IsMajority && search.Home is null
+        && search.Rows.Any(one => one.Row.Mode == StoreMode.Upgrading && one.Service.IsOriginal(one.Row));
+
+    private void RequireAnswers(StoreSearch search)
+    {
+        if (search.Failure is { } failure && !MaySkip(search))
+        {
+            throw new StoreException($"{NeedsAll} {failure.Message}", failure);
+        }
     }
 
     private async Task<OldStore> OpenAsync(StoreSearch search, CancellationToken cancellationToken)
@@ -107,25 +149,25 @@ public sealed class StoreUpgrade(ITableBackend backend, IReadOnlyList<string> co
         }
 
         var tables = await HomeAcceptors.OpenStoreAsync(search, home, row, isServing: false, clock, cancellationToken);
-        if (tables.Warnings.Any())
+        if (tables.Acceptors.Count(acceptor => acceptor.Lost is not null) > (MaySkip(search) ? tables.Acceptors.Count / 2 : 0))
         {
-            throw new TableStoreException(
-                $"The upgrade needs every account. Give each with --store, or replace a lost one. {string.Join(' ', tables.Warnings)}");
+            throw new TableStoreException($"{NeedsAll} {string.Join(' ', tables.Warnings)}");
         }
 
         var store = new OldStore(home, row, (HomeAcceptors)tables.Sets, (Cluster is null ? home : search.Connect(Cluster)).Members);
         await store.Keys.RequireNotLostAsync(cancellationToken);
+        if (await store.Members.ReadAsync(ClusterId, cancellationToken) is [] && (Cluster ?? ClusterId) is not null)
+        {
+            throw new TableStoreException("No silo is listed under this --cluster and --cluster-id. Give the values that the silos have.");
+        }
+
         return store;
     }
 
     // Afterwards no process starts, the plan stays, and a frozen silo ends when it resumes.
     private async Task CloseAsync(OldStore store, CancellationToken cancellationToken)
     {
-        if (store.Row.Mode == StoreMode.Home)
-        {
-            await RequireStoppedAsync(store, cancellationToken);
-        }
-
+        await RequireStoppedAsync(store, cancellationToken);
         foreach (var (number, tables) in store.Rows)
         {
             await tables.ChangeRowAsync(number, Close, cancellationToken);
@@ -162,8 +204,9 @@ public sealed class StoreUpgrade(ITableBackend backend, IReadOnlyList<string> co
     {
         public AccessRow Keys => new(Home.Store, Sets);
 
-        /// <summary>The home's row, and then those of the acceptors.</summary>
-        public IEnumerable<(int Number, StoreTables Tables)> Rows =>
-            Sets.Plan.Acceptors.Select(place => (place.Number, Sets.ServiceOf(place))).Prepend((Row.Acceptor, Home)).Distinct();
+        /// <summary>The home's row, and then those of the acceptors that are not lost.</summary>
+        public IEnumerable<(int Number, StoreTables Tables)> Rows => Sets.Plan.Acceptors
+            .Where(place => Sets.LossProblem(place.Number) is null)
+            .Select(place => (place.Number, Sets.ServiceOf(place))).Prepend((Row.Acceptor, Home)).Distinct();
     }
 }

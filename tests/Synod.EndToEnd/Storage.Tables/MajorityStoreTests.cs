@@ -101,6 +101,30 @@ public sealed class MajorityStoreTests : IDisposable
     }
 
     [Fact]
+    public async Task An_account_that_is_emptied_under_a_service_counts_for_no_majority_after_a_poll()
+    {
+        var store = await _accounts.OpenAsync();
+        _accounts['a'].IsEmptied = true;
+
+        await store.Sets.RefreshAsync(default);
+
+        _accounts['b'].Refuses = true;
+        Assert.Null(store.Sets.AlarmsOf(1));
+        await Assert.ThrowsAsync<StoreException>(() => store.Checkpoints.FindAsync(Sample.Shard, default).AsTask());
+    }
+
+    [Fact]
+    public async Task An_unreadable_row_loses_only_its_acceptor()
+    {
+        await _accounts.OpenAsync();
+        await _accounts['a'].Table(StoreRow.TableName).PutAsync(new TableRow("store", "acceptor-1"), default);
+        Assert.Single((await _accounts.OpenAsync()).Warnings);
+
+        await _accounts['b'].Table(StoreRow.TableName).PutAsync(new TableRow("store", "acceptor-2") { ["Format"] = 99L }, default);
+        await RefusedAsync("has format 99", "bc");
+    }
+
+    [Fact]
     public async Task Copied_tables_do_not_vote_and_can_be_backed_up()
     {
         await _accounts.OpenAsync();
@@ -170,6 +194,7 @@ public sealed class MajorityStoreTests : IDisposable
 
         Assert.Equal([false, false, true], reader.Acceptors.Select(acceptor => acceptor.Store is not null));
         Assert.Equal(3UL, await reader.Checkpoints.HeightAsync(Sample.Shard, default));
+        await Assert.ThrowsAsync<StoreException>(() => reader.BackupNote.WriteAsync(default, default).AsTask());
     }
 
     [Fact]
@@ -184,6 +209,19 @@ public sealed class MajorityStoreTests : IDisposable
         await checkpoints.DropAsync(Sample.Shard, default);
 
         Assert.Null(await checkpoints.FindAsync(Sample.Shard, default));
+    }
+
+    [Fact]
+    public async Task A_drop_reaches_the_retired_accounts_that_answer()
+    {
+        var store = await _accounts.OpenAsync();
+        await store.Checkpoints.KeepAsync(Sample.Shard, 3, "note", default);
+        await SixAccounts.ChangeAsync(store.Sets, [1, 2], "de");
+        _accounts['a'].Refuses = true;
+
+        await store.Checkpoints.DropAsync(Sample.Shard, default);
+
+        Assert.Null(await new StoredCheckpoints(_accounts['b']).FindAsync(Sample.Shard, default));
     }
 
     [Fact]

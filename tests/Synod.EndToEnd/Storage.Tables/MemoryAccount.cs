@@ -30,6 +30,9 @@ internal sealed class MemoryAccount(string name) : ITableService, IVoteTable
 
     public bool Hangs { get; set; }
 
+    /// <summary>True to fail range reads of votes as for a missing table.</summary>
+    public bool IsEmptied { get; set; }
+
     public bool HasVoteTable { get; set; }
 
     /// <summary>Hears of each request: "read" or "write" with its table and partition, and the rows that it has touched.</summary>
@@ -100,7 +103,7 @@ internal sealed class MemoryAccount(string name) : ITableService, IVoteTable
             await account.ReachAsync(cancellationToken);
             var range = await votes.ReadRangeAsync(shard, first, limit, cancellationToken);
             account.OnRequest($"read votes {shard}", range.Count);
-            return range;
+            return account.IsEmptied ? throw new MissingTableException("The table does not exist.") : range;
         }
 
         public async ValueTask<SlotWrite> WriteAsync(

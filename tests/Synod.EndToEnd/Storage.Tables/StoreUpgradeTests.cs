@@ -36,6 +36,7 @@ public sealed class StoreUpgradeTests : IDisposable
         _accounts['a'].Refuses = true;
 
         Assert.Null((await _accounts.KeysOfAsync(await _accounts.OpenAsync())).Keys);
+        Assert.False(await _accounts.Upgrade().CheckAsync(default));
     }
 
     [Fact]
@@ -50,11 +51,57 @@ public sealed class StoreUpgradeTests : IDisposable
         Assert.True((await _accounts.KeysOfAsync(await _accounts.OpenAsync("cd"))).Admits(key));
     }
 
+    [Theory]
+    [InlineData('c', 1, false)]
+    [InlineData('a', 3, true)]
+    [InlineData('a', 6, false)]
+    public async Task It_is_finished_without_an_account_that_is_lost_half_way(char lost, int writes, bool movesHome)
+    {
+        await ((TableAcceptors)(await _accounts.OpenAsync(maxFormat: 7)).Sets).ReadIndexSecretAsync(default);
+        await InterruptAsync("abc", writes);
+        _accounts[lost].Refuses = true;
+        await Assert.ThrowsAsync<StoreException>(() => _accounts.Upgrade().RunAsync(default));
+        Assert.Equal(movesHome, await SharedTables.MoveHomeAsync(_accounts.Backend, SixAccounts.Of("abc"), "d", lost: 1, default));
+
+        await new StoreUpgrade(_accounts.Backend, SixAccounts.Of("abcd"), null, _accounts.Clock) { SkipsLost = true }.RunAsync(default);
+
+        await SixAccounts.ChangeAsync((await _accounts.OpenAsync()).Sets, [lost - 'a' + 1], "d");
+        Assert.Empty((await _accounts.OpenAsync("abcd")).Warnings);
+    }
+
+    [Fact]
+    public async Task A_start_finishes_the_rows_of_accounts_that_only_the_plan_names()
+    {
+        await SixAccounts.ChangeAsync((await _accounts.OpenAsync("a")).Sets, [], "bc");
+        await InterruptAsync("a", writes: 9);
+        Assert.True(await _accounts.Upgrade("a").CheckAsync(default));
+
+        await _accounts.OpenAsync("a");
+
+        Assert.Null((await _accounts.OpenAsync("bc")).Home);
+    }
+
+    [Fact]
+    public async Task A_home_from_before_the_upgrade_gets_no_majority()
+    {
+        await SixAccounts.ChangeAsync((await _accounts.OpenAsync("a")).Sets, [], "bc");
+        var table = _accounts['a'].Table(StoreRow.TableName);
+        var before = await table.GetAsync("store", "acceptor-1", default);
+        await _accounts.Upgrade().RunAsync(default);
+
+        await table.PutAsync(before!, default);
+
+        var refusal = await Assert.ThrowsAsync<TableStoreException>(() => _accounts.OpenAsync("a"));
+        Assert.Contains("the home is from before it", refusal.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task It_refuses_before_its_first_write()
     {
         var store = await _accounts.OpenAsync(maxFormat: 7);
         await RefusedAsync("needs every account", "ab");
+        var mistyped = new StoreUpgrade(_accounts.Backend, SixAccounts.Of("abc"), null, _accounts.Clock) { ClusterId = "sinod" };
+        await Assert.ThrowsAsync<TableStoreException>(() => mistyped.RunAsync(default));
         await store.Processes.EnterAsync(default);
         await ListSiloAsync(_accounts);
         await RefusedAsync("in use by silo old of 'synod', server 1");
@@ -121,6 +168,13 @@ public sealed class StoreUpgradeTests : IDisposable
         await using var server = store.Processes;
         Assert.Equal(2, await server.EnterAsync(default));
         return failure is not null;
+    }
+
+    private async Task InterruptAsync(string letters, int writes)
+    {
+        _accounts.AllowWrites(writes);
+        await Assert.ThrowsAsync<StoreException>(() => _accounts.Upgrade(letters).RunAsync(default));
+        _accounts.AllowWrites(int.MaxValue);
     }
 
     private async Task RefusedAsync(string words, string letters = "abc")
