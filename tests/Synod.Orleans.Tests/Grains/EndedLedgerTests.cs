@@ -1,5 +1,4 @@
 using Microsoft.Extensions.DependencyInjection;
-using Synod.Ledger;
 using Synod.Runtime;
 using static Synod.Grains.Tests.LedgerCluster;
 
