@@ -8,6 +8,9 @@ import { table } from './table.js';
 // Of more shards, only those in trouble are listed.
 const MOST_SHARDS = 80;
 
+// A leader pushes its blocks to the standby in groups of this size.
+const NORMAL_LAG = 16;
+
 /**
  * A state as a word.
  * @param {string} status
@@ -25,7 +28,7 @@ export function acceptors(process) {
  * @param {Api.Status['shards'][number]} shard
  */
 const troubleOf = ({ status, secondsAhead, followers }) =>
-  status !== 'ready' ? 2 : Number(secondsAhead !== 0 || followers.some(one => one.behind > 0));
+  status !== 'ready' ? 2 : Number(secondsAhead !== 0 || followers.some(one => one.behind > NORMAL_LAG));
 
 /**
  * Shards by their states, as "30 no-quorum, 2,950 ready".

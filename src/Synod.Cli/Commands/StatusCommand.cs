@@ -15,6 +15,9 @@ internal static class StatusCommand
     // A reason may name its shard, so there may be thousands of different reasons.
     private const int MaxReasons = 10;
 
+    // A leader pushes its blocks to the standby in groups.
+    private const int NormalLag = Synod.Runtime.BlockGroups.MaxBlocks;
+
     public static Command Build(CommonOptions options) =>
         options.Online(new Command("status", "Show the status of the service: its processes, its storage and all shards."))
             .Does(options, async session =>
@@ -80,9 +83,9 @@ internal static class StatusCommand
         }
     }
 
-    // 2 if it does not answer, 1 if a read replica or its clock is off, else 0.
+    // 2 if it does not answer, 1 if its standby or its clock is off, else 0.
     private static int TroubleOf(ShardDetails shard) =>
-        shard.Status != Ready ? 2 : shard.SecondsAhead != 0 || shard.Followers.Any(follower => follower.Behind > 0) ? 1 : 0;
+        shard.Status != Ready ? 2 : shard.SecondsAhead != 0 || shard.Followers.Any(follower => follower.Behind > NormalLag) ? 1 : 0;
 
     private static void PrintTable(IAnsiConsole console, ShardDetails[] shards)
     {

@@ -9,7 +9,8 @@ public sealed class StatusOfManyShardsTests
 {
     [Fact]
     public void Of_few_all_are_listed_and_those_in_trouble_first() => Assert.Equal(
-        ["t2/0", "t1/0", "t0/0"], ShardsIn(Print([Shard(0), Shard(1) with { Followers = [new("b", 1, 5)] }, Stopped(2)])));
+        ["t2/0", "t1/0", "t0/0"],
+        ShardsIn(Print([Shard(0) with { Followers = [new("b", 1, 16)] }, Shard(1) with { Followers = [new("b", 1, 17)] }, Stopped(2)])));
 
     [Fact]
     public void Of_thousands_those_in_trouble_are_listed_and_the_others_counted()
