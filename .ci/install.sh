@@ -56,7 +56,7 @@ fi
 npx --yes --package "$(grep -o 'azurite@[0-9.]*' tests/Synod.TestKit/Azurite/AzuritePackage.cs)" --call true &
 azurite=$!
 
-packages=(iproute2 procps postgresql golang-go golang-golang-x-mod-dev fonts-dejavu-core libfaketime zsh)
+packages=(iproute2 procps postgresql pgbouncer golang-go golang-golang-x-mod-dev fonts-dejavu-core libfaketime zsh)
 [ -n "${CHROMIUM:-}" ] || packages+=(chromium)
 debian "${packages[@]}"
 

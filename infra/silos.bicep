@@ -190,6 +190,7 @@ resource silo 'Microsoft.App/containerApps@2025-01-01' = {
             { name: 'SYNOD_TRANSACTION_RATE', value: '' }
             { name: 'SYNOD_MAX_READERS', value: '1024' }
             { name: 'SYNOD_WITNESSES', value: '' }
+            { name: 'SYNOD_STORE_FAILOVER', value: '' }
             { name: 'SYNOD_WARN_DISK_FREE', value: '10' }
             { name: 'SYNOD_WARN_BACKUP_AGE', value: warnBackupAge }
             { name: 'SYNOD_DELETION_GRACE', value: '30d' }

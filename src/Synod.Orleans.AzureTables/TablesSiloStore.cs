@@ -32,59 +32,18 @@ public sealed record TablesLocation(IReadOnlyList<string> Connections, string Si
 }
 
 /// <summary>A <see cref="TablesStore"/> whose slots are grains. Silos on any number of machines share it.</summary>
-public sealed class TablesSiloStore : SiloStore
+public sealed class TablesSiloStore : ForwardingSiloStore
 {
     private readonly TablesStore _store;
 
-    private TablesSiloStore(TablesStore store) => _store = store;
+    private TablesSiloStore(TablesStore store)
+        : base(store) => _store = store;
 
     /// <summary>The tables.</summary>
     public SharedTables Tables => _store.Tables;
 
     /// <summary>The directory of the index, or of its cache.</summary>
     public string IndexPath => _store.IndexPath;
-
-    /// <inheritdoc/>
-    public override string Id => _store.Id;
-
-    /// <inheritdoc/>
-    public override string Place => _store.Place;
-
-    /// <inheritdoc/>
-    public override string Origin => _store.Origin;
-
-    /// <inheritdoc/>
-    public override StoreAcceptors Acceptors => _store.Acceptors;
-
-    /// <inheritdoc/>
-    public override IShardIndex Index => _store.Index;
-
-    /// <inheritdoc/>
-    public override ICheckpointSigner Signer => _store.Signer;
-
-    /// <inheritdoc/>
-    public override IAccessStore Keys => _store.Keys;
-
-    /// <inheritdoc/>
-    public override IStoreFormat Format => _store.Format;
-
-    /// <inheritdoc/>
-    public override ICheckpointLog Checkpoints => _store.Checkpoints;
-
-    /// <inheritdoc/>
-    public override MendingPorts Mending => _store.Mending;
-
-    /// <inheritdoc/>
-    public override IReadOnlyList<string> Warnings => _store.Warnings;
-
-    /// <inheritdoc/>
-    public override IReadOnlyList<string> IndexWarnings => _store.IndexWarnings;
-
-    /// <inheritdoc/>
-    public override IBackupNote? BackupNote => _store.BackupNote;
-
-    /// <inheritdoc/>
-    public override Task<string>? Upgraded => _store.Upgraded;
 
     /// <summary>Opens a store, or creates one where there is none.</summary>
     /// <param name="location">The tables and the key.</param>
@@ -122,9 +81,6 @@ public sealed class TablesSiloStore : SiloStore
     /// <remarks>It verifies the account first: Orleans creates a missing table, in which lost votes would read as empty slots.</remarks>
     public override IGrainStorage CreateLateSlotStorage(int acceptor, IServiceProvider services) => new LateGrainStorage(
         async () => CreateProvider(acceptor, await Tables.VerifyAsync(acceptor, CancellationToken.None), services), TimeProvider.System);
-
-    /// <inheritdoc/>
-    public override ValueTask DisposeAsync() => _store.DisposeAsync();
 
     private IGrainStorage CreateSlotStorage(int acceptor, IServiceProvider services) => Tables.Home is { } only && !Acceptors.OutlivesHome
         ? CreateProvider(acceptor, only, services)

@@ -74,13 +74,20 @@ public static class SynodClientBuilderExtensions
         return client.AddOutgoingGrainCallFilter(new OlderSilos());
     }
 
+    private static bool IsOfPostgres(string store) =>
+        store.StartsWith("postgres", StringComparison.Ordinal) || store.StartsWith("Host=", StringComparison.OrdinalIgnoreCase);
+
+    private static int[] PlacesIn(SynodClusterOptions options) =>
+        [options.Store is null ? 0 : 1, options.Stores.Count, options.Databases.Count, options.Machines.Count, options.Gateways.Count];
+
     private static string? ProblemOf(SynodClusterOptions options) => options switch
     {
         { Store: not null, Stores.Count: > 0 } => "Name either one Store, or all accounts as Stores.",
         _ when options.Stores.Any(string.IsNullOrWhiteSpace) => "One of Stores is empty.",
-        _ when new[] { options.Store is not null, options.Stores.Count > 0, options.Machines.Count > 0, options.Gateways.Count > 0 }
-            .Count(isSet => isSet) != 1 =>
-            "Name either a Store, such as UseDevelopmentStorage=true, or Machines, or Gateways.",
+        _ when options.Stores.Append(options.Store ?? "").Any(IsOfPostgres) =>
+            "For a store on PostgreSQL, set Databases to [NpgsqlDataSource.Create(\"Host=...\")], from the package Npgsql.",
+        _ when PlacesIn(options).Count(count => count > 0) != 1 =>
+            "Name either a Store, such as UseDevelopmentStorage=true, or Machines, or Gateways, or Databases.",
         _ when options.Gateways.Where(gateway => NamedGateways.Parse(gateway) is null).ToArray() is [var gateway, ..] =>
             $"'{gateway}' is not a gateway address. Each of Gateways must be one host:port, such as 10.0.0.4:30000.",
         _ when options.StartTimeout < TimeSpan.Zero && options.StartTimeout != Timeout.InfiniteTimeSpan =>

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Net.Security;
 using Synod.Client;
 using Synod.Grains;
@@ -5,7 +6,8 @@ using Synod.Grains;
 namespace Synod.Orleans;
 
 /// <summary>
-/// How an app reaches a cluster. Set one of <see cref="Store"/>, <see cref="Stores"/>, <see cref="Machines"/> and <see cref="Gateways"/>.
+/// How an app reaches a cluster. Set one of <see cref="Store"/>, <see cref="Stores"/>, <see cref="Databases"/>, <see cref="Machines"/> and
+/// <see cref="Gateways"/>.
 /// </summary>
 public sealed class SynodClusterOptions
 {
@@ -14,6 +16,12 @@ public sealed class SynodClusterOptions
 
     /// <summary>All accounts of a store. If it has no home, each lists the silos, so the app starts while any of them answers.</summary>
     public IReadOnlyList<string> Stores { get; set; } = [];
+
+    /// <summary>The databases of a store on PostgreSQL, each as an <c>NpgsqlDataSource</c>. The app starts while any answers.</summary>
+    public IReadOnlyList<DbDataSource> Databases { get; set; } = [];
+
+    /// <summary>The store's schema in <see cref="Databases"/>. Only its view <c>gateway</c> is read.</summary>
+    public string DatabaseSchema { get; set; } = "synod";
 
     /// <summary>The nodes of <c>synod serve --machines</c>.</summary>
     public IReadOnlyList<SynodMachine> Machines { get; set; } = [];

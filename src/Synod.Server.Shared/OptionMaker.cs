@@ -52,6 +52,15 @@ internal sealed class OptionMaker(Func<string, string?>? variables)
             ? format
             : Refuse<LogFormat>(result, name, "text or json"));
 
+    public Option<T?> Choice<T>(string name, string description)
+        where T : struct, Enum
+    {
+        var words = Array.ConvertAll(Enum.GetNames<T>(), word => word.ToLowerInvariant());
+        return Checked<T>(
+            name, string.Join('|', words), description, string.Join(" or ", words),
+            text => words.Contains(text) ? Enum.Parse<T>(text, ignoreCase: true) : null);
+    }
+
     public Option<int?> Percent(string name, string description) => Checked<int>(
         name, "PERCENT", description, "a percentage from 0 to 100",
         text => int.TryParse(text.TrimEnd('%'), out var percent) && percent is >= 0 and <= 100 ? percent : null);

@@ -60,7 +60,13 @@ internal sealed class ServiceArguments(OptionMaker make)
 
     private readonly Option<string?> _indexBlobs = make.Text(
         "--index-blobs", "CONNECTION",
-        "With --store, keep the index in Azure Blob Storage: a connection string, UseDevelopmentStorage=true, or an HTTPS address.");
+        "With --store, keep the index in Azure Blob Storage: a connection string, UseDevelopmentStorage=true, or an HTTPS address. "
+        + "On PostgreSQL, a postgres:// URL, by default that of the only --store.");
+
+    private readonly Option<Failover?> _storeFailover = make.Choice<Failover>(
+        "--store-failover",
+        "On PostgreSQL, lossless declares that only synchronous replicas are promoted, so that a failover needs no 'synod store confirm'. "
+        + "The database keeps the value. Default: the stored one, at first confirm.");
 
     private readonly Option<int?> _indexCacheMib = make.Number(
         "--index-cache-mib",
@@ -91,12 +97,18 @@ internal sealed class ServiceArguments(OptionMaker make)
 
     private readonly Option<LogFormat> _log = make.Format("--log", "The log format: text or JSON.");
 
+    private enum Failover
+    {
+        Lossless,
+        Confirm,
+    }
+
     /// <summary>The options, in the order of the help text.</summary>
     public IReadOnlyList<Option> All =>
     [
         _publicUrl, _certificate, _certificateKey, _privateWebhooks, _firstKey, _issuer, _audience, _permissionsClaim, _noConsole,
         _consoleClientId, _consoleScope, _rateLimit, _transactionRate, _maxReaders, _witnesses, _indexBlobs, _indexCacheMib,
-        _warnDiskFree, _warnBackupAge, _deletionGrace, _sleepAfter, _maxFormat, _strict, _log,
+        _storeFailover, _warnDiskFree, _warnBackupAge, _deletionGrace, _sleepAfter, _maxFormat, _strict, _log,
     ];
 
     /// <summary>Adds their values to other options.</summary>
@@ -120,6 +132,7 @@ internal sealed class ServiceArguments(OptionMaker make)
             Witnesses = parsed.GetValue(_witnesses),
             IndexBlobs = parsed.GetValue(_indexBlobs),
             IndexCacheMib = parsed.GetValue(_indexCacheMib),
+            LosslessFailover = parsed.GetValue(_storeFailover) is { } failover ? failover == Failover.Lossless : null,
             WarnAt = new WarningThresholds
             {
                 DiskFreePercent = parsed.GetValue(_warnDiskFree) ?? others.WarnAt.DiskFreePercent,

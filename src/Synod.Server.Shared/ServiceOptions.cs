@@ -59,6 +59,9 @@ public abstract record ServiceOptions
     /// <summary>The most that an index in blobs takes of the local disk, in MiB; null for the default.</summary>
     public int? IndexCacheMib { get; init; }
 
+    /// <summary>True if a failover of PostgreSQL loses no commit; null to keep what the database has stored.</summary>
+    public bool? LosslessFailover { get; init; }
+
     /// <summary>When to warn about low disk space and an old backup.</summary>
     public WarningThresholds WarnAt { get; init; } = new();
 

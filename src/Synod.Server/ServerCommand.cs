@@ -29,7 +29,7 @@ public sealed class ServerCommand
 
     private readonly Option<string[]> _stores = Make.Texts(
         "--store", "CONNECTION",
-        "Store the ledgers in Azure tables: a connection string, UseDevelopmentStorage=true, or an HTTPS URL. "
+        "Store the ledgers in Azure tables (a connection string, UseDevelopmentStorage=true, or an HTTPS URL) or at a postgres:// URL. "
         + "Pass it once for all acceptors, or once for each.");
 
     private readonly Option<string?> _key = Make.Path(

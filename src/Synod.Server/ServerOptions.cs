@@ -1,3 +1,5 @@
+using Synod.Storage.Postgres;
+
 namespace Synod.Server;
 
 /// <summary>The options of the command line.</summary>
@@ -42,6 +44,7 @@ public sealed record ServerOptions(string? Data, string Urls, int? Acceptors = n
         // Read replicas and members cannot sign a block again, and blobs keep only some checkpoints.
         { IndexBlobs: not null } and ({ Stores: [] } or { IsFollower: true } or { MemberPort: not null }) =>
             "--index-blobs needs --store, and cannot be combined with --follow or --member-port.",
+        { LosslessFailover: not null } when !Stores.Any(PostgresUrl.IsOne) => "--store-failover needs a --store on PostgreSQL.",
         { IsFollower: true } => FindConflictWithFollow(),
         { MemberPort: not null, SleepAfter: not null } =>
             "--sleep-after cannot be combined with --member-port: the ledgers of a consortium stay awake.",

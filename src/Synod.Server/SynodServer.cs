@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Synod.Gateway;
 using Synod.Ledger;
 using Synod.Storage.AzureTables;
+using Synod.Storage.Postgres;
 using Synod.Storage.Tables;
 
 namespace Synod.Server;
@@ -19,6 +20,9 @@ public sealed class SynodServer : IAsyncDisposable
     private readonly ShardGauges _gauges;
     private readonly TroubleGauge _troubles;
     private readonly TaskCompletionSource<string> _upgraded = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    // Null for other stores. It outlasts the store, which a server closes to stand by.
+    private readonly PostgresBackend? _postgres;
 
     // Null until the addresses are bound.
     private Store? _store;
@@ -41,6 +45,9 @@ public sealed class SynodServer : IAsyncDisposable
         }
 
         _output = output;
+        _postgres = options.Stores.Any(PostgresUrl.IsOne)
+            ? new PostgresBackend { LosslessFailover = options.LosslessFailover, Vaults = KeyVaultKeys.Connect, OnWait = output.WriteLine }
+            : null;
         _standby = new LeaderStandby(
             stop => OpenStoreAsync(options, stop), _starting, TimeProvider.System,
             _app.Services.GetRequiredService<ILogger<LeaderStandby>>());
@@ -147,6 +154,7 @@ public sealed class SynodServer : IAsyncDisposable
         _gauges.Dispose();
         _troubles.Dispose();
         await _standby.DisposeAsync();
+        await (_postgres?.DisposeAsync() ?? default);
         await (Interlocked.Exchange(ref _follower, null)?.DisposeAsync() ?? default);
         await (_network?.DisposeAsync() ?? default);
         _memberships?.Dispose();
@@ -168,7 +176,7 @@ public sealed class SynodServer : IAsyncDisposable
         });
     }
 
-    private static async Task<Store> OpenOrCreateAsync(ServerOptions options, CancellationToken cancellationToken)
+    private async Task<Store> OpenOrCreateAsync(ServerOptions options, CancellationToken cancellationToken)
     {
         if (options.Stores.Count == 0)
         {
@@ -177,8 +185,9 @@ public sealed class SynodServer : IAsyncDisposable
 
         try
         {
+            ITableBackend backend = _postgres is null ? new AzureBackend() : _postgres;
             return await TablesStore.OpenAsync(
-                new AzureBackend(), options.Stores, options.Acceptors, options.Origin, options.ServiceId, options.Key!,
+                backend, options.Stores, options.Acceptors, options.Origin, options.ServiceId, options.Key!,
                 id => options.Data ?? IndexDirectory.Scratch(id), ownsIndex: false,
                 new IndexSettings(options.IndexBlobs, options.IndexCacheMib), options.MaxFormat, cancellationToken);
         }

@@ -1,4 +1,5 @@
 using System.Net;
+using Synod.Storage.Postgres;
 
 namespace Synod.Silo;
 
@@ -73,6 +74,7 @@ public sealed record SiloOptions(IReadOnlyList<string> Stores, string Key, strin
         { Machines: not null, Cluster: not null } => NotWithMachines("--cluster"),
         { Machines: not null, IsAlone: true } => NotWithMachines("--alone"),
         { Machines: not null, Acceptors: not null } => NotWithMachines("--acceptors"),
+        { LosslessFailover: not null } when !Stores.Any(PostgresUrl.IsOne) => "--store-failover needs a --store on PostgreSQL.",
         { HasExclusiveIndex: true, Machines: not null } => "--exclusive-index cannot be combined with --machines: votes need a local disk.",
         { HasExclusiveIndex: true, IndexBlobs: not null } => "--exclusive-index cannot be combined with --index-blobs.",
         { HasExclusiveIndex: true, Data: null } => "--exclusive-index needs --data, the directory to lock.",

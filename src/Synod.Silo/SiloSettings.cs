@@ -16,7 +16,7 @@ public sealed class SiloSettings
 
     private readonly Option<string[]> _stores = Make.Texts(
         "--store", "CONNECTION",
-        "Store the ledgers in Azure tables: a connection string, UseDevelopmentStorage=true, or an HTTPS URL. "
+        "Store the ledgers in Azure tables (a connection string, UseDevelopmentStorage=true, or an HTTPS URL) or at a postgres:// URL. "
         + "Pass it once for all acceptors, or once for each. In an environment variable, separate values by spaces.");
 
     private readonly Option<string?> _machines = Make.Text(
@@ -51,7 +51,7 @@ public sealed class SiloSettings
         "The Orleans service id, which is part of every vote's key. Fixed when the store is created. Default: synod.");
 
     private readonly Option<string?> _cluster = Make.Text(
-        "--cluster", "CONNECTION", "The Azure tables that list the silos. Default: the store's home. Without a home, they get a copy.");
+        "--cluster", "CONNECTION", "The tables that list the silos. Default: the store's home. Without a home, they get a copy.");
 
     private readonly Option<string?> _clusterId = Make.Text(
         "--cluster-id", "ID", "The Orleans cluster id. Silos with the same id form a cluster.", "synod");

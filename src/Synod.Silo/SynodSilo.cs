@@ -8,7 +8,7 @@ using Synod.Storage.Sqlite;
 
 namespace Synod.Silo;
 
-/// <summary>One silo: votes in Azure tables or on nodes, an index on disk, the grains and the gateway, put together.</summary>
+/// <summary>One silo: votes in tables or on nodes, an index on disk, the grains and the gateway, put together.</summary>
 /// <remarks>
 /// The gateway is an application of its own and starts first. All checks come before the silo joins the cluster, since it would take the
 /// place of one that runs at the same address. While the silo reads its shards, the gateway reports its progress.
@@ -89,7 +89,7 @@ public sealed class SynodSilo : IAsyncDisposable
             RequireFree(SynodCluster.ListeningAddress(options), options.GatewayPort);
             var host = new GatewayHost(options, options.Urls, output, options.HasGatewayTls);
             var kind = machine is null
-                ? await TableCluster.OpenAsync(options, cancellationToken)
+                ? await TableCluster.OpenAsync(options, output, cancellationToken)
                 : await NodeCluster.OpenAsync(machine, host, output, cancellationToken);
             store = kind.Store;
             await host.OpenAccessAsync(store.Keys!, store.Signer, cancellationToken);

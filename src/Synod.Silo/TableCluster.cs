@@ -1,6 +1,8 @@
 using Synod.Grains;
 using Synod.Orleans;
 using Synod.Orleans.AzureTables;
+using Synod.Orleans.Postgres;
+using Synod.Storage.Postgres;
 using Synod.Storage.Tables;
 
 namespace Synod.Silo;
@@ -15,8 +17,30 @@ internal sealed class TableCluster(SiloStore store, SharedTables tables, string 
 
     public string? NodeId => null;
 
-    public static async Task<IClusterKind> OpenAsync(SiloOptions options, CancellationToken cancellationToken)
+    public static async Task<IClusterKind> OpenAsync(SiloOptions options, TextWriter output, CancellationToken cancellationToken)
     {
+        var ledger = new SynodSiloOptions
+        {
+            Data = options.Data,
+            Acceptors = options.Acceptors,
+            Origin = options.Origin,
+            MaxFormat = options.MaxFormat,
+        };
+        if (options.Stores.Any(PostgresUrl.IsOne))
+        {
+            var databases = await PostgresSiloStore.OpenAsync(
+                new PostgresLocation(options.Stores, options.Key)
+                {
+                    ServiceId = options.ServiceId,
+                    OwnsIndex = options.HasExclusiveIndex,
+                    LosslessFailover = options.LosslessFailover,
+                    IndexBlobs = options.IndexBlobs,
+                    IndexCacheMib = options.IndexCacheMib,
+                },
+                ledger, options.SiloPort, KeyVaultKeys.Connect, output.WriteLine, cancellationToken);
+            return new TableCluster(databases, databases.Tables, databases.IndexPath, options);
+        }
+
         var opened = await TablesSiloStore.OpenAsync(
             new TablesLocation(options.Stores, options.Key)
             {
@@ -25,14 +49,7 @@ internal sealed class TableCluster(SiloStore store, SharedTables tables, string 
                 IndexBlobs = options.IndexBlobs,
                 IndexCacheMib = options.IndexCacheMib,
             },
-            new SynodSiloOptions
-            {
-                Data = options.Data,
-                Acceptors = options.Acceptors,
-                Origin = options.Origin,
-                MaxFormat = options.MaxFormat,
-            },
-            options.SiloPort, cancellationToken);
+            ledger, options.SiloPort, cancellationToken);
         return new TableCluster(opened, opened.Tables, opened.IndexPath, options);
     }
 

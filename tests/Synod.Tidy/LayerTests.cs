@@ -27,6 +27,7 @@ public class LayerTests
         ["Synod.Index"] = ["Segments", "Lsm", "Statements", "Corrections", ".", "Blobs"],
         ["Synod.Storage.Sqlite"] = ["Database", "Index", "Slots", "Consortium", "DataDirectory"],
         ["Synod.Storage.AzureTables"] = ["Tables", "Blobs", "KeyVault", "Slots", "."],
+        ["Synod.Storage.Postgres"] = ["Connection", "Guard", "Tables", "."],
         ["Synod.Storage.Tables"] = ["Backend", "Rows", "Store"],
         ["Synod.Grains"] = ["Ports", "Placement", "Slots", "Failover", "Shards", "Silos", "Ledgers", "."],
         ["Synod.Import"] = [".", "Words", "Reading", "Mapping", "Running", "Suggesting", "Reconciling", "Previewing"],

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Spectre.Console;
 using Synod.Runtime;
+using Synod.Storage.Postgres;
 
 namespace Synod.Cli;
 
@@ -63,7 +64,7 @@ internal sealed class AcceptorCommands
 
     private static Option<string[]> At(string description) => new("--at")
     {
-        Description = $"{description}: a directory, a node as HOST or HOST:PORT, or a connection to Azure tables.",
+        Description = $"{description}: a directory, a node as HOST or HOST:PORT, or a connection to Azure tables or PostgreSQL.",
         HelpName = "PLACE",
     };
 
@@ -170,6 +171,13 @@ internal sealed class AcceptorCommands
         {
             session.Output.Note(
                 "Warning: the storage account's key is now stored in the table SynodStore. Use an HTTPS URL to avoid storing a key.");
+        }
+
+        if (requested.Incoming.Any(place => PostgresUrl.IsOne(place.At)))
+        {
+            session.Output.Note(
+                "The store keeps no passwords. For a new server or user, every process needs the password in its passfile or PGPASSWORD. "
+                + "Delete a retired schema only when no process has it as --store or --index-blobs.");
         }
 
         if (location.IsReplica)

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Spectre.Console;
 using Synod.Hosting;
+using Synod.Storage.Postgres;
 
 namespace Synod.Cli;
 
@@ -72,6 +73,10 @@ internal static class AuditCommand
                 throw CliException.Usage($"'{target}' has no ledger '{ledger}'.");
             }
         }
+        else if (PostgresUrl.IsOne(target!))
+        {
+            throw CliException.Usage("Give a PostgreSQL database as --store.");
+        }
         else
         {
             throw CliException.Usage($"Cannot find '{target}'. Give a data directory, an export file, or a service's URL.");
@@ -85,6 +90,11 @@ internal static class AuditCommand
         if (session.NamedLedger is null)
         {
             await KeyAudit.RunAsync(reader.Store, reader.Keys, audit, session.Host.Clock, session.Cancel);
+        }
+
+        foreach (var loss in reader.Losses)
+        {
+            audit.Find(loss);
         }
     }
 

@@ -123,7 +123,7 @@ internal sealed class BackupCommand
 
     private StoreLocation Locate(CommandSession session)
     {
-        const string Usage = "Give the store to back up: either --data for a directory, or --store for Azure tables.";
+        const string Usage = "Give the store to back up: either --data for a directory, or --store for a database.";
         return _tables.Locate(session, session.Get(_data), Usage) ?? throw CliException.Usage(Usage);
     }
 
@@ -160,7 +160,7 @@ internal sealed class BackupCommand
             ? await new SegmentWriter(place, session.Host.Clock) { Format = format, SigningKey = key, Keys = keys, Progress = progress }
                 .BackUpAsync(store, began, session.Cancel)
             : (await ToFilesAsync(session, store, new BackupFolder(place.Location), key, progress), default(SweepResult)));
-        foreach (var lost in store.Acceptors.Select(acceptor => acceptor.Lost).OfType<string>())
+        foreach (var lost in store.Acceptors.Select(acceptor => acceptor.Lost).OfType<string>().Concat(reader.Losses))
         {
             session.Output.Note(lost);
         }

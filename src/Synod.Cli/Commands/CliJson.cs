@@ -25,6 +25,8 @@ namespace Synod.Cli;
 [JsonSerializable(typeof(AuditSummary))]
 [JsonSerializable(typeof(OldIndexReport))]
 [JsonSerializable(typeof(StoreUpgradeReport))]
+[JsonSerializable(typeof(ConfirmationReport))]
+[JsonSerializable(typeof(SchemaReport))]
 [JsonSerializable(typeof(RebuiltIndex))]
 [JsonSerializable(typeof(System.Text.Json.Nodes.JsonObject))]
 [JsonSerializable(typeof(BackupReport))]

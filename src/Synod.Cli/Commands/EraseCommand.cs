@@ -25,7 +25,8 @@ internal static class EraseCommand
             await session.Client.EraseAuthorAsync(session.Get(name), session.Cancel);
             session.Output.Note(
                 $"The name of the key '{session.Get(name)}' is erased from this service. "
-                + "It may remain in logs, in backups of the keys, and on retired nodes that 'synod status' lists.");
+                + "It may remain in logs, in backups of the keys, and on retired nodes that 'synod status' lists. "
+                + "On PostgreSQL it also remains in dead rows and the WAL.");
         });
     }
 
@@ -40,6 +41,7 @@ internal static class EraseCommand
                 "backups: back up to the same folder again, and delete all other copies",
                 "exports, and whatever else was made of answers",
                 "mirrors: the next synod mirror erases it there",
+                "a store on PostgreSQL: dead rows until VACUUM FULL, the WAL and its archives, replicas, and statement logs",
                 .. (erasure.Followers ?? []).Select(url => $"the read replica {url}, and its own replicas: until they have caught up"),
                 .. webhooks.Select(webhook => $"the receiver of the webhook {webhook.Id}: {webhook.Url}"),
             ];

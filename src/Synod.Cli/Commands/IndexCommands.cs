@@ -18,7 +18,7 @@ internal sealed class IndexCommands
     private readonly Option<string> _key = Parsed.Required("--key", "FILE", "The service's signing key.", Parsed.FileName);
 
     private readonly Option<string> _blobs = Parsed.Required(
-        "--index-blobs", "CONNECTION", "The service's --index-blobs: a connection string, or an HTTPS URL.", text => text);
+        "--index-blobs", "CONNECTION", "The service's --index-blobs, or its only --store on PostgreSQL.", text => text);
 
     private readonly Option<bool> _force = new("--force")
     {
@@ -31,7 +31,7 @@ internal sealed class IndexCommands
         {
             _ledger, _tables.Stores, _tables.ServiceId, _key, _blobs, _force,
         };
-        return new Command("index", "Maintain an index in Azure Blob Storage.") { rebuild.Does(options, RebuildAsync) };
+        return new Command("index", "Maintain an index in Azure Blob Storage or PostgreSQL.") { rebuild.Does(options, RebuildAsync) };
     }
 
     private async Task RebuildAsync(CommandSession session)

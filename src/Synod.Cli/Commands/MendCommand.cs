@@ -42,7 +42,7 @@ internal sealed class MendCommand
         }
 
         var location = _tables.Locate(session, session.Get(_data))
-            ?? throw CliException.Usage("Give the store to repair: either --data for a directory, or --store for Azure tables.");
+            ?? throw CliException.Usage("Give the store to repair: either --data for a directory, or --store for a database.");
         string? from = session.Get(_from);
         var isServed = Uri.TryCreate(from, UriKind.Absolute, out var url) && url.Scheme is "http" or "https";
         using var place = from is null || isServed ? null : _places.Open(session, from);

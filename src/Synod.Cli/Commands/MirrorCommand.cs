@@ -11,7 +11,7 @@ internal static class MirrorCommand
     public static Command Build(CommonOptions options)
     {
         var to = Parsed.Required(
-            "--to", "DATABASE", "A PostgreSQL connection string (\"Host=...;Database=...\"), or a SQLite file.",
+            "--to", "DATABASE", "A postgres:// URL, a PostgreSQL connection string (\"Host=...;Database=...\"), or a SQLite file.",
             text => text.Length > 0 ? text : throw new FormatException("Give a PostgreSQL connection string or a SQLite file."));
         var once = new Option<bool>("--once") { Description = "Exit when the mirror is up to date." };
         var metricsFile = Parsed.Option(

@@ -5,6 +5,7 @@ using Synod.Runtime;
 using Synod.Silo;
 using Synod.Storage.AzureTables;
 using Synod.Storage.Sqlite;
+using Synod.Storage.Tables;
 
 namespace Synod.Cli;
 
@@ -41,7 +42,7 @@ internal static class RestoreCommand
                 + "Also pass --after-loss or --nothing-lost. Omit --replace for a restore drill.",
         };
         var maxFormat = FormatOptions.MaxFormat("Refuse a backup that needs a store format above this: 7 for version 1.6, 6 for 1.5.");
-        var command = new Command("restore", "Restore a backup to a new store: a directory, a cluster of nodes or Azure tables.")
+        var command = new Command("restore", "Restore a backup to a new store: a directory, a cluster of nodes, or a database.")
         {
             data, tables.Stores, tables.ServiceId, acceptors, key, withKey, replace, maxFormat,
         };
@@ -56,7 +57,12 @@ internal static class RestoreCommand
             var (path, keyFile, passphrase) = (session.Get(data), session.Get(key), session.Get(withKey));
             if (tables.Find(session) is null == path is null)
             {
-                throw CliException.Usage("Give the store to restore to: either --data for a new directory, or --store for Azure tables.");
+                throw CliException.Usage("Give the store to restore to: either --data for a new directory, or --store for a database.");
+            }
+
+            if (path is null && TablesStore.FormatProblem(tables.Require(session).Backend, session.Get(maxFormat)) is { } problem)
+            {
+                throw CliException.Usage(problem);
             }
 
             if (setback.Given(session) is { } given && !session.Get(replace))

@@ -89,7 +89,7 @@ internal sealed class SigningKeyCommands
             if (session.Get(_key) is null)
             {
                 throw CliException.Usage(
-                    "--vault works only for servers and silos on Azure tables. Give their signing key file with --key.");
+                    "--vault works only for servers and silos with --store. Give their signing key file with --key.");
             }
 
             var (place, publicKey) = await KeyVaultKeys.ReadAsync(key, session.Cancel);

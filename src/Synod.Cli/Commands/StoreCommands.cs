@@ -30,7 +30,10 @@ internal sealed class StoreCommands
         {
             _tables.Stores, _tables.ServiceId, _cluster, _clusterId, _check, _skipLost,
         };
-        return new Command("store", "Maintain a store on tables.") { upgrade.Does(options, UpgradeAsync) };
+        return new Command("store", "Maintain a store on tables.")
+        {
+            upgrade.Does(options, UpgradeAsync), PostgresCommands.Confirm(options), PostgresCommands.Schema(options),
+        };
     }
 
     private async Task UpgradeAsync(CommandSession session)

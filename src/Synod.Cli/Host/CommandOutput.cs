@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Spectre.Console;
 using Synod.Client;
+using Synod.Storage.Postgres;
 
 namespace Synod.Cli;
 
@@ -36,6 +37,7 @@ internal sealed class CommandOutput(CliHost host, bool json)
     /// <summary>Says why the command failed.</summary>
     public ExitCode Fail(ExitCode code, string message, Problem? problem = null)
     {
+        message = PostgresUrl.HidePasswords(message);
         host.Error.WriteLine(message);
         if (json)
         {

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Microsoft.Data.Sqlite;
 using Npgsql;
+using Synod.Storage.Postgres;
 
 namespace Synod.Cli;
 
@@ -9,22 +10,27 @@ namespace Synod.Cli;
 /// <param name="Connect">Makes the database, not yet connected.</param>
 internal sealed record MirrorTarget(string Name, Func<LedgerName, MirrorDatabase> Connect)
 {
-    /// <summary>Reads a connection string of PostgreSQL, or the name of a file.</summary>
+    /// <summary>Reads a URL or a connection string of PostgreSQL, or the name of a file.</summary>
     /// <exception cref="CliException">It is neither.</exception>
     public static MirrorTarget Parse(string text)
     {
-        if (!text.Contains('=', StringComparison.Ordinal))
+        if (!text.Contains('=', StringComparison.Ordinal) && !PostgresUrl.IsOne(text))
         {
             return text.Contains("://", StringComparison.Ordinal)
                 ? throw CliException.Usage(
-                    "--to: for PostgreSQL, use a connection string such as --to \"Host=localhost;Database=books;Username=mirror\".")
+                    "--to: for PostgreSQL, use a postgres:// URL, or --to \"Host=localhost;Database=books;Username=mirror\".")
                 : new MirrorTarget(text, _ => new SqliteMirror(new SqliteConnection(
                     new SqliteConnectionStringBuilder { DataSource = text, Pooling = false }.ToString())));
         }
 
         try
         {
-            var settings = new NpgsqlConnectionStringBuilder(text) { Pooling = false };
+            if (PostgresUrl.Parse(text) is not { Schema: null, Settings: var settings })
+            {
+                throw CliException.Usage("--to takes no schema: a mirror's schema has the name of its ledger.");
+            }
+
+            settings.Pooling = false;
 
             // Settings can be valid one by one and invalid together. Only creating a connection checks that.
             using var trial = new NpgsqlConnection(settings.ConnectionString);
@@ -32,7 +38,7 @@ internal sealed record MirrorTarget(string Name, Func<LedgerName, MirrorDatabase
                 $"{settings.Host}/{settings.Database}",
                 ledger => new PostgresMirror(new NpgsqlConnection(settings.ConnectionString), ledger));
         }
-        catch (ArgumentException exception)
+        catch (Exception exception) when (exception is ArgumentException or FormatException)
         {
             throw CliException.Usage("--to is not a valid PostgreSQL connection string: " + exception.Message, exception);
         }

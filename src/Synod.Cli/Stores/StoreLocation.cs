@@ -38,5 +38,8 @@ internal abstract class StoreLocation
 internal sealed record StoreReader(AuditedStore Store, IAccessStore Keys, int Format, IBackupNote BackupNote, IAsyncDisposable? Files)
     : IAsyncDisposable
 {
+    /// <summary>A sentence about each database that may have lost commits, as of the reads so far.</summary>
+    public IEnumerable<string> Losses { get; init; } = [];
+
     public ValueTask DisposeAsync() => Files?.DisposeAsync() ?? default;
 }

@@ -1,28 +1,43 @@
 using Synod.Runtime;
+using Synod.Storage.AzureTables;
+using Synod.Storage.Postgres;
 using Synod.Storage.Tables;
 
 namespace Synod.Cli;
 
 /// <summary>A store on the tables of a backend.</summary>
-internal sealed class StoreOnTables(ITableBackend backend, string[] connections, string? serviceId) : StoreLocation
+internal sealed class StoreOnTables(CommandSession owner, string[] connections, string? serviceId) : StoreLocation
 {
-    public ITableBackend Backend => backend;
+    /// <summary>The backend, which is open until the session ends.</summary>
+    public ITableBackend Backend => field ??= (ITableBackend?)owner.Keep(Postgres(readsClosed: false)) ?? new AzureBackend();
 
     /// <exception cref="TableStoreException">There is no store, or it does not match the options.</exception>
     public Task<SharedTables> OpenAsync(CancellationToken cancellationToken) =>
-        SharedTables.OpenToChangeAsync(backend, connections, serviceId, cancellationToken);
+        SharedTables.OpenToChangeAsync(Backend, connections, serviceId, cancellationToken);
 
     public Task<SharedTables> BeginRestoreAsync(
         CommandSession session, int acceptors, int format, string? origin, Func<bool, ICheckpointSigner> signerOf) =>
         SharedTables.OpenOrCreateAsync(
-            backend, connections, acceptors, origin, serviceId, signerOf, session.Host.Clock, session.Cancel, isRestore: true, format);
+            Backend, connections, acceptors, origin, serviceId, signerOf, session.Host.Clock, session.Cancel, isRestore: true, format);
 
     public StoreUpgrade Upgrade(string? cluster, string? clusterId, bool skipsLost, TimeProvider clock) =>
-        new(backend, connections, serviceId, clock) { Cluster = cluster, ClusterId = clusterId, SkipsLost = skipsLost };
+        new(Backend, connections, serviceId, clock) { Cluster = cluster, ClusterId = clusterId, SkipsLost = skipsLost };
 
     public override async Task<StoreReader> ReadAsync(CancellationToken cancellationToken)
     {
-        var tables = await SharedTables.ReadAsync(backend, connections, serviceId, cancellationToken);
+        // A continuous backup opens the store for each run, so the reader has the connections.
+        var postgres = Postgres(readsClosed: true);
+        SharedTables tables;
+        try
+        {
+            tables = await SharedTables.ReadAsync(
+                (ITableBackend?)postgres ?? new AzureBackend(), connections, serviceId, cancellationToken);
+        }
+        catch when (postgres is not null)
+        {
+            await postgres.DisposeAsync();
+            throw;
+        }
 
         // Several acceptors may have one address.
         var acceptors = tables.Acceptors.Select(one => new AuditedAcceptor($"{one.Endpoint}, acceptor {one.Number}", one.Store, one.Lost));
@@ -31,7 +46,10 @@ internal sealed class StoreOnTables(ITableBackend backend, string[] connections,
             Set = new AcceptorSetId(tables.Sets.Store, tables.Sets.Plan.Set),
             Sets = tables.Sets,
         };
-        return new StoreReader(store, tables.Access, tables.Format.FormatAtOpening, tables.BackupNote, Files: null);
+        return new StoreReader(store, tables.Access, tables.Format.FormatAtOpening, tables.BackupNote, postgres)
+        {
+            Losses = tables.ServiceWarnings,
+        };
     }
 
     public override async Task<IAccessStore> OpenKeysAsync(CommandSession session) => (await OpenAsync(session.Cancel)).Access;
@@ -41,7 +59,7 @@ internal sealed class StoreOnTables(ITableBackend backend, string[] connections,
     // If the account with the store's description is lost, the new acceptor's account takes its place.
     public override async Task<StoreAcceptors> OpenToReplaceAsync(CommandSession session, int lost, string place)
     {
-        if (!await SharedTables.MoveHomeAsync(backend, connections, place, lost, session.Cancel))
+        if (!await SharedTables.MoveHomeAsync(Backend, connections, place, lost, session.Cancel))
         {
             return await OpenAcceptorsAsync(session);
         }
@@ -49,8 +67,11 @@ internal sealed class StoreOnTables(ITableBackend backend, string[] connections,
         session.Output.Note(
             "The new storage account is now the store's home. The API keys were lost with the old account, so the service is open to all: "
             + "first run 'synod key create'. Then start every server and silo with the new account as one more --store.");
-        return (await SharedTables.OpenToChangeAsync(backend, [.. connections, place], serviceId, session.Cancel)).Sets;
+        return (await SharedTables.OpenToChangeAsync(Backend, [.. connections, place], serviceId, session.Cancel)).Sets;
     }
 
     public override int FormatOf(StoreAcceptors acceptors) => ((IStoreFormat)acceptors).FormatAtOpening;
+
+    private PostgresBackend? Postgres(bool readsClosed) =>
+        connections.Any(PostgresUrl.IsOne) ? new PostgresBackend { ReadsClosed = readsClosed, Vaults = KeyVaultKeys.Connect } : null;
 }

@@ -1,14 +1,13 @@
 using System.CommandLine;
-using Synod.Storage.AzureTables;
 
 namespace Synod.Cli;
 
-/// <summary>The options that name a store on Azure tables, as the server and the silo have them.</summary>
+/// <summary>The options that name a store on tables, as the server and the silo have them.</summary>
 internal sealed class TablesOption
 {
     public Option<string[]> Stores { get; } = new("--store")
     {
-        Description = "A store in Azure tables: a connection string, UseDevelopmentStorage=true, or an HTTPS URL. "
+        Description = "A store in Azure tables (a connection string, UseDevelopmentStorage=true, or an HTTPS URL) or a postgres:// URL. "
             + "Pass it once for all acceptors, or once for each.",
         HelpName = "CONNECTION",
     };
@@ -21,7 +20,7 @@ internal sealed class TablesOption
     {
         if (session.Get(Stores) is { Length: > 0 } connections)
         {
-            return new StoreOnTables(new AzureBackend(), connections, session.Get(ServiceId));
+            return new StoreOnTables(session, connections, session.Get(ServiceId));
         }
 
         return session.Get(ServiceId) is null ? null : throw CliException.Usage("--service-id needs --store.");
@@ -32,7 +31,7 @@ internal sealed class TablesOption
     /// <summary>The store in a data directory, or that of <c>--store</c>; null if neither is given.</summary>
     /// <param name="usage">The refusal if both are given.</param>
     public StoreLocation? Locate(
-        CommandSession session, string? data, string usage = "Give either --data for a directory or --store for Azure tables, not both.")
+        CommandSession session, string? data, string usage = "Give either --data for a directory or --store for a database, not both.")
     {
         var tables = Find(session);
         if (data is null)

@@ -25,6 +25,14 @@ internal static class SiloDiscovery
         {
             UseTables(client, [.. options.Stores.Select(store => TableServices.Connect(store).GetTableClient(MembersTable))]);
         }
+        else if (options.Databases.Count > 0)
+        {
+            var schema = options.DatabaseSchema;
+            Use(client, services => new UnitedGateways(
+                [.. options.Databases.Select(one => new DatabaseGateways(one, schema, Read<ClusterOptions>(services).ClusterId))],
+                TimeProvider.System));
+            AddLog(client, _ => $"the view {schema}.gateway");
+        }
         else if (options.Gateways.Count > 0)
         {
             var gateways = new NamedGateways([.. options.Gateways.Select(gateway => NamedGateways.Parse(gateway)!)]);

@@ -10,10 +10,13 @@ internal sealed class StartRetries(TimeSpan timeout, DiscoveryLog log, TimeProvi
     private long? _firstFailure;
     private bool _hasLoggedConnection;
 
+    /// <summary>True if a source refuses the app, which ends its start.</summary>
+    public static bool IsRefusal(Exception? error) => TableGateways.IsRefusal(error) || DatabaseGateways.IsRefusal(error);
+
     public async Task<bool> ShouldRetryConnectionAttempt(Exception exception, CancellationToken cancellationToken)
     {
         if (exception is not (OrleansMessageRejectionException or ConnectionFailedException)
-            || TableGateways.IsRefusal(exception.InnerException))
+            || IsRefusal(exception.InnerException))
         {
             return false;
         }

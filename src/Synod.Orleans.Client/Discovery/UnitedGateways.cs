@@ -23,7 +23,7 @@ internal sealed class UnitedGateways(IReadOnlyList<IGatewaySource> sources, Time
         var failures = answers.Select(answer => answer.Failure!).ToArray();
         throw new SiloUnavailableException(
             string.Join(' ', failures.Select(failure => failure.Message).Distinct()),
-            failures.MinBy(failure => TableGateways.IsRefusal(failure.InnerException))!.InnerException!);
+            failures.MinBy(failure => StartRetries.IsRefusal(failure.InnerException))!.InnerException!);
 
         async Task<(Uri[] Gateways, Exception? Failure)> AskAsync(IGatewaySource source)
         {

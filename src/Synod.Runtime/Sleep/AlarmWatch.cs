@@ -37,7 +37,7 @@ public sealed class AlarmWatch
         if (!store.KeepsAlarms)
         {
             throw new NotSupportedException(
-                $"{nameof(options.SleepAfter)} needs a store that keeps alarms: a data directory, or Azure tables. Leave the option out.");
+                $"{nameof(options.SleepAfter)} needs a store that keeps alarms: a directory, Azure tables or PostgreSQL. Leave it out.");
         }
 
         Store = store;

@@ -39,6 +39,12 @@ public static class Timeouts
     /// <summary>An operator's wait for one acceptor's record of a slot.</summary>
     internal static TimeSpan InspectedVote => Seconds(1);
 
+    /// <summary>One request to PostgreSQL. It ends before <see cref="Acceptor"/>, so that callers learn the cause.</summary>
+    public static TimeSpan Database => Seconds(4);
+
+    /// <summary>How long a start waits for PostgreSQL.</summary>
+    public static TimeSpan DatabaseStart => Seconds(60);
+
     /// <summary>How long after its last read of the key log a process accepts keys.</summary>
     public static TimeSpan KeyLog => Seconds(60);
 

@@ -8,6 +8,9 @@ public interface ITableBackend
     /// <summary>False if every new store is one without a home, even in a single service.</summary>
     bool AllowsHome => true;
 
+    /// <summary>What messages call its services.</summary>
+    ServiceWords Words => new("account", "account", "tables");
+
     /// <summary>The service that a value of <c>--store</c> names.</summary>
     /// <exception cref="TableStoreException">The connection is invalid. The message does not quote it: it may hold a key.</exception>
     ITableService Connect(string connection);
@@ -18,7 +21,22 @@ public interface ITableBackend
 
     /// <summary>The signer for a key that stays in a vault.</summary>
     RemoteSigning ConnectVault(Uri key);
+
+    /// <summary>A valid connection as the plan of the acceptors keeps it.</summary>
+    string ToStored(string connection) => connection;
+
+    /// <summary>The default of <c>--index-blobs</c> for a store's connections; null for the local disk.</summary>
+    string? DefaultIndex(IReadOnlyList<string> connections) => null;
+
+    /// <summary>Runs the opening of a service's store. A backend whose requests have no retries repeats it during an outage.</summary>
+    Task<T> StartAsync<T>(Func<Task<T>> open, CancellationToken cancellationToken) => open();
 }
+
+/// <summary>A backend's nouns in messages.</summary>
+/// <param name="Service">That which answers requests.</param>
+/// <param name="Place">That which an operator creates for an acceptor, and deletes after it.</param>
+/// <param name="Tables">That which an operator deletes to empty a place.</param>
+public readonly record struct ServiceWords(string Service, string Place, string Tables);
 
 /// <summary>One account or database. Its tables fail together.</summary>
 public interface ITableService
@@ -28,6 +46,9 @@ public interface ITableService
 
     /// <summary>A name that outlasts a change of address, and differs for a copy. The keys of the index derive from it.</summary>
     string Name { get; }
+
+    /// <summary>A danger that earlier requests have shown, for an operator; null for none.</summary>
+    string? Warning => null;
 
     /// <summary>The votes of all acceptors in this service.</summary>
     IVoteTable Votes { get; }

@@ -19,7 +19,7 @@ internal sealed class AcceptorAccount
         _tables = isNew ? candidates[0] : null;
         Votes = new LateVotes(
             () => _tables!.Votes.Of(store.ServiceId, number),
-            isNew ? null : new AcceptorLoss("Its account did not answer in time.", IsSilent: true),
+            isNew ? null : new AcceptorLoss("It did not answer in time.", IsSilent: true),
             () => FindLossAsync(CancellationToken.None), clock);
     }
 
@@ -57,6 +57,6 @@ internal sealed class AcceptorAccount
             losses.Add(loss);
         }
 
-        return losses.MaxBy(loss => loss.IsSilent) ?? new AcceptorLoss("None of the connections leads to its account.");
+        return losses.MaxBy(loss => loss.IsSilent) ?? new AcceptorLoss("None of the connections leads to it.");
     }
 }

@@ -36,7 +36,7 @@ internal sealed class MajorityAcceptors : TableAcceptors
             ReadsOnly = use == StoreUse.Reading,
         };
         _format = new MajorityFormat(
-            () => Plan.Newest, StoreFormats.WithoutHome, "accounts",
+            () => Plan.Newest, StoreFormats.WithoutHome, Words.Service + "s",
             async (place, token) => (int)(await ChangeRowAsync(place, _ => null, token)).Format,
             (place, format, token) => ChangeRowAsync(place, stored => stored.RaisedTo(format), token));
     }
@@ -93,10 +93,10 @@ internal sealed class MajorityAcceptors : TableAcceptors
         _accounts.Of(place).Tables ?? (place.At.Length > 0 ? Search.Connect(place.At) : Search.ServiceOf(Row, place.Number));
 
     public override string Describe(AcceptorPlace place) =>
-        ServiceOf(place)?.ToString() ?? Row.AddressOf(place.Number) ?? $"the account of acceptor {place.Number}";
+        ServiceOf(place)?.ToString() ?? Row.AddressOf(place.Number) ?? $"the {Words.Service} of acceptor {place.Number}";
 
     public override string AdviceOn(AcceptorPlace retired) =>
-        $"Unless its account has another acceptor, delete the account, and run {ForgetCommand(retired.Number)}.";
+        $"Unless its {Words.Place} has another acceptor, delete the {Words.Place}, and run {ForgetCommand(retired.Number)}.";
 
     public override ValueTask RaiseAsync(int format, CancellationToken cancellationToken) => _format.RaiseAsync(format, cancellationToken);
 
@@ -132,11 +132,7 @@ internal sealed class MajorityAcceptors : TableAcceptors
         return true;
     }
 
-    protected override string ReadPlace(string typed)
-    {
-        ConnectTyped(typed);
-        return typed;
-    }
+    protected override string ReadPlace(string typed) => ConnectTyped(typed).Backend.ToStored(typed);
 
     protected override async Task CreateAsync(int number, StoreTables tables, CancellationToken cancellationToken)
     {

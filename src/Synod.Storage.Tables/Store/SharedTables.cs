@@ -27,6 +27,9 @@ public sealed record SharedTables(
     string Place, string StoreId, string Origin, string ServiceId, IReadOnlyList<TableAcceptor> Acceptors,
     IStoredCheckpoints Checkpoints)
 {
+    /// <summary>The table that describes the store. It is created first, and only with a store or an acceptor.</summary>
+    public const string StoreTable = StoreRow.TableName;
+
     /// <summary>The acceptors and their plan. A running service follows changes of the plan.</summary>
     public required StoreAcceptors Sets { get; init; }
 
@@ -52,8 +55,11 @@ public sealed record SharedTables(
     public required IStoreProcesses Processes { get; init; }
 
     /// <summary>Dangers that an operator must know of although the store works: lost acceptors.</summary>
-    public IEnumerable<string> Warnings =>
-        Sets.Warnings.Append(Members?.Warning).Append(Upgraded is { IsCompleted: true } ? Upgraded.Result : null).OfType<string>();
+    public IEnumerable<string> Warnings => Sets.Warnings.Concat(ServiceWarnings)
+        .Append(Members?.Warning).Append(Upgraded is { IsCompleted: true } ? Upgraded.Result : null).OfType<string>();
+
+    /// <summary>The <see cref="ITableService.Warning"/> of each service.</summary>
+    public IEnumerable<string> ServiceWarnings => ((TableAcceptors)Sets).ServiceWarnings;
 
     /// <summary>The ports for repairing its votes. Only gaps are looked for, since reading all records costs money.</summary>
     /// <param name="notes">Keeps the progress of the search.</param>

@@ -81,7 +81,7 @@ internal sealed class StoreAccounts(StoreSearch search, StoreRow store, Func<Acc
         }
         catch (OperationCanceledException error) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new StoreException($"The account of acceptor {place.Number} did not answer in time.", error);
+            throw new StoreException($"The {search.Words.Service} of acceptor {place.Number} did not answer in time.", error);
         }
         catch (FormatException error)
         {
@@ -99,7 +99,7 @@ internal sealed class StoreAccounts(StoreSearch search, StoreRow store, Func<Acc
         cancellationToken.ThrowIfCancellationRequested();
         return failure is null || (acceptsMinority && answers.Count > 0)
             ? answers
-            : throw new StoreException($"No majority of the store's accounts answers. {failure}");
+            : throw new StoreException($"No majority of the store's {search.Words.Service}s answers. {failure}");
 
         Task<T> AskOnceAsync(StoreTables tables, CancellationToken token) =>
             sent.GetOrAdd(tables, new Lazy<Task<T>>(() => ask(tables, token))).Value;

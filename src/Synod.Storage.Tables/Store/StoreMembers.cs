@@ -65,7 +65,7 @@ public sealed class StoreMembers
         }
         catch (StoreException error)
         {
-            _warning = $"The list of silos in the account of --cluster is out of date, so client apps may miss silos. {error.Message}";
+            _warning = $"The list of silos at --cluster is out of date, so client apps may miss silos. {error.Message}";
         }
     }
 }

@@ -102,7 +102,7 @@ internal sealed class StoreOpening(
             {
                 return new TableStoreException(
                     $"'{service}' has votes, and {StoreRow.TableName} has no row that describes their store. "
-                    + "Put that row back, or restore a backup into an account without these tables.");
+                    + $"Put that row back, or restore a backup into an empty {search.Words.Place}.");
             }
         }
 
@@ -150,7 +150,8 @@ internal sealed class StoreOpening(
         // In another order, an acceptor would get a row in two accounts.
         if (first is { Complete: false, Mode: StoreMode.Majority } && !search.IsInOrder(first) && !IsInOneAccount(first))
         {
-            throw new TableStoreException("The creation of the store was interrupted. Give all its accounts, in the same order.");
+            throw new TableStoreException(
+                $"The creation of the store was interrupted. Give all its {search.Words.Service}s, in the same order.");
         }
 
         TableStoreException.ThrowIf(ServiceIds.Difference(home.ToString(), first.ServiceId, serviceId));

@@ -134,8 +134,9 @@ internal sealed record StoreRow(
 
     /// <summary>Refuses a store whose chains may have holes.</summary>
     /// <exception cref="TableStoreException">Its restore has not finished.</exception>
-    public void RequireRestored(StoreTables home) => TableStoreException.ThrowIf(
-        Restoring ? $"The restore to '{home}' has not finished. If it was interrupted, delete the store's tables and repeat it." : null);
+    public void RequireRestored(StoreTables home) => TableStoreException.ThrowIf(!Restoring ? null
+        : $"The restore to '{home}' has not finished. If it was interrupted, "
+            + $"delete the store's {home.Backend.Words.Tables} and repeat it.");
 
     /// <summary>True if both are rows of one store.</summary>
     public bool IsOfStore(StoreRow other) => StoreId == other.StoreId && Acceptors == other.Acceptors;

@@ -23,6 +23,8 @@ internal sealed class StoreSearch
 
     public IReadOnlyList<StoreTables> Services { get; }
 
+    public ServiceWords Words => Services[0].Backend.Words;
+
     /// <summary>The error of the first service that failed to answer; null if all answered.</summary>
     public StoreException? Failure { get; }
 
@@ -71,7 +73,7 @@ internal sealed class StoreSearch
         var (service, row) = Newest(prepared.Where(one => one.Service.IsOriginal(one.Row))) ?? Newest(prepared)!.Value;
         if (_rows.FirstOrDefault(one => !one.Row.IsOfStore(row)).Service is { } other)
         {
-            throw new TableStoreException($"'{service}' and '{other}' hold different stores. Give only the accounts of one.");
+            throw new TableStoreException($"'{service}' and '{other}' hold different stores. Give only the {Words.Place}s of one.");
         }
 
         var isRestoring = prepared.All(one => one.Row.Restoring);

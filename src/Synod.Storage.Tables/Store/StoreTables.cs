@@ -20,6 +20,11 @@ internal sealed class StoreTables
     /// <inheritdoc cref="ITableService.Name"/>
     public string Name => _service.Name;
 
+    /// <inheritdoc cref="ITableService.Warning"/>
+    public string? Warning => _service.Warning;
+
+    public ITableBackend Backend => _backend;
+
     /// <summary>The table that identifies the store and its acceptors.</summary>
     public IStoreTable Store { get; }
 

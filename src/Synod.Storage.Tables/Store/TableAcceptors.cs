@@ -20,7 +20,13 @@ internal abstract class TableAcceptors(StoreSearch search, StoreRow description)
 
     public virtual int KnownFormat => FormatAtOpening;
 
+    /// <summary>The warnings of the services whose acceptors are not reported as lost.</summary>
+    public IEnumerable<string> ServiceWarnings =>
+        Plan.All.Where(place => LossProblem(place.Number) is null).Select(place => ServiceOf(place)?.Warning).OfType<string>().Distinct();
+
     protected StoreSearch Search => search;
+
+    protected ServiceWords Words => search.Words;
 
     protected StoreRow Row => description;
 
@@ -61,7 +67,7 @@ internal abstract class TableAcceptors(StoreSearch search, StoreRow description)
 
     protected string DescribeLoss(int number, AcceptorLoss loss, bool isServing, bool asksAgain)
     {
-        var howLong = loss.IsSilent && asksAgain ? " until its account answers" : " until the next start";
+        var howLong = loss.IsSilent && asksAgain ? $" until its {Words.Service} answers" : " until the next start";
         return $"{Plan.NameOf(number)} is lost{(isServing ? howLong : "")}. {loss.Why}";
     }
 
@@ -79,7 +85,7 @@ internal abstract class TableAcceptors(StoreSearch search, StoreRow description)
     }
 
     protected override string PlaceBeside(AcceptorPlace place) => ReadPlace(ServiceOf(place)?.Connection
-        ?? throw new AcceptorChangeException($"No connection leads to acceptor {place.Number}. Name a new account with --at."));
+        ?? throw new AcceptorChangeException($"No connection leads to acceptor {place.Number}. Name a new {Words.Place} with --at."));
 
     protected override async Task CreateAsync(AcceptorPlan requested, CancellationToken cancellationToken)
     {
@@ -90,7 +96,7 @@ internal abstract class TableAcceptors(StoreSearch search, StoreRow description)
                 var tables = ServiceOf(place)!;
                 if ((await tables.ReadRowsAsync(cancellationToken)).Any(row => !row.IsOfStore(Row)))
                 {
-                    throw new AcceptorChangeException($"'{tables}' belongs to another store. Name another account.");
+                    throw new AcceptorChangeException($"'{tables}' belongs to another store. Name another {Words.Place}.");
                 }
 
                 await RequireNoAmnesiaAsync(requested, tables, cancellationToken);
@@ -125,7 +131,7 @@ internal abstract class TableAcceptors(StoreSearch search, StoreRow description)
         {
             throw new AcceptorChangeException(
                 $"'{tables}' has lost its table of votes, and acceptor {lost.Number} would come back empty in a new one. "
-                + "Name another account with --at.");
+                + $"Name another {Words.Place} with --at.");
         }
     }
 }

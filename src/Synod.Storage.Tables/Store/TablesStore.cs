@@ -1,3 +1,4 @@
+using Synod.Ledger;
 using Synod.Storage.Sqlite;
 
 namespace Synod.Storage.Tables;
@@ -69,6 +70,12 @@ public sealed class TablesStore : Store
     // A container may be evicted for the size of its files, while its disk shows the host's free space.
     private int? LocalLimitMib { get; init; }
 
+    /// <summary>Why a value of <c>--max-format</c> does not fit a backend; null if it does.</summary>
+    public static string? FormatProblem(ITableBackend backend, int? maxFormat) =>
+        !backend.AllowsHome && maxFormat < StoreFormats.WithoutHome
+            ? $"A store in a {backend.Words.Service} has format {StoreFormats.WithoutHome} or later. Leave out --max-format {maxFormat}."
+            : null;
+
     /// <summary>Opens a store, or creates one as <see cref="SharedTables.OpenOrCreateAsync"/> does.</summary>
     /// <remarks>The key is a PEM file, which is made for a new store. The index's directory is chosen by the store's id.</remarks>
     /// <exception cref="TableStoreException">The tables cannot be used.</exception>
@@ -78,18 +85,22 @@ public sealed class TablesStore : Store
         ITableBackend backend, IReadOnlyList<string> connections, int? acceptors, string? origin, string? serviceId, string key,
         Func<string, string> indexOf, bool ownsIndex, IndexSettings settings, int? maxFormat, CancellationToken cancellationToken)
     {
-        var inBlobs = settings.Blobs is null ? null : new BlobIndexOpening(backend, settings.Blobs, settings.CacheMib);
+        TableStoreException.ThrowIf(FormatProblem(backend, maxFormat));
+        var blobs = settings.Blobs ?? (ownsIndex ? null : backend.DefaultIndex(connections));
+        var inBlobs = blobs is null ? null : new BlobIndexOpening(backend, blobs, settings.CacheMib);
         var (signer, isCreated) = (default(PemCheckpointSigner), false);
         try
         {
-            var tables = await SharedTables.OpenOrCreateAsync(
-                backend, connections, acceptors, origin, serviceId,
-                isNew =>
-                {
-                    isCreated = isNew;
-                    return signer = SigningKeyFile.Open(key, isNew, backend.ConnectVault);
-                },
-                TimeProvider.System, cancellationToken, maxFormat: maxFormat);
+            var tables = await backend.StartAsync(
+                () => SharedTables.OpenOrCreateAsync(
+                    backend, connections, acceptors, origin, serviceId,
+                    isNew =>
+                    {
+                        isCreated |= isNew;
+                        return signer ??= SigningKeyFile.Open(key, isNew, backend.ConnectVault);
+                    },
+                    TimeProvider.System, cancellationToken, maxFormat: maxFormat),
+                cancellationToken);
             var path = indexOf(tables.StoreId);
             string?[] dangers =
                 [SigningKeyFile.Warning(key), inBlobs is null ? NetworkShare.Warning(path, ownsIndex) : IndexDirectory.FindLeftIndex(path)];

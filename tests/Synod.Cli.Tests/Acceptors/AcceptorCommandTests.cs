@@ -127,7 +127,7 @@ public sealed class AcceptorCommandTests : IDisposable
     [InlineData("replace 1 --at SCRATCH/file/below", ExitCode.Refused, "cannot be made")]
     [InlineData("replace 1 --at SCRATCH/other", ExitCode.Refused, "belongs to another store")]
     [InlineData("cancel", ExitCode.Refused, "No change")]
-    [InlineData("--store UseDevelopmentStorage=true", ExitCode.Usage, "or --store for Azure tables, not both")]
+    [InlineData("--store UseDevelopmentStorage=true", ExitCode.Usage, "or --store for a database, not both")]
     public async Task A_change_that_cannot_be_meant_changes_nothing(string line, ExitCode code, string words)
     {
         await MakeStoreAsync();

@@ -90,7 +90,9 @@ public sealed class MirrorTests : IDisposable
     }
 
     [Theory]
-    [InlineData("postgres://localhost/books", ExitCode.Usage, "Host=localhost")]
+    [InlineData("mysql://localhost/books", ExitCode.Usage, "Host=localhost")]
+    [InlineData("postgres://me:secret@%2Fno%2Fsuch%2Ffolder/books", ExitCode.Unavailable, "/no/such/folder")]
+    [InlineData("postgres://me:secret@%2Fno%2Fsuch%2Ffolder/books?schema=a", ExitCode.Usage, "takes no schema")]
     [InlineData("Hots=localhost", ExitCode.Usage, "not a valid PostgreSQL connection string")]
     [InlineData("Database=books", ExitCode.Usage, "not a valid PostgreSQL connection string")]
     [InlineData("no/such/folder/bank.db", ExitCode.Usage, "no/such/folder/bank.db: ")]

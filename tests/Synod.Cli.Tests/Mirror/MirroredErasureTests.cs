@@ -106,7 +106,7 @@ public sealed class MirroredErasureTests : IDisposable
         await RunAsync(
             server, "account open bob --asset USD/2 --metadata name=Bob",
             "transfer --debit cash --credit bob --amount 1 --id gift --metadata note=flowers");
-        string[] mirror = ["mirror", "--once", "--to", postgres.Connection];
+        string[] mirror = ["mirror", "--once", "--to", postgres.Url];
         Assert.Equal(ExitCode.Ok, (await server.RunAsync(mirror)).Code);
 
         await RunAsync(server, "erase account bob", "erase transaction gift");

@@ -1,12 +1,21 @@
 using System.Data.Common;
 using System.Globalization;
 using Microsoft.Data.Sqlite;
+using Npgsql;
 
 namespace Synod.Cli.Tests;
 
 /// <summary>Reads the tables of a mirror.</summary>
 internal static class MirroredTables
 {
+    /// <summary>The rows of a query on a server, each as text between bars.</summary>
+    public static async Task<IReadOnlyList<string>> ReadAsync(this PostgresServer server, string sql)
+    {
+        await using var connection = new NpgsqlConnection(server.Connection);
+        await connection.OpenAsync();
+        return await ReadAsync(connection, sql);
+    }
+
     /// <summary>The rows of a query on a file, each as text between bars.</summary>
     public static async Task<IReadOnlyList<string>> ReadAsync(string file, string sql)
     {

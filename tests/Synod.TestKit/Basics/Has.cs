@@ -14,6 +14,7 @@ internal enum Has
     Node = 16,
     Go = 32,
     Postgres = 64,
+    PgBouncer = Postgres | (1 << 26),
 
     /// <summary>The bank's whole file, of which the repository has an excerpt.</summary>
     WholeBankFile = 128,

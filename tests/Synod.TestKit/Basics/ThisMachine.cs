@@ -3,6 +3,8 @@ namespace Synod.TestKit;
 /// <summary>The system, the user and the tools of the machine that runs the tests.</summary>
 internal static class ThisMachine
 {
+    public const string PgBouncer = "/usr/sbin/pgbouncer";
+
     /// <summary>The folder with the programs of the newest PostgreSQL; null for none.</summary>
     public static string? PostgresPrograms { get; } = !Directory.Exists("/usr/lib/postgresql")
         ? null
@@ -32,6 +34,7 @@ internal static class ThisMachine
             ? "Needs Go. On Debian: apt-get install golang-go golang-golang-x-mod-dev"
         : needs.HasFlag(Has.RabbitMq) && !Directory.Exists(RabbitMqPrograms) ? "Needs RabbitMQ: see samples/relay/README.md."
         : needs.HasFlag(Has.Postgres) && PostgresPrograms is null ? "Needs PostgreSQL. On Debian: apt-get install postgresql"
+        : needs.HasFlag(Has.PgBouncer) && !File.Exists(PgBouncer) ? "Needs PgBouncer. On Debian: apt-get install pgbouncer"
         : needs.HasFlag(Has.Kubernetes) && !(IsOnPath("helm") && IsOnPath("kubectl") && IsOnPath("kube-apiserver") && IsOnPath("etcd"))
             ? "Needs kubernetes-helm, kubernetes-client, kubernetes-server and etcd, as conda-forge has them."
         : needs.HasFlag(Has.SeaweedFs) && !IsOnPath("weed") ? "Needs seaweedfs, as conda-forge has it."

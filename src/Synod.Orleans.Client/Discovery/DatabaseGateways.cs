@@ -1,0 +1,61 @@
+using System.Data.Common;
+using System.Net;
+using System.Net.Sockets;
+using Synod.Grains;
+
+namespace Synod.Orleans;
+
+/// <summary>The gateways in the view <c>gateway</c> of a store on PostgreSQL. The app supplies the driver.</summary>
+internal sealed class DatabaseGateways(DbDataSource database, string schema, string clusterId) : IGatewaySource
+{
+    private const string StartSilo = "Start `synod silo` on this store.";
+
+    public TimeSpan AvoidFor => ReadyGateways.Period;
+
+    /// <summary>True for a wrong password or a missing grant, which waiting does not change.</summary>
+    public static bool IsRefusal(Exception? error) => error is DbException { SqlState: "28000" or "28P01" or "42501" };
+
+    public async Task<Uri[]> FindAsync(CancellationToken cancellationToken)
+    {
+        ILookup<string, Uri> clusters;
+        try
+        {
+            clusters = await ReadAsync(cancellationToken);
+        }
+        catch (Exception error) when (error is DbException or SocketException or TimeoutException)
+        {
+            throw new SiloUnavailableException(CauseOf(error), error);
+        }
+
+        if (clusters.Contains(clusterId))
+        {
+            return [.. clusters[clusterId]];
+        }
+
+        throw new SiloUnavailableException(clusters.Count == 0
+            ? $"No silo is active. {StartSilo}"
+            : $"The silos have the cluster id '{clusters.First().Key}', not '{clusterId}'. Set ClusterId.");
+    }
+
+    private static string CauseOf(Exception error) => (error as DbException)?.SqlState switch
+    {
+        "42P01" => $"The view does not exist. Check DatabaseSchema. {StartSilo}",
+        "42501" => "Access is denied. The role needs USAGE on the schema, and SELECT on the view.",
+        _ => $"The query failed: {error.Message.TrimEnd('.')}.",
+    };
+
+    private async Task<ILookup<string, Uri>> ReadAsync(CancellationToken cancellationToken)
+    {
+        var view = $"\"{schema.Replace("\"", "\"\"")}\".gateway";
+        await using var command =
+            database.CreateCommand($"select cluster, address, port, generation from {view} where status = 'Active' and port > 0");
+        await using var rows = await command.ExecuteReaderAsync(cancellationToken);
+        var silos = new List<(string Cluster, SiloAddress Gateway)>();
+        while (await rows.ReadAsync(cancellationToken))
+        {
+            silos.Add((rows.GetString(0), SiloAddress.New(IPAddress.Parse(rows.GetString(1)), rows.GetInt32(2), rows.GetInt32(3))));
+        }
+
+        return silos.ToLookup(silo => silo.Cluster, silo => silo.Gateway.ToGatewayUri());
+    }
+}

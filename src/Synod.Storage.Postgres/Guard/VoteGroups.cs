@@ -1,0 +1,221 @@
+using System.Diagnostics;
+
+namespace Synod.Storage.Postgres;
+
+/// <summary>A conditional write of a slot's record. The old version is 0 for an insert.</summary>
+internal sealed record CastVote(int Acceptor, string Chain, long Slot, long Old, long New, byte[] Record);
+
+/// <summary>
+/// A process's numbered statements of votes to one database. One is under way at a time, and votes that arrive meanwhile form the next.
+/// </summary>
+/// <remarks>A vote that finds none under way changes no thread: its caller sends it, and continues where the response arrives.</remarks>
+/// <param name="schema">The quoted name of the schema.</param>
+/// <param name="isLossless">The policy to declare; null to keep the stored one.</param>
+internal sealed class VoteGroups(ConnectionPool pool, string schema, bool? isLossless)
+{
+    private const int MaxVotes = 256;
+    private const int MaxBytes = 4 << 20;
+
+    // For so long a failure also answers later requests. A dead server would otherwise cost a connection attempt for each vote.
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(0.2);
+
+    private readonly string _cast =
+        $"select * from {schema}.cast_1($1, $2, '{schema}.vote'::regclass, $3, $4, $5, $6, $7, $8, $9, $10, $11)";
+
+    private readonly Lock _lock = new();
+
+    // Guarded by _lock.
+    private readonly Queue<Request> _waiting = [];
+    private bool _isSending;
+    private volatile bool _isClosed;
+
+    // Written only by the group under way.
+    private long _sent;
+    private long _known;
+    private long _failedAt;
+    private volatile RequestException? _failure;
+    private volatile int _settledDoubts = -1;
+    private bool _mayArriveLate;
+
+    private int _doubts;
+
+    /// <summary>The key of this process's row in <c>writer</c>.</summary>
+    public Guid Writer { get; } = Guid.NewGuid();
+
+    /// <summary>The number of the last acknowledged group; 0 for none.</summary>
+    public long Known => Volatile.Read(ref _known);
+
+    /// <summary>Why the last group failed; null if it did not.</summary>
+    public RequestException? Failure => _failure;
+
+    /// <summary>True if a group has committed since the last unknown outcome, so that its rows are on any synchronous replica.</summary>
+    public bool IsSettled => _settledDoubts == Volatile.Read(ref _doubts);
+
+    public bool HasOnlyAsyncReplicas { get; private set; }
+
+    public void Unsettle() => Interlocked.Increment(ref _doubts);
+
+    /// <summary>Commits a group with a vote, or with null any group.</summary>
+    /// <returns>False if the vote has a conflict.</returns>
+    /// <exception cref="RequestException">The guard refuses, or the outcome is unknown.</exception>
+    public async Task<bool> CommitAsync(CastVote? vote, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        try
+        {
+            return await Enqueue(vote, isLast: false, cancellationToken).WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (vote is not null)
+        {
+            Unsettle();
+            throw;
+        }
+    }
+
+    /// <summary>Commits a last group, and deletes the row of this process.</summary>
+    public async Task CloseAsync()
+    {
+        await Enqueue(null, isLast: true, CancellationToken.None).ConfigureAwait(false);
+
+        // An abandoned group that arrived after the deletion would mark the database.
+        if (!_mayArriveLate)
+        {
+            await pool.SendAsync(Timeouts.Database, new Statement($"delete from {schema}.writer where id = $1", Writer))
+                .ConfigureAwait(false);
+        }
+    }
+
+    private Task<bool> Enqueue(CastVote? vote, bool isLast, CancellationToken cancellationToken)
+    {
+        Request request;
+        lock (_lock)
+        {
+            if (_isClosed)
+            {
+                throw new RequestException(FailureKind.Lasting, "this process has closed it.");
+            }
+
+            _isClosed = isLast;
+            var options = _isSending ? TaskCreationOptions.RunContinuationsAsynchronously : TaskCreationOptions.None;
+            request = new Request(vote, new TaskCompletionSource<bool>(options), Stopwatch.GetTimestamp(), cancellationToken);
+            if (_isSending)
+            {
+                _waiting.Enqueue(request);
+                return request.Done.Task;
+            }
+
+            _isSending = true;
+        }
+
+        _ = RunAsync([request]);
+        return request.Done.Task;
+    }
+
+    private async Task RunAsync(List<Request> group)
+    {
+        // Two groups in opposite orders would deadlock.
+        Request[] sorted = [.. group.OrderBy(one => one.Vote is null).ThenBy(one => one.Vote?.Chain, StringComparer.Ordinal)
+            .ThenBy(one => (one.Vote?.Acceptor, one.Vote?.Slot))];
+        var written = await TrySendAsync([.. sorted.Select(one => one.Vote).OfType<CastVote>()], isBeat: sorted[^1].Vote is null)
+            .ConfigureAwait(false);
+        var failure = _failure;
+
+        // Before the answers, since a caller may continue on this thread.
+        if (TakeNext() is { Count: > 0 } next)
+        {
+            _ = RunAsync(next);
+        }
+
+        for (var i = 0; i < sorted.Length; i++)
+        {
+            if (failure is null)
+            {
+                sorted[i].Done.SetResult(i >= written.Length || written[i]);
+            }
+            else
+            {
+                sorted[i].Done.SetException(new RequestException(failure.Kind, failure.Message));
+            }
+        }
+    }
+
+    private List<Request> TakeNext()
+    {
+        var (group, bytes) = (new List<Request>(), 0);
+        lock (_lock)
+        {
+            while (group.Count < MaxVotes && bytes < MaxBytes && _waiting.TryDequeue(out var request))
+            {
+                if (request.Stop.IsCancellationRequested)
+                {
+                    request.Done.SetCanceled(request.Stop);
+                }
+                else if (_failure is not null && Stopwatch.GetElapsedTime(request.Arrived) > Timeouts.Database)
+                {
+                    request.Done.SetException(PostgresErrors.Explain(new TimeoutException()));
+                }
+                else
+                {
+                    group.Add(request);
+                    bytes += request.Vote?.Record.Length ?? 0;
+                }
+            }
+
+            _isSending = group.Count > 0;
+        }
+
+        return group;
+    }
+
+    // Sets _failure. Nothing is sent again after an error: each acceptor reads its slot.
+    private async Task<bool[]> TrySendAsync(CastVote[] votes, bool isBeat)
+    {
+        if (_failure is { Kind: not FailureKind.NoSchema } && Stopwatch.GetElapsedTime(_failedAt) < RetryAfter)
+        {
+            return [];
+        }
+
+        var doubts = Volatile.Read(ref _doubts);
+        try
+        {
+            var written = await SendAsync(votes, isBeat).ConfigureAwait(false);
+            Volatile.Write(ref _known, _sent);
+            (_failure, _settledDoubts) = (null, doubts);
+            return written;
+        }
+        catch (Exception error)
+        {
+            Unsettle();
+            _mayArriveLate |= _known > 0;
+            (_failure, _failedAt) = (PostgresErrors.Explain(error), Stopwatch.GetTimestamp());
+            return [];
+        }
+    }
+
+    private async Task<bool[]> SendAsync(CastVote[] votes, bool isBeat)
+    {
+        while (true)
+        {
+            var statement = new Statement(
+                _cast, Writer, _known, ++_sent, isLossless ?? (object)DBNull.Value, isBeat, All(one => one.Acceptor), All(one => one.Chain),
+                All(one => one.Slot), All(one => one.Old), All(one => one.New), All(one => one.Record));
+            var answer = (await pool.SendAsync(Timeouts.Database, statement).ConfigureAwait(false))[0];
+            if (answer[0] is Verdicts.Open)
+            {
+                HasOnlyAsyncReplicas = isBeat ? (bool)answer[2] : HasOnlyAsyncReplicas;
+                return (bool[])answer[1];
+            }
+
+            if (answer[0] is not Verdicts.Paused || _isClosed)
+            {
+                throw Verdicts.Explain((string)answer[0]);
+            }
+
+            await Task.Delay(RetryAfter).ConfigureAwait(false);
+        }
+
+        T[] All<T>(Converter<CastVote, T> part) => Array.ConvertAll(votes, part);
+    }
+
+    private sealed record Request(CastVote? Vote, TaskCompletionSource<bool> Done, long Arrived, CancellationToken Stop);
+}

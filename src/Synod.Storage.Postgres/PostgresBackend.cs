@@ -1,0 +1,153 @@
+using System.Diagnostics;
+using Npgsql;
+using Synod.Hosting;
+using Synod.Index;
+
+namespace Synod.Storage.Postgres;
+
+/// <summary>PostgreSQL databases. It remembers its commits for the guard, so a process keeps one for as long as it runs.</summary>
+public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
+{
+    private static readonly TimeSpan StartRetry = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _lock = new();
+
+    // Guarded by _lock.
+    private readonly List<GuardedDatabase> _databases = [];
+
+    /// <summary>The value of <c>--store-failover</c>, which is stored in each database; null keeps the stored one.</summary>
+    public bool? LosslessFailover { get; init; }
+
+    /// <summary>True for an audit or a backup, which may read a closed database, and gets a warning.</summary>
+    public bool ReadsClosed { get; init; }
+
+    /// <summary>The application's connections to one database, which it disposes of itself.</summary>
+    public NpgsqlDataSource? DataSource { get; init; }
+
+    /// <summary>Returns the signer for a key in a vault; null if this program has no such client.</summary>
+    public Func<Uri, RemoteSigning>? Vaults { get; init; }
+
+    /// <summary>Is told why a start waits.</summary>
+    public Action<string>? OnWait { get; init; }
+
+    /// <inheritdoc/>
+    public bool AllowsHome => false;
+
+    /// <inheritdoc/>
+    public ServiceWords Words => new("database", "schema", "schema");
+
+    /// <inheritdoc/>
+    public ITableService Connect(string connection) => new PostgresService(Open(connection));
+
+    /// <inheritdoc/>
+    public IIndexBlobs ConnectIndex(string connection) => new PostgresIndexBlobs(Open(connection));
+
+    /// <inheritdoc/>
+    public RemoteSigning ConnectVault(Uri key) => Vaults?.Invoke(key)
+        ?? throw new KeyFileException($"The signing key is in the vault '{key}', and UsePostgres needs a key in a file.");
+
+    /// <inheritdoc/>
+    public string ToStored(string connection) => Parse(connection).WithoutPasswords();
+
+    /// <inheritdoc/>
+    public string? DefaultIndex(IReadOnlyList<string> connections) => connections.Distinct().ToArray() is [var only] ? only : null;
+
+    /// <inheritdoc/>
+    public async Task<T> StartAsync<T>(Func<Task<T>> open, CancellationToken cancellationToken)
+    {
+        var (start, said) = (Stopwatch.GetTimestamp(), "");
+        while (true)
+        {
+            var attempt = Stopwatch.GetTimestamp();
+            try
+            {
+                return await open();
+            }
+            catch (TableStoreException error) when (
+                Stopwatch.GetElapsedTime(start) < Timeouts.DatabaseStart && All().Any(database => database.LastOutage >= attempt))
+            {
+                if (error.Message != said)
+                {
+                    said = error.Message;
+                    OnWait?.Invoke("Waiting for the store. " + said);
+                }
+            }
+
+            await Task.Delay(StartRetry, cancellationToken);
+        }
+    }
+
+    /// <summary>Opens a database that is closed, on the operator's word that it has all commits.</summary>
+    /// <returns>False if it was open already.</returns>
+    /// <exception cref="StoreException">It does not answer, or a process has found that it lost commits.</exception>
+    public Task<bool> ConfirmAsync(string connection, CancellationToken cancellationToken) =>
+        Open(connection).ConfirmAsync(cancellationToken);
+
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync() => await Task.WhenAll(All().Select(database => database.DisposeAsync().AsTask()));
+
+    private static PostgresUrl Parse(string connection)
+    {
+        try
+        {
+            var url = PostgresUrl.IsOne(connection)
+                ? PostgresUrl.Parse(connection)
+                : throw new FormatException("With a store on PostgreSQL, every connection must be a postgres:// URL, or have Host=.");
+
+            // The warning of a cancelled commit would not reach its request.
+            return url.Settings.Multiplexing ? throw new FormatException("Turn Multiplexing off.") : url;
+        }
+        catch (FormatException error)
+        {
+            throw new TableStoreException("The connection to PostgreSQL is invalid. " + error.Message);
+        }
+    }
+
+    private static bool HaveSameLogin(PostgresUrl one, PostgresUrl other) =>
+        one.Servers == other.Servers && one.Settings.Username == other.Settings.Username;
+
+    private GuardedDatabase[] All()
+    {
+        lock (_lock)
+        {
+            return [.. _databases];
+        }
+    }
+
+    private GuardedDatabase Open(string connection)
+    {
+        var url = Parse(connection);
+        lock (_lock)
+        {
+            // A plan has no passwords. One goes only to the server and user for which it was given, as do those of a passfile.
+            var known = _databases.Find(one => HaveSameLogin(one.Url, url))?.Url.Settings;
+            url.Settings.Password ??= known?.Password;
+            url.Settings.SslPassword ??= known?.SslPassword;
+
+            // The plan's passfile may be one of the machine that ran the command.
+            var passfiles = _databases.Select(one => one.Url.Settings.Passfile).Prepend(url.Settings.Passfile);
+            url.Settings.Passfile = passfiles.FirstOrDefault(File.Exists);
+            if (_databases.Find(one => one.Address == url.ToString() && one.Url.Settings.EquivalentTo(url.Settings)) is { } open)
+            {
+                return open;
+            }
+
+            _databases.Add(new GuardedDatabase(url, PoolOf(url), LosslessFailover, ReadsClosed));
+            return _databases[^1];
+        }
+    }
+
+    private ConnectionPool PoolOf(PostgresUrl url)
+    {
+        var given = DataSource is null ? null : Parse(DataSource.ConnectionString);
+        var isGiven = given is not null && HaveSameLogin(given, url) && given.Settings.Database == url.Settings.Database;
+        try
+        {
+            return new ConnectionPool(url, isGiven ? DataSource : null);
+        }
+        catch (Exception error) when (error is ArgumentException or NotSupportedException)
+        {
+            throw new TableStoreException($"The settings for '{url}' contradict each other. {error.Message}");
+        }
+    }
+}

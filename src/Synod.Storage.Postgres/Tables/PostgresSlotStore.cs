@@ -1,0 +1,66 @@
+using Synod.Consensus;
+using Synod.Ledger;
+
+namespace Synod.Storage.Postgres;
+
+/// <summary>The votes of one acceptor: a row of <c>vote</c> for each slot.</summary>
+internal sealed class PostgresSlotStore(GuardedDatabase database, int acceptor) : ISlotStore
+{
+    private const int MaxRows = 1_000;
+    private const int MaxBytes = 4 << 20;
+
+    private readonly string _range = $"from {database.Schema}.vote where acceptor = $1 and chain = $2 and slot between $3 and $4";
+    private readonly DamagedRecords _damaged = new();
+
+    public async ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken) =>
+        await ReadRangeAsync(shard, slot, 1, cancellationToken) is [var only] ? only : null;
+
+    public async ValueTask<IReadOnlyList<StoredSlot>> ReadRangeAsync(
+        ShardKey shard, Slot first, int limit, CancellationToken cancellationToken)
+    {
+        var sql = limit == 1 ? $"select slot, version, record {_range}" : $"""
+            select slot, version, record from (select *, sum(length(record)) over (order by slot) - length(record) as before {_range}) sized
+            where before < {MaxBytes} order by slot
+            """;
+        return [.. (await RowsAsync(sql, shard, first, limit, cancellationToken)).Select(row => Decode(shard, row))];
+    }
+
+    public async ValueTask<int> CountAsync(ShardKey shard, Slot first, int limit, CancellationToken cancellationToken) =>
+        (await RowsAsync($"select slot {_range} order by slot", shard, first, limit, cancellationToken)).Count();
+
+    public async ValueTask<SlotWrite> WriteAsync(
+        ShardKey shard, Slot slot, SlotState state, SlotVersion expected, CancellationToken cancellationToken)
+    {
+        var old = expected.Value is { } text ? RowVersions.Parse(text) : 0;
+        var vote = new CastVote(acceptor, shard.ToString(), (long)slot.Number, old, RowVersions.New(), SlotRecord.Encode(state));
+        return await database.CastAsync(vote, cancellationToken).ConfigureAwait(false)
+            ? new SlotWrite(true, new SlotVersion(RowVersions.TextOf(vote.New)))
+            : SlotWrite.Conflict;
+    }
+
+    public IReadOnlyList<DamagedRecord> TakeDamaged() => _damaged.Take();
+
+    private async Task<IEnumerable<object[]>> RowsAsync(string sql, ShardKey shard, Slot first, int limit, CancellationToken stop)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(limit);
+        var from = (long)first.Number;
+        var last = Math.Max(from, from + Math.Min(limit, MaxRows) - 1);
+        var rows = await database.ReadAsync([new(sql, acceptor, shard.ToString(), from, last)], stop);
+        return rows.TakeWhile((row, i) => (long)row[0] == from + i);
+    }
+
+    private StoredSlot Decode(ShardKey shard, object[] row)
+    {
+        var (slot, version) = (new Slot((ulong)(long)row[0]), new SlotVersion(RowVersions.TextOf((long)row[1])));
+        try
+        {
+            return new StoredSlot(SlotRecord.Decode((byte[])row[2]), version);
+        }
+        catch (FormatException error)
+        {
+            throw _damaged.Note(
+                new DamagedRecord(shard, slot, version),
+                $"The store '{database.Address}' is damaged at slot {slot} of shard {shard}, acceptor {acceptor}", error);
+        }
+    }
+}

@@ -1,0 +1,146 @@
+using System.Transactions;
+using Npgsql;
+using Synod.Consensus;
+using Synod.Runtime;
+using Synod.Storage.Contract;
+using Synod.Storage.Tables;
+
+namespace Synod.Storage.Postgres.Tests;
+
+[Collection(nameof(SharedPostgres))]
+[Trait("Tier", "Thorough")]
+public sealed class PostgresBackendTests(SharedPostgres postgres) : IAsyncLifetime
+{
+    private readonly string _url = postgres.Server.NewUrl();
+
+    private string Schema => PostgresUrl.Parse(_url).Schema!;
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => postgres.DisconnectAsync();
+
+    [FactIf(Has.Postgres)]
+    public async Task Concurrent_votes_share_commits_and_a_conflict_fails_only_its_own()
+    {
+        var (one, other) = (await postgres.ConnectAsync(_url), await postgres.ConnectAsync(_url));
+
+        var writes = await Task.WhenAll(Enumerable.Range(1, 600).SelectMany(n => new[] { VoteAsync(one, n), VoteAsync(other, 601 - n) }));
+
+        Assert.Equal(600, writes.Count(write => write.Written));
+        Assert.Equal("True", await postgres.Server.SqlAsync($"select count(distinct xmin::text) < 600 from {Schema}.vote"));
+        await postgres.DisconnectAsync();
+        Assert.Equal("0", await postgres.Server.SqlAsync($"select count(*) from {Schema}.writer"));
+    }
+
+    [FactIf(Has.Postgres)]
+    public async Task An_idle_process_marks_tables_whose_rows_were_reloaded()
+    {
+        var service = await postgres.ConnectAsync(_url);
+        await VoteAsync(service, 1);
+        await postgres.Server.SqlAsync($"create table {Schema}.saved as table {Schema}.writer");
+        await VoteAsync(service, 2);
+
+        await postgres.Server.SqlAsync(
+            $"truncate {Schema}.writer; insert into {Schema}.writer table {Schema}.saved; delete from {Schema}.vote where slot = 2");
+
+        await Eventually.TrueAsync(() => service.Warning?.Contains("was set back", StringComparison.Ordinal) == true);
+        var fresh = await postgres.ConnectAsync(_url);
+        await Assert.ThrowsAsync<StoreException>(() => VoteAsync(fresh, 2));
+        await Assert.ThrowsAsync<StoreException>(() => fresh.Votes.HasVotesAsync(default).AsTask());
+    }
+
+    [FactIf(Has.Postgres)]
+    public async Task A_vote_does_not_join_the_transaction_of_an_application()
+    {
+        var socket = $"{postgres.Server.Connection};Schema={Schema}";
+        var reader = await postgres.ConnectAsync(socket);
+        await using var source = NpgsqlDataSource.Create(postgres.Server.Connection);
+        await using var backend = new PostgresBackend { DataSource = source };
+
+        using (new TransactionScope(TransactionScopeAsyncFlowOption.Enabled))
+        {
+            await VoteAsync(backend.Connect(socket), 1);
+        }
+
+        Assert.True(await reader.Votes.HasVotesAsync(default));
+    }
+
+    [FactIf(Has.Postgres)]
+    public async Task A_lost_table_is_not_created_again()
+    {
+        var service = await postgres.ConnectAsync(_url);
+        await VoteAsync(service, 1);
+        await postgres.Server.SqlAsync($"drop table {Schema}.vote");
+
+        await service.Votes.CreateIfMissingAsync(default);
+
+        await Assert.ThrowsAsync<StoreException>(() => VoteAsync(service, 1));
+        var refusal = await Assert.ThrowsAsync<StoreException>(() => postgres.ConnectAsync(_url));
+        Assert.Contains("in a new schema", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [FactIf(Has.Postgres)]
+    public async Task A_query_reads_all_pages_and_a_damaged_row_has_no_values()
+    {
+        var table = (await postgres.ConnectAsync(_url)).Table("Rows");
+        await table.CreateIfMissingAsync(default);
+        await postgres.Server.SqlAsync($"insert into {Schema}.item select 'Rows', n % 2, n, 1, now(), '?' from generate_series(1, 2500) n");
+
+        var rows = await table.QueryAsync(KeyRange.All, int.MaxValue, row => row, default);
+
+        Assert.Equal(2500, rows.ToDictionary(row => row.RowKey).Count);
+        Assert.Empty(rows[0].Values);
+        Assert.Equal(1250, (await table.ReadPartitionAsync("1", default)).Count);
+    }
+
+    [FactIf(Has.Postgres)]
+    public async Task The_index_has_ranges_versions_and_folders()
+    {
+        await using var backend = new PostgresBackend();
+        var blobs = backend.ConnectIndex(_url);
+        foreach (var name in "a/b a/b-c a/b/1 a/b/2 a/bc a/d/e/f b/x".Split(' '))
+        {
+            await blobs.WriteAsync(name, new byte[] { 1, 2, 3 }, default);
+        }
+
+        var read = (await blobs.ReadAsync("b/x", (1, 9), default))!;
+        Assert.Equal([2, 3], read.Bytes.ToArray());
+        Assert.Null(await blobs.WriteIfAsync("b/x", default, null, default));
+        Assert.NotNull(await blobs.WriteIfAsync("b/x", default, read.Version, default));
+        Assert.Null(await blobs.WriteIfAsync("b/x", default, read.Version, default));
+        Assert.Equal(["a/b", "a/b-c", "a/b/", "a/bc", "a/d/"], await blobs.ListAsync("a/", default));
+        await blobs.DeleteAsync("b/x", default);
+        Assert.Null(await blobs.ReadAsync("b/x", null, default));
+        Assert.Empty(await blobs.ListAsync("b/", default));
+    }
+
+    [FactIf(Has.Postgres)]
+    [Trait("Tier", "Long")]
+    public async Task A_cancelled_wait_for_a_synchronous_replica_is_no_vote()
+    {
+        await using var server = await PostgresServer.CreateAsync();
+        await postgres.ConnectAsync(server.Url);
+        await server.SqlAsync("alter role synod set synchronous_commit = off; alter role synod set client_min_messages = error");
+        await server.SqlAsync("alter system set synchronous_standby_names = absent");
+        await server.SqlAsync("select pg_reload_conf()");
+
+        // The checkpointer applies that setting.
+        await server.SqlAsync("checkpoint");
+        await server.SqlAsync("checkpoint");
+        var service = await postgres.ConnectAsync(server.Url);
+
+        await AssertCancelledAsync(VoteAsync(service, 1));
+        Assert.Equal("1", await server.SqlAsync("select count(*) from synod.vote"));
+        await AssertCancelledAsync(service.Votes.HasVotesAsync(default).AsTask());
+
+        async Task AssertCancelledAsync(Task request)
+        {
+            const string Cancel = "select pg_cancel_backend(pid) from pg_stat_activity where wait_event = 'SyncRep'";
+            await Eventually.TrueAsync(async () => request.IsCompleted || await server.SqlAsync(Cancel) == "True");
+            Assert.Contains("was cancelled", (await Assert.ThrowsAsync<StoreException>(() => request)).Message, StringComparison.Ordinal);
+        }
+    }
+
+    private static Task<SlotWrite> VoteAsync(ITableService service, int slot) =>
+        service.Votes.Of("synod", 1).WriteAsync(Sample.Shard, new Slot((ulong)slot), Sample.Voted(1), SlotVersion.None, default).AsTask();
+}
