@@ -67,6 +67,16 @@ public sealed class Metadata : IEquatable<Metadata>
     /// <summary>The commitment and the length of metadata whose pairs are not known, as in an order; null for all other metadata.</summary>
     internal (Hash256 Commitment, int Size)? Seal => _seal?.Value;
 
+    /// <summary>Creates metadata from pairs in any order, as in <c>Metadata.Of(("item", "Atlas"), ("size", "A4"))</c>.</summary>
+    /// <exception cref="ArgumentException">The pairs break a rule of <see cref="TryCreate"/>.</exception>
+    public static Metadata Of(params (string Key, string Value)[] pairs)
+    {
+        ArgumentNullException.ThrowIfNull(pairs);
+        return TryCreate(pairs.Select(pair => KeyValuePair.Create(pair.Key, pair.Value)), out var metadata, out var problem)
+            ? metadata
+            : throw new ArgumentException(problem, nameof(pairs));
+    }
+
     /// <summary>
     /// Creates metadata from pairs in any order. False, with the broken rule in <paramref name="problem"/>, if they are too many
     /// or too long, a key is empty or repeated, or a text is not well-formed.
@@ -96,6 +106,9 @@ public sealed class Metadata : IEquatable<Metadata>
 
     /// <summary>True if a pair has this key.</summary>
     public bool Has(string key) => Pairs.Any(pair => pair.Key == key);
+
+    /// <summary>The value of a key; null if no pair has it.</summary>
+    public string? GetValueOrDefault(string key) => Pairs.FirstOrDefault(pair => pair.Key == key).Value;
 
     /// <inheritdoc/>
     public bool Equals(Metadata? other) => other is not null && Seal == other.Seal && Bytes.SequenceEqual(other.Bytes);

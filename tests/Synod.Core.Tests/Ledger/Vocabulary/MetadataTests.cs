@@ -3,6 +3,18 @@ namespace Synod.Ledger.Tests;
 public class MetadataTests
 {
     [Fact]
+    public void One_expression_creates_metadata_or_throws_the_broken_rule()
+    {
+        var metadata = Metadata.Of(("size", "A4"), ("item", "Atlas"));
+
+        Assert.Equal("A4", metadata.GetValueOrDefault("size"));
+        Assert.Null(metadata.GetValueOrDefault("Size"));
+        Assert.Equal(Metadata.None, Metadata.Of());
+        Assert.Contains(
+            "'a' twice", Assert.Throws<ArgumentException>(() => Metadata.Of(("a", "1"), ("a", "2"))).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Pairs_are_sorted_by_the_bytes_of_their_keys()
     {
         // In UTF-16 the surrogates of U+1F4B6 would come before U+FFFD; in UTF-8 they come after.
