@@ -1,6 +1,8 @@
 using System.CommandLine;
+using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 using System.Globalization;
+using Synod.Hosting;
 using Synod.Server.Shared;
 
 namespace Synod.Cli;
@@ -19,6 +21,7 @@ public static class SynodCli
             Error = stderr,
             IsInteractive = isInteractive,
             In = isInteractive && !Console.IsInputRedirected ? Console.In : null,
+            IsScript = !isTerminal || ShellJob.IsPartOfScript,
             Width = isTerminal ? Math.Max(Console.WindowWidth, 80) : 240,
         });
     }
@@ -50,8 +53,14 @@ public static class SynodCli
             var path = PathOf(parsed.CommandResult);
             var lacksCommand = parsed is { CommandResult.Command.Action: null, UnmatchedTokens: [], Errors.Count: 1 };
             throw CliException.Usage(lacksCommand
-                ? await HelpOfAsync(root, path, cancellationToken)
+                ? await HelpOfAsync(root, path, host, cancellationToken)
                 : $"{mistyped ?? ParseErrors.Describe(parsed)}\nTry: synod {path}--help");
+        }
+
+        if (parsed is { Action: HelpAction, CommandResult.Command: RootCommand })
+        {
+            await host.Out.WriteLineAsync(await HelpOfAsync(root, "", host, cancellationToken));
+            return ExitCode.Ok;
         }
 
         var invocation = new InvocationConfiguration { Output = host.Out, Error = host.Error, EnableDefaultExceptionHandler = false };
@@ -64,59 +73,27 @@ public static class SynodCli
         return (ExitCode)await parsed.InvokeAsync(invocation, cancellationToken);
     }
 
-    internal static RootCommand BuildRoot(CommonOptions options) =>
-        new("The CLI of Synod, a verifiable double-entry ledger. Shortcuts: synod balance, synod capture and synod refund.")
+    internal static RootCommand BuildRoot(CommonOptions options)
+    {
+        var root = new RootCommand(
+            "The CLI of Synod, a verifiable double-entry ledger. Shortcuts: synod balance, synod capture and synod refund.")
         {
             options.Json,
-            ServeCommand.Build(options),
-            ServeCommand.BuildSilo(options),
-            StatusCommand.Build(options),
-            HealthCommand.Build(options),
-            AcceptorCommands.Build(options),
-            ConsoleCommand.Build(options),
-            LedgerCommands.Build(options),
-            ConsortiumCommands.Build(options),
-            ClockCommand.Build(options),
-            KeyCommands.Build(options),
-            WhoAmICommand.Build(options),
-            SigningKeyCommands.Build(options),
-            SigningKeyCommands.BuildWitness(options),
-            AccountCommands.Build(options),
-            ChartCommands.Build(options),
-            BalancesCommand.Build(options),
-            ReportCommand.Build(options),
-            JournalCommand.Build(options),
-            TransferCommand.Build(options),
-            BatchCommand.Build(options),
-            TransactionCommands.Build(options),
-            GrantCommands.Build(options),
-            WatchCommand.Build(options),
-            WebhookCommands.Build(options),
-            ReceiptCommands.Build(options),
-            StatementCommands.Build(options),
-            CheckpointCommand.Build(options),
-            ImportCommand.Build(options),
-            ReconcileCommand.Build(options),
-            ExportCommand.Build(options),
-            MirrorCommand.Build(options),
-            AuditCommand.Build(options),
-            new BackupCommand().Build(options),
-            RestoreCommand.Build(options),
-            new MendCommand().Build(options),
-            new StoreCommands().Build(options),
-            new IndexCommands().Build(options),
-            PromoteCommand.Build(options),
-            EraseCommand.Build(options),
-            DeleteOldIndexCommand.Build(options),
-            BenchCommand.Build(options),
-            CompletionCommand.Build(options),
         };
+        foreach (var command in CommandGroups.Build(options).SelectMany(group => group.Commands))
+        {
+            root.Add(command);
+        }
 
-    private static async Task<string> HelpOfAsync(RootCommand root, string path, CancellationToken cancellationToken)
+        return root;
+    }
+
+    private static async Task<string> HelpOfAsync(RootCommand root, string path, CliHost host, CancellationToken cancellationToken)
     {
         using var help = new StringWriter { NewLine = "\n" };
         await root.Parse(path + "--help").InvokeAsync(new InvocationConfiguration { Output = help }, cancellationToken);
-        return help.ToString().TrimEnd();
+        var text = help.ToString().TrimEnd();
+        return path.Length == 0 ? CommandGroups.AddTitles(text, new CommonOptions(host)) : text;
     }
 
     private static string PathOf(CommandResult command)

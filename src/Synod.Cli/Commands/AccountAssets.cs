@@ -7,6 +7,7 @@ namespace Synod.Cli;
 internal sealed class AccountAssets(CommandSession session)
 {
     private readonly Dictionary<AccountId, Asset> _known = [];
+    private bool _isConfirmed;
 
     /// <summary>An account's asset, or the one that the chart would open it with.</summary>
     public async Task<Asset> OfAsync(AccountId id, CancellationToken cancellationToken)
@@ -44,6 +45,46 @@ internal sealed class AccountAssets(CommandSession session)
         }
     }
 
+    /// <summary>Before a write, asks a person whether digits alone are meant as minor units. A script is asked nothing.</summary>
+    /// <param name="typed">One amount for each transfer, or one for all.</param>
+    /// <param name="readTransfers">Reads the transfers.</param>
+    /// <exception cref="CliException">The answer is not yes.</exception>
+    public async Task ConfirmIfMinorAsync(TypedAmount[] typed, Func<Task<IReadOnlyList<Transfer>>> readTransfers)
+    {
+        if (session.Host is not { IsScript: false, In: { } answers } || session.Output.IsJson || typed.All(amount => amount.Minor is null))
+        {
+            return;
+        }
+
+        var assets = new Asset?[typed.Length];
+        try
+        {
+            foreach (var (i, transfer) in (await readTransfers()).Take(typed.Length).Index())
+            {
+                assets[i] = await OfAsync(transfer.Debit, session.Cancel);
+            }
+        }
+        catch (SynodProblemException e) when (e.Status is 403 or 404)
+        {
+            // A key may pay from an account that it cannot read. The question then names no asset.
+        }
+
+        var ambiguities = typed.Zip(assets, (amount, asset) => amount.AmbiguityIn(asset)).OfType<string>().Distinct().ToArray();
+        if (ambiguities.Length > 0)
+        {
+            await session.Host.Error.WriteAsync($"{string.Join('\n', ambiguities)}\nContinue with minor units? [y/N] ");
+
+            // The console's own ReadLineAsync blocks, and would ignore Ctrl+C.
+            var answer = await Task.Run(answers.ReadLine, session.Cancel).WaitAsync(session.Cancel);
+            if (answer?.Trim().ToUpperInvariant() is not ("Y" or "YES"))
+            {
+                throw new CliException(ExitCode.Refused, "Nothing was submitted.");
+            }
+
+            _isConfirmed = true;
+        }
+    }
+
     /// <summary>
     /// Warns of amounts that were typed as digits alone. Call it after the write: such amounts need no lookup, so a key that may not read
     /// the accounts can send them.
@@ -52,7 +93,7 @@ internal sealed class AccountAssets(CommandSession session)
     /// <param name="transfers">The transfers. A capture or a refund may have fewer than were typed.</param>
     public async Task WarnIfMinorAsync(TypedAmount[] typed, IReadOnlyList<Transfer> transfers)
     {
-        if (Array.Exists(typed, amount => amount.Minor is not null) && await TryOfAsync(transfers) is { } assets)
+        if (!_isConfirmed && Array.Exists(typed, amount => amount.Minor is not null) && await TryOfAsync(transfers) is { } assets)
         {
             var each = assets.Distinct().ToArray() is [var only] ? typed.Select(_ => only) : assets.Count == typed.Length ? assets : [];
             foreach (var (amount, asset) in typed.Zip(each).Distinct())

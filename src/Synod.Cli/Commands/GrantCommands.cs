@@ -19,7 +19,7 @@ internal static class GrantCommands
         var id = Parsed.Argument("ID", "The id of the transaction that gave the grants.", TransactionId.Parse);
         var expiry = Parsed.Required(
             "--expires-at", "DATE|now",
-            "The new expiry: an RFC 3339 time, or the start of a day in the ledger's time zone. 'now' ends the grants permanently.",
+            "The new expiry: an RFC 3339 time, the start of a day, or days from today such as 30d. 'now' ends the grants permanently.",
             ParseExpiry);
         var account = Parsed.Option<AccountId?>(
             "--account", "ID", "Only the grants to this account. Default: all.", text => AccountId.Parse(text));
@@ -46,7 +46,7 @@ internal static class GrantCommands
     {
         try
         {
-            return text == Now.Text ? Now : TypedDate.Parse(text);
+            return text == Now.Text ? Now : TypedDate.ParseExpiry(text);
         }
         catch (FormatException exception)
         {

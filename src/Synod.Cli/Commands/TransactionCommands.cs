@@ -124,13 +124,15 @@ internal static class TransactionCommands
                     : posted is not null ? throw CliException.Usage("Give either --amounts or --total, not both.")
                     : typed.Minor
                         ?? typed.Of(await assets.OfAsync((await TransfersOfAsync(session, reservation))[0].Debit, session.Cancel));
+                TypedAmount[] all = [.. session.Get(amounts) ?? [], .. session.Get(total) ?? []];
+                await assets.ConfirmIfMinorAsync(all, () => TransfersOfAsync(session, reservation));
                 var written = session.Get(part) is { } made
                     ? await session.Client.CaptureAsync(
                         session.Ledger, new CapturePending(made, reservation, posted) { EffectiveAt = date, Total = sum }, session.Cancel)
                     : await session.Client.PostAsync(
                         session.Ledger, new PostPending(reservation, posted) { EffectiveAt = date, Total = sum }, session.Cancel);
                 await ShowAsync(session, assets, written.Value, written.IsNew);
-                await assets.WarnIfMinorAsync([.. session.Get(amounts) ?? [], .. session.Get(total) ?? []], written.Value.Transfers);
+                await assets.WarnIfMinorAsync(all, written.Value.Transfers);
             });
     }
 
@@ -219,6 +221,7 @@ internal static class TransactionCommands
                 Pending = session.Get(pending),
                 PastOverdraft = session.Get(pastOverdraft),
             };
+            await assets.ConfirmIfMinorAsync(session.Get(amounts) ?? [], () => TransfersOfAsync(session, reversal.Reverses));
             var written = await session.Client.ReverseAsync(session.Ledger, reversal, session.Cancel);
             await ShowAsync(session, assets, written.Value, written.IsNew);
             await assets.WarnIfMinorAsync(session.Get(amounts) ?? [], written.Value.Transfers);

@@ -63,6 +63,7 @@ internal static class TransferCommand
                 return code;
             }
 
+            await assets.ConfirmIfMinorAsync(amount.TypedIn(session), () => Task.FromResult(transaction.Transfers));
             var written = await session.Client.SubmitAsync(session.Ledger, transaction, session.Cancel);
             await TransactionCommands.ShowAsync(session, assets, written.Value, written.IsNew);
             await assets.WarnIfMinorAsync(amount.TypedIn(session), transaction.Transfers);
@@ -156,8 +157,9 @@ internal sealed class TransferTerms
         "--post-at", "DATE", "Create a pending transaction that the ledger posts at this time or on this day.", TypedDate.Parse);
 
     private readonly Option<TypedDate?> _expiresAt = Parsed.Option<TypedDate?>(
-        "--expires-at", "DATE", "Give a credit that expires: its unspent part returns to --debit at this time, or when this day begins.",
-        TypedDate.Parse);
+        "--expires-at", "DATE",
+        "Give a credit that expires: its unspent part returns to --debit at this time, when this day begins, or after days such as 30d.",
+        TypedDate.ParseExpiry);
 
     /// <summary>Its options.</summary>
     public IEnumerable<Option> Options => [_first, _bounds, _postAt, _expiresAt];

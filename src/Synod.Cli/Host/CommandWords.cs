@@ -16,6 +16,7 @@ internal static class CommandWords
         ["capture"] = "transaction post",
         ["refund"] = "transaction reverse",
         ["account create"] = "account open",
+        ["grant extend"] = "grant change",
         ["transaction capture"] = "transaction post",
         ["transaction refund"] = "transaction reverse",
     };
@@ -27,6 +28,8 @@ internal static class CommandWords
         ["account close"] = ["account change --status closed"],
         ["account delete"] = ["account change --status closed"],
         ["account freeze"] = ["account change --status frozen"],
+        ["grant create"] = ["transfer --expires-at DATE"],
+        ["grant end"] = ["grant change --expires-at now"],
         ["transaction create"] = ["transfer"],
         ["transaction delete"] = ["transaction reverse", "transaction void"],
     };

@@ -95,13 +95,19 @@ internal sealed record TypedAmount
     /// <summary>Warns if the amount was typed as digits alone, which people often mean as major units.</summary>
     public void WarnIfMinor(Asset asset, CommandOutput output)
     {
-        if (Minor is { IsZero: false } minor && asset.Scale > 0)
+        if (AmbiguityIn(asset) is { } ambiguity)
         {
-            output.Note(
-                $"Warning: {_text} has no decimal point, so it means minor units: {Texts.Money(minor, asset)}. "
-                + $"For {_text} {Currencies.CodeOf(asset)}, write {_text}.{new string('0', asset.Scale)}.");
+            output.Note($"Warning: {ambiguity}");
         }
     }
+
+    /// <summary>Explains an amount that could be meant as major units; null for any other.</summary>
+    /// <param name="asset">Its asset; null if that is not known.</param>
+    public string? AmbiguityIn(Asset? asset) =>
+        Minor is not { IsZero: false } minor || asset?.Scale == 0 ? null
+        : asset is not { } known ? $"{_text} has no decimal point, so it means minor units, such as cents."
+        : $"{_text} has no decimal point, so it means minor units: {Texts.Money(minor, known)}. "
+            + $"For {_text} {Currencies.CodeOf(known)}, write {_text}.{new string('0', known.Scale)}.";
 
     /// <inheritdoc/>
     public override string ToString() => _text;

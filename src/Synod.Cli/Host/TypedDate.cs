@@ -9,6 +9,10 @@ namespace Synod.Cli;
 /// <param name="Moment">The moment; null for the other kinds.</param>
 internal sealed record TypedDate(string Text, Timestamp? Moment)
 {
+    private const int MaxDays = 36_500;
+
+    private int? DaysAhead { get; init; }
+
     /// <summary><c>--effective DATE</c></summary>
     public static Option<TypedDate?> EffectiveOption() => Parsed.Option<TypedDate?>(
         "--effective", "DATE",
@@ -36,6 +40,12 @@ internal sealed record TypedDate(string Text, Timestamp? Moment)
         // A day in another spelling, such as 2026/1/31.
         : new TypedDate(LedgerCalendar.OfUtc.DayOf(moment).ToString("O", CultureInfo.InvariantCulture), null);
 
+    /// <summary>Also reads <c>30d</c>: the end of the 30th day after today. A retry on the same day thus sends the same expiry.</summary>
+    public static TypedDate ParseExpiry(string text) => text is not [.. var digits, 'd'] ? Parse(text)
+        : int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var days) && days is >= 1 and <= MaxDays
+            ? new TypedDate(text, null) { DaysAhead = days }
+            : throw new FormatException($"Use a date, or whole days from 1d to {MaxDays}d.");
+
     /// <summary>When a date begins in the ledger that was named; null for none.</summary>
     public static async ValueTask<Timestamp?> InAsync(CommandSession session, TypedDate? date) =>
         date is null ? null : await date.InAsync(session, session.Ledger);
@@ -48,7 +58,11 @@ internal sealed record TypedDate(string Text, Timestamp? Moment)
             return moment;
         }
 
-        return CalendarOf(await session.Client.ReadLedgerAsync(ledger, session.Cancel)).TryParse(Text, out var begin)
+        var calendar = CalendarOf(await session.Client.ReadLedgerAsync(ledger, session.Cancel));
+        var period = DaysAhead is { } days
+            ? calendar.DayOf(Timestamp.From(session.Host.Clock.GetUtcNow())).AddDays(days + 1).ToString("O", CultureInfo.InvariantCulture)
+            : Text;
+        return calendar.TryParse(period, out var begin)
             ? begin
             : throw CliException.Usage($"{Text} begins before 1970 in the ledger's time zone.");
     }

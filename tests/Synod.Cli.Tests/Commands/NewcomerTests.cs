@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Time.Testing;
+
 namespace Synod.Cli.Tests;
 
 /// <summary>Commands as a new user types them, against a real service.</summary>
@@ -7,6 +9,7 @@ public sealed class NewcomerTests : IAsyncLifetime, IDisposable
     private const string Warning = "Warning: 3 has no decimal point, so it means minor units: 0.03 USD. For 3 USD, write 3.00.\n";
 
     private readonly Scratch _directory = new();
+    private readonly FakeTimeProvider _clock = new(new DateTimeOffset(2099, 1, 1, 12, 0, 0, TimeSpan.Zero));
     private RunningServer _server = null!;
 
     public async Task InitializeAsync()
@@ -61,6 +64,36 @@ public sealed class NewcomerTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_person_is_asked_before_digits_alone_move_and_a_no_keeps_the_id_free()
+    {
+        foreach (var line in new[] { Pay + " --pending never", "capture p", "refund p --id r" })
+        {
+            Assert.Equal(ExitCode.Refused, (await TypeAsync(line + " --amount 2", "\n")).Code);
+            Assert.Equal(
+                (ExitCode.Ok, Warning["Warning: ".Length..] + "Continue with minor units? [y/N] "),
+                await TypeAsync(line + " --amount 3", "y\n"));
+        }
+
+        Assert.Equal((ExitCode.Ok, ""), await TypeAsync(Pay + "1 --amount 3.00"));
+        Assert.Equal((ExitCode.Ok, Warning), await TypeAsync(Pay + "2 --amount 3 --preview"));
+        Assert.Equal((ExitCode.Ok, Warning), await TypeAsync(Pay + "3 --amount 3 --json"));
+        Assert.Equal((ExitCode.Ok, Warning), await TypeAsync(Pay + "4 --amount 3", isScript: true));
+    }
+
+    [Fact]
+    public async Task An_expiry_in_days_ends_with_a_day_so_that_a_retry_is_the_same_request()
+    {
+        const string Give = "transfer --debit cash --credit customers:42 --amount 5.00 --id gift --expires-at 30d";
+        Assert.Equal((ExitCode.Ok, ""), await TypeAsync(Give));
+        _clock.Advance(TimeSpan.FromHours(1));
+        Assert.Equal((ExitCode.Ok, ""), await TypeAsync(Give));
+        Assert.Contains("2099-02-01T00:00", (await _server.RunAsync("grant list")).Out, StringComparison.Ordinal);
+
+        Assert.Equal((ExitCode.Ok, ""), await TypeAsync("grant extend gift --expires-at 40d"));
+        Assert.Contains("2099-02-11T00:00", (await _server.RunAsync("grant list")).Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_missing_or_wrong_API_key_names_its_variable()
     {
         await using var locked = await RunningServer.StartAsync(
@@ -88,5 +121,15 @@ public sealed class NewcomerTests : IAsyncLifetime, IDisposable
         Assert.StartsWith("Cannot connect to " + closed.Url, alone.Error, StringComparison.Ordinal);
         Assert.Equal(1, alone.Error.AsSpan().Count("'synod serve'"));
         Assert.Equal((ExitCode.Ok, ""), (failedOver.Code, failedOver.Error));
+    }
+
+    private async Task<(ExitCode Code, string Error)> TypeAsync(string line, string answer = "", bool isScript = false)
+    {
+        using var error = new StringWriter { NewLine = "\n" };
+        using var keys = new StringReader(answer);
+        var code = await SynodCli.RunAsync(
+            CliRun.Split($"{line} --ledger bank --server {_server.Url}"),
+            new CliHost { In = keys, Out = TextWriter.Null, Error = error, IsScript = isScript, Clock = _clock, Environment = _ => null });
+        return ((ExitCode)code, error.ToString());
     }
 }

@@ -58,7 +58,8 @@ public class UsageTests
     }
 
     [Theory]
-    [InlineData("", "Commands:")]
+    [InlineData("", "\n\nPayments:\n  transfer ")]
+    [InlineData("grant extend gift --ledger bank --expires-at 0d", "whole days from 1d")]
     [InlineData("ledger", "undelete")]
     [InlineData("help nonsense", "Unknown command 'synod nonsense'. 'synod --help' lists the commands.")]
     [InlineData("accounts list", "Did you mean 'synod account'?")]
@@ -83,6 +84,17 @@ public class UsageTests
 
         Assert.Equal((ExitCode.Usage, ""), (run.Code, run.Out));
         Assert.Contains(message, run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_help_groups_the_commands_with_payments_first()
+    {
+        var titles = (await CliRun.Of("--help")).Out.Split('\n').Where(line => line is [not ' ', .., ':']);
+
+        Assert.Equal(
+            "Description: Usage: Options: Payments: Ledgers and reports: Integration: Proofs and audits: Running a service: Security: "
+            + "Backup and storage: Tools:",
+            string.Join(' ', titles));
     }
 
     [Theory]
