@@ -19,7 +19,7 @@ export async function fillDemo() {
   const [asset, now] = ['EUR/2', new Date().toISOString()];
   await send('PUT', path(DEMO), { timeZone: 'UTC' });
   await send('POST', path(DEMO, 'accounts'), [
-    ...['bank', 'expenses:hosting'].map(id => ({ id, asset, normalSide: 'debit' })),
+    ...['bank', 'expenses:hosting', 'expenses:goodwill'].map(id => ({ id, asset, normalSide: 'debit' })),
     ...['capital', 'income:fees', ...Object.keys(SELLERS)].map(id => ({ id, asset })),
     ...CUSTOMERS.map((id, i) => ({ id, asset, metadata: { name: NAMES[i] } })),
   ]);
@@ -27,6 +27,7 @@ export async function fillDemo() {
   await send('POST', path(DEMO, 'transactions'), invented);
   const order = invented.findLast(one => one.id.startsWith('order-'))?.id ?? '';
   await send('POST', path(DEMO, 'transactions', order, 'reverse'), { id: 'refund-1', metadata: { reason: 'Returned unopened' } });
+  await giveCredit(now);
   await shipInParts(CUSTOMERS[1]);
   const postAt = `${monthAfter(now)}-05`;
   await send('POST', path(DEMO, 'transactions'), [
@@ -35,6 +36,21 @@ export async function fillDemo() {
     { id: 'cake-preorder', transfers: [move(CUSTOMERS[0], 'sellers:bakery', 24_00n)], pending: { timeout: 43_200 }, reference: 'Pickup' },
     { id: 'next-bill', transfers: [move('expenses:hosting', 'bank', 49_00n)], pending: { postAt }, reference: 'Servers' },
     { id: 'order-today', transfers: sale(CUSTOMERS[0], 'sellers:flowers', 42_50n), reference: 'ORD-TODAY', metadata: { item: 'Tulips' } },
+  ]);
+}
+
+/**
+ * Grants that expire sooner and later, of which one is partly spent.
+ * @param {string} now
+ */
+function giveCredit(now) {
+  /** @type {(customer: number, amount: bigint, days: number) => object[]} */
+  const grant = (customer, amount, days) => [{ ...move('expenses:goodwill', CUSTOMERS[customer], amount), expiresAt: dayAfter(now, days) }];
+  return send('POST', path(DEMO, 'transactions'), [
+    { id: 'welcome-1', transfers: grant(2, 10_00n, 14), reference: 'Welcome credit' },
+    { id: 'welcome-2', transfers: grant(3, 10_00n, 45), reference: 'Welcome credit' },
+    { id: 'apology', transfers: grant(2, 25_00n, 90), metadata: { reason: 'Late delivery' } },
+    { id: 'order-rolls', transfers: sale(CUSTOMERS[2], 'sellers:bakery', 6_50n), reference: 'ORD-ROLLS', metadata: { item: 'Rolls' } },
   ]);
 }
 

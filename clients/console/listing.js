@@ -27,7 +27,7 @@ export async function readLedgers(query, signal) {
 /**
  * One ledger, even if it is deleted. A name comes before all others that begin with it.
  * @param {string} name
- * @param {AbortSignal} signal
+ * @param {AbortSignal} [signal]
  */
 export const findLedger = async (name, signal) =>
   (await readLedgers({ prefix: name, deleted: 'true', limit: 1 }, signal)).items.find(one => one.name === name);

@@ -33,6 +33,10 @@ export function search(page) {
   let asking = new AbortController();
   let chosen = 0;
 
+  // True if Enter was pressed before any result had arrived.
+  let opensFirst = false;
+  const openChosen = () => /** @type {HTMLElement | undefined} */ (options.children[chosen])?.click();
+
   /** @param {number} number */
   function choose(number) {
     chosen = number;
@@ -51,10 +55,14 @@ export function search(page) {
     [options.hidden, popup.hidden] = [found.length === 0, found.length === 0 && said === ''];
     input.ariaExpanded = String(found.length > 0);
     choose(Math.max(0, found.findIndex(one => root + one.href === kept)));
+    if (opensFirst && !isBusy) {
+      openChosen();
+    }
   }
 
   function close() {
     asking.abort();
+    opensFirst = false;
     show([]);
   }
 
@@ -72,8 +80,11 @@ export function search(page) {
       event.preventDefault();
       choose((chosen + step + length) % length);
       options.children[chosen].scrollIntoView({ block: 'nearest' });
-    } else if (event.key === 'Enter') {
-      /** @type {HTMLElement | undefined} */ (options.children[chosen])?.click();
+    } else if (event.key === 'Enter' && length > 0) {
+      openChosen();
+    } else if (event.key === 'Enter' && !event.isComposing) {
+      oninput();
+      opensFirst = true;
     } else if (event.key === 'Escape') {
       close();
     }

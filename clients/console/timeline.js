@@ -58,7 +58,7 @@ export async function timeline(page, shown) {
 }
 
 /** @param {Api.Transaction} transaction */
-const wasReserved = ({ status, resolution }) => status === 'pending' || resolution !== null;
+export const wasReserved = ({ status, resolution }) => status === 'pending' || resolution !== null;
 
 /** @param {Api.Transaction} transaction */
 const reservedBy = transaction => movesOf({ ...transaction, resolution: null });

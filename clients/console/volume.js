@@ -62,7 +62,10 @@ export async function volume(page, { heads }) {
     put(rest, offer());
   }
 
-  return [h('div.heading', h('h2', 'Volume'), chooser), figures, rest];
+  return [
+    h('div.heading', h('h2', 'Volume'), chooser), figures, rest,
+    h('p.quiet.small', 'The sum of all posted transfers: payments, and also top-ups, fees, refunds, grants and expired credit.'),
+  ];
 }
 
 /**

@@ -1,5 +1,5 @@
 // @ts-check
-// Actions on accounts: open, freeze and unfreeze.
+// Actions on accounts: open, name, freeze and unfreeze.
 
 import { ask, path } from '../api.js';
 import { assetsOf } from '../assets.js';
@@ -41,6 +41,24 @@ export function toggleFrozen(ledger, { id, status: before, revision }) {
     }),
   };
 }
+
+/**
+ * @param {string} ledger
+ * @param {Api.Account} account
+ * @returns {Action}
+ */
+export const editName = (ledger, { id, metadata, revision }) => ({
+  title: `Edit the name of ${id}`,
+  fields: field('Name', { name: 'name', value: metadata?.name }),
+  review(values) {
+    // The request replaces all metadata, so the revision protects the changes of others.
+    const body = { metadata: { ...metadata, name: values.get('name') ?? undefined }, revision };
+    return {
+      label: 'Save the name', writes: [{ method: 'PATCH', address: path(ledger, 'accounts', id), body }],
+      shown: beforeAndAfter([['Name', metadata?.name, body.metadata.name]]),
+    };
+  },
+});
 
 /**
  * @param {string} ledger

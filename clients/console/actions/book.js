@@ -1,14 +1,16 @@
 // @ts-check
-// Actions whose transfers the user types: a new transaction, and the correction of one.
+// Actions whose transfers the user types: a new transaction, credit for a customer, and a correction.
 
 import { ask, path } from '../api.js';
 import { field, h } from '../dom.js';
 import { accountField, dateField, rows } from '../fields.js';
-import { date, dayAfter, readMoney, today, typed } from '../format.js';
+import { date, dayAfter, readMoney, today, typed, unit } from '../format.js';
 import { accountsOf } from '../lookup.js';
 import { movesOf, ownPairs, reversed, sidesOf, totalText } from '../payment.js';
 import { ruleOf } from './account.js';
 import { balances, batch, preview, reviewOf, summary, unlessApart } from './preview.js';
+
+const USUAL_GIVERS = ['goodwill', 'expenses:goodwill', 'promotions', 'expenses:promotions'];
 
 /**
  * @param {string} ledger
@@ -19,8 +21,7 @@ import { balances, batch, preview, reviewOf, summary, unlessApart } from './prev
 export const newTransaction = (ledger, account, id) => ({
   title: 'New transaction',
   fields: [
-    transferFields(ledger, [[account]],
-      row => field('Expires (optional)', { name: `expires${row}`, type: 'date', min: dayAfter(today(), 1) })),
+    transferFields(ledger, [[account]], row => expiryField(`expires${row}`)),
     h('p.quiet.small', 'With an expiry, the unspent part of the credit returns to the debited account when that day begins.'),
     field('Reference (permanent, so no personal data)', { name: 'reference' }),
     field('Memo', { name: 'memo' }), dateField(),
@@ -31,6 +32,32 @@ export const newTransaction = (ledger, account, id) => ({
     return reviewOf(ledger, `Post ${totalText(moves)}`, submission(expected), expected);
   },
 });
+
+/**
+ * @param {string} ledger
+ * @param {Api.Account} account
+ * @param {string} id
+ * @returns {Promise<Action>}
+ */
+export async function giveCredit(ledger, { id: credit, asset }, id) {
+  const giver = [...(await accountsOf(ledger, USUAL_GIVERS)).values()].find(one => one.asset === asset && one.id !== credit);
+  return {
+    title: `Give credit to ${credit}`,
+    fields: [
+      field(`Amount, ${unit(asset)}`, { name: 'amount', inputmode: 'decimal', required: true }),
+      field('Reason', { name: 'reason', required: true, pattern: '.*\\S.*' }),
+      accountField(ledger, 'Paid by the account', { name: 'debit', value: giver?.id }),
+      expiryField('expiresAt'),
+      h('p.quiet.small', 'With an expiry, the unspent part returns to the paying account when that day begins.'),
+    ],
+    review(values) {
+      const { amount = '', reason, debit, expiresAt } = Object.fromEntries(values);
+      const moves = [{ debit, credit, asset, amount: String(readMoney(amount, asset)), expiresAt }];
+      const expected = { id, moves, day: null, metadata: { reason } };
+      return reviewOf(ledger, `Give ${totalText(moves)}`, submission(expected), expected);
+    },
+  };
+}
 
 /**
  * @param {string} ledger
@@ -73,6 +100,9 @@ export const correct = (ledger, original, id) => ({
     };
   },
 });
+
+/** @param {string} name */
+const expiryField = name => field('Expires (optional)', { name, type: 'date', min: dayAfter(today(), 1) });
 
 /** @param {Expected} transaction */
 const submission = ({ id, moves, day, reference, metadata }) =>

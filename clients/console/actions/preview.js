@@ -55,10 +55,13 @@ export async function reviewOf(ledger, label, item, expected, lead) {
   };
 }
 
+/** @param {string} id On a phone, it wraps after a colon and not within a number. */
+const wrapping = id => id.split(/(?<=:)/).map(part => [part, h('wbr')]);
+
 /** @param {Move[]} moves */
 export const transfers = (moves, title = 'Amount') => table('table', [
-  ['Debit', 'name', one => one.debit],
-  ['Credit', '', one => [one.credit, one.expiresAt && h('span.tag.doubt', `expires ${period(one.expiresAt)}`)]],
+  ['Debit', 'name', one => wrapping(one.debit)],
+  ['Credit', '', one => [wrapping(one.credit), one.expiresAt && h('span.tag.doubt', `expires ${period(one.expiresAt)}`)]],
   [title, 'number', one => amount(one.amount, one.asset)],
 ], moves);
 
@@ -75,16 +78,15 @@ export const summary = ({ moves, isVoided, day, reference, metadata = {} }) => [
  * @param {Move[]} moves
  * @param {Api.Results['results']} results
  */
-export async function balances(ledger, moves, results) {
+export async function balances(ledger, moves, results, due = lapsesOf(results)) {
   const now = await accountsOf(ledger, sidesOf(moves));
-  const due = lapsesOf(results);
   const previewed = new Map(results.flatMap(result => (result.balances ?? [])
     .map(one => [one.account, { ...one, lapsed: paidBy([one], due) }])));
   const lines = netDebits(moves).map(({ account, asset, net }) => {
     const [before, after] = [now.get(account), previewed.get(account)];
     /** @type {(minor: string, debit: bigint) => string} */
     const debited = (minor, debit) => String(BigInt(minor) + (before?.normalSide === 'debit' ? debit : -debit));
-    const balance = after ? debited(after.balance, after.lapsed) : before && debited(before.balance, net);
+    const balance = after ? debited(after.balance, after.lapsed) : before && debited(before.balance, net + paidBy([{ account }], due));
     return { account, asset, before, balance, available: after && debited(after.available, after.lapsed) };
   });
   const lapses = due.map(one => h('p', h('strong', moneyText(one.amount, one.asset)),

@@ -6,40 +6,65 @@ import { field, h } from '../dom.js';
 import { checkbox, dateField } from '../fields.js';
 import { moneyText } from '../format.js';
 import { transactionsOf } from '../lookup.js';
-import { movesOf, paidBy, payersOf, refundedText, reversed, totalText } from '../payment.js';
-import { batch, preview, reviewOf } from './preview.js';
+import { lapsesOf, movesOf, paidBy, payersOf, refundedText, reversed, totalText } from '../payment.js';
+import { balances, batch, preview, reviewOf, summary, unlessApart } from './preview.js';
 import { shares } from './shares.js';
 
 /**
- * @param {string} ledger
- * @param {Api.Transaction} original
+ * @param {Page} page
+ * @param {Api.Transaction[]} originals The page's payment, or its captures. Each gets its own refund.
  * @param {string} id
- * @param {Rights} rights
  * @returns {Promise<Action>}
  */
-export async function refund(ledger, original, id, rights) {
-  const paid = movesOf(original);
-  const amounts = shares(paid, await unrefunded(ledger, original), 'Refund to', one => `From ${one.credit} back to ${one.debit}`);
+export async function refund({ ledger: { name: ledger }, id: payment, rights }, originals, id) {
+  const [paid, isWhole] = [originals.flatMap(movesOf), originals.length === 1 && originals[0].id === payment];
+  const owners = originals.flatMap(original => movesOf(original).map(() => original.id));
+  const left = (await Promise.all(originals.map(original => unrefunded(ledger, original)))).flat();
+  const amounts = shares(paid, left, 'Refund to',
+    one => `${isWhole ? 'From' : `${owners[left.indexOf(one)]}: from`} ${one.credit} back to ${one.debit}`);
   return {
-    title: `Refund ${original.id}`,
+    title: `Refund ${payment}`,
     fields: [
       amounts.fields, field('Reason', { name: 'reason', required: true, pattern: '.*\\S.*' }), dateField(),
       rights.passesOverdrafts && checkbox('Go past overdrafts, as for a chargeback', 'pastOverdraft'),
     ],
     async review(values) {
       const [parts, day, metadata] = [amounts.read(values), values.get('date'), { reason: values.get('reason') ?? '' }];
-      const pastOverdraft = values.has('pastOverdraft');
-      const reverse = { transaction: original.id, id, amounts: parts.map(one => one.amount), metadata, effectiveAt: day, pastOverdraft };
-      const moves = reversed(parts);
+      const [pastOverdraft, moves] = [values.has('pastOverdraft'), reversed(parts)];
+      const refunds = [...Map.groupBy(parts, (_, i) => owners[i])].map(([transaction, own], i) => {
+        const common = { id: isWhole ? id : `${id}/${i + 1}`, metadata, pastOverdraft };
+        return {
+          item: { reverse: { ...common, transaction, amounts: own.map(one => one.amount), effectiveAt: day } },
+          expected: { ...common, moves: reversed(own), day, reverses: transaction },
+        };
+      }).filter(one => one.expected.moves.length > 0);
+      const { writes, results, lapses } = await previewAll(ledger, refunds.map(one => one.item));
       const returned = payersOf(paid).map(payer => ({ ...payer, net: paidBy([payer], parts) }));
-      const label = returned.some(one => one.net > 0n) ? `Refund ${refundedText(paid, moves)}` : `Refund ${totalText(moves)}`;
-      return reviewOf(ledger, label, { reverse }, { id, moves, day, metadata, reverses: original.id, pastOverdraft }, lapses => [
-        returned.map(one =>
-          h('p.lead', one.account, ' gets ', h('strong', moneyText(one.net - paidBy([one], lapses), one.asset)), ' back.')),
-        pastOverdraft && h('p', 'No overdraft is checked, so an account may go into debt.'),
-      ]);
+      return {
+        label: returned.some(one => one.net > 0n) ? `Refund ${refundedText(paid, moves)}` : `Refund ${totalText(moves)}`,
+        writes, to: path(ledger, 'transactions', isWhole ? id : payment), expected: refunds.map(one => one.expected),
+        inPart: 'Only some of the captures were refunded. The timeline shows which.',
+        shown: [
+          returned.map(one =>
+            h('p.lead', one.account, ' gets ', h('strong', moneyText(one.net - paidBy([one], lapses), one.asset)), ' back.')),
+          pastOverdraft && h('p', 'No overdraft is checked, so an account may go into debt.'),
+          writes.length > 1 && h('p', 'The captures are refunded one by one, since they span several shards.'),
+          summary({ id, moves, day, metadata }), await balances(ledger, moves, results, lapses),
+        ],
+      };
     },
   };
+}
+
+/**
+ * One atomic request, or across shards one for each item. The balances of separate previews do not add up, so they are left out.
+ * @param {string} ledger
+ * @param {object[]} items
+ */
+async function previewAll(ledger, items) {
+  const results = await preview(batch(ledger, items)).catch(unlessApart);
+  const writes = results ? [batch(ledger, items)] : items.map(item => batch(ledger, [item]));
+  return { writes, results: results ?? [], lapses: (results ? [results] : await Promise.all(writes.map(preview))).flatMap(lapsesOf) };
 }
 
 /**

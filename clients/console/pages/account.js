@@ -2,8 +2,8 @@
 // One account: its balance, how it got there, and the proof.
 
 import { verifyStatement } from '../../verify/verify.js';
-import { toggleFrozen } from '../actions/account.js';
-import { newTransaction } from '../actions/book.js';
+import { editName, toggleFrozen } from '../actions/account.js';
+import { giveCredit, newTransaction } from '../actions/book.js';
 import { grantActions } from '../actions/grant.js';
 import { ask, askText, path, withQuery } from '../api.js';
 import { chart } from '../chart.js';
@@ -69,7 +69,9 @@ function head(page, shown) {
       metadata === null ? fact('Metadata', 'erased') : Object.entries(metadata).map(([key, value]) => key !== 'name' && fact(key, value))),
     h('p.actions',
       rights.writes && status !== 'closed' && [
-        action(page, 'New transaction', made => newTransaction(ledger, id, made), 'button.primary'),
+        normalSide === 'credit' && action(page, 'Give credit', made => giveCredit(ledger, shown, made), 'button.primary'),
+        action(page, 'New transaction', made => newTransaction(ledger, id, made), normalSide === 'credit' ? 'button' : 'button.primary'),
+        action(page, 'Edit name', () => editName(ledger, shown)),
         action(page, status === 'frozen' ? 'Unfreeze' : 'Freeze', () => toggleFrozen(ledger, shown)),
       ],
       button('Prove the balance', onclick),

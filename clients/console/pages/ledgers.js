@@ -1,11 +1,13 @@
 // @ts-check
 // The ledgers of the service, and the first step where there is none.
 
+import { newLedger } from '../actions/ledger.js';
 import { ask, path, withQuery } from '../api.js';
 import { saveItems } from '../csv.js';
 import { DEMO, fillDemo } from '../demo.js';
-import { button, choice, field, form, h, later } from '../dom.js';
-import { count, date, time } from '../format.js';
+import { action } from '../dialog.js';
+import { button, choice, field, form, h, later, put, titled } from '../dom.js';
+import { count, counted, date, time } from '../format.js';
 import { findLedger, isDeleted, readLedgers } from '../listing.js';
 import { rightsOf } from '../rights.js';
 import { list } from '../table.js';
@@ -37,19 +39,18 @@ export async function ledgers(caller, all, asked, page) {
   const hasAny = all.length > 0 || (await readLedgers({ deleted: 'true', limit: 1 }, page.signal)).items.length > 0;
   const mayCreate = rightsOf(caller).administers;
   const isFirst = !hasAny && mayCreate;
+  const create = action(page, 'New ledger', newLedger);
   return [
-    h('h1', isFirst ? 'Welcome to Synod' : 'Ledgers'),
+    titled(isFirst ? 'Welcome to Synod' : 'Ledgers', mayCreate && hasAny && create),
     unlisted.map(name => found.get(name) ? gone(name, page.open) : alarm(new Alarm(
       'The service has lost a ledger', `This browser has seen the ledger ‘${name}’, but the service no longer lists it.`, name))),
     asked !== undefined && h('p',
       isDeleted(found.get(asked)) ? `The ledger ‘${asked}’ was deleted.` : `There is no ledger ‘${asked}’ that you may read.`),
     isFirst && h('p.lead', 'This service has no ledger yet. Create one, and this browser will verify the receipt of each payment.'),
     all.length === 0 && !mayCreate && h('p', 'You do not have permission to read any ledger.'),
-    hasAny && listed(page),
-    mayCreate && h('div.columns.even', !found.get(DEMO) && demo(page.open), h('section',
-      h('h2', isFirst ? 'Or create your own' : 'Create another ledger'),
-      h('pre', h('code', 'synod ledger create shop')),
-      h('p.quiet', 'Then import a bank file, or submit transactions.'))),
+    hasAny && listed(page, rightsOf(caller).readsAll),
+    mayCreate && h('div.columns.even', !found.get(DEMO) && demo(page.open), isFirst && h('section',
+      h('h2', 'Or create your own'), create, h('p.quiet', 'Then import a bank file, or submit transactions.'))),
   ];
 }
 
@@ -72,24 +73,44 @@ const gone = (name, open) => h('div.note.warning', h('strong', `The service says
     open('/ledgers');
   })));
 
-/** @param {Pick<Page, 'open' | 'signal'>} page */
-function listed({ open, signal }) {
+/**
+ * @param {Pick<Page, 'open' | 'signal'>} page
+ * @param {boolean} seesService
+ */
+function listed({ open, signal }, seesService) {
   // In an address, `state` belongs to the sign-in.
   const { search, only: state } = Object.fromEntries(new URLSearchParams(location.search));
   const query = { search, state: STATES.get(state) };
+  const [loaded, counts] = [h('span'), h('span')];
+  let seen = 0;
+  /** @param {string | null} cursor */
+  const read = async cursor => {
+    const page = await readLedgers({ ...query, cursor, limit: 100 }, signal);
+    seen += page.items.length;
+    put(loaded, seen > 0 && [page.next !== null && 'The first ', counted(seen, 'ledger'), '.']);
+
+    // The list has no total. The status has one where ledgers sleep, and wakes none.
+    if (seesService && !cursor && page.next !== null) {
+      ask('/status', signal).then((/** @type {Api.Status} */ { sleep }) =>
+        put(counts, sleep && ` The service has ${count(sleep.awake + sleep.asleep)}, with ${count(sleep.asleep)} asleep.`), () => {});
+    }
+
+    return page;
+  };
   return [
     h('div.tools',
       form('form.filter', values => open(withQuery('/ledgers', Object.fromEntries(values))),
         field('Name contains', { name: 'search', value: search }),
         choice('State', 'only', [['', 'open or sealed'], ['sealed', 'sealed'], ['deleted', 'deleted']], state), h('button', 'Show')),
       form('form.inline', async () => saveItems('ledgers', COLUMNS, (await readLedgers(query)).items), h('button', 'Download CSV'))),
+    h('p.quiet', loaded, counts),
     list('table', [
       ['Ledger', 'name', one =>
         [state === 'deleted' ? one.name : h('a', { href: path(one.name) }, one.name), one.state && h('span.tag', one.state)]],
       ['Created', 'date', one => date(one.createdAt)],
       ['Time zone', '', one => one.timeZone],
       ['Shards', 'number', one => count(one.shards)],
-    ], cursor => readLedgers({ ...query, cursor, limit: 100 }, signal), { signal, empty: 'No ledger matches.' }),
+    ], read, { signal, empty: 'No ledger matches.' }),
   ];
 }
 

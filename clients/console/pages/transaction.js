@@ -14,10 +14,10 @@ import { fact, h, later, put, saving } from '../dom.js';
 import { amount, count, counted, dateAndTime, keyName, time } from '../format.js';
 import { grantChanges, keepsGrants } from '../grants.js';
 import { kindTag, named, reversalOf, statusOf, toAccount, toTransaction } from '../links.js';
-import { namesOf } from '../lookup.js';
+import { allTransactions, namesOf } from '../lookup.js';
 import { isLapse, movesOf, sidesOf, total } from '../payment.js';
 import { table } from '../table.js';
-import { timeline } from '../timeline.js';
+import { timeline, wasReserved } from '../timeline.js';
 import { Alarm, proofPath, prove } from '../trust.js';
 import { contradiction, deviation, provenance, verified, verifying, witnessedBy } from '../verdict.js';
 import { way } from '../way.js';
@@ -47,7 +47,7 @@ export function transaction(page) {
       await show(own.shown);
     }
 
-    // A correction has made two transactions.
+    // A correction, or a refund of captures, has made several transactions.
     const made = await Promise.all((done?.expected ?? []).map(async expected =>
       ({ expected, ...expected.id === id ? own : await compared({ ...page, id: expected.id }) })));
     const lie = [own, ...made].find(one => one.differences.length > 0);
@@ -175,19 +175,26 @@ async function details(page, shown) {
   ];
 }
 
+/** @param {Api.Transaction} one True if some of it can be reversed. */
+const hasRest = one => one.status === 'posted' && one.reversedBy === null && movesOf(one).some(move => move.amount !== '0')
+  && !isLapse(one);
+
 /**
  * @param {Page} page
  * @param {Api.Transaction} shown
  */
 async function actions(page, shown) {
   const { name: ledger } = page.ledger;
-  const isReversible = shown.status === 'posted' && shown.reversedBy === null && movesOf(shown).some(one => one.amount !== '0')
-    && !isLapse(shown);
+  const isReversible = hasRest(shown);
+
+  // An older service refuses this filter. Each capture can still be refunded on its own page.
+  const captured = wasReserved(shown) ? await allTransactions(ledger, { partOf: shown.id }).catch(() => []) : [];
+  const refundable = [...captured.reverse(), shown].filter(hasRest);
   const isCorrectable = isReversible && shown.reversals.length === 0 && await keepsGrants(ledger, shown);
   return h('div.actions',
     shown.status === 'pending'
       && [action(page, 'Capture', id => capture(ledger, shown, id)), action(page, 'Void', () => release(ledger, shown))],
-    isReversible && action(page, 'Refund', id => refund(ledger, shown, id, page.rights)),
+    refundable.length > 0 && action(page, 'Refund', id => refund(page, refundable, id)),
     isCorrectable && action(page, 'Correct', id => correct(ledger, shown, id)),
     action(page, 'Update metadata', () => mark(ledger, shown)),
     isReversible && shown.metadata?.import && action(page, 'Undo this import', () => undoImport(ledger, shown)));

@@ -37,11 +37,12 @@ promise('a reader is offered no action, and a writer of one ledger no administra
   assert.doesNotMatch(await settled(writer), /Could not check|backup/);
   assert.equal(await writer.getByRole('alert').count(), 0);
   has(await read(reader, '/ledgers/demo/import'), 'needs the permission demo/write');
-  assert.doesNotMatch(await read(reader, '/ledgers'), /Create another/);
+  assert.doesNotMatch(await read(reader, '/ledgers'), /New ledger/);
   has(await read(writer, '/ledgers/demo/webhooks'), 'needs the permission demo/administer');
   has(await read(writer, '/keys'), 'needs the permission administer');
   for (const [address, offered] of Object.entries({
-    accounts: ['New account'], 'accounts/bank': ['New transaction', 'Freeze'],
+    accounts: ['New account'], 'accounts/bank': ['New transaction', 'Edit name', 'Freeze'],
+    'accounts/customers:1001': ['Give credit', 'New transaction', 'Edit name', 'Freeze'],
     'transactions/order-today': ['Refund', 'Correct', 'Update metadata'],
     'transactions/rental-deposit': ['Capture', 'Void', 'Update metadata'], report: [],
   })) {

@@ -8,7 +8,7 @@ import { close, TIMEOUT } from './world.js';
 
 const lanes = [];
 for (const files of [
-  ['verifying', 'using', 'money', 'month', 'payments', 'credits'], ['access', 'rules', 'acting', 'tenants', 'cluster'],
+  ['verifying', 'using', 'money', 'month', 'payments', 'credits'], ['access', 'rules', 'acting', 'tenants', 'cluster', 'support'],
 ]) {
   for (const file of files) {
     await import(`./${file}.js`);

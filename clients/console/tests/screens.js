@@ -115,7 +115,7 @@ async function* support(page, user, at, front) {
   yield 'decline';
   for (const [address, ...labels] of [
     ['accounts', 'New account'], ['accounts/bank', 'Freeze'], ['transactions/preorder', 'Capture'],
-    ['transactions/order', 'Correct', 'Update metadata'],
+    ['transactions/order', 'Correct', 'Update metadata'], ['accounts/customers:17', 'Give credit', 'Edit name'],
   ]) {
     await read(page, `${at}/${address}`);
     for (const label of labels) {

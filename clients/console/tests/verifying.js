@@ -264,7 +264,7 @@ longPromise('a new user verifies a payment in two clicks, and a change of the si
   let server = await serve('new');
   const front = await frontOf(server);
   const page = await visit(front);
-  has(await read(page, '/'), 'This service has no ledger yet', 'synod ledger create');
+  has(await read(page, '/'), 'This service has no ledger yet', 'New ledger');
   await page.getByRole('button', { name: 'Create a demo ledger' }).click();
   await page.getByRole('link', { name: 'order-today' }).click();
   await page.getByText('The ledger signed the details').waitFor();
