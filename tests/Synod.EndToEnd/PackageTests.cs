@@ -16,5 +16,8 @@ public sealed class PackageTests(PackedPackages packages) : IClassFixture<Packed
         Assert.Contains(
             "Ada owes after the refund: 95.00", await packages.RunAsync("dotnet", "run", "--project", "marketplace"),
             StringComparison.Ordinal);
+
+        packages.CopySample("web-shop");
+        Assert.Matches("Failed: +0, Passed: +[1-9]", await packages.RunAsync("dotnet", "test", Path.Combine("web-shop", "WebShop.Tests")));
     }
 }

@@ -11,7 +11,7 @@ using Synod.Testing;
 
 namespace Synod.Embedded.Tests;
 
-/// <summary>The event handler of the .NET guide, on two instances that share a database.</summary>
+/// <summary>An event handler in plain SQL, on two instances that share a database.</summary>
 public sealed class ExampleTests
 {
     private static readonly LedgerName Shop = LedgerName.Parse("shop");

@@ -1,0 +1,145 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using Microsoft.Data.Sqlite;
+using Microsoft.Extensions.Time.Testing;
+using Synod.Ledger;
+using Synod.Testing;
+using Xunit;
+
+namespace WebShop.Tests;
+
+public sealed partial class ShopTests : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("web-shop-");
+    private readonly FakeTimeProvider _time = new();
+    private readonly Guid _order = Guid.NewGuid();
+    private readonly SynodTestLedger _ledger;
+    private readonly Instance _shop;
+
+    public ShopTests()
+    {
+        _ledger = new SynodTestLedger(_time);
+        _shop = new Instance(_ledger, Database);
+    }
+
+    private string Database => Path.Combine(_folder.FullName, "shop.db");
+
+    private TransactionId Payment => TransactionId.Parse($"order-{_order}");
+
+    public void Dispose()
+    {
+        _shop.Dispose();
+        _ledger.Dispose();
+        SqliteConnection.ClearAllPools();
+        _folder.Delete(recursive: true);
+    }
+
+    [Fact]
+    public async Task The_shop_reserves_captures_and_refunds_in_the_background()
+    {
+        await using var shop = new Instance(_ledger, Database, runsLoops: true);
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
+        await shop.TopUpAsync(1, "30.00");
+        foreach (var (action, status, wallet) in
+            new[] { ("place", "Reserved", "30.00 5.00"), ("ship", "Paid", "5.00 5.00"), ("refund", "Refunded", "30.00 30.00") })
+        {
+            Assert.Equal(HttpStatusCode.Accepted, (await shop.RequestAsync(action, _order)).StatusCode);
+            while (await shop.ReadAsync($"/orders/{_order}", "status") != status)
+            {
+                await poll.WaitForNextTickAsync(patience.Token);
+            }
+
+            Assert.Equal(wallet, await shop.ReadAsync("/wallets/1", "balance", "available"));
+        }
+    }
+
+    [Fact]
+    public async Task A_declined_order_stays_declined_after_a_top_up()
+    {
+        await DoAsync("place");
+        await _shop.TopUpAsync(1, "30.00");
+
+        Assert.Equal("Declined 0.00 insufficient-funds", await DoAsync("place"));
+        Assert.Equal(HttpStatusCode.Conflict, (await _shop.RequestAsync("ship", _order)).StatusCode);
+        Assert.Equal("30.00", await _shop.ReadAsync("/wallets/1", "available"));
+    }
+
+    [Fact]
+    public async Task An_order_whose_reservation_has_expired_is_not_shipped()
+    {
+        await _shop.TopUpAsync(1, "30.00");
+        await DoAsync("place");
+        _time.Advance(TimeSpan.FromDays(7));
+
+        Assert.Equal("Cancelled 0.00", await DoAsync("ship"));
+    }
+
+    [Fact]
+    public async Task An_order_shows_a_refund_by_support_and_then_refunds_only_the_rest()
+    {
+        await _shop.TopUpAsync(1, "30.00");
+        await DoAsync("place", "ship");
+        await _ledger.Client.ReverseAsync(Books.Name, new(TransactionId.Parse("torn"), Payment) { Amounts = [Books.Euro.ToAmount(4)] });
+
+        Assert.Equal("Paid 21.00", await DoAsync());
+        Assert.Equal("Refunded 0.00", await DoAsync("refund"));
+    }
+
+    [Fact]
+    public async Task A_refused_refund_can_be_requested_again()
+    {
+        await _shop.TopUpAsync(1, "30.00");
+        await DoAsync("place", "ship");
+        var payout = TransactionId.Parse("payout");
+        await _ledger.Client.SubmitAsync(Books.Name, new(payout, new Transfer(Books.Sales, Books.Bank, Books.Euro.ToAmount(25))));
+        Assert.Equal("Paid 25.00 insufficient-funds", await DoAsync("refund"));
+
+        await _ledger.Client.ReverseAsync(Books.Name, new(TransactionId.Parse("returned"), payout));
+        Assert.Equal("Refunded 0.00", await DoAsync("refund"));
+    }
+
+    [Fact]
+    public async Task Refusals_and_bad_requests_are_problem_details()
+    {
+        var topUp = Guid.NewGuid();
+        await _shop.TopUpAsync(1, "30.00", topUp);
+        await DoAsync("place");
+        HttpResponseMessage[] responses =
+        [
+            await _shop.TopUpAsync(1, "40.00", topUp),
+            await _shop.RequestAsync("place", _order, customer: 2),
+            await _shop.TopUpAsync(1, "0.001"),
+            await _shop.TopUpAsync(1, "-1"),
+            await _shop.Http.PutAsJsonAsync($"/orders/{_order}", new NewOrder(1, "moon")),
+            await _shop.Http.PutAsJsonAsync($"/orders/{_order}", new { item = "atlas" }),
+        ];
+
+        Assert.Equal([409, 409, 400, 400, 400, 400], responses.Select(one => (int)one.StatusCode));
+        Assert.All(responses, one => Assert.Equal("application/problem+json", one.Content.Headers.ContentType?.MediaType));
+        Assert.Contains("transaction-conflict", await responses[0].Content.ReadAsStringAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task OpenAPI_describes_amounts_as_strings()
+    {
+        var schemas = (await _shop.Http.GetFromJsonAsync<JsonNode>("/openapi/v1.json"))!["components"]!["schemas"]!;
+
+        Assert.Equal("string", (string?)schemas["Wallet"]!["properties"]!["balance"]!["type"]);
+        Assert.Equal("string", (string?)schemas["Order"]!["properties"]!["price"]!["type"]);
+    }
+
+    // Returns the order's state once the background work is done.
+    private async Task<string> DoAsync(params string[] actions)
+    {
+        foreach (var action in actions)
+        {
+            (await _shop.RequestAsync(action, _order)).EnsureSuccessStatusCode();
+            await _shop.WorkAsync();
+        }
+
+        await _shop.WorkAsync();
+        return (await _shop.ReadAsync($"/orders/{_order}", "status", "charged", "refusal")).TrimEnd();
+    }
+}

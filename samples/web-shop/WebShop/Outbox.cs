@@ -1,0 +1,86 @@
+using Microsoft.EntityFrameworkCore;
+using Synod.Client;
+using Synod.Ledger;
+
+namespace WebShop;
+
+/// <summary>Sends each message until the ledger accepts or refuses it. The requests are idempotent, so instances need no lock.</summary>
+public sealed class Outbox(IServiceScopeFactory scopes, ILogger<Outbox> log) : BackgroundService
+{
+    public async Task SendAllAsync(CancellationToken stop)
+    {
+        await using var scope = scopes.CreateAsyncScope();
+        var db = scope.ServiceProvider.GetRequiredService<ShopDb>();
+        var ledger = scope.ServiceProvider.GetRequiredService<ISynodClient>();
+        foreach (var message in await db.Outbox.AsNoTracking().Include(one => one.Order).OrderBy(one => one.Id).ToListAsync(stop))
+        {
+            try
+            {
+                await SendAsync(ledger, message, stop);
+            }
+            catch (SynodProblemException e) when (e.Status == 422 || e.Problem.Code == "transaction-not-found")
+            {
+                await RecordRefusalAsync(db, message, e.Problem.Code, stop);
+            }
+            catch (SynodException e)
+            {
+                // A timeout or a wrong API key is no decision about the payment.
+                log.LogWarning(e, "{Step} of order {Order} failed, and will be retried.", message.Step, message.OrderId);
+                continue;
+            }
+
+            await db.Outbox.Where(one => one.Id == message.Id).ExecuteDeleteAsync(stop);
+        }
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(250));
+        while (await timer.WaitForNextTickAsync(stoppingToken))
+        {
+            try
+            {
+                await SendAllAsync(stoppingToken);
+            }
+            catch (Exception e) when (!stoppingToken.IsCancellationRequested)
+            {
+                log.LogError(e, "The outbox failed, and will be retried.");
+            }
+        }
+    }
+
+    private static Task<Written<TransactionDetails>> SendAsync(ISynodClient ledger, OutboxMessage message, CancellationToken stop)
+    {
+        var order = message.Order;
+        var id = TransactionId.Parse($"order-{order.Id}");
+        var transfer = new Transfer(Books.WalletOf(order.Customer), Books.Sales, Books.Euro.ToAmount(order.Price));
+        var reservation = new SubmitTransaction(id, transfer)
+        {
+            Pending = new PendingTerms(TimeoutSeconds: 7 * 24 * 60 * 60),
+            Reference = Reference.Parse(order.Id.ToString()),
+            Metadata = Metadata.Of(("item", order.Item)),
+        };
+        var refund = new ReverseTransaction(TransactionId.Parse($"{id}-refund-{message.Id}"), reverses: id);
+        return message.Step switch
+        {
+            PaymentStep.Reserve => ledger.SubmitAsync(Books.Name, reservation, stop),
+            PaymentStep.Capture => ledger.PostAsync(Books.Name, id, cancellationToken: stop),
+            PaymentStep.Release => ledger.VoidAsync(Books.Name, id, stop),
+            PaymentStep.Refund => ledger.ReverseAsync(Books.Name, refund, stop),
+            _ => throw new ArgumentOutOfRangeException(nameof(message)),
+        };
+    }
+
+    // A capture or a release is refused if nothing is reserved. OrderEvents records how the reservation ended.
+    private static async Task RecordRefusalAsync(ShopDb db, OutboxMessage message, string code, CancellationToken stop)
+    {
+        if (message.Step is PaymentStep.Reserve or PaymentStep.Refund)
+        {
+            var (waiting, next) = message.Step == PaymentStep.Reserve
+                ? (OrderStatus.Placed, OrderStatus.Declined)
+                : (OrderStatus.Refunding, OrderStatus.Paid);
+            await db.Orders.Where(order => order.Id == message.OrderId && order.Status == waiting)
+                .ExecuteUpdateAsync(set => set.SetProperty(order => order.Status, next).SetProperty(order => order.Refusal, code), stop);
+        }
+    }
+}

@@ -1,0 +1,51 @@
+using System.Text.Json.Serialization;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.OpenApi;
+using Synod.Client;
+using WebShop;
+
+var builder = WebApplication.CreateBuilder(args);
+if (builder.Configuration.GetConnectionString("ledger") is { } address)
+{
+    builder.Services.AddSynodClient(address, new SynodClientOptions { ApiKey = builder.Configuration["LedgerApiKey"] });
+}
+else
+{
+    builder.Services.AddSynodLedger("./data");
+}
+
+builder.Services.AddDbContext<ShopDb>(db => db.UseSqlite(builder.Configuration.GetConnectionString("shop")));
+builder.Services.AddHostedService<Outbox>();
+builder.Services.AddSynodEvents<OrderEvents>(Books.Name);
+builder.Services.AddHealthChecks().AddSynod();
+builder.Services.AddProblemDetails().AddExceptionHandler<LedgerProblems>();
+builder.Services.ConfigureHttpJsonOptions(json =>
+{
+    json.SerializerOptions.Converters.Add(new JsonStringEnumConverter());
+    json.SerializerOptions.RespectNullableAnnotations = true;
+    json.SerializerOptions.RespectRequiredConstructorParameters = true;
+});
+builder.Services.AddOpenApi(api => api.AddSchemaTransformer((schema, context, _) =>
+{
+    if (context.JsonTypeInfo.Type == typeof(decimal))
+    {
+        (schema.Type, schema.Format) = (JsonSchemaType.String, "decimal");
+    }
+
+    return Task.CompletedTask;
+}));
+
+var app = builder.Build();
+app.UseExceptionHandler();
+app.MapOpenApi();
+app.MapHealthChecks("/health");
+app.MapWallets();
+app.MapOrders();
+
+await using (var scope = app.Services.CreateAsyncScope())
+{
+    await scope.ServiceProvider.GetRequiredService<ShopDb>().CreateAsync();
+    await Books.CreateAsync(scope.ServiceProvider.GetRequiredService<ISynodClient>());
+}
+
+await app.RunAsync();

@@ -1,0 +1,67 @@
+using System.Text.Json.Serialization;
+using Microsoft.EntityFrameworkCore;
+
+namespace WebShop;
+
+public enum OrderStatus { Placed, Declined, Reserved, Cancelled, Shipping, Paid, Refunding, Refunded }
+
+public enum PaymentStep { Reserve, Capture, Release, Refund }
+
+public sealed class Order
+{
+    public required Guid Id { get; init; }
+    public required int Customer { get; init; }
+    public required string Item { get; init; }
+    public OrderStatus Status { get; set; }
+
+    [JsonNumberHandling(JsonNumberHandling.WriteAsString)]
+    public required decimal Price { get; init; }
+
+    /// <summary>The captured amount less refunds.</summary>
+    [JsonNumberHandling(JsonNumberHandling.WriteAsString)]
+    public decimal Charged { get; set; }
+
+    /// <summary>The ledger's error code, if it refused the reservation or the last refund.</summary>
+    public string? Refusal { get; set; }
+}
+
+/// <summary>A request to the ledger. It is committed together with the change of the order that needs it.</summary>
+public sealed class OutboxMessage
+{
+    public long Id { get; init; }
+    public required PaymentStep Step { get; init; }
+    public required Guid OrderId { get; init; }
+    public Order Order { get; init; } = null!;
+}
+
+/// <summary>The last event that a handler has applied.</summary>
+public sealed record Position(string Id, string? Cursor);
+
+public sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(options)
+{
+    public DbSet<Order> Orders => Set<Order>();
+    public DbSet<OutboxMessage> Outbox => Set<OutboxMessage>();
+    public DbSet<Position> Positions => Set<Position>();
+
+    /// <summary>Stands in for migrations. The transaction lets several instances start at once.</summary>
+    public async Task CreateAsync()
+    {
+        await Database.ExecuteSqlRawAsync("pragma journal_mode = wal");
+        await using var transaction = await Database.BeginTransactionAsync();
+        await Database.EnsureCreatedAsync();
+        await transaction.CommitAsync();
+    }
+
+    protected override void OnModelCreating(ModelBuilder modelBuilder)
+    {
+        modelBuilder.Entity<Position>().HasData(new Position(nameof(OrderEvents), Cursor: null));
+
+        var orders = modelBuilder.Entity<Order>();
+        orders.Property(order => order.Id).ValueGeneratedNever();
+        orders.Property(order => order.Status).HasConversion<string>().IsConcurrencyToken();
+
+        // SQLite has no decimal type.
+        orders.Property(order => order.Price).HasConversion(euros => (long)(euros * 100), cents => cents * 0.01m);
+        orders.Property(order => order.Charged).HasConversion(euros => (long)(euros * 100), cents => cents * 0.01m);
+    }
+}
