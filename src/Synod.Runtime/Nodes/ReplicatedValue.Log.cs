@@ -41,8 +41,9 @@ public sealed partial class ReplicatedValue
 
         // A slot is used only when those before it are decided. They may have been decided since the first read.
         last = await ReadAfterAsync(last, take, cancellationToken);
+        var (name, remedy) = chain == KeyLog ? ("key log", "Run 'synod mend'") : ("key document", "Put its row back, or restore a backup");
         return last.Number + 1 >= later ? last : throw new CorruptRecordException(
-            $"Slot {last.Number + 1} of the key log is lost: it has no vote, and slot {later} has a record. Run 'synod mend'.");
+            $"Slot {last.Number + 1} of the {name} is lost: it has no vote, and slot {later} has a record. {remedy}.");
     }
 
     /// <summary>Leaves a promise in the slot after a decided version, so that the loss of that version is a gap.</summary>
