@@ -1,6 +1,6 @@
 apiVersion: v2
 name: synod
-description: A verifiable double-entry ledger, on one node or on three.
+description: A verifiable double-entry ledger, on one node, on three, or on PostgreSQL.
 type: application
 version: 1.7.0
 appVersion: 1.7.0

@@ -3,6 +3,15 @@
 # 1 or 3. It is fixed at the first install.
 machines: 3
 
+# Runs silos on your PostgreSQL instead of machines. That choice is fixed at the first install too.
+postgres:
+  # The secret with the URL. It is mounted at /etc/synod/postgres, so it can also hold a passfile and certificates.
+  secret: ''
+  # The keys of that secret which hold URLs: one, or one for each server.
+  urlKeys: [url]
+  # The number of pods, which you can change at any time. Their volumes hold only the index, or its cache.
+  silos: 3
+
 image:
   # Build the Dockerfile, and push it to a registry of yours.
   repository: synod
@@ -23,7 +32,7 @@ maxFormat: 0
 # Refuses ambiguous requests (docs/reference/api/strict.md). Recommended for a new service.
 strict: false
 
-# More options of `synod serve`, such as [--log, json], and more variables, as a container has them.
+# More options of `synod serve` or `synod silo`, such as [--log, json], and more variables, as a container has them.
 args: []
 env: []
 

@@ -22,13 +22,36 @@ app.kubernetes.io/component: machine
 {{- end }}
 {{- end }}
 
-{{/* The options that "serve" and "restore" share. */}}
+{{/* The secret of a store on PostgreSQL, or nothing. With --reuse-values, an older release has no such values. */}}
+{{- define "synod.postgres" -}}
+{{- with (.Values.postgres).secret -}}
+{{- if regexMatch "[^-._a-zA-Z0-9]" (print . (join "" $.Values.postgres.urlKeys)) -}}
+{{- fail "postgres.secret and postgres.urlKeys name a secret and its keys. Put the URL into that secret." -}}
+{{- end -}}
+{{- . -}}
+{{- end -}}
+{{- end }}
+
+{{/* The program reads each URL from its file, so no password is in a spec or a command line. */}}
+{{- define "synod.postgresArgs" -}}
+{{- range .Values.postgres.urlKeys }}
+- --store
+- {{ printf "@/etc/synod/postgres/%s" . | quote }}
+{{- end }}
+{{- end }}
+
+{{/* The options that "serve", "silo" and "restore" share. */}}
 {{- define "synod.storeArgs" -}}
 - --data
 - /app/data
 - --key
 - /etc/synod/keys/signing.key
-{{- if gt (int .Values.machines) 1 }}
+{{- if include "synod.postgres" . }}
+{{- include "synod.postgresArgs" . }}
+- --silo-tls
+- --advertise
+- $(POD_IP)
+{{- else if gt (int .Values.machines) 1 }}
 {{- $names := list }}
 {{- range until (int .Values.machines) }}
 {{- $name := include "synod.name" $ }}
@@ -69,6 +92,10 @@ volumes:
         - { key: first-key, path: first-key }
   - name: tmp
     emptyDir: {}
+  {{- with include "synod.postgres" . }}
+  - name: postgres
+    secret: { secretName: {{ quote . }}, defaultMode: 288 }
+  {{- end }}
 {{- end }}
 
 {{/* The common part of all containers. It ends within the list of mounts. */}}
@@ -89,6 +116,9 @@ volumeMounts:
   - { name: data, mountPath: /app/data }
   - { name: keys, mountPath: /etc/synod/keys, readOnly: true }
   - { name: tmp, mountPath: /tmp }
+  {{- if include "synod.postgres" . }}
+  - { name: postgres, mountPath: /etc/synod/postgres, readOnly: true }
+  {{- end }}
 {{- end }}
 
 {{/* The arguments that name a folder of the backup claim or bucket. Takes a list of .Values.backup and the folder. */}}

@@ -9,6 +9,7 @@
 {{- fail "Name a new backup.folder: the one that is restored stays as it is." }}
 {{- end }}
 {{- $name := include "synod.name" . }}
+{{- $postgres := include "synod.postgres" . }}
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -32,7 +33,11 @@ spec:
         spec:
           {{- include "synod.pod" . | nindent 10 }}
             - name: data
+              {{- if $postgres }}
+              emptyDir: {}
+              {{- else }}
               persistentVolumeClaim: { claimName: data-{{ $name }}-0 }
+              {{- end }}
             {{- with .Values.backup.claim }}
             - name: backup
               persistentVolumeClaim: { claimName: {{ quote . }} }
@@ -41,6 +46,7 @@ spec:
           serviceAccountName: {{ quote . }}
           {{- end }}
           restartPolicy: Never
+          {{- if not $postgres }}
           # A machine's directory stands for the whole store. Pods on one node may share a volume that is ReadWriteOnce.
           affinity:
             podAffinity:
@@ -49,12 +55,17 @@ spec:
                   labelSelector:
                     matchLabels:
                       statefulset.kubernetes.io/pod-name: {{ $name }}-0
+          {{- end }}
           containers:
             - name: backup
               args:
                 - backup
+                {{- if $postgres }}
+                {{- include "synod.postgresArgs" . | trim | nindent 16 }}
+                {{- else }}
                 - --data
                 - /app/data
+                {{- end }}
                 - -o
                 {{- include "synod.placeArgs" (list .Values.backup .Values.backup.folder) | nindent 16 }}
                 {{- if .Values.backup.withAccess }}

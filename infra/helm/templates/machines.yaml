@@ -1,11 +1,20 @@
 {{- $name := include "synod.name" . }}
+{{- $postgres := not (empty (include "synod.postgres" .)) }}
+{{- $pods := int (ternary (.Values.postgres).silos .Values.machines $postgres) }}
+{{- $machines := ternary "none" (toString .Values.machines) $postgres }}
+{{- if and $postgres .Values.restore.folder }}
+{{- fail "restore.folder fills volumes. On PostgreSQL, run 'synod restore --store URL' before the install." }}
+{{- end }}
+{{- if and $postgres .Values.maxFormat (lt (int .Values.maxFormat) 8) }}
+{{- fail "A store on PostgreSQL needs a maxFormat of 0, or of at least 8." }}
+{{- end }}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
-{{- if ne (index .metadata.annotations "synod/machines") (toString $.Values.machines) }}
-{{- fail "The number of machines is fixed at the first install. Restore a backup to a new release (docs/operate/kubernetes.md)." }}
+{{- if ne (index .metadata.annotations "synod/machines") $machines }}
+{{- fail "The number of machines, or the use of PostgreSQL, is fixed at the first install. Restore a backup to a new release." }}
 {{- end }}
 {{- /* The controller stops the last pod for an update even while another one is down, and no disruption budget applies. */}}
 {{- $ready := int (dig "status" "readyReplicas" 0 .) }}
-{{- if and (gt (int $.Values.machines) 1) (lt $ready (int $.Values.machines)) (ne (int $.Values.forceRevision) $.Release.Revision) }}
+{{- if and (not $postgres) (gt $pods 1) (lt $ready $pods) (ne (int $.Values.forceRevision) $.Release.Revision) }}
 {{- $risk := printf "Only %d of %v pods are ready, so an update could cost the quorum." $ready $.Values.machines }}
 {{- fail (printf "%s If this upgrade is the repair, add --set forceRevision=%d." $risk $.Release.Revision) }}
 {{- end }}
@@ -16,9 +25,9 @@ metadata:
   name: {{ $name }}
   labels: {{- include "synod.labels" . | nindent 4 }}
   annotations:
-    synod/machines: {{ .Values.machines | quote }}
+    synod/machines: {{ quote $machines }}
 spec:
-  replicas: {{ .Values.machines }}
+  replicas: {{ $pods }}
   serviceName: {{ $name }}-machines
   # No machine gets ready alone. Updates still take one pod at a time.
   podManagementPolicy: Parallel
@@ -75,7 +84,7 @@ spec:
       containers:
         - name: synod
           args:
-            - serve
+            - {{ ternary "silo" "serve" $postgres }}
             {{- include "synod.storeArgs" . | nindent 12 }}
             - --first-key
             - '@/etc/synod/keys/first-key'
@@ -126,7 +135,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 10
             failureThreshold: 6
-          {{- if gt (int .Values.machines) 1 }}
+          {{- if or $postgres (gt $pods 1) }}
           # The pod serves until proxies have dropped it. On SIGTERM it then hands its shards over, and closes its acceptor last.
           lifecycle:
             preStop:
@@ -165,7 +174,7 @@ spec:
         {{- end }}
         resources:
           requests: { storage: {{ .Values.storage.size | quote }} }
-{{- if gt (int .Values.machines) 1 }}
+{{- if gt $pods 1 }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -25,7 +25,7 @@ spec:
   selector: {{- include "synod.machineLabels" . | nindent 4 }}
   ports:
     - { name: http, port: 8080 }
-    {{- if gt (int .Values.machines) 1 }}
+    {{- if or (include "synod.postgres" .) (gt (int .Values.machines) 1) }}
     - { name: tcp-votes, port: 5081 }
     - { name: tcp-silos, port: 11111 }
     - { name: tcp-orleans, port: 30000 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
+using System.Text.Json.Nodes;
 
 namespace Synod.EndToEnd.Kubernetes;
 
@@ -13,6 +14,8 @@ public sealed class ChartTests : IDisposable
 
     private const string Bucket =
         "backup.bucket=s3://books/eu/,backup.s3Endpoint=https://s3.example,backup.secret=s,backup.serviceAccount=a,restore.folder=old";
+
+    private const string Silos = "postgres.secret=db,postgres.urlKeys={a,b,c},postgres.silos=5,backup.claim=b";
 
     private readonly Scratch _scratch = new();
 
@@ -40,7 +43,7 @@ public sealed class ChartTests : IDisposable
         Assert.False(api.HasEnded, api.Output);
         await RunAsync("kubectl create namespace books; kubectl label namespace books pod-security.kubernetes.io/warn=restricted");
 
-        foreach (var values in new[] { "machines=3", "machines=1", "machines=3," + Everything, "machines=1," + Everything, Bucket })
+        foreach (var values in new[] { "machines=3", "machines=1", "machines=3," + Everything, "machines=1," + Everything, Bucket, Silos })
         {
             await RunAsync(
                 $"helm lint --strict \"$CHART\" --set '{values}'; helm template {new string('a', 45)} \"$CHART\" --set '{values}' "
@@ -51,6 +54,61 @@ public sealed class ChartTests : IDisposable
         await AssertUpgradesNeedAllPodsAsync();
         var (_, _, refusal) = await Tool.TryAsync(Line("helm upgrade synod \"$CHART\" -n books --set machines=1"));
         Assert.Contains("fixed at the first install", refusal, StringComparison.Ordinal);
+
+        // Silos have no quorum to lose, but must not turn into machines with an empty store.
+        await RunAsync($"helm install silos \"$CHART\" -n books --set '{Silos}'");
+        await RunAsync("helm upgrade silos \"$CHART\" -n books --reuse-values --set postgres.silos=2");
+        (_, _, refusal) = await Tool.TryAsync(Line("helm upgrade silos \"$CHART\" -n books --reset-values"));
+        Assert.Contains("fixed at the first install", refusal, StringComparison.Ordinal);
+    }
+
+    [FactIf(Has.Kubernetes)]
+    public async Task Silos_and_their_backup_read_the_URLs_from_a_secret_and_share_no_volume()
+    {
+        const string Stores = "--store @/etc/synod/postgres/a --store @/etc/synod/postgres/b --store @/etc/synod/postgres/c";
+        var chart = await Chart.RenderAsync("--set", Silos);
+        var (job, silo) = (chart.SpecOf("CronJob").At("jobTemplate.spec.template.spec"), chart.Machines.At("template.spec"));
+
+        Assert.Equal("5", chart.Machines.Text("replicas"));
+        Assert.DoesNotContain("synod-0", job.ToString(), StringComparison.Ordinal);
+        Assert.All([job, silo], pod =>
+        {
+            var container = pod.Items("containers").Single();
+            var mount = container.Items("volumeMounts").Single(one => one.Text("mountPath") == "/etc/synod/postgres");
+            Assert.Contains(Stores, string.Join(' ', container.Words("args")), StringComparison.Ordinal);
+            Assert.Equal("db", pod.Items("volumes").Single(one => one.Text("name") == mount.Text("name")).Text("secret.secretName"));
+        });
+    }
+
+    [FactIf(Has.Kubernetes | Has.Postgres)]
+    [Trait("Tier", "Long")]
+    public async Task The_commands_of_silos_and_of_their_backup_work_on_Postgres()
+    {
+        await using var server = await PostgresServer.CreateAsync();
+        var chart = await Chart.RenderAsync("--set", "postgres.secret=db,backup.claim=b,backup.withAccess=true");
+        _scratch.Write("url", server.Url + "\n");
+        _scratch.Write("first-key", new string('a', 64));
+        await CliRun.Of(["signing-key", "create", _scratch["signing.key"]]);
+
+        // As pods do, both start at once on the empty database.
+        var other = StartAsync("one");
+        await using var first = await StartAsync("two");
+        await using var second = await other;
+        using var http = new HttpClient();
+        var probe = chart.Machines.Items("template.spec.containers").Single().Text("startupProbe.httpGet.path");
+        await Eventually.ReadAsync(() => http.GetAsync(first.Url + probe), response => response.IsSuccessStatusCode);
+        await second.UntilReadyAsync();
+
+        var backup = await CliRun.Of(CommandOf(chart.SpecOf("CronJob").At("jobTemplate.spec"), "job"));
+        Assert.True(backup.Code == Cli.ExitCode.Ok, backup.ToString());
+        Assert.DoesNotContain(PostgresServer.Password, first.Output + backup, StringComparison.Ordinal);
+
+        Task<ServerProcess> StartAsync(string pod) => ServerProcess.StartProgramAsync(
+            "synod.dll", "Listening on ", [.. CommandOf(chart.Machines, pod), "--silo-port", Ports.Free(), "--gateway-port", Ports.Free()]);
+
+        string[] CommandOf(JsonNode spec, string pod) => [.. spec.Items("template.spec.containers").Single().Words("args").Select(word =>
+            word.Replace("/etc/synod/postgres", _scratch.Root).Replace("/etc/synod/keys", _scratch.Root).Replace("/backup", _scratch.Root)
+                .Replace("/app/data", _scratch[pod]).Replace("$(POD_IP)", "127.0.0.1").Replace("*:8080", "127.0.0.1:0"))];
     }
 
     [FactIf(Has.Kubernetes)]
@@ -148,6 +206,9 @@ public sealed class ChartTests : IDisposable
     [InlineData("synod --set backup.claim=b,backup.bucket=s3://books", "not both")]
     [InlineData("synod --set backup.bucket=gs://books", "bucket")]
     [InlineData("synod --set backup.bucket=azure://books,backup.s3Endpoint=https://s3.example", "begins with s3://")]
+    [InlineData("synod --set postgres.secret=postgres://db/books", "Put the URL into that secret")]
+    [InlineData("synod --set postgres.secret=db,restore.folder=old,backup.claim=b", "synod restore --store")]
+    [InlineData("synod --set postgres.secret=db,maxFormat=7", "at least 8")]
     [InlineData("my.books", "The release's name")]
     public async Task Values_that_cannot_be_meant_are_refused(string arguments, string named)
     {
