@@ -11,29 +11,38 @@ internal sealed class BenchCluster : IAsyncDisposable
     private readonly BenchDirectory _directory;
     private readonly ClusterPlan _plan;
     private readonly List<BenchSilo> _silos = [];
+    private BenchStorage? _tables;
+    private PostgresCluster? _postgres;
     private int _started;
 
-    private BenchCluster(BenchStorage tables, BenchDirectory directory, ClusterPlan plan) =>
-        (Tables, _directory, _plan) = (tables, directory, plan);
+    private BenchCluster(BenchDirectory directory, ClusterPlan plan) => (_directory, _plan) = (directory, plan);
 
     /// <summary>The silos.</summary>
     public IReadOnlyList<BenchSilo> Silos => _silos;
 
     /// <summary>The tables of the votes.</summary>
-    public BenchStorage Tables { get; }
+    public BenchStorage Tables => _tables ?? throw new InvalidOperationException("A cluster on PostgreSQL has no emulator.");
 
     /// <summary>The blobs of the index; null for a local index.</summary>
     public BenchStorage? Blobs { get; private set; }
 
     /// <summary>The connection to the tables.</summary>
-    public string Store => Tables.Connection;
+    public string Store => _postgres?.Store ?? Tables.Connection;
 
     public static async Task<BenchCluster> StartAsync(ClusterPlan plan, int silos, CancellationToken cancellationToken)
     {
-        var tables = await BenchStorage.StartAsync(await AzuriteServer.StartAsync(), plan.IsLate);
-        var cluster = new BenchCluster(tables, BenchDirectory.Create(plan.Directory), plan);
+        var cluster = new BenchCluster(BenchDirectory.Create(plan.Directory), plan);
         try
         {
+            if (plan.IsOnPostgres)
+            {
+                cluster._postgres = await PostgresCluster.StartAsync(PostgresPrograms.Find(), plan.Directory);
+            }
+            else
+            {
+                cluster._tables = await BenchStorage.StartAsync(await AzuriteServer.StartAsync(), plan.IsLate);
+            }
+
             if (plan.IndexCacheMib is not null)
             {
                 cluster.Blobs = await BenchStorage.StartAsync(await AzuriteServer.StartBlobsAsync(), plan.IsLate);
@@ -113,7 +122,8 @@ internal sealed class BenchCluster : IAsyncDisposable
         }
 
         await (Blobs?.DisposeAsync() ?? default);
-        await Tables.DisposeAsync();
+        await (_tables?.DisposeAsync() ?? default);
+        await (_postgres?.DisposeAsync() ?? default);
         _directory.Dispose();
     }
 }
@@ -126,6 +136,9 @@ internal sealed record ClusterPlan(string? Directory, int Acceptors, string Silo
 {
     /// <summary>The cache of an index in blobs; null for a local index.</summary>
     public int? IndexCacheMib { get; init; }
+
+    /// <summary>True if PostgreSQL takes the place of the emulator.</summary>
+    public bool IsOnPostgres { get; init; }
 
     /// <summary>True if the storage answers as late as Azure's.</summary>
     public bool IsLate { get; init; }

@@ -16,6 +16,9 @@ internal enum DeploymentKind
 
     /// <summary>The same behind the proxy that answers as late as Azure.</summary>
     LateSilos,
+
+    /// <summary>Silos with slot grains, and one acceptor and the index on PostgreSQL.</summary>
+    Postgres,
 }
 
 /// <summary>The processes of one build in one deployment.</summary>

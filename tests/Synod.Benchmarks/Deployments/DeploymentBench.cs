@@ -13,7 +13,7 @@ internal sealed record DeploymentPlan(
     IReadOnlyList<BenchBuild> Builds, IReadOnlyList<LoadKind> Loads, int Rounds, TimeSpan Duration, TimeSpan LongestWarmUp,
     string? Directory)
 {
-    /// <summary>The number of silos on Azurite.</summary>
+    /// <summary>The number of silos.</summary>
     public required int Silos { get; init; }
 
     /// <summary>The calls after which the programs compile a method again.</summary>
@@ -39,7 +39,7 @@ internal sealed class DeploymentBench(DeploymentKind kind, DeploymentPlan plan, 
 
     private readonly List<BenchDeployment> _deployments = [];
 
-    private bool HasSilos => kind is DeploymentKind.Silos or DeploymentKind.LateSilos;
+    private bool HasSilos => kind is DeploymentKind.Silos or DeploymentKind.LateSilos or DeploymentKind.Postgres;
 
     private bool HasQuietTenants => HasSilos && plan.Loads.Contains(LoadKind.Quiet);
 
@@ -110,6 +110,7 @@ internal sealed class DeploymentBench(DeploymentKind kind, DeploymentPlan plan, 
         var cluster = new ClusterPlan(plan.Directory, Acceptors: 1, build.Silo)
         {
             IsLate = kind == DeploymentKind.LateSilos,
+            IsOnPostgres = kind == DeploymentKind.Postgres,
             SleepAfter = HasQuietTenants ? "1h" : null,
         };
         return BenchDeployment.StartSilosAsync(cluster, plan.Silos, stop);

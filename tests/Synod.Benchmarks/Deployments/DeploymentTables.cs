@@ -51,6 +51,7 @@ internal sealed class DeploymentTables(IReadOnlyList<DeploymentResult> results, 
         DeploymentKind.Server => "One server",
         DeploymentKind.Nodes => "Three nodes",
         DeploymentKind.Silos => result.Silos == 3 ? "Three silos on Azurite" : $"{result.Silos} silos on Azurite",
+        DeploymentKind.Postgres => result.Silos == 3 ? "Three silos on PostgreSQL" : $"{result.Silos} silos on PostgreSQL",
         _ => "The same with Azure's latency",
     };
 

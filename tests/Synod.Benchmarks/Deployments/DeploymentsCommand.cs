@@ -9,7 +9,7 @@ internal static class DeploymentsCommand
     {
         var on = AllOf<DeploymentKind>("--on", "The deployments. Default: all.");
         var loads = AllOf<LoadKind>("--loads", "The loads. Default: all but Quiet, whose rounds take a minute.", LoadKind.Quiet);
-        var silos = LoadOptions.Of("--silos", "The number of silos on Azurite.", 3);
+        var silos = LoadOptions.Of("--silos", "The number of silos.", 3);
         var calls = LoadOptions.Of("--compile-after", "Calls after which a method is optimized. Fewer also warm rare code.", 1_024);
         var against = LoadOptions.Of<string?>("--against", "A clone with a Release build, to be measured in pairs with this one.", null);
         var rounds = LoadOptions.Of("--rounds", "How often each build is measured with each load.", 5);

@@ -43,6 +43,9 @@ internal sealed class PostgresCluster : IAsyncDisposable
         ("listen_addresses", "''"),
     ];
 
+    /// <summary>A value for <c>--store</c>.</summary>
+    public string Store => ConnectionTo("postgres");
+
     /// <summary>Creates and starts a cluster.</summary>
     public static async Task<PostgresCluster> StartAsync(PostgresPrograms programs, string? parent)
     {
