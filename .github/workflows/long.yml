@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        parts: [simulation, processes, storage service orleans pods clients console, culture wine]
+        parts: [simulation, processes, postgres, storage service orleans pods clients console, culture wine]
     runs-on: ubuntu-latest
     container:
       image: node:22-bookworm

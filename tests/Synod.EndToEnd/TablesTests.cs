@@ -1,20 +1,20 @@
 using System.Net;
-using Synod.Azurite;
 using Synod.Ledger;
 
 namespace Synod.EndToEnd;
 
-/// <summary>A real server on the emulator of Azure tables: what goes in is there after a kill, and adds up.</summary>
+/// <summary>A real server on tables: what goes in is there after a kill, and adds up.</summary>
 [Trait("Tier", "Thorough")]
 public class TablesTests
 {
     [FactIf(Has.Azurite)]
     [Trait("Tier", "Long")]
+    [Trait("Store", "Any")]
     public async Task A_server_on_tables_keeps_what_it_acknowledged_and_passes_an_audit()
     {
         using var scratch = new Scratch();
-        await using var azurite = await AzuriteServer.StartAsync();
-        string[] options = ["--store", azurite.ConnectionString, "--key", scratch["signing.key"]];
+        await using var tables = await TableServer.StartAsync();
+        string[] options = ["--store", tables.ConnectionString, "--key", scratch["signing.key"]];
         var file = BankFile.Excerpt();
         string before;
         await using (var server = await ServerProcess.StartAsync(scratch.Data, [.. options, "--acceptors", "3"]))
@@ -30,18 +30,19 @@ public class TablesTests
         await CliRun.AssertAuditAsync(again.Url);
         Assert.Equal(0, await again.StopAsync());
 
-        // The data directory has only the index, which is derived from the votes.
-        Assert.True(File.Exists(Path.Combine(scratch.Data, "index.db")));
+        // The data directory has only the index, which is derived from the votes. On PostgreSQL it has only a cache.
+        Assert.Equal(!TableServer.IsPostgres, File.Exists(Path.Combine(scratch.Data, "index.db")));
         Assert.False(File.Exists(Path.Combine(scratch.Data, "acceptor-1.db")));
     }
 
     [FactIf(Has.Azurite)]
     [Trait("Tier", "Long")]
+    [Trait("Store", "Any")]
     public async Task A_second_server_on_the_same_tables_leads_until_it_ends_and_the_first_stands_by()
     {
         using var scratch = new Scratch();
-        await using var azurite = await AzuriteServer.StartAsync();
-        string[] options = ["--store", azurite.ConnectionString, "--key", scratch["signing.key"]];
+        await using var tables = await TableServer.StartAsync();
+        string[] options = ["--store", tables.ConnectionString, "--key", scratch["signing.key"]];
         await using var first = await ServerProcess.StartAsync(scratch.Data, options);
         await using var second = await ServerProcess.StartAsync(scratch.Data, options);
 

@@ -1,7 +1,5 @@
 using System.Net.Http.Json;
 using System.Text;
-using Azure.Data.Tables;
-using Synod.Azurite;
 
 namespace Synod.Cli.Tests;
 
@@ -59,30 +57,30 @@ public sealed class RepairTests : IDisposable
 
     [FactIf(Has.Azurite)]
     [Trait("Tier", "Long")]
+    [Trait("Store", "Any")]
     public async Task Gaps_in_tables_are_filled_and_told()
     {
-        await using var azurite = await AzuriteServer.StartAsync();
-        await using (var first = await RunningServer.StartOnTablesAsync(azurite.ConnectionString, _scratch["key"], acceptors: 3))
+        await using var tables = await TableServer.StartAsync();
+        await using (var first = await RunningServer.StartOnTablesAsync(tables.ConnectionString, _scratch["key"], acceptors: 3))
         {
             await first.OpenBankAsync();
             await PayAsync(first, 10);
-            await AllVotes.InTablesAsync(first, azurite.ConnectionString, slot: 11);
+            await AllVotes.InTablesAsync(first, tables, slot: 11);
             await first.StopAsync();
         }
 
-        var votes = new TableClient(azurite.ConnectionString, "SynodVotes");
         foreach (var slot in Enumerable.Range(2, 10))
         {
-            Assert.Equal(204, (await votes.DeleteEntityAsync($"synod_slot_bank_0_2_{slot:D20}", "vote")).Status);
+            await tables.DeleteVoteAsync(new("bank/0", slot, Acceptor: 2));
         }
 
         // With a new directory, the server has no notes of an earlier search.
         await using var server = await RunningServer.StartOnTablesAsync(
-            azurite.ConnectionString, _scratch["key"], acceptors: 3, data: _scratch["index"]);
+            tables.ConnectionString, _scratch["key"], acceptors: 3, data: _scratch["index"]);
         await Rot.UntilStatusSaysAsync(server.Url, "acceptor 2: 10 votes missing, mended");
 
-        Assert.True((await votes.GetEntityIfExistsAsync<TableEntity>($"synod_slot_bank_0_2_{7:D20}", "vote")).HasValue);
-        Assert.Equal(ExitCode.Ok, (await CliRun.Of(["audit", "--store", azurite.ConnectionString])).Code);
+        Assert.NotNull(await tables.ReadVoteAsync(new("bank/0", 7, Acceptor: 2)));
+        Assert.Equal(ExitCode.Ok, (await CliRun.Of(["audit", "--store", tables.ConnectionString])).Code);
     }
 
     [Theory]

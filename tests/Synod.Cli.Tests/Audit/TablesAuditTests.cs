@@ -1,17 +1,14 @@
-using Synod.Azurite;
 using Synod.Consensus;
-using Synod.Hosting;
 using Synod.Ledger;
-using Synod.Storage.AzureTables;
-using Synod.Storage.Tables;
 
 namespace Synod.Cli.Tests;
 
-/// <summary>Audits of Azure tables, sound and damaged on purpose.</summary>
+/// <summary>Audits of tables, sound and damaged on purpose.</summary>
 [Trait("Tier", "Thorough")]
 public sealed class TablesAuditTests(TablesBank bank) : IClassFixture<TablesBank>
 {
     [FactIf(Has.Azurite)]
+    [Trait("Store", "Any")]
     public async Task Tables_are_audited_while_their_server_runs_and_say_what_it_says()
     {
         var tables = await CliRun.Of(["audit", "--store", bank.Connection, "--json"]);
@@ -59,51 +56,47 @@ public sealed class TablesAuditTests(TablesBank bank) : IClassFixture<TablesBank
 
     [FactIf(Has.Azurite)]
     [Trait("Tier", "Long")]
+    [Trait("Store", "Any")]
     public async Task Tables_that_are_none_stay_so_and_a_changed_vote_is_named_by_its_place()
     {
         using var directory = new Scratch();
-        await using var azurite = await AzuriteServer.StartAsync();
+        await using var tables = await TableServer.StartAsync();
         for (var again = 0; again < 2; again++)
         {
-            var none = await CliRun.Of(["audit", "--store", azurite.ConnectionString]);
+            var none = await CliRun.Of(["audit", "--store", tables.ConnectionString]);
             Assert.Equal(ExitCode.Usage, none.Code);
             Assert.Contains("does not hold the first acceptor of a store", none.Error, StringComparison.Ordinal);
         }
 
-        await using (var server = await RunningServer.StartOnTablesAsync(azurite.ConnectionString, directory["key"], acceptors: 3))
+        await using (var server = await RunningServer.StartOnTablesAsync(tables.ConnectionString, directory["key"], acceptors: 3))
         {
             await server.OpenBankAsync();
-            await AllVotes.InTablesAsync(server, azurite.ConnectionString, slot: 4);
+            await AllVotes.InTablesAsync(server, tables, slot: 4);
             await server.StopAsync();
         }
 
         // The server's newest checkpoints are stored beside the votes.
-        var sound = await CliRun.Of(["audit", "--store", azurite.ConnectionString, "--json"]);
+        var sound = await CliRun.Of(["audit", "--store", tables.ConnectionString, "--json"]);
         Assert.True(sound.Code == ExitCode.Ok, sound.Error + sound.Out);
         Assert.Equal(1, sound.Json.GetProperty("shards")[1].GetProperty("checkpoints").GetInt32());
 
-        await ChangeBlockAsync(azurite.ConnectionString, directory["key"], acceptor: 2);
-        var minority = await CliRun.Of(["audit", "--store", azurite.ConnectionString, "--json"]);
+        await ChangeBlockAsync(tables, acceptor: 2);
+        var minority = await CliRun.Of(["audit", "--store", tables.ConnectionString, "--json"]);
         Assert.Equal(ExitCode.VerificationFailed, minority.Code);
         Assert.False(minority.Json.GetProperty("shards")[1].TryGetProperty("fault", out _));
         var finding = minority.Json.GetProperty("findings")[0].GetString();
-        Assert.Contains($"{azurite.Endpoint}, acceptor 2': shard bank/0, slot 4", finding, StringComparison.Ordinal);
+        Assert.Contains($"{tables.Service.Address}, acceptor 2': shard bank/0, slot 4", finding, StringComparison.Ordinal);
 
-        await ChangeBlockAsync(azurite.ConnectionString, directory["key"], acceptor: 1);
-        var majority = await CliRun.Of(["audit", "--store", azurite.ConnectionString, "--json"]);
+        await ChangeBlockAsync(tables, acceptor: 1);
+        var majority = await CliRun.Of(["audit", "--store", tables.ConnectionString, "--json"]);
         Assert.Equal(ExitCode.VerificationFailed, majority.Code);
         var fault = majority.Json.GetProperty("shards")[1].GetProperty("fault");
         Assert.Equal(4, fault.GetProperty("height").GetInt32());
     }
 
-    private static async Task ChangeBlockAsync(string connection, string key, int acceptor)
+    private static async Task ChangeBlockAsync(TableServer tables, int acceptor)
     {
-        PemCheckpointSigner? signer = null;
-        var store = await SharedTables.OpenOrCreateAsync(
-            new AzureBackend(), [connection], null, null, null, storeIsNew => signer = SigningKeyFile.Open(key, storeIsNew),
-            TimeProvider.System, default);
-        signer!.Dispose();
-        var votes = store.Acceptors[acceptor - 1].Store!;
+        var votes = tables.Service.Votes.Of("synod", acceptor);
         var (shard, slot) = (new ShardKey(LedgerName.Parse("bank"), 0), new Slot(4));
         var stored = (await votes.ReadAsync(shard, slot, default))!;
         var block = stored.State.Vote!.Value.ToArray();

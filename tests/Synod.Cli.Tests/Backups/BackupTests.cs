@@ -1,5 +1,3 @@
-using Synod.Azurite;
-
 namespace Synod.Cli.Tests;
 
 /// <summary>Backups of stores that are in use, restored into the other kind of store.</summary>
@@ -17,6 +15,7 @@ public sealed class BackupTests : IDisposable
 
     [FactIf(Has.Azurite)]
     [Trait("Tier", "Long")]
+    [Trait("Store", "Any")]
     public async Task A_ledger_moves_from_a_directory_to_tables_and_back_with_all_its_receipts()
     {
         var (receipt, vkey) = (_directory["t-1.receipt"], _directory["bank.vkey"]);
@@ -33,16 +32,16 @@ public sealed class BackupTests : IDisposable
             await server.StopAsync();
         }
 
-        await using var azurite = await AzuriteServer.StartAsync();
-        Assert.Equal(ExitCode.Ok, (await RestoreAsync("--store", azurite.ConnectionString, "--acceptors", "3")).Code);
-        await using (var server = await RunningServer.StartOnTablesAsync(azurite.ConnectionString, Key, acceptors: 3))
+        await using var tables = await TableServer.StartAsync();
+        Assert.Equal(ExitCode.Ok, (await RestoreAsync("--store", tables.ConnectionString, "--acceptors", "3")).Code);
+        await using (var server = await RunningServer.StartOnTablesAsync(tables.ConnectionString, Key, acceptors: 3))
         {
             await AssertKnowsAsync(server, "first", "second");
             await server.RunAsync("transfer --debit cash --credit customers:42 --amount 1 --id third");
             Assert.Null(await LastBackupAsync(server));
-            await BackUpAsync(copied: 1, "--store", azurite.ConnectionString);
+            await BackUpAsync(copied: 1, "--store", tables.ConnectionString);
             Assert.NotNull(await LastBackupAsync(server));
-            Assert.Equal(ExitCode.Usage, (await RestoreAsync("--store", azurite.ConnectionString, "--acceptors", "3")).Code);
+            Assert.Equal(ExitCode.Usage, (await RestoreAsync("--store", tables.ConnectionString, "--acceptors", "3")).Code);
             await server.StopAsync();
         }
 

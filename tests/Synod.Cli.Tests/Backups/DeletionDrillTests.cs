@@ -1,6 +1,4 @@
 using System.Text;
-using Azure.Data.Tables;
-using Synod.Azurite;
 using Synod.Server;
 using Xunit.Abstractions;
 using static Synod.Cli.Tests.Following;
@@ -136,10 +134,11 @@ public sealed class DeletionDrillTests(ITestOutputHelper output) : IDisposable
 
     [FactIf(Has.Azurite)]
     [Trait("Tier", "Long")]
+    [Trait("Store", "Any")]
     public async Task On_tables_a_tenant_leaves_the_votes_the_key_log_and_the_backup()
     {
-        await using var tables = await AzuriteServer.StartAsync();
-        await using var spare = await AzuriteServer.StartAsync();
+        await using var tables = await TableServer.StartAsync();
+        await using var spare = await TableServer.StartAsync();
         var (store, key, backup) = ("--store " + tables.ConnectionString, _files["signing.key"], _files["backup"]);
         var options = Options with { Data = null, Stores = [tables.ConnectionString], Key = key, Acceptors = 3 };
         string ops, tenant, time;
@@ -153,7 +152,8 @@ public sealed class DeletionDrillTests(ITestOutputHelper output) : IDisposable
             await RunAsync(server.Url, "account open eve --asset USD/2 --metadata name=Menabrea --ledger shop", ops);
             await RunAsync("", $"backup {store} -o {backup} --with-access");
             string[] names = ["Lovelace", "zacharias", "Menabrea"];
-            Assert.All(names, name => Assert.True(Holds(backup, name) && RowsOf(tables).Contains(name, StringComparison.Ordinal), name));
+            var rows = await tables.DumpAsync();
+            Assert.All(names, name => Assert.True(Holds(backup, name) && rows.Contains(name, StringComparison.Ordinal), name));
 
             time = $"{Ledger.Timestamp.From(TimeProvider.System.GetUtcNow())}";
             await PurgeAsync(server.Url, "bank", ops);
@@ -162,7 +162,8 @@ public sealed class DeletionDrillTests(ITestOutputHelper output) : IDisposable
             await RunAsync(server.Url, "erase account eve --ledger shop", ops);
             await RunAsync("", $"backup {store} -o {backup} --with-access");
 
-            Assert.All(names, name => Assert.False(Holds(backup, name) || RowsOf(tables).Contains(name, StringComparison.Ordinal), name));
+            rows = await tables.DumpAsync();
+            Assert.All(names, name => Assert.False(Holds(backup, name) || rows.Contains(name, StringComparison.Ordinal), name));
             await RunAsync("", $"audit {store}");
         }
 
@@ -174,18 +175,11 @@ public sealed class DeletionDrillTests(ITestOutputHelper output) : IDisposable
         Assert.Contains("401", (await TryAsync(restored.Url, "whoami", tenant)).Error, StringComparison.Ordinal);
         Assert.Contains("ledger-deleted", (await TryAsync(restored.Url, "account show a0", ops)).Error, StringComparison.Ordinal);
         await RunAsync(restored.Url, "account show eve --ledger shop", ops);
-        Assert.Contains("account eve: ", RowsOf(spare), StringComparison.Ordinal);
+        Assert.Contains("account eve: ", await spare.DumpAsync(), StringComparison.Ordinal);
     }
 
     private static async Task<string> CreateKeyAsync(string url, string arguments, string key = "") =>
         (await RunAsync(url, $"key create {arguments} --json", key)).Json.GetProperty("secret").GetString()!;
-
-    private static string RowsOf(AzuriteServer azurite)
-    {
-        var service = new TableServiceClient(azurite.ConnectionString);
-        return string.Concat(service.Query().SelectMany(table => service.GetTableClient(table.Name).Query<TableEntity>())
-            .SelectMany(row => row).Select(cell => cell.Value is byte[] bytes ? Encoding.Latin1.GetString(bytes) : $"{cell.Value}"));
-    }
 
     private static bool Holds(string folder, string text) => BackedUpBank.Holds(folder, Encoding.UTF8.GetBytes(text));
 

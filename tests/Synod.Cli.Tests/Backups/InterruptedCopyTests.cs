@@ -1,8 +1,6 @@
-using Synod.Azurite;
 using Synod.Hosting;
 using Synod.Ledger;
 using Synod.Server;
-using Synod.Storage.AzureTables;
 using Synod.Storage.Sqlite.Tests;
 using Synod.Storage.Tables;
 using static Synod.Cli.Tests.Following;
@@ -49,23 +47,24 @@ public sealed class InterruptedCopyTests : IDisposable
     }
 
     [FactIf(Has.Azurite)]
+    [Trait("Store", "Any")]
     public async Task Tables_are_refused_until_their_restore_has_ended()
     {
-        await using var azurite = await AzuriteServer.StartAsync();
+        await using var server = await TableServer.StartAsync();
         using var signer = PemCheckpointSigner.Create(_scratch["key"]);
-        string[] tables = [azurite.ConnectionString];
+        string[] tables = [server.ConnectionString];
         var store = await OpenAsync(isRestore: true);
         await store.Format.RaiseAsync(StoreFormats.Newest, default);
 
         var refusal = await Assert.ThrowsAsync<TableStoreException>(() => OpenAsync(isRestore: false));
         Assert.Contains(Unfinished, refusal.Message, StringComparison.Ordinal);
-        await Assert.ThrowsAsync<TableStoreException>(() => SharedTables.ReadAsync(new AzureBackend(), tables, null, default));
+        await Assert.ThrowsAsync<TableStoreException>(() => SharedTables.ReadAsync(server.Backend, tables, null, default));
 
         await store.EndRestoreAsync(default);
         Assert.Equal(store.StoreId, (await OpenAsync(isRestore: false)).StoreId);
 
         Task<SharedTables> OpenAsync(bool isRestore) =>
-            SharedTables.OpenOrCreateAsync(new AzureBackend(), tables, 3, null, null, _ => signer, TimeProvider.System, default, isRestore);
+            SharedTables.OpenOrCreateAsync(server.Backend, tables, 3, null, null, _ => signer, TimeProvider.System, default, isRestore);
     }
 
     // The index's disk works all along, so only the order of the writes keeps the index behind the votes.

@@ -1,7 +1,5 @@
 using System.Text;
 using System.Text.Json;
-using Azure.Data.Tables;
-using Synod.Azurite;
 using Synod.Consensus;
 using Synod.Ledger;
 using Synod.Storage.Sqlite;
@@ -89,20 +87,20 @@ public sealed class ErasureTests : IDisposable
 
     [FactIf(Has.Azurite)]
     [Trait("Tier", "Long")]
+    [Trait("Store", "Any")]
     public async Task No_row_of_a_table_has_it_any_more()
     {
-        await using var azurite = await AzuriteServer.StartAsync();
-        await using var server = await RunningServer.StartOnTablesAsync(azurite.ConnectionString, _directory["signing.key"], acceptors: 3);
+        await using var tables = await TableServer.StartAsync();
+        await using var server = await RunningServer.StartOnTablesAsync(tables.ConnectionString, _directory["signing.key"], acceptors: 3);
         await FillAsync(server);
-        var votes = new TableClient(azurite.ConnectionString, "SynodVotes");
-        Assert.Equal(["Lovelace", "flowers-007"], Found([.. BytesOf(votes)], "Lovelace", "flowers-007"));
+        Assert.Equal(["Lovelace", "flowers-007"], Found(await tables.ReadVotesAsync(), "Lovelace", "flowers-007"));
 
         await RunAsync(server, "erase account ada");
         await RunAsync(server, "erase transaction many-7");
 
-        Assert.Empty(Found([.. BytesOf(votes)], "Lovelace", "flowers-007"));
+        Assert.Empty(Found(await tables.ReadVotesAsync(), "Lovelace", "flowers-007"));
         await RequireErasedAsync(server);
-        Assert.Equal(ExitCode.Ok, (await CliRun.Of(["audit", "--store", azurite.ConnectionString])).Code);
+        Assert.Equal(ExitCode.Ok, (await CliRun.Of(["audit", "--store", tables.ConnectionString])).Code);
     }
 
     [Fact]
@@ -240,9 +238,6 @@ public sealed class ErasureTests : IDisposable
             stream.ReadExactly(bytes);
             return bytes;
         });
-
-    private static IEnumerable<byte[]> BytesOf(TableClient table) =>
-        table.Query<TableEntity>().Select(row => row.Keys.Select(key => row[key]).OfType<byte[]>().SelectMany(part => part).ToArray());
 
     private static IEnumerable<string> Found(IReadOnlyList<byte[]> files, params string[] words) =>
         words.Where(word => files.Any(bytes => bytes.AsSpan().IndexOf(Encoding.UTF8.GetBytes(word)) >= 0));

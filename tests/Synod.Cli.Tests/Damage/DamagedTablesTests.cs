@@ -1,6 +1,3 @@
-using Azure.Data.Tables;
-using Azure.Storage.Blobs;
-using Synod.Azurite;
 using Synod.Server;
 
 namespace Synod.Cli.Tests;
@@ -11,26 +8,30 @@ namespace Synod.Cli.Tests;
 [Trait("Tier", "Long")]
 public sealed class DamagedTablesTests(DamagedTablesTests.Original original) : IClassFixture<DamagedTablesTests.Original>, IDisposable
 {
-    private const string Votes = "SynodVotes";
     private const string Store = "SynodStore";
     private const string Alarms = "SynodAlarms";
-    private const string Slot = "_1_0000000000000000000";
 
     private readonly Scratch _scratch = new();
 
     public void Dispose() => _scratch.Dispose();
 
     [TheoryIf(Has.Azurite)]
-    [InlineData(Votes, "bank_0" + Slot + "3", "Data", "bank/0", "slot 3 of shard bank/0")]
-    [InlineData(Votes, "bank_0_1_00000000000000000010", "Data", "Votes were lost", "slot 10 of shard bank/0")]
-    [InlineData(Votes, "synod_104" + Slot + "3", "Data", "Slot 3 of the key log is lost", "slot 3 of shard synod/104")]
-    [InlineData(Votes, "synod_104" + Slot + "4", "Data", "Slot 4 of the key log is lost", "slot 4 of shard synod/104")]
+    [Trait("Store", "Any")]
+    [InlineData("bank/0", 3, "bank/0")]
+    [InlineData("bank/0", 10, "Votes were lost")]
+    [InlineData("synod/104", 3, "Slot 3 of the key log is lost")]
+    [InlineData("synod/104", 4, "Slot 4 of the key log is lost")]
+    public async Task A_lost_or_garbled_vote_is_named(string chain, int slot, string ifLost)
+    {
+        await CheckAsync($"lost-{slot}", ifLost, () => original.Tables.DeleteVoteAsync(new(chain, slot)));
+        await CheckAsync($"garbled-{slot}", $"slot {slot} of shard {chain}", () => original.Tables.WipeVoteAsync(new(chain, slot)));
+    }
+
+    [TheoryIf(Has.Azurite)]
+    [Trait("Store", "Any")]
     [InlineData("SynodCheckpoints", "small_0/newest", "Checkpoint", null, null)]
     [InlineData("SynodCheckpoints", "small_0/newest", "Height", null, null)]
     [InlineData(Store, "store/acceptor-1", "StoreId", "has no row that describes their store", "'StoreId'")]
-    [InlineData(Store, "access/keys", "Text", "first slot is missing", "first slot is missing")]
-    [InlineData(Store, "access/locked", "Text", null, null)]
-    [InlineData(Store, "index/secret", "Secret", null, "index/secret")]
     [InlineData(Store, "backup/last", "Began", null, null)]
     [InlineData(Store, "servers/", "Ended", null, null)]
     [InlineData(Alarms, "_small/", "Due", null, null)]
@@ -39,36 +40,57 @@ public sealed class DamagedTablesTests(DamagedTablesTests.Original original) : I
     public async Task A_lost_or_garbled_row_is_repaired_or_named(
         string table, string key, string property, string? ifLost, string? ifGarbled)
     {
-        var client = original.Tables.GetTableClient(table);
-        var row = original.RowOf(table, key);
-        await CheckAsync("lost", ifLost, () => client.DeleteEntityAsync(row.PartitionKey, row.RowKey));
+        await original.ResetAsync();
+        var rows = original.Tables.Service.Table(table);
+        var row = (await original.Tables.ReadRowsAsync(table))
+            .Last(one => $"{one.PartitionKey}/{one.RowKey}".Contains(key, StringComparison.Ordinal));
+        await CheckAsync("lost", ifLost, () => rows.DeleteAsync(row, default).AsTask());
 
         // No property is negative. Azurite fails a query that compares a number with a value of another type.
-        var garbled = new TableEntity(row.PartitionKey, row.RowKey) { [property] = -1L };
-        await CheckAsync("garbled", ifGarbled, () => client.UpsertEntityAsync(garbled, TableUpdateMode.Merge));
+        row[property] = -1L;
+        await CheckAsync("garbled", ifGarbled, () => rows.PutAsync(row, default).AsTask());
     }
 
     [TheoryIf(Has.Azurite)]
-    [InlineData("small_0" + Slot + "4", "The stored checkpoint of small/0 signs block 4")]
-    [InlineData("synod_0" + Slot + "3", "The stored checkpoint of synod/0 signs block 3")]
-    public Task A_lost_newest_vote_of_a_shard_without_blobs_is_named(string key, string report)
+    [InlineData("access/locked", "Text", null)]
+    [InlineData("index/secret", "Secret", "index/secret")]
+    public Task So_is_a_row_that_only_a_home_has(string key, string property, string? ifGarbled) =>
+        A_lost_or_garbled_row_is_repaired_or_named(Store, key, property, null, ifGarbled);
+
+    // Without a home, each version of the document is a vote. The second one has the key that was revoked later.
+    [FactIf(Has.Azurite)]
+    [Trait("Store", "Any")]
+    public async Task A_lost_or_garbled_key_document_is_named()
     {
-        var row = original.RowOf(Votes, key);
-        return CheckAsync("lost", report, () => original.Tables.GetTableClient(Votes).DeleteEntityAsync(row.PartitionKey, row.RowKey));
+        if (original.Tables.Backend.AllowsHome)
+        {
+            const string Report = "first slot is missing";
+            await A_lost_or_garbled_row_is_repaired_or_named(Store, "access/keys", "Text", Report, Report);
+            return;
+        }
+
+        await A_lost_or_garbled_vote_is_named("synod/102", 1, "Slot 1 of the key document is lost");
+        await A_lost_or_garbled_vote_is_named("synod/102", 3, "Slot 3 of the key document is lost");
     }
 
+    [TheoryIf(Has.Azurite)]
+    [Trait("Store", "Any")]
+    [InlineData("small/0", 4)]
+    [InlineData("synod/0", 3)]
+    public Task A_lost_newest_vote_of_a_shard_without_blobs_is_named(string chain, int slot) =>
+        CheckAsync("lost", $"The stored checkpoint of {chain} signs block {slot}", () => original.Tables.DeleteVoteAsync(new(chain, slot)));
+
     [FactIf(Has.Azurite)]
+    [Trait("Store", "Any")]
     public async Task Each_lost_or_garbled_blob_is_repaired_or_named()
     {
         Assert.Contains(original.Blobs.Keys, name => name.EndsWith("/manifest", StringComparison.Ordinal));
+        var blobs = original.IndexServer.Blobs;
         foreach (var (number, (name, bytes)) in original.Blobs.Index())
         {
-            var blob = original.Container.GetBlobClient(name);
             var isManifest = name.EndsWith("/manifest", StringComparison.Ordinal);
-            await CheckAsync($"lost-{number}", isManifest ? null : KnownBooks.DamagedBlob, () => blob.DeleteAsync());
-            await CheckAsync(
-                $"garbled-{number}", KnownBooks.DamagedBlob,
-                () => blob.UploadAsync(new BinaryData(KnownBooks.Garble(bytes)), overwrite: true));
+            await CheckAsync($"lost-{number}", isManifest ? null : KnownBooks.DamagedBlob, () => blobs.DeleteAsync(name, default));
+            await CheckAsync($"garbled-{number}", KnownBooks.DamagedBlob, () => blobs.WriteAsync(name, KnownBooks.Garble(bytes), default));
         }
     }
 
@@ -87,8 +109,8 @@ public sealed class DamagedTablesTests(DamagedTablesTests.Original original) : I
             await server.StopAsync();
         }
 
-        await original.Tables.DeleteTableAsync(Store);
-        await original.Tables.DeleteTableAsync(Votes);
+        await original.Tables.Service.Table(Store).DropAsync(default);
+        await original.Tables.Service.Table("SynodVotes").DropAsync(default);
         options = original.OptionsIn(_scratch["restored"]) with { Key = replaces ? options.Key : _scratch["new.key"] };
         string[] mode = replaces ? ["--replace", "--after-loss"] : [];
         var restore = await CliRun.Of(["restore", original.Backup, "--store", options.Stores[0], "--key", options.Key!, .. mode]);
@@ -119,13 +141,13 @@ public sealed class DamagedTablesTests(DamagedTablesTests.Original original) : I
         await original.Books.CheckAsync(options, ["--store", options.Stores[0]], report);
     }
 
-    /// <summary>The emulators, and the sound rows and blobs.</summary>
+    /// <summary>The servers, and the sound rows and blobs.</summary>
     public sealed class Original : IAsyncLifetime, IDisposable
     {
         private readonly Scratch _scratch = new();
-        private readonly Dictionary<string, List<TableEntity>> _rows = [];
-        private AzuriteServer? _tables;
-        private AzuriteServer? _blobs;
+        private Func<Task>? _putBack;
+        private TableServer? _tables;
+        private TableServer? _blobs;
 
         internal KnownBooks Books { get; } = new();
 
@@ -133,23 +155,19 @@ public sealed class DamagedTablesTests(DamagedTablesTests.Original original) : I
 
         internal Dictionary<string, byte[]> Blobs { get; } = [];
 
-        internal TableServiceClient Tables => new(_tables!.ConnectionString);
+        internal TableServer Tables => _tables!;
 
-        internal BlobContainerClient Container => new(_blobs!.ConnectionString, "synod-index");
+        internal TableServer IndexServer => _blobs!;
 
         public async Task InitializeAsync()
         {
-            _tables = await AzuriteServer.StartAsync();
-            _blobs = await AzuriteServer.StartBlobsAsync();
+            _tables = await TableServer.StartAsync();
+            _blobs = await TableServer.StartForIndexAsync();
             await Books.FillAsync(OptionsIn(_scratch.Data), ["--store", _tables.ConnectionString], Backup);
-            await foreach (var table in Tables.QueryAsync())
+            _putBack = await _tables.SaveAsync();
+            foreach (var (name, blob) in await _blobs.ReadBlobsAsync())
             {
-                _rows[table.Name] = await Tables.GetTableClient(table.Name).QueryAsync<TableEntity>().ToListAsync();
-            }
-
-            await foreach (var blob in Container.GetBlobsAsync())
-            {
-                Blobs[blob.Name] = (await Container.GetBlobClient(blob.Name).DownloadContentAsync()).Value.Content.ToArray();
+                Blobs[name] = blob!.Bytes.ToArray();
             }
         }
 
@@ -169,22 +187,11 @@ public sealed class DamagedTablesTests(DamagedTablesTests.Original original) : I
             IndexBlobs = _blobs!.ConnectionString,
         };
 
-        internal TableEntity RowOf(string table, string key) =>
-            _rows[table].Last(row => $"{row.PartitionKey}/{row.RowKey}".Contains(key, StringComparison.Ordinal));
-
         internal async Task ResetAsync()
         {
-            foreach (var (name, rows) in _rows)
-            {
-                var table = Tables.GetTableClient(name);
-                await table.DeleteAsync();
-                await table.CreateAsync();
-                await Task.WhenAll(rows.Select(row => table.AddEntityAsync(row)));
-            }
-
-            await Container.DeleteAsync();
-            await Container.CreateAsync();
-            await Task.WhenAll(Blobs.Select(blob => Container.UploadBlobAsync(blob.Key, new BinaryData(blob.Value))));
+            await _putBack!();
+            await Task.WhenAll((await IndexServer.ReadBlobsAsync()).Select(one => IndexServer.Blobs.DeleteAsync(one.Name, default)));
+            await Task.WhenAll(Blobs.Select(blob => IndexServer.Blobs.WriteAsync(blob.Key, blob.Value, default)));
         }
     }
 }

@@ -1,5 +1,3 @@
-using Azure.Data.Tables;
-
 namespace Synod.Cli.Tests;
 
 /// <summary>Waits for the votes of slow acceptors. A block needs only a majority, and a server that stops drops the late votes.</summary>
@@ -27,14 +25,12 @@ internal static class AllVotes
     }
 
     /// <summary>Asserts that each of three acceptors in tables has a row for a slot of bank/0.</summary>
-    public static async Task InTablesAsync(RunningServer server, string connection, int slot)
+    public static async Task InTablesAsync(RunningServer server, TableServer tables, int slot)
     {
         await server.WhenIdleAsync();
-        var votes = new TableClient(connection, "SynodVotes");
         foreach (var acceptor in Enumerable.Range(1, 3))
         {
-            var key = $"synod_slot_bank_0_{acceptor}_{slot:D20}";
-            Assert.True((await votes.GetEntityIfExistsAsync<TableEntity>(key, "vote")).HasValue, key);
+            Assert.NotNull(await tables.ReadVoteAsync(new("bank/0", slot, acceptor)));
         }
     }
 }

@@ -1,26 +1,21 @@
-using Synod.Azurite;
-
 namespace Synod.Cli.Tests;
 
-/// <summary>An emulator with a store of three acceptors and the service id "books", in which a server has opened the bank.</summary>
+/// <summary>A store on tables with three acceptors and the service id "books", in which a server has opened the bank.</summary>
 public sealed class TablesBank : IAsyncLifetime, IDisposable
 {
     private readonly Scratch _directory = new();
-    private AzuriteServer? _azurite;
+    private TableServer? _tables;
     private RunningServer? _server;
 
     /// <summary>What a client connects with.</summary>
-    public string Connection => _azurite!.ConnectionString;
-
-    /// <summary>The address of the table service.</summary>
-    public string Place => _azurite!.Endpoint.AbsoluteUri.TrimEnd('/');
+    public string Connection => _tables!.ConnectionString;
 
     /// <summary>The server, which goes on.</summary>
     internal RunningServer Server => _server!;
 
     public async Task InitializeAsync()
     {
-        _azurite = await AzuriteServer.StartAsync();
+        _tables = await TableServer.StartAsync();
         _server = await RunningServer.StartOnTablesAsync(Connection, _directory["signing.key"], acceptors: 3, "books");
         await _server.OpenBankAsync();
     }
@@ -29,7 +24,7 @@ public sealed class TablesBank : IAsyncLifetime, IDisposable
     {
         // xUnit creates the fixture for skipped tests too. Its start then fails, so these may be null.
         await (_server?.DisposeAsync() ?? default);
-        await (_azurite?.DisposeAsync() ?? default);
+        await (_tables?.DisposeAsync() ?? default);
     }
 
     public void Dispose() => _directory.Dispose();

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Synod.Azurite;
 
 namespace Synod.Silo.Tests;
@@ -49,6 +50,32 @@ internal sealed class AzuriteAccount(AzuriteServer server) : FaultyAccount(serve
         server.ConnectionString.Replace($":{server.Endpoint.Port}/", $":{Link.Port}/", StringComparison.Ordinal);
 
     public static async Task<FaultyAccount> StartAsync() => new AzuriteAccount(await AzuriteServer.StartAsync());
+
+    public override async ValueTask DisposeAsync()
+    {
+        await base.DisposeAsync();
+        await server.DisposeAsync();
+    }
+}
+
+/// <summary>A PostgreSQL server, whose processes are killed with SIGKILL and frozen.</summary>
+internal sealed class PostgresAccount(PostgresServer server) : FaultyAccount(int.Parse(server.Port, CultureInfo.InvariantCulture))
+{
+    public override string Connection => field ??= server.NewUrl().Replace($":{server.Port}/", $":{Link.Port}/", StringComparison.Ordinal);
+
+    public static async Task<FaultyAccount> StartAsync() => new PostgresAccount(await PostgresServer.CreateAsync());
+
+    public override async Task<Func<Task>> RefuseAsync()
+    {
+        await server.KillAsync();
+        return () => server.StartAsync();
+    }
+
+    public override async Task<Func<Task>> HangAsync()
+    {
+        await server.FreezeAsync();
+        return server.ThawAsync;
+    }
 
     public override async ValueTask DisposeAsync()
     {

@@ -22,6 +22,9 @@ public sealed class SiloHistoryTests(ITestOutputHelper output)
     [FactIf(Has.Azurite)]
     public Task Any_two_of_three_silos_and_azure_accounts_are_enough() => StrikeEachAsync("azurite", AzuriteAccount.StartAsync);
 
+    [FactIf(Has.Postgres)]
+    public Task Any_two_of_three_silos_and_Postgres_servers_are_enough() => StrikeEachAsync("postgres", PostgresAccount.StartAsync);
+
     [FactIf(Has.Azurite)]
     public async Task Eight_silos_keep_one_history_while_one_is_added_removed_killed_and_frozen()
     {

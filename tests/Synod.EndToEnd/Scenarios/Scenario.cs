@@ -49,6 +49,7 @@ public sealed class AmongHundredsOfLedgers(ManyLedgers setting) : Scenario(setti
 public sealed class AsleepOnAServer(SleepingServer setting) : Scenario(setting), IClassFixture<SleepingServer>;
 
 [Trait("Tier", "Long")]
+[Trait("Store", "Any")]
 public sealed class AsleepOnSilosOfTables(SleepingTables setting) : Scenario(setting), IClassFixture<SleepingTables>
 {
     public static string? SkipReason => ThisMachine.Lacks(Has.Azurite);
@@ -64,6 +65,7 @@ public sealed class InAnApplication(Application setting) : Scenario(setting), IC
 public sealed class OnAMachineThatDoesNotLead(Machines setting) : Scenario(setting), IClassFixture<Machines>;
 
 [Trait("Tier", "Thorough")]
+[Trait("Store", "Any")]
 public sealed class OnASiloOfTablesThatDoesNotLead(Tables setting) : Scenario(setting), IClassFixture<Tables>
 {
     public static string? SkipReason => ThisMachine.Lacks(Has.Azurite);

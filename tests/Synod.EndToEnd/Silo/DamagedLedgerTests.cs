@@ -1,8 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
-using Azure.Data.Tables;
-using Synod.Azurite;
 using Synod.Cli;
 
 namespace Synod.Silo.Tests;
@@ -21,16 +19,17 @@ public sealed class DamagedLedgerTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [FactIf(Has.Azurite)]
+    [Trait("Store", "Any")]
     public async Task A_newest_vote_is_found_mended_and_audited_while_another_tenant_pays_without_a_failure()
     {
-        await using var azurite = await AzuriteServer.StartAsync();
-        await using var silo = await SiloProcess.StartAsync(azurite.ConnectionString, _scratch["signing.key"], "--sleep-after", "1s");
+        await using var tables = await TableServer.StartAsync();
+        await using var silo = await SiloProcess.StartAsync(tables.ConnectionString, _scratch["signing.key"], "--sleep-after", "1s");
         using var http = new HttpClient { BaseAddress = new Uri(silo.Url), Timeout = Timeout.InfiniteTimeSpan };
         await FillAsync(http);
-        Assert.Equal(ExitCode.Ok, (await CliRun.Of(["backup", "--store", azurite.ConnectionString, "-o", _scratch["backup"]])).Code);
-        await GarbleAsync(azurite, slot: 3);
+        Assert.Equal(ExitCode.Ok, (await CliRun.Of(["backup", "--store", tables.ConnectionString, "-o", _scratch["backup"]])).Code);
+        await GarbleAsync(tables, slot: 3);
 
-        var repair = RepairAsync(http, silo.Url, azurite);
+        var repair = RepairAsync(http, silo.Url, tables);
         var paid = 0;
         while (!repair.IsCompleted)
         {
@@ -59,14 +58,11 @@ public sealed class DamagedLedgerTests : IDisposable
             status => status.TryGetProperty("sleep", out var sleep) && sleep.GetProperty("asleep").GetInt32() == 1);
     }
 
-    private static async Task GarbleAsync(AzuriteServer azurite, int slot)
+    private static async Task GarbleAsync(TableServer tables, int slot)
     {
-        var votes = new TableClient(azurite.ConnectionString, "SynodVotes");
-        var row = (await votes.GetEntityAsync<TableEntity>($"synod_slot_acme_0_1_{slot:D20}", "vote")).Value;
-        var record = row.GetBinary("Data");
+        var record = (await tables.ReadVoteAsync(new("acme/0", slot)))!;
         record[record.Length / 2] ^= 1;
-        row["Data"] = record;
-        await votes.UpsertEntityAsync(row);
+        await tables.WriteVoteAsync(new("acme/0", slot), record);
     }
 
     private static async Task<(HttpStatusCode Status, string Body)> PayAsync(HttpClient http, string ledger, string id)
@@ -76,7 +72,7 @@ public sealed class DamagedLedgerTests : IDisposable
         return (response.StatusCode, await response.Content.ReadAsStringAsync());
     }
 
-    private async Task RepairAsync(HttpClient http, string url, AzuriteServer azurite)
+    private async Task RepairAsync(HttpClient http, string url, TableServer tables)
     {
         var (status, cause) = await PayAsync(http, "acme", "second");
         Assert.Equal(HttpStatusCode.ServiceUnavailable, status);
@@ -86,7 +82,7 @@ public sealed class DamagedLedgerTests : IDisposable
 
         await using var runbook = new Runbook(Heading)
         {
-            Places = { ["./backup"] = _scratch["backup"], ["\"$A\""] = azurite.ConnectionString },
+            Places = { ["./backup"] = _scratch["backup"], ["\"$A\""] = tables.ConnectionString },
             Environment = { ["SYNOD_SERVER"] = url },
         };
         Assert.Contains("Block 3 of acme/0 is damaged", await runbook.TypeAsync(ExitCode.Unavailable), StringComparison.Ordinal);

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Headers;
-using Synod.Azurite;
 
 namespace Synod.Silo.Tests;
 
@@ -40,6 +39,7 @@ public sealed class FirstKeyTests : IDisposable
 
     [FactIf(Has.Azurite)]
     [Trait("Tier", "Long")]
+    [Trait("Store", "Any")]
     public async Task A_new_environment_is_locked_and_its_deployer_has_the_key()
     {
         await RunHookAsync();
@@ -49,9 +49,9 @@ public sealed class FirstKeyTests : IDisposable
 
         Assert.Equal("10m", await File.ReadAllTextAsync(_scratch["SYNOD_SLEEP_AFTER"]));
 
-        await using var azurite = await AzuriteServer.StartAsync();
+        await using var tables = await TableServer.StartAsync();
         await using var silo = await SiloProcess.StartAsync(
-            azurite.ConnectionString, Path.Combine(Vault, "signing-key"), "--alone", "--first-key", await File.ReadAllTextAsync(Hash));
+            tables.ConnectionString, Path.Combine(Vault, "signing-key"), "--alone", "--first-key", await File.ReadAllTextAsync(Hash));
         using var http = new HttpClient { BaseAddress = new Uri(silo.Url) };
         Assert.Equal(HttpStatusCode.Unauthorized, (await http.GetAsync("/v1/keys")).StatusCode);
         http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", key);

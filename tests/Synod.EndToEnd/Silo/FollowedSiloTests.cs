@@ -1,4 +1,3 @@
-using Synod.Azurite;
 using Synod.Cli;
 
 namespace Synod.Silo.Tests;
@@ -10,12 +9,13 @@ public sealed class FollowedSiloTests
 {
     [FactIf(Has.Azurite)]
     [Trait("Tier", "Long")]
+    [Trait("Store", "Any")]
     public async Task A_silo_on_tables_is_followed_and_ends_at_its_next_start_if_the_follower_was_promoted()
     {
         using var scratch = new Scratch();
-        await using var azurite = await AzuriteServer.StartAsync();
+        await using var tables = await TableServer.StartAsync();
         var (key, url) = (scratch["signing.key"], "http://127.0.0.1:" + Ports.Free());
-        await using var silo = await SiloProcess.StartAsync(azurite.ConnectionString, key);
+        await using var silo = await SiloProcess.StartAsync(tables.ConnectionString, key);
         await CopyAsync(scratch, silo.Url, url);
         Assert.Equal(0, await silo.StopAsync());
 
@@ -31,8 +31,8 @@ public sealed class FollowedSiloTests
         Assert.Contains($"The read replica {url} was promoted", again.Output, StringComparison.Ordinal);
 
         // The way out that the message names.
-        await using var other = await AzuriteServer.StartAsync();
-        await RunAsync($"backup --store {azurite.ConnectionString} -o {scratch["backup"]}");
+        await using var other = await TableServer.StartAsync();
+        await RunAsync($"backup --store {tables.ConnectionString} -o {scratch["backup"]}");
         await RunAsync($"restore {scratch["backup"]} --replace --after-loss --force --store {other.ConnectionString} --key {key}");
         await using var restored = await SiloProcess.StartAsync(other.ConnectionString, key);
         await RunAsync($"account open bob --asset EUR/2 --ledger followed --server {restored.Url}");

@@ -1,5 +1,4 @@
 using Microsoft.Data.Sqlite;
-using Synod.Azurite;
 using Synod.Cli;
 using Xunit.Abstractions;
 
@@ -123,7 +122,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
     [InlineData(true)]
     public async Task A_lost_account_is_replaced_under_two_silos_and_so_is_the_first_one(bool isFormat5)
     {
-        var accounts = await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => AzuriteServer.StartAsync()));
+        var accounts = await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => TableServer.StartAsync()));
         var running = accounts.ToList();
         try
         {
@@ -156,7 +155,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
             await Task.WhenAll(running.ToArray().Select(LoseAsync));
         }
 
-        Task LoseAsync(AzuriteServer account)
+        Task LoseAsync(TableServer account)
         {
             running.Remove(account);
             return account.DisposeAsync().AsTask();
@@ -192,6 +191,32 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
         await runbook.EndAsync("has one copy");
 
         await payers.AssertAllPaidAsync(restored.Url, key);
+    }
+
+    [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
+    [Trait("Store", "Any")]
+    public async Task Without_a_home_an_account_is_replaced_and_the_store_shrinks_to_the_new_one_under_load()
+    {
+        await using var a = await TableServer.StartAsync();
+        await using var b = await TableServer.StartAsync();
+        await using var c = await TableServer.StartAsync();
+        await using var d = await TableServer.StartAsync();
+        await using var silo = await SiloProcess.StartAsync(
+            a.ConnectionString, _scratch["signing.key"], "--store", b.ConnectionString, "--store", c.ConnectionString);
+        await using var payers = await Payers.StartAsync(silo.Url, shards: 2, clients: 1);
+
+        await using var runbook = Open(Account, silo.Url, accounts: [a, b, c, d]);
+        await runbook.TypeAsync();
+        await runbook.EndAsync($"{Survives}: 3 of 3");
+        await OkAsync($"acceptors remove 1 3 --store {a.ConnectionString} --store {c.ConnectionString} --store {d.ConnectionString}");
+        await payers.GoOnAsync();
+        await payers.StopAsync();
+        Assert.Equal(0, await silo.StopAsync());
+
+        await using var next = await SiloProcess.StartAsync(d.ConnectionString, _scratch["signing.key"]);
+        await payers.AssertAllPaidAsync(next.Url);
+        await OkAsync($"audit --store {d.ConnectionString}");
     }
 
     private async Task ReplaceDisksAsync(bool isFormat5)
@@ -267,7 +292,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
         return (long)(await command.ExecuteScalarAsync())!;
     }
 
-    private Runbook Open(string heading, string? server = null, string page = "runbooks.md", AzuriteServer[]? accounts = null)
+    private Runbook Open(string heading, string? server = null, string page = "runbooks.md", TableServer[]? accounts = null)
     {
         var runbook = new Runbook(heading, page)
         {

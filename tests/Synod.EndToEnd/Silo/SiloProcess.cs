@@ -1,6 +1,6 @@
 namespace Synod.Silo.Tests;
 
-/// <summary>A silo in a process of its own, on Azurite.</summary>
+/// <summary>A silo in a process of its own, on tables.</summary>
 internal sealed class SiloProcess : IAsyncDisposable
 {
     private readonly ServerProcess _process;

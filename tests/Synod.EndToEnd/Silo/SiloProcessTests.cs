@@ -4,7 +4,6 @@ using Azure.Data.Tables;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Orleans.Configuration;
-using Synod.Azurite;
 using Synod.Cli;
 using Synod.Runtime;
 
@@ -15,13 +14,14 @@ namespace Synod.Silo.Tests;
 public sealed class SiloProcessTests : IAsyncLifetime
 {
     private const string Payments = "200";
-    private AzuriteServer _azurite = null!;
+    private TableServer _tables = null!;
 
-    public async Task InitializeAsync() => _azurite = await AzuriteServer.StartAsync();
+    public async Task InitializeAsync() => _tables = await TableServer.StartAsync();
 
-    public async Task DisposeAsync() => await _azurite.DisposeAsync();
+    public async Task DisposeAsync() => await _tables.DisposeAsync();
 
     [FactIf(Has.Azurite)]
+    [Trait("Store", "Any")]
     public async Task Of_three_silos_one_killed_under_load_is_only_a_wait()
     {
         using var scratch = new Scratch();
@@ -55,7 +55,7 @@ public sealed class SiloProcessTests : IAsyncLifetime
         await using var first = await StartSiloAsync(scratch);
         await BankImport.CreateLedgerAsync(first.Url);
         await using var app = await ServerProcess.StartProgramAsync(
-            "Synod.ClientApp.dll", "Paid 50", _azurite.ConnectionString, "bank", $"{int.MaxValue}");
+            "Synod.ClientApp.dll", "Paid 50", _tables.ConnectionString, "bank", $"{int.MaxValue}");
         await using var second = await StartSiloAsync(scratch);
 
         // The app is connected to the first silo's gateway.
@@ -66,6 +66,7 @@ public sealed class SiloProcessTests : IAsyncLifetime
     }
 
     [FactIf(Has.Azurite)]
+    [Trait("Store", "Any")]
     public async Task A_silo_opens_what_a_server_wrote_and_the_reverse()
     {
         using var scratch = new Scratch();
@@ -97,6 +98,7 @@ public sealed class SiloProcessTests : IAsyncLifetime
     }
 
     [FactIf(Has.Azurite)]
+    [Trait("Store", "Any")]
     public async Task A_silo_that_cannot_start_says_why()
     {
         using var scratch = new Scratch();
@@ -224,7 +226,7 @@ public sealed class SiloProcessTests : IAsyncLifetime
     private IHost BuildOther(string name) => new HostBuilder().UseOrleans(silo => silo
         .UseAzureStorageClustering(members =>
         {
-            members.TableServiceClient = new TableServiceClient(_azurite.ConnectionString);
+            members.TableServiceClient = new TableServiceClient(_tables.ConnectionString);
             members.TableName = "SynodMembers";
         })
         .Configure<ClusterOptions>(cluster => (cluster.ClusterId, cluster.ServiceId) = ("synod", "synod"))
@@ -235,12 +237,12 @@ public sealed class SiloProcessTests : IAsyncLifetime
             int.Parse(Ports.Free(), CultureInfo.InvariantCulture))).Build();
 
     private async Task<long> StoreFormatAsync() =>
-        (await new TableClient(_azurite.ConnectionString, "SynodStore").GetEntityAsync<TableEntity>("store", "acceptor-1"))
+        (await new TableClient(_tables.ConnectionString, "SynodStore").GetEntityAsync<TableEntity>("store", "acceptor-1"))
             .Value.GetInt64("Format")!.Value;
 
     private Task<SiloProcess> StartSiloAsync(Scratch scratch, params string[] options) =>
-        SiloProcess.StartAsync(_azurite.ConnectionString, scratch["signing.key"], options);
+        SiloProcess.StartAsync(_tables.ConnectionString, scratch["signing.key"], options);
 
     private Task<ServerProcess> StartServerAsync(Scratch scratch, params string[] options) => ServerProcess.StartAsync(
-        scratch.Data, ["--store", _azurite.ConnectionString, "--key", scratch["signing.key"], .. options]);
+        scratch.Data, ["--store", _tables.ConnectionString, "--key", scratch["signing.key"], .. options]);
 }

@@ -14,7 +14,8 @@ internal sealed partial class Backups(Deployment deployment)
     /// <param name="unchanged">Ledgers without a block since the last run began. It must skip those that sleep.</param>
     public Task ByChangeRowsAsync(string[] changed, string[] unchanged) => RunAsync(readsHeads: false, changed, unchanged);
 
-    [GeneratedRegex("_slot_([^_]+)_")]
+    // A key of Azure, or a parameter of PostgreSQL.
+    [GeneratedRegex(@"_slot_(?<ledger>[^_]+)_|\$2 = '(?<ledger>[^'/]+)/\d+'")]
     private static partial Regex LedgerOfVotes();
 
     private async Task RunAsync(bool readsHeads, string[] changed, string[] unchanged)
@@ -26,7 +27,7 @@ internal sealed partial class Backups(Deployment deployment)
         var awake = (await deployment.ReadSleepRowsAsync()).AwakeSince(before);
 
         var ledgers = reads.Select(read => LedgerOfVotes().Match(read)).Where(match => match.Success)
-            .Select(match => match.Groups[1].Value).ToHashSet();
+            .Select(match => match.Groups["ledger"].Value).ToHashSet();
         string[] missed = [.. changed.Except(ledgers)];
         string[] needless = [.. unchanged.Except(awake).Intersect(ledgers)];
         Require(HasRead("_head_") == readsHeads, readsHeads ? "has not read the heads" : "has read the heads");

@@ -1,12 +1,8 @@
 using System.IO.Compression;
 using System.Security.Cryptography;
 using System.Text;
-using Azure;
-using Azure.Data.Tables;
-using Azure.Storage.Blobs;
 using Synod.Index;
 using Synod.Runtime;
-using Synod.Storage.AzureTables;
 using Synod.Storage.Tables;
 
 namespace Synod.Scenarios.Year;
@@ -14,29 +10,27 @@ namespace Synod.Scenarios.Year;
 /// <summary>Searches the stored bytes of a deployment for e-mail addresses. Each search returns the addresses that it has found.</summary>
 internal sealed class Copies(Deployment deployment)
 {
-    private TableServiceClient Tables => new(deployment.Tables.Direct);
-
-    private BlobContainerClient Container => new(deployment.Blobs.Direct, "synod-index");
+    private TableServer Tables => deployment.Tables.Server;
 
     public string[] InBackup(string[] emails) => InFolder(deployment.BackupFolder, emails);
 
     public string[] InReplica(string[] emails) => InFolder(deployment.ReplicaFolder, emails);
 
-    public async Task<string[]> InVotesAsync(string[] emails)
-    {
-        var rows = await Tables.GetTableClient(AzureBackend.VotesTable).QueryAsync<TableEntity>().ToListAsync();
-        return Find(emails, Encoding.UTF8.GetBytes, [.. rows.Select(row =>
-            Enumerable.Range(0, 15).SelectMany(part => row.GetBinary($"Data{part:#}") ?? []).ToArray())]);
-    }
+    public async Task<string[]> InVotesAsync(string[] emails) => Find(emails, Encoding.UTF8.GetBytes, await Tables.ReadVotesAsync());
 
     /// <summary>Decrypts all blobs of the current timeline, and searches them for each address and the hash of its search term.</summary>
     public async Task<string[]> InBlobsAsync(string[] emails)
     {
-        var store = await SharedTables.ReadAsync(new AzureBackend(), [deployment.Tables.Direct], null, default);
-        var secret = (await Tables.GetTableClient("SynodStore").GetEntityAsync<TableEntity>("index", "secret")).Value.GetBinary("Secret");
-        var history = Encoding.UTF8.GetBytes($"{Tables.AccountName}\n{store.Origin}");
+        var store = await SharedTables.ReadAsync(Tables.Backend, [deployment.Tables.Direct], null, default);
+        var (secret, account) = await ((TableAcceptors)store.Sets).ReadIndexSecretAsync(default);
+        var history = Encoding.UTF8.GetBytes($"{account}\n{store.Origin}");
         var seals = new BlobSeals(new BlobIndexOptions(store.StoreId, HMACSHA256.HashData(secret, history)));
-        var blobs = (await Eventually.ReadAsync(() => TryOpenAllAsync(seals), all => all is not null))!;
+        byte[][] blobs = [.. (await ReadBlobsAsync()).Where(one => one.Name.StartsWith(seals.Root, StringComparison.Ordinal)).Select(one =>
+        {
+            var pages = seals.Open(one.Name, 0, one.Blob!.Bytes.Span);
+            Assert.NotNull(pages);
+            return pages.SelectMany(page => page).ToArray();
+        })];
         return [.. Find(emails, HashOf, blobs).Union(Find(emails, Encoding.UTF8.GetBytes, blobs))];
 
         byte[] HashOf(string email) =>
@@ -44,8 +38,7 @@ internal sealed class Copies(Deployment deployment)
     }
 
     /// <summary>The name and the version of every blob.</summary>
-    public async Task<HashSet<string>> ListBlobsAsync() =>
-        await Container.GetBlobsAsync().Select(blob => $"{blob.Name} {blob.Properties.ETag}").ToHashSetAsync();
+    public async Task<HashSet<string>> ListBlobsAsync() => [.. (await ReadBlobsAsync()).Select(one => $"{one.Name} {one.Blob!.Version}")];
 
     private static string[] Find(string[] emails, Func<string, byte[]> bytesOf, byte[][] files) =>
         [.. emails.Where(email => bytesOf(email) is var bytes && files.Any(file => file.AsSpan().IndexOf(bytes) >= 0))];
@@ -73,22 +66,7 @@ internal sealed class Copies(Deployment deployment)
         }
     }
 
-    /// <returns>Null if a merge has replaced a listed blob, whose records are then in one that is not listed.</returns>
-    private async Task<byte[][]?> TryOpenAllAsync(BlobSeals seals)
-    {
-        var names = await Container.GetBlobsAsync().Select(blob => blob.Name).ToListAsync();
-        try
-        {
-            return await Task.WhenAll(names.Where(name => name.StartsWith(seals.Root, StringComparison.Ordinal)).Select(async name =>
-            {
-                var pages = seals.Open(name, 0, (await Container.GetBlobClient(name).DownloadContentAsync()).Value.Content);
-                Assert.NotNull(pages);
-                return pages.SelectMany(page => page).ToArray();
-            }));
-        }
-        catch (RequestFailedException e) when (e.Status == 404)
-        {
-            return null;
-        }
-    }
+    // If a merge has replaced a listed blob, its records are in one that is not listed.
+    private Task<List<(string Name, StoredBlob? Blob)>> ReadBlobsAsync() =>
+        Eventually.ReadAsync(() => deployment.Blobs.Server.ReadBlobsAsync(), all => all.TrueForAll(one => one.Blob is not null));
 }

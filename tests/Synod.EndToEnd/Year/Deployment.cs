@@ -1,9 +1,8 @@
-using Synod.Azurite;
 using Synod.Cli;
 
 namespace Synod.Scenarios.Year;
 
-/// <summary>Three silo processes and a read replica. The silos reach tables and blobs through proxies that delay and throttle.</summary>
+/// <summary>Three silo processes and a read replica. The silos reach Azurite through proxies that delay and throttle.</summary>
 internal sealed class Deployment(DateTimeOffset start) : Setting
 {
     private readonly List<(string Name, ServerProcess Process)> _started = [];
@@ -33,7 +32,7 @@ internal sealed class Deployment(DateTimeOffset start) : Setting
     public override async Task InitializeAsync()
     {
         Clock.Set(start);
-        (Tables, Blobs) = (await ProxyAsync(await AzuriteServer.StartAsync()), await ProxyAsync(await AzuriteServer.StartBlobsAsync()));
+        (Tables, Blobs) = (await ProxyAsync(await TableServer.StartAsync()), await ProxyAsync(await TableServer.StartForIndexAsync()));
         await TypeAsync("signing-key", "create", KeyFile);
         await Task.WhenAll(_silos.Select(StartAsync));
         await UntilWholeAsync();
@@ -116,18 +115,25 @@ internal sealed class Deployment(DateTimeOffset start) : Setting
     public Task UntilSweptAsync(string key) =>
         Eventually.ReadAsync(StatusAsync, status => status.Json.TryGetProperty("sleep", out _) && status["sleep.sweptKey"] == key);
 
-    public Task<SleepRows> ReadSleepRowsAsync() => SleepRows.ReadAsync(Tables.Direct);
+    public Task<SleepRows> ReadSleepRowsAsync() => SleepRows.ReadAsync(Tables.Server);
 
     public Task<Answer> ReadReplicaAsync(string path) => SendAsync(ReplicaUrl, new Request("GET", path), null);
 
     public Task<CliRun> EditKeysAsync(params string[] words) => TypeAsync(["signing-key", .. words, "--key", KeyFile, "--json"]);
 
-    /// <summary>Runs a backup through a proxy of its own. Returns the path and query of each of its reads.</summary>
+    /// <summary>Runs a backup, and returns the keys of each of its reads.</summary>
     public async Task<string[]> BackUpAsync()
     {
-        await using var proxy = new TablesProxy(Tables.Endpoint);
-        await TypeOnClockAsync("backup", "--store", await proxy.StartAsync(Tables.Direct), "-o", BackupFolder);
+        if (Tables.Server is TablesOnPostgres postgres)
+        {
+            return await postgres.RecordAsync(RunAsync);
+        }
+
+        await using var proxy = new TablesProxy(((TablesOnAzurite)Tables.Server).Endpoint);
+        await RunAsync(await proxy.StartAsync(Tables.Direct));
         return [.. proxy.Reads.Select(read => Uri.UnescapeDataString(read))];
+
+        Task RunAsync(string store) => TypeOnClockAsync("backup", "--store", store, "-o", BackupFolder);
     }
 
     public Task AuditAsync() => TypeAsync("audit", "--store", Tables.Direct);
@@ -154,7 +160,7 @@ internal sealed class Deployment(DateTimeOffset start) : Setting
     /// <summary>Restores the backup into new tables.</summary>
     public async Task RestoreAsync(DateTimeOffset until)
     {
-        Tables = await ProxyAsync(await AzuriteServer.StartAsync());
+        Tables = await ProxyAsync(await TableServer.StartAsync());
         await TypeOnClockAsync(
             "restore", BackupFolder, "--replace", "--after-loss", "--until", $"{until:s}Z", "--store", Tables.Direct, "--key", KeyFile);
     }
@@ -198,12 +204,17 @@ internal sealed class Deployment(DateTimeOffset start) : Setting
 
     private ServerProcess ProcessOf(string name) => _started.Last(one => one.Name == name).Process;
 
-    private async Task<Storage> ProxyAsync(AzuriteServer azurite)
+    private async Task<Storage> ProxyAsync(TableServer server)
     {
-        AtTheEnd(azurite.DisposeAsync);
+        AtTheEnd(server.DisposeAsync);
+        if (server is not TablesOnAzurite azurite)
+        {
+            return new Storage(server, server.ConnectionString);
+        }
+
         var proxy = new TablesProxy(azurite.Endpoint);
         AtTheEnd(proxy.DisposeAsync);
-        return new Storage(azurite.Endpoint, azurite.ConnectionString, await proxy.StartAsync(azurite.ConnectionString));
+        return new Storage(server, await proxy.StartAsync(azurite.ConnectionString));
     }
 
     private Task StartAsync(Place silo) => StartAsync(
@@ -226,8 +237,11 @@ internal sealed class Deployment(DateTimeOffset start) : Setting
         Assert.False(process.HasEnded, process.Output);
     }
 
-    /// <summary>The address and the connection strings of an emulator.</summary>
-    internal sealed record Storage(Uri Endpoint, string Direct, string Proxied);
+    /// <summary>A server, and the connection that the silos use.</summary>
+    internal sealed record Storage(TableServer Server, string Proxied)
+    {
+        public string Direct => Server.ConnectionString;
+    }
 
     private sealed record Place(string Name)
     {

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Azure.Data.Tables;
 
 namespace Synod.Scenarios.Year;
 
@@ -13,10 +12,10 @@ internal sealed class SleepRows
 
     public HashSet<(string Ledger, string Key)> Changes { get; } = [];
 
-    public static async Task<SleepRows> ReadAsync(string connection)
+    public static async Task<SleepRows> ReadAsync(TableServer tables)
     {
         var rows = new SleepRows();
-        await foreach (var row in new TableClient(connection, "SynodAlarms").QueryAsync<TableEntity>())
+        foreach (var row in await tables.ReadRowsAsync("SynodAlarms"))
         {
             switch (row.PartitionKey.Split('_'))
             {

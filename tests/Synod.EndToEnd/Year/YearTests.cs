@@ -12,6 +12,7 @@ public sealed class YearTests(ITestOutputHelper output)
     public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Effort.Of(1, 5))];
 
     [TheoryIf(Has.Azurite | Has.FakeTime)]
+    [Trait("Store", "Any")]
     [MemberData(nameof(Seeds))]
     public async Task A_year_of_a_SaaS(int seed)
     {

@@ -88,14 +88,14 @@ public class Machines : Silos
     }
 }
 
-/// <summary>Two silos on Azurite.</summary>
+/// <summary>Two silos on tables.</summary>
 public sealed class Tables : Silos
 {
     public override async Task InitializeAsync()
     {
-        var azurite = await AzuriteServer.StartAsync();
-        AtTheEnd(azurite.DisposeAsync);
-        await StartAsync(2, [azurite.ConnectionString], (_, silo) => silo);
+        var tables = await TableServer.StartAsync();
+        AtTheEnd(tables.DisposeAsync);
+        await StartAsync(2, [tables.ConnectionString], (_, silo) => silo);
     }
 }
 

@@ -1,4 +1,3 @@
-using Synod.Azurite;
 using Synod.Server;
 
 namespace Synod.Scenarios;
@@ -56,7 +55,7 @@ public sealed class SleepingServer : Setting
     internal override Task<Answer> SendAsync(Request request) => Lull.SendAsync(request);
 }
 
-/// <summary>Two silos on Azurite, whose ledgers fall asleep between requests. One silo gets the requests, whichever leads.</summary>
+/// <summary>Two silos on tables, whose ledgers fall asleep between requests. One silo gets the requests, whichever leads.</summary>
 public sealed class SleepingTables : Silos
 {
     private Lull Lull => field ??= new(base.SendAsync);
@@ -65,9 +64,9 @@ public sealed class SleepingTables : Silos
 
     public override async Task InitializeAsync()
     {
-        var azurite = await AzuriteServer.StartAsync();
-        AtTheEnd(azurite.DisposeAsync);
-        await StartAsync(2, [azurite.ConnectionString], (_, silo) => silo with { SleepAfter = Lull.SleepAfter });
+        var tables = await TableServer.StartAsync();
+        AtTheEnd(tables.DisposeAsync);
+        await StartAsync(2, [tables.ConnectionString], (_, silo) => silo with { SleepAfter = Lull.SleepAfter });
         await Lull.BeginAsync();
     }
 
