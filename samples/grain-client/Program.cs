@@ -5,7 +5,8 @@ using Synod.Client;
 using Synod.Ledger;
 
 var builder = Host.CreateApplicationBuilder(args);
-builder.UseOrleansClient(client => client.UseSynod(builder.Configuration["LEDGER_STORE"] ?? "UseDevelopmentStorage=true"));
+var stores = builder.Configuration["LEDGER_STORES"] ?? builder.Configuration["LEDGER_STORE"] ?? "UseDevelopmentStorage=true";
+builder.UseOrleansClient(client => client.UseSynod(options => options.Stores = stores.Split(' ')));
 using var host = builder.Build();
 await host.StartAsync();
 var ledger = host.Services.GetRequiredService<ISynodClient>();
