@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Orleans.Configuration;
 using Synod.Hosting;
 using Synod.Runtime;
@@ -138,6 +139,38 @@ public sealed class DecidedMembershipTests
         var read = await table.ReadAll();
         Assert.Equal(moved.SiloAddress, Assert.Single(read.Members, row => row.Item1.Status == SiloStatus.Dead).Item1.SiloAddress);
         Assert.Equal(4, read.Version.Version);
+    }
+
+    [Fact]
+    public async Task A_cold_start_declares_only_a_silo_dead_that_is_overdue_and_refuses_connections()
+    {
+        var (table, ended, listening, alive) = (NewTable(), Entry(2), Entry(3), Entry(4));
+        alive.IAmAliveTime = Noon.AddMinutes(1);
+        foreach (var entry in new[] { ended, listening, alive })
+        {
+            await table.InsertRow(entry, (await table.ReadAll()).Version.Next());
+        }
+
+        await EndedSilos.DeclareDeadAsync(table, RefusesAsync, alive.IAmAliveTime, default);
+
+        var silos = (await table.ReadAll()).Members.Select(row => row.Item1);
+        Assert.Equal(ended.SiloAddress, Assert.Single(silos, silo => silo.Status == SiloStatus.Dead).SiloAddress);
+
+        // Another silo joins meanwhile, so the first write conflicts.
+        async Task<bool> RefusesAsync(IPEndPoint address)
+        {
+            await table.InsertRow(Entry(5), (await table.ReadAll()).Version.Next());
+            return !address.Equals(listening.SiloAddress.Endpoint);
+        }
+    }
+
+    [Fact]
+    public async Task The_port_of_a_frozen_silo_does_not_count_as_refusing()
+    {
+        using var frozen = new TcpListener(IPAddress.Loopback, 0);
+        frozen.Start();
+
+        Assert.False(await EndedSilos.RefusesAsync((IPEndPoint)frozen.LocalEndpoint));
     }
 
     private static MembershipEntry Entry(int number) => new()
