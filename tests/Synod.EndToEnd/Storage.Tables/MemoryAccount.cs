@@ -178,6 +178,7 @@ internal sealed class MemoryAccount(string name) : ITableService, IVoteTable
 
         private string? Put(TableRow row)
         {
+            account.OnRequest($"write {table} {row.PartitionKey}", 1);
             account.BeforeWrite();
             var stored = Stamp(row, Guid.NewGuid().ToString(), account.Clock.GetUtcNow());
             account._rows[(table, row.PartitionKey, row.RowKey)] = stored;

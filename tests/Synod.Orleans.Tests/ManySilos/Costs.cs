@@ -13,8 +13,9 @@ internal sealed partial class Costs
 
     private static readonly string Directory = ShardKey.Directory.ToString();
 
-    // Fencing, the reports behind a health check, the API keys and the plan of the acceptors.
-    private static readonly string[] SystemKinds = ["call IShardGrain.SettingsAsync", "call ISiloGrain.ReportAsync", "read SynodStore"];
+    // Fencing, the reports behind a health check, the API keys and the plan of the acceptors. The last two are rows or replicated values.
+    private static readonly string[] SystemKinds =
+        ["call IShardGrain.SettingsAsync", "call ISiloGrain.ReportAsync", "read SynodStore", "read votes synod/"];
 
     private readonly ConcurrentDictionary<string, int> _counts = [];
 

@@ -1,7 +1,6 @@
 using Orleans.Storage;
 using Synod.Grains;
 using Synod.Hosting;
-using Synod.Index;
 using Synod.Runtime;
 using Synod.Storage.Memory;
 using Synod.Storage.Tables;
@@ -10,7 +9,7 @@ using Synod.Storage.Tables.Tests;
 namespace Synod.Orleans.Tests;
 
 /// <summary>A store on tables, with an account in memory for each acceptor. Its slots are grains.</summary>
-internal sealed class CountedStore : ITableBackend, IDisposable
+internal sealed class CountedStore : IDisposable
 {
     private readonly Scratch _scratch = new();
     private readonly MemoryAccount[] _accounts;
@@ -26,16 +25,10 @@ internal sealed class CountedStore : ITableBackend, IDisposable
     public async Task<SiloStore> OpenAsync(CancellationToken cancellationToken)
     {
         var tables = await SharedTables.OpenOrCreateAsync(
-            this, [.. _accounts.Select(one => one.Name)], _accounts.Length, null, null, _ => _signer, TimeProvider.System,
-            cancellationToken);
+            new MemoryBackend(_accounts), [.. _accounts.Select(one => one.Name)], _accounts.Length, null, null, _ => _signer,
+            TimeProvider.System, cancellationToken);
         return new OfSilo(tables, _signer);
     }
-
-    public ITableService Connect(string connection) => _accounts.Single(account => account.Name == connection);
-
-    public IIndexBlobs ConnectIndex(string connection) => throw new NotSupportedException();
-
-    public RemoteSigning ConnectVault(Uri key) => throw new NotSupportedException();
 
     public void Dispose()
     {

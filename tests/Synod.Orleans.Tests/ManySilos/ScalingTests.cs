@@ -136,6 +136,7 @@ public sealed class ScalingTests(ITestOutputHelper output)
         var perSecond = Show($"{title}, each second", costs.OfSystemClock, silos * (watch.Elapsed.TotalSeconds + 1));
         Assert.Equal(4, costs.HeartbeatsPerTick);
         Assert.Equal(LedgersPerSilo * accounts, perSilo[Costs.AlarmReads]);
+        Assert.Contains("write SynodCheckpoints tenant", perSilo.Keys);
         Assert.All(perSecond, one => Assert.InRange(one.Value, 0, one.Key.StartsWith("call", StringComparison.Ordinal) ? 1 : accounts));
         return perSilo;
     }
