@@ -21,7 +21,7 @@ public static class SynodCli
             Error = stderr,
             IsInteractive = isInteractive,
             In = isInteractive && !Console.IsInputRedirected ? Console.In : null,
-            IsScript = !isTerminal || ShellJob.IsPartOfScript,
+            IsScript = MayBeScript(isTerminal, OperatingSystem.IsWindows(), ShellJob.IsPartOfScript),
             Width = isTerminal ? Math.Max(Console.WindowWidth, 80) : 240,
         });
     }
@@ -72,6 +72,9 @@ public static class SynodCli
 
         return (ExitCode)await parsed.InvokeAsync(invocation, cancellationToken);
     }
+
+    // Windows cannot tell a script at a terminal from a person, and a question would stop the script.
+    internal static bool MayBeScript(bool isTerminal, bool isWindows, bool isPartOfScript) => !isTerminal || isWindows || isPartOfScript;
 
     internal static RootCommand BuildRoot(CommonOptions options)
     {
