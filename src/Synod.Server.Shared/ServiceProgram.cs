@@ -11,9 +11,11 @@ internal static class ServiceProgram
     /// <summary>Parses the command line, with its <c>@FILE</c>s, and serves.</summary>
     /// <param name="description">The first line of the help text.</param>
     /// <param name="arguments">The command line.</param>
+    /// <param name="hideSecrets">Cleans the parser's messages, which quote misplaced arguments.</param>
     /// <param name="serve">Serves, and returns the exit code.</param>
     public static async Task<int> RunAsync(
-        string description, IEnumerable<Option> options, string[] arguments, Func<ParseResult, CancellationToken, Task<int>> serve)
+        string description, IEnumerable<Option> options, string[] arguments, Func<string, string> hideSecrets,
+        Func<ParseResult, CancellationToken, Task<int>> serve)
     {
         ProgramText.Configure();
         var command = new RootCommand(description);
@@ -28,6 +30,16 @@ internal static class ServiceProgram
         {
             await Console.Error.WriteLineAsync(mistyped);
             return UsageExitCode;
+        }
+
+        if (parsed.Errors.Count > 0)
+        {
+            using var errors = new StringWriter();
+            using var help = new StringWriter();
+            var exitCode = await parsed.InvokeAsync(new InvocationConfiguration { Error = errors, Output = help });
+            await Console.Error.WriteAsync(hideSecrets(errors.ToString()));
+            await Console.Out.WriteAsync(hideSecrets(help.ToString()));
+            return exitCode;
         }
 
         using var console = BackgroundConsole.Begin();

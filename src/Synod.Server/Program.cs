@@ -1,8 +1,9 @@
 using Synod.Server;
+using Synod.Storage.Postgres;
 
 const string Description = "The server of Synod, a verifiable double-entry ledger.";
 var command = new ServerCommand();
-return await ServiceProgram.RunAsync(Description, command.Options, args, async (parsed, stop) =>
+return await ServiceProgram.RunAsync(Description, command.Options, args, PostgresUrl.HidePasswords, async (parsed, stop) =>
 {
     try
     {
@@ -12,7 +13,7 @@ return await ServiceProgram.RunAsync(Description, command.Options, args, async (
     catch (Exception e) when (e is ServerStartException or StoreDirectoryException)
     {
         // The message is enough: a stack trace would not help an operator.
-        await Console.Error.WriteLineAsync("synod-server: " + e.Message);
+        await Console.Error.WriteLineAsync("synod-server: " + PostgresUrl.HidePasswords(e.Message));
         return 1;
     }
 });

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Synod.Storage.Postgres;
 
 namespace Synod.Silo;
 
@@ -43,7 +44,7 @@ public static class SiloCommand
         catch (SiloStartException e)
         {
             // The message is enough: a stack trace would not help an operator.
-            await error.WriteLineAsync("synod-silo: " + e.Message);
+            await error.WriteLineAsync("synod-silo: " + PostgresUrl.HidePasswords(e.Message));
             return 1;
         }
     }
