@@ -38,8 +38,13 @@ public class ClusterStatusTests
         var (lost, left) = (cluster.Silos[1], cluster.Silos[0]);
         await cluster.StopAsync(lost);
         var after = await ServiceOf(left).StatusAsync(default);
-        Assert.All(after.Shards, shard => Assert.Null(shard.Unavailable));
-        Assert.DoesNotContain(after.Shards, shard => shard.Leader == lost.SiloAddress.Endpoint.ToString());
+        Assert.DoesNotContain(after.Shards, shard => shard.Leader is null || shard.Leader == lost.SiloAddress.Endpoint.ToString());
+
+        // A successor that has begun by itself may still be reading the blocks that its standby lacked.
+        var caughtUp = await Eventually.ReadAsync(
+            async () => await ServiceOf(left).StatusAsync(default),
+            read => read.Shards.All(shard => shard.Unavailable?.Reason != UnavailableReason.Starting));
+        Assert.All(caughtUp.Shards, shard => Assert.Null(shard.Unavailable));
     }
 
     [Fact]
