@@ -33,10 +33,11 @@ internal sealed class ClusterLedgers(
         await report.CheckAsync(cancellationToken) ?? await writes.CheckAsync(cancellationToken);
 
     public override async ValueTask<UnavailableException?> CheckWholeAsync(CancellationToken cancellationToken) =>
-        await CheckAsync(cancellationToken) ?? await report.FindGapAsync(cancellationToken) ?? await lag.FindAsync(cancellationToken);
+        await CheckAsync(cancellationToken) ?? fencing.Fencing?.Blocked
+        ?? await report.FindGapAsync(cancellationToken) ?? await lag.FindAsync(cancellationToken);
 
     public override async ValueTask<UnavailableException?> CheckVotingAsync(CancellationToken cancellationToken) =>
-        await base.CheckVotingAsync(cancellationToken) ?? await lag.FindAtStartupAsync(cancellationToken);
+        await base.CheckVotingAsync(cancellationToken) ?? fencing.Fencing?.Blocked ?? await lag.FindAtStartupAsync(cancellationToken);
 
     public override UnavailableException? WhyNotVoting => ports.Mending?.WhyNotVoting;
 

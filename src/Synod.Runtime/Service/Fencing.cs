@@ -53,6 +53,9 @@ public sealed class Fencing(
     /// <summary>Completes when a round has found the process free to take commands, or has fenced it.</summary>
     public Task Asked => _asked.Task;
 
+    /// <summary>The damage that keeps <see cref="Asked"/> from completing until its repair; null if there is none.</summary>
+    public UnavailableException? Blocked { get; private set; }
+
     /// <summary>Why this process must not serve; null if it may.</summary>
     public UnavailableException? Fence => _fence is { } why ? new UnavailableException(UnavailableReason.Fenced, why) : null;
 
@@ -132,9 +135,10 @@ public sealed class Fencing(
             await JudgeAsync(answers, cancellationToken);
         }
 
-        if (whyUnknown is not null && !Asked.IsCompleted)
+        Blocked = whyUnknown is null || Asked.IsCompleted ? null : new UnavailableException(UnavailableReason.Stopped, whyUnknown);
+        if (Blocked is { } blocked)
         {
-            throw new UnavailableException(UnavailableReason.Stopped, whyUnknown);
+            throw blocked;
         }
 
         Report(answers, ledgers, [copyFailure, whyUnknown]);

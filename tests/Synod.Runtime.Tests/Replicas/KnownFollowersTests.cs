@@ -205,6 +205,7 @@ public class KnownFollowersTests
 
         var refusal = await Assert.ThrowsAsync<UnavailableException>(() => fencing.AskAsync(default));
         Assert.Contains("'bank' has the list", refusal.Message, StringComparison.Ordinal);
+        Assert.Same(refusal, fencing.Blocked);
         Assert.False(fencing.Asked.IsCompleted);
         await Assert.ThrowsAsync<UnavailableException>(() => server.ListFollowersAsync(Zoo, new ListFollowers(), default).AsTask());
 
@@ -212,6 +213,7 @@ public class KnownFollowersTests
         await Simulated.AdvanceAsync(TimeSpan.FromMinutes(1));
         await fencing.AskAsync(default);
         Assert.True(fencing.Asked.IsCompleted);
+        Assert.Null(fencing.Blocked);
     }
 
     [Theory]
