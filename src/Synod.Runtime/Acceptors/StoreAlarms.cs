@@ -146,8 +146,21 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
     }
 
     /// <summary>True if a whole majority has a matching alarm. One acceptor alone may have missed its deletion.</summary>
-    public async Task<bool> IsUndeletedAsync(LedgerName ledger, Func<Alarm, bool> matches, CancellationToken cancellationToken) =>
-        (await ReadAsync((rows, token) => rows.ReadAsync(ledger, token), cancellationToken)).TrueForAll(alarms => alarms.Any(matches));
+    public async Task<bool> IsUndeletedAsync(LedgerName ledger, Func<Alarm, bool> matches, CancellationToken cancellationToken)
+    {
+        try
+        {
+            // An acceptor that missed the alarm's write counts as absent, so that the others are waited for.
+            await ReadAsync<bool>(
+                async (rows, token) => (await rows.ReadAsync(ledger, token)).Any(matches) ? true : throw new StoreException("No alarm."),
+                cancellationToken);
+            return true;
+        }
+        catch (NoQuorumException)
+        {
+            return false;
+        }
+    }
 
     /// <summary>A ledger's head when it last fell asleep; null if it never has. It may have woken and grown since.</summary>
     public async Task<SleepingHead?> FindHeadAsync(LedgerName ledger, CancellationToken cancellationToken) =>

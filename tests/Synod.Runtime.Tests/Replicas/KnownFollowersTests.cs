@@ -175,6 +175,22 @@ public class KnownFollowersTests
     }
 
     [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task The_copy_counts_although_one_acceptor_lacks_its_writers_alarm(int lacking)
+    {
+        await using var machine = new Machine(3) { Clock = Simulated.Time, KeepsAlarms = true };
+        var server = await RestartDamagedAsync(machine, await StartWithCopiedListAsync(machine));
+        machine.Stores[lacking].Alarms.Lose();
+        var fencing = NewFencing(machine, server);
+
+        await fencing.AskAsync(default);
+
+        Assert.Equal("http://a", Assert.Single(fencing.Followers).Address);
+    }
+
+    [Theory]
     [InlineData("rollback")]
     [InlineData("loss")]
     [InlineData("length")]
