@@ -64,6 +64,9 @@ internal sealed partial class SegmentWriter : IBackupTarget
     /// <summary>Saves the callers' keys; null to leave them as they are.</summary>
     public SavedKeys? Keys { get; init; }
 
+    /// <summary>The databases that may lack commits. With any, the next run reads the same change rows again.</summary>
+    public IEnumerable<string> Losses { get; init; } = [];
+
     public ProgressBar Progress { get; init; } = new();
 
     private long NextGeneration => _manifest.Generation + 1;
@@ -249,7 +252,7 @@ internal sealed partial class SegmentWriter : IBackupTarget
         {
             Chains = chains,
             Pages = pages,
-            Mark = completed is null ? _manifest.Mark : _run!.Scope.Next,
+            Mark = completed is null || Losses.Any() ? _manifest.Mark : _run!.Scope.Next,
             Listed = completed is null ? null : _listedAt,
             Completed = completed?.ToDateTimeOffset() ?? _manifest.Completed,
             Partial = completed is null && (_manifest.Partial || _uncommittedBytes > 0),

@@ -3,6 +3,7 @@ using System.Globalization;
 using Synod.Hosting;
 using Synod.Runtime;
 using Synod.Storage.Sqlite;
+using Synod.Storage.Tables;
 
 namespace Synod.Cli;
 
@@ -136,7 +137,7 @@ internal sealed class BackupCommand
                 await RunAsync(session, place);
             }
             catch (Exception e) when (e is CliException { Code: ExitCode.Unavailable } or StoreException or NoQuorumException
-                || (!isFirst && e is StoreDirectoryException or KeyFileException))
+                || (!isFirst && e is StoreDirectoryException or KeyFileException or TableStoreException))
             {
                 session.Output.Note($"{Timestamp.From(session.Host.Clock.GetUtcNow())} This run failed, and will be retried: {e.Message}");
             }
@@ -157,8 +158,14 @@ internal sealed class BackupCommand
             : null);
         var keys = new SavedKeys(reader.Keys, session.Get(_withAccess), session.Host.Clock);
         var (run, swept) = await session.Output.WithProgressAsync("backup", 0, async progress => UsesSegments(session, place, format)
-            ? await new SegmentWriter(place, session.Host.Clock) { Format = format, SigningKey = key, Keys = keys, Progress = progress }
-                .BackUpAsync(store, began, session.Cancel)
+            ? await new SegmentWriter(place, session.Host.Clock)
+            {
+                Format = format,
+                SigningKey = key,
+                Keys = keys,
+                Losses = reader.Losses,
+                Progress = progress,
+            }.BackUpAsync(store, began, session.Cancel)
             : (await ToFilesAsync(session, store, new BackupFolder(place.Location), key, progress), default(SweepResult)));
         foreach (var lost in store.Acceptors.Select(acceptor => acceptor.Lost).OfType<string>().Concat(reader.Losses))
         {
