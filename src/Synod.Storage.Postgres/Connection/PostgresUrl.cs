@@ -172,7 +172,8 @@ public sealed partial class PostgresUrl
     [GeneratedRegex(@"^(\[.*\]|[^:]*):(?<port>[^:]*)\z")]
     private static partial Regex HostAndPort();
 
-    [GeneratedRegex(@"(?<=postgres(ql)?://[^:\s]*:)\S+(?=@|…|\.\.\.)|(?<=[;?&](ssl ?)?password=)[^;&\s']+", RegexOptions.IgnoreCase)]
+    // A keyword's value may be quoted and contain any separator, so the rest of its line is hidden.
+    [GeneratedRegex(@"(?<=postgres(ql)?://[^:\s]*:)\S+(?=@|…|\.\.\.)|(?<=\b((ssl)?password|pwd|psw) *=)[^\r\n]+", RegexOptions.IgnoreCase)]
     private static partial Regex FromPassword();
 
     [GeneratedRegex(@"^(?!pg_)[a-z_][a-z0-9_]{0,62}\z")]

@@ -6,6 +6,14 @@ namespace Synod.Storage.Postgres.Tests;
 public class PostgresUrlTests
 {
     [Theory]
+    [InlineData("postgres://me:secret@db/books", "postgres://me:***@db/books")]
+    [InlineData("postgres://db/books?sslpassword=secret", "postgres://db/books?sslpassword=***")]
+    [InlineData("Host=db; Password='a;secret'", "Host=db; Password=***")]
+    [InlineData("Pwd=a&secret;Host=db", "Pwd=***")]
+    public void A_message_shows_no_password(string typed, string shown) =>
+        Assert.Equal($"Unknown: {shown}\nSee --help.", PostgresUrl.HidePasswords($"Unknown: {typed}\nSee --help."));
+
+    [Theory]
     [InlineData("postgres://me:secret@db/books\r\n", "db:5432/books", "secret")]
     [InlineData("postgresql://me:secret%2F%3F+:@x@db:6432/books?schema=a", "db:6432/books?schema=a", "secret/?+:@x")]
     [InlineData("postgres://me@a,[::1]:7,[::2]/my%20books?password=secret%3B'", "a:5432,[::1]:7,[::2]:5432/my books", "secret;'")]
