@@ -58,18 +58,38 @@ public sealed class PromotionTests : IDisposable
     {
         await using var promoted = await StartFollowerAsync(changesKey: true);
         var shown = new StartingLedgers();
-        await using var first = new LeaderStandby(OpenOldAsync, shown, new FakeTimeProvider(), NullLogger<LeaderStandby>.Instance);
+        await using var first = NewProcess(shown);
         await first.OpenAsync(default);
-        await Assert.ThrowsAsync<UnavailableException>(() => TestApplication.StartAsync(Old));
+        await using (var second = NewProcess(new StartingLedgers()))
+        {
+            await second.OpenAsync(default);
+        }
 
         await first.ServeAsync(default);
         await first.LookAsync(default);
         await first.LookAsync(default);
 
-        Assert.StartsWith("This store was replaced", shown.Unavailable?.Message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"The read replica {promoted.Addresses.Single()} was promoted", shown.Unavailable?.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_process_does_not_start_if_a_newer_one_was_fenced_meanwhile()
+    {
+        await using var promoted = await StartFollowerAsync(changesKey: true);
+        await using var first = NewProcess(new StartingLedgers());
+        await first.OpenAsync(default);
+        await Assert.ThrowsAsync<UnavailableException>(() => TestApplication.StartAsync(Old));
+
+        var start = await Assert.ThrowsAsync<UnavailableException>(() => first.ServeAsync(default));
+
+        Assert.StartsWith("This store was replaced", start.Message, StringComparison.Ordinal);
     }
 
     public void Dispose() => Directory.Delete(_root, recursive: true);
+
+    private LeaderStandby NewProcess(StartingLedgers shown) =>
+        new(OpenOldAsync, shown, new FakeTimeProvider(), NullLogger<LeaderStandby>.Instance);
 
     private static Task<SynodServer> StartServerAsync(string data) =>
         SynodServer.StartAsync(new ServerOptions(data, "http://127.0.0.1:0"), TextWriter.Null, default);
