@@ -55,6 +55,8 @@ fi
 # The tests would fetch Azurite at its first use, and wait for minutes.
 npx --yes --package "$(grep -o 'azurite@[0-9.]*' tests/Synod.TestKit/Azurite/AzuritePackage.cs)" --call true &
 azurite=$!
+npm ci --prefix clients --no-audit --no-fund &
+modules=$!
 
 packages=(iproute2 procps postgresql pgbouncer golang-go golang-golang-x-mod-dev fonts-dejavu-core libfaketime zsh)
 [ -n "${CHROMIUM:-}" ] || packages+=(chromium)
@@ -69,5 +71,5 @@ bicep=0.49.2
 dotnet package download "Azure.Bicep.CommandLine.linux-x64@$bicep" --output artifacts/tools/nuget
 install "artifacts/tools/nuget/azure.bicep.commandline.linux-x64/$bicep/tools/bicep" artifacts/tools/bin/bicep
 
-npm ci --prefix clients --no-audit --no-fund
+wait "$modules"
 wait "$azurite"
