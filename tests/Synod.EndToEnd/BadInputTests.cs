@@ -12,6 +12,7 @@ public class BadInputTests(BadInputTests.Bank bank) : IClassFixture<BadInputTest
     private const int Requests = 3_000;
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Nothing_malformed_gets_a_500_or_changes_the_state()
     {
         var before = await bank.Http.GetStringAsync("/v1/ledgers/bank");

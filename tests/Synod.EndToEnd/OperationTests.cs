@@ -112,6 +112,7 @@ public class OperationTests
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_directory_that_is_not_ours_is_refused_in_words()
     {
         using var scratch = new Scratch();

@@ -32,7 +32,7 @@ public sealed class DiskTests : IDisposable
     }
 
     [Fact]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public async Task Silos_of_one_machine_share_the_directory_and_each_goes_on_for_another()
     {
         await using var plain = await TheirSilo.StartAsync(null, _ => { });

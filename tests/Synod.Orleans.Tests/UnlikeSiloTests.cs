@@ -13,6 +13,7 @@ public sealed class UnlikeSiloTests : IDisposable
     private readonly Scratch _scratch = new();
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_silo_without_the_ledger_leads_no_shard_and_its_grains_call_the_ledger()
     {
         await using var plain = await TheirSilo.StartAsync(null, _ => { });

@@ -4,7 +4,7 @@ using Synod.Runtime;
 
 namespace Synod.Orleans.Tests;
 
-[Trait("Tier", "Thorough")]
+[Trait("Tier", "Long")]
 public sealed class WitnessTests
 {
     [Fact]

@@ -17,7 +17,7 @@ public class SeededBugTests(ITestOutputHelper output)
     public static TheoryData<string> SampleNames => [.. Sample.Take(Effort.Of(2, Sample.Length))];
 
     [Theory]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     [MemberData(nameof(SampleNames))]
     public void A_mistake_is_caught(string name) => Assert.NotNull(BuggyCampaign.Run(BugCatalog.Find(name)).CaughtBy);
 
@@ -34,7 +34,7 @@ public class SeededBugTests(ITestOutputHelper output)
     }
 
     [Fact]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public void Code_without_a_bug_is_not_caught() => Assert.All(
         Enumerable.Range(1, Effort.Of(1, 50)), seed => Assert.Null(BuggyCampaign.CheckerOfTwo((ulong)seed, (int)SimulationKind.Ledger)));
 }

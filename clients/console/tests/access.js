@@ -1,7 +1,7 @@
 // Keys, tokens, and what each of them sees.
 
 import assert from 'node:assert/strict';
-import { has, promise } from './harness.js';
+import { has, longPromise, promise } from './harness.js';
 import { plain } from './users.js';
 import { keys, locked, provider, read, settled } from './world.js';
 
@@ -29,7 +29,7 @@ promise('a key is asked for, is shared by the open tabs, and is in no address', 
   }
 });
 
-promise('a reader is offered no action, and a writer of one ledger no administration', async ({ visit }) => {
+longPromise('a reader is offered no action, and a writer of one ledger no administration', async ({ visit }) => {
   const [reader, writer] = [await visit(locked, { key: keys.reader }), await visit(locked, { key: keys.writer })];
   assert.deepEqual(await tabs(reader), ['Overview', 'Accounts', 'Transactions', 'Grants', 'Report', 'Verify a file', 'Service']);
   assert.deepEqual(await tabs(writer),

@@ -9,10 +9,9 @@ import { byKeyboard, plain, unlucky } from './users.js';
 import { keys, locked, open, read, readProof } from './world.js';
 
 for (const [name, userOf, shards] of [['keyboard', byKeyboard, 1], ['unlucky', unlucky, 3]]) {
-  // For each commit, one user works on accounts and the other on keys.
-  const [ofAccounts, ofKeys] = userOf === unlucky ? [promise, longPromise] : [longPromise, promise];
+  const ofKeys = userOf === unlucky ? longPromise : promise;
 
-  ofAccounts(`accounts, reservations and marks change once: ${name}`, async ({ visit, frontOf }) => {
+  longPromise(`accounts, reservations and marks change once: ${name}`, async ({ visit, frontOf }) => {
     const [shop, front] = [await newShop(`acts-${name}`, { shards }), await frontOf(open)];
     await shop.send('PUT', '/chart', { rules: [{ accounts: 'customers:*', asset: 'EUR/2', overdraft: '500' }, { accounts: '*' }] });
     const page = await visit(front);
@@ -162,7 +161,7 @@ promise('after a lost answer, neither a proxy’s error nor a busy service ends 
   has(await user.press('Check again'), 'Done');
 });
 
-promise('a correction across shards whose second step is refused says so, and can be completed', async ({ visit }) => {
+longPromise('a correction across shards whose second step is refused says so, and can be completed', async ({ visit }) => {
   const [shop, page] = [await newShop('half', { shards: 7 }), await visit(open)];
   const user = plain(page);
   await read(page, `${shop.at}/transactions/rent`);
@@ -197,7 +196,7 @@ promise('a refund offers what is left of equal transfers, and is found by the pa
   assert.deepEqual(await page.locator('tbody th a').allInnerTexts(), ['two']);
 });
 
-promise('a reservation that ends after a capture is verified, and its receipt speaks of the capture', async ({ visit }) => {
+longPromise('a reservation that ends after a capture is verified, and its receipt speaks of the capture', async ({ visit }) => {
   const [shop, page] = [await newShop('parts'), await visit(open)];
   const user = plain(page);
   await shop.send('POST', '/transactions/preorder/post', { id: 'first', amounts: ['5000'] });

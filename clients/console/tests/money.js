@@ -1,7 +1,7 @@
 // The figures that a bookkeeper relies on: the overview, the report, refunds and lists.
 
 import assert from 'node:assert/strict';
-import { has, promise } from './harness.js';
+import { has, longPromise, promise } from './harness.js';
 import { failingWebhook, move, newShop } from './shop.js';
 import { plain } from './users.js';
 import { newLedger, open, read, search } from './world.js';
@@ -25,7 +25,7 @@ promise('the report recognizes usual names, and is incomplete while an account i
   has(await read(page, november), 'Liabilities sales-tax 7.00', 'Result −375.81');
 });
 
-promise('a partial refund returns the fee in proportion, and counts what the customer gets', async ({ visit }) => {
+longPromise('a partial refund returns the fee in proportion, and counts what the customer gets', async ({ visit }) => {
   const [pay, page] = [await newLedger('fees'), await visit(open)];
   const user = plain(page);
   await openAccounts('fees', 'EUR/2', 'buyer', 'seller', 'fee');
@@ -104,7 +104,7 @@ promise('the overview keeps assets apart, counts what captures have left, and na
   assert.deepEqual(front.asked.filter(one => one.includes('period=')), []);
 });
 
-promise('the overview of a busy ledger shows no part as a whole, and adds up several shards only on request', async ({ visit }) => {
+longPromise('the overview of a busy ledger shows no part as a whole, and adds up several shards only on request', async ({ visit }) => {
   const page = await visit(open);
   for (const shards of [1, 2]) {
     const [name, transfers] = [`much-${shards}`, [move('eu:a', 'eu:b', 100)]];

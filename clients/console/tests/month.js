@@ -1,7 +1,7 @@
 // The work of a month, without the terminal.
 
 import assert from 'node:assert/strict';
-import { has, longPromise, promise } from './harness.js';
+import { has, longPromise } from './harness.js';
 import { CHART, move, newShop, NOVEMBER } from './shop.js';
 import { relay, synod } from './synod.js';
 import { byKeyboard, plain, unlucky } from './users.js';
@@ -92,7 +92,7 @@ async function close(user, page) {
   has(await drop(page, 'kept', await user.download('Download the proof')), 'Genuine', 'Balance 4,784.20 EUR');
 }
 
-promise('an import leads to reconciling, where choices are refused, kept, saved and taken back', async ({ visit }) => {
+longPromise('an import leads to reconciling, where choices are refused, kept, saved and taken back', async ({ visit }) => {
   const [shop, page] = [await newShop('choices'), await visit(open)];
   const user = plain(page);
   const marks = async id => Object.keys((await shop.send('GET', `/transactions/${id}`)).metadata);
@@ -166,7 +166,7 @@ longPromise('the report has the terminal’s figures, and links keep its period'
   has(await read(page, `${shop.at}/report?income=a&assets=a`), 'appears twice');
 });
 
-promise('a download has all pages under one header, also through synod console', async ({ visit }) => {
+longPromise('a download has all pages under one header, also through synod console', async ({ visit }) => {
   await newLedger('long');
   const ids = Array.from({ length: 1001 }, (_, i) => `t${i}`);
   await open.send('POST', '/ledgers/long/transactions', ids.map(id => ({ id, transfers: [move('cash', 'ada', 1)] })));

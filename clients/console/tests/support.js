@@ -1,7 +1,7 @@
 // The tasks of a support agent, by keyboard and at a phone's width.
 
 import assert from 'node:assert/strict';
-import { has, promise } from './harness.js';
+import { has, longPromise, promise } from './harness.js';
 import { move } from './shop.js';
 import { byKeyboard, plain } from './users.js';
 import { newLedger, open, read } from './world.js';
@@ -44,7 +44,7 @@ promise('an agent’s new name does not overwrite another change of the account'
   has(await user.confirm('Save the name'), 'Nothing was changed.');
 });
 
-promise('an agent refunds an order that was captured in parts, also across shards', async ({ visit }) => {
+longPromise('an agent refunds an order that was captured in parts, also across shards', async ({ visit }) => {
   const page = await visit(open, PHONE);
   const user = byKeyboard(page);
   for (const [name, shards] of [['parcels', 1], ['parcels-across', 7]]) {

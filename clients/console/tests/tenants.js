@@ -1,13 +1,13 @@
 // A service with many keys and ledgers, and a tenant who leaves.
 
 import assert from 'node:assert/strict';
-import { has, longPromise, promise } from './harness.js';
+import { has, longPromise } from './harness.js';
 import { flawsOf } from './screens.js';
 import { serve } from './synod.js';
 import { plain } from './users.js';
 import { keys, locked, read } from './world.js';
 
-promise('keys load by pages, are searched by the service, and show their maker, rate and expiry', async ({ visit, frontOf }) => {
+longPromise('keys load by pages, are searched by the service, and show their maker, rate and expiry', async ({ visit, frontOf }) => {
   const front = await frontOf(locked);
   const page = await visit(front, { key: keys.admin });
   const user = plain(page);
@@ -62,7 +62,7 @@ longPromise('of many ledgers a page is read, and one beyond it is found and open
   assert.deepEqual(await page.locator('tbody th').allInnerTexts(), ['tenant-203']);
 });
 
-promise('a sealed ledger offers no action, and a deleted one is not called lost', async ({ visit }) => {
+longPromise('a sealed ledger offers no action, and a deleted one is not called lost', async ({ visit }) => {
   const server = await serve('leaving', '--deletion-grace', '0s');
   await server.send('PUT', '/ledgers/acme');
   await server.send('POST', '/ledgers/acme/accounts', { id: 'cash', asset: 'EUR/2' });

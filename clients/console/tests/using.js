@@ -1,7 +1,7 @@
 // Finding, reading and importing.
 
 import assert from 'node:assert/strict';
-import { has, promise } from './harness.js';
+import { has, longPromise, promise } from './harness.js';
 import { answerQuestions, BANK_FILE } from './screens.js';
 import { drop, newLedger, open, read, search, settled } from './world.js';
 
@@ -86,7 +86,7 @@ promise('numbers are exact and in the browser’s language, and days are the led
   }
 });
 
-promise('a long list loads as one scrolls, with each line once', async ({ visit }) => {
+longPromise('a long list loads as one scrolls, with each line once', async ({ visit }) => {
   const page = await visit(open);
   const { transactions } = await open.send('GET', '/ledgers/demo/transactions?limit=1000');
   await read(page, '/ledgers/demo/transactions');
@@ -99,7 +99,7 @@ promise('a long list loads as one scrolls, with each line once', async ({ visit 
   assert.deepEqual(await page.locator('tbody th a').allInnerTexts(), transactions.map(one => one.id));
 });
 
-promise('the page works while sums are on their way, and an error stands in their place', async ({ visit, frontOf }) => {
+longPromise('the page works while sums are on their way, and an error stands in their place', async ({ visit, frontOf }) => {
   const front = await frontOf(open);
   const page = await visit(front);
   front.lie = (path, body) => path.includes('/balances') ? new Promise(() => {}) : body;

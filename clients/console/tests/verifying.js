@@ -16,7 +16,7 @@ const press = async (page, name) => {
   return settled(page);
 };
 
-promise('every kind of transaction verifies, on one shard and across shards', async ({ visit }) => {
+longPromise('every kind of transaction verifies, on one shard and across shards', async ({ visit }) => {
   const page = await visit(open);
   for (const [name, shards] of [['one', 1], ['many', 7]]) {
     const [pay, at] = [await newLedger(name, { shards }), `/ledgers/${name}/transactions`];
@@ -99,7 +99,7 @@ promise('a change between the answer and its proof is no lie', async ({ visit, f
   has(await press(page, 'Prove the balance'), 'signed a balance of 7.05 EUR', 'the figure above is not verified');
 });
 
-promise('a service that lies about a balance, or leaves a posting out, is named', async ({ visit, frontOf }) => {
+longPromise('a service that lies about a balance, or leaves a posting out, is named', async ({ visit, frontOf }) => {
   const [pay, front] = [await newLedger('books'), await frontOf(open)];
   await Promise.all([pay('one', '700'), pay('two', '55')]);
   const page = await visit(front);
@@ -324,7 +324,7 @@ promise('over plain http the page says that it cannot verify, and names synod co
   }
 });
 
-promise('synod console verifies with its own code, keeps a bank’s file, and passes on only data', async ({ visit, frontOf }) => {
+longPromise('synod console verifies with its own code, keeps a bank’s file, and passes on only data', async ({ visit, frontOf }) => {
   await (await newLedger('relayed'))('a/b', '700');
   const front = await frontOf(open);
   const local = await relay(front.url);

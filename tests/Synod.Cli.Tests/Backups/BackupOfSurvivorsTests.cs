@@ -76,6 +76,7 @@ public sealed class BackupOfSurvivorsTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_last_block_that_the_lost_acceptor_may_have_accepted_is_kept_until_its_slot_is_decided()
     {
         await MakeAsync(3);

@@ -67,6 +67,7 @@ public sealed class RestoreScopeTests : BackedUpBank
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_new_timeline_needs_a_new_place_and_only_a_copy_goes_back_before_it()
     {
         var (time, second) = (Now, Files["second"]);
@@ -85,6 +86,7 @@ public sealed class RestoreScopeTests : BackedUpBank
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_change_of_timeline_counts_even_if_the_cut_to_consistency_drops_it()
     {
         var (time, early, late) = (Now, Files["early"], Files["late"]);
@@ -216,6 +218,7 @@ public sealed class RestoreScopeTests : BackedUpBank
     }
 
     [Theory]
+    [Trait("Tier", "Long")]
     [InlineData("")]
     [InlineData(" --segments")]
     public async Task A_copy_that_never_started_does_not_replace_the_signing_key(string layout)

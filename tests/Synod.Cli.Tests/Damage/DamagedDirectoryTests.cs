@@ -17,6 +17,7 @@ public sealed class DamagedDirectoryTests(DamagedDirectoryTests.Original origina
     public void Dispose() => _scratch.Dispose();
 
     [Theory]
+    [Trait("Tier", "Long")]
     [InlineData("synod.json", "has no synod.json", "synod.json")]
     [InlineData("signing.key", "signing.key", "signing.key")]
     [InlineData("access.json", "marker that names its first slot is missing", "The keys cannot be read")]
@@ -43,6 +44,7 @@ public sealed class DamagedDirectoryTests(DamagedDirectoryTests.Original origina
     }
 
     [Theory]
+    [Trait("Tier", "Long")]
     [InlineData(Votes, "slot", "ledger = 'bank' AND number = 3", Zeros, "bank/0", "slot 3 of shard bank/0")]
     [InlineData(Votes, "slot", "ledger = 'bank' AND number = 10", Zeros, "Votes were lost", "slot 10 of shard bank/0")]
     [InlineData(Votes, "slot", "shard = 104 AND number = 3", Zeros, "Slot 3 of the key log is lost", "slot 3 of shard synod/104")]

@@ -117,7 +117,7 @@ public sealed class ImportTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public async Task A_service_that_loses_answers_is_asked_again_with_the_same_ids_and_nothing_goes_in_twice()
     {
         await _server.RunAsync("ledger create bank");

@@ -76,6 +76,7 @@ public sealed class OlderMirrorTests : IDisposable
     }
 
     [FactIf(Has.Postgres)]
+    [Trait("Tier", "Long")]
     public async Task In_PostgreSQL_it_does_too_and_keeps_the_views_that_others_built_on_it()
     {
         await using var postgres = await PostgresServer.CreateAsync();
@@ -102,6 +103,7 @@ public sealed class OlderMirrorTests : IDisposable
         AssertOldRowsAsync(_directory["bank.db"], sql => MirroredTables.ReadAsync(_directory["bank.db"], sql));
 
     [FactIf(Has.Postgres)]
+    [Trait("Tier", "Long")]
     public async Task In_PostgreSQL_they_do_too()
     {
         await using var postgres = await PostgresServer.CreateAsync();

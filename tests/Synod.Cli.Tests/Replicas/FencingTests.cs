@@ -175,6 +175,7 @@ public sealed class FencingTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_follower_that_has_stopped_shows_on_both_sides()
     {
         await using (await BeginAsync())

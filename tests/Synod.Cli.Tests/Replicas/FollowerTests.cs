@@ -86,6 +86,7 @@ public sealed class FollowerTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task An_auditor_shows_both_checkpoints_when_the_service_shows_a_second_person_another_history()
     {
         await using var service = await RunningServer.StartAsync(_scratch.Data);
@@ -174,6 +175,7 @@ public sealed class FollowerTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_follower_finds_a_rotten_record_that_nobody_reads_and_is_mended_from_its_source()
     {
         await using var source = await RunningServer.StartAsync(_scratch.Data);
@@ -240,6 +242,7 @@ public sealed class FollowerTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_follower_goes_through_changes_of_the_key_and_blocks_whose_key_is_gone()
     {
         await using (var first = await RunningServer.StartAsync(_scratch.Data))

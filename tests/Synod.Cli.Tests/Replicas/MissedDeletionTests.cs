@@ -72,6 +72,7 @@ public sealed class MissedDeletionTests : BackedUpBank
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_kept_copy_whose_purge_has_begun_is_promoted_only_by_force()
     {
         await DoAsync("signing-key history --ledger synod -o " + Files["trust"]);

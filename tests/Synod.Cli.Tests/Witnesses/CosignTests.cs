@@ -17,6 +17,7 @@ public sealed class CosignTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [FactIf(Has.Go)]
+    [Trait("Tier", "Long")]
     public async Task A_client_in_Go_gets_every_status_of_the_protocol_and_a_restart_forgets_nothing()
     {
         await using var service = await RunningServer.StartAsync(_scratch.Data);
@@ -55,7 +56,6 @@ public sealed class CosignTests : IDisposable
     }
 
     [FactIf(Has.Linux)]
-    [Trait("Tier", "Long")]
     [Trait("Tier", "Long")]
     public async Task In_the_sample_both_receipts_verify_with_the_key_and_one_with_the_policy()
     {

@@ -83,6 +83,7 @@ public sealed class WitnessedReceiptTests : IAsyncLifetime, IDisposable
     }
 
     [FactIf(Has.Go)]
+    [Trait("Tier", "Long")]
     public async Task The_packages_of_Go_verify_the_Ed25519_line_and_the_proof()
     {
         await RunAsync(_server.Url, "receipt get t-1 --witnessed -o " + Proof);

@@ -12,7 +12,7 @@ using Xunit.Abstractions;
 namespace Synod.EndToEnd;
 
 /// <summary>samples/relay in a process of its own, between a real server and a broker.</summary>
-[Trait("Tier", "Thorough")]
+[Trait("Tier", "Long")]
 public sealed class RelayTests(ITestOutputHelper output) : IAsyncLifetime, IDisposable
 {
     private const string Target = "bank-events";
@@ -47,7 +47,6 @@ public sealed class RelayTests(ITestOutputHelper output) : IAsyncLifetime, IDisp
     }
 
     [FactIf(Has.RabbitMq)]
-    [Trait("Tier", "Long")]
     public async Task RabbitMQ_gets_every_event_and_the_cursor_passes_none_that_it_refuses()
     {
         await using var rabbit = new RabbitMqServer();

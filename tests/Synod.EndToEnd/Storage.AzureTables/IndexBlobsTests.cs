@@ -20,7 +20,7 @@ public sealed class IndexBlobsTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [FactIf(Has.Azurite)]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public async Task A_server_with_an_empty_disk_opens_the_index_and_erases_rebuilds_and_purges_it()
     {
         await using var tables = await AzuriteServer.StartAsync();

@@ -106,7 +106,7 @@ public sealed partial class UsersGrainTests(UsersGrainTests.Hosts hosts) : IClas
 
     /// <summary>The file has the full samples as the assemblies of version 1.4 stored them. It never changes.</summary>
     [Fact]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public void Grain_state_of_version_1_4_loads_with_all_that_it_contains()
     {
         var stored = File.ReadLines(Path.Combine(Checkout.Root, "tests", "Synod.Orleans.Tests", "golden", "grain-state-1.4.txt"))

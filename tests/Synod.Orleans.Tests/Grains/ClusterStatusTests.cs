@@ -82,6 +82,7 @@ public class ClusterStatusTests
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task A_quiet_ledger_takes_writes_and_every_silo_knows_the_newest_block_whichever_shards_it_holds()
     {
         await using var disks = new Disks();

@@ -207,7 +207,7 @@ public class LedgerGrainTests(SharedClusters clusters)
 
     [Theory]
     [Trait("Tier", "Thorough")]
-    [OnEachStore]
+    [OnEachStore(IsSlow = true)]
     public async Task Ledgers_are_listed_and_what_is_not_there_is_said(StoreKind store)
     {
         await using var disks = await ClusterStore.OpenAsync(store);

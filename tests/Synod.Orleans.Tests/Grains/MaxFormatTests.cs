@@ -7,7 +7,7 @@ using Synod.Runtime;
 namespace Synod.Grains.Tests;
 
 /// <summary>One silo of a cluster has <c>MaxFormat</c>.</summary>
-[Trait("Tier", "Thorough")]
+[Trait("Tier", "Long")]
 public class MaxFormatTests
 {
     private static readonly SubmitTransaction Grant = Bank.Pay("grant") with { Expiries = [new(0, Timestamp.Max)] };
@@ -51,7 +51,6 @@ public class MaxFormatTests
     }
 
     [Fact]
-    [Trait("Tier", "Long")]
     public async Task A_silo_that_joins_a_store_above_its_limit_warns_and_keeps_grants()
     {
         var (builder, started) = (SharedFormat.NewCluster(), 0);

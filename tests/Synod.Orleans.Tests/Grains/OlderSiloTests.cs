@@ -12,6 +12,7 @@ namespace Synod.Grains.Tests;
 public class OlderSiloTests
 {
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Grants_are_refused_while_a_silo_of_1_4_that_joined_after_the_raise_is_in_the_cluster()
     {
         var (builder, mark) = (new InProcessTestClusterBuilder(1).AddSynodLedger(), new OlderMark("5"));

@@ -10,6 +10,7 @@ namespace Synod.Grains.Tests;
 public class ReadinessTests
 {
     [Theory]
+    [Trait("Tier", "Long")]
     [OnEachStore]
     public async Task A_silo_is_starting_until_it_is_active_and_draining_once_it_leaves(StoreKind store)
     {

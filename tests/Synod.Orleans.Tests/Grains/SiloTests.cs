@@ -25,7 +25,7 @@ public class SiloTests
 
     [Theory]
     [Trait("Tier", "Thorough")]
-    [OnEachStore]
+    [OnEachStore(IsSlow = true)]
     public async Task A_silo_that_leaves_answers_what_it_has_and_another_goes_on(StoreKind store)
     {
         await using var disks = await ClusterStore.OpenAsync(store);

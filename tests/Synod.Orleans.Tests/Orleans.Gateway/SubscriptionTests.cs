@@ -22,7 +22,7 @@ public sealed class SubscriptionTests
     private readonly Subscribers _app = new();
 
     [Theory]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Each_event_comes_once_without_faults_and_none_has_the_secret_of_the_silos(bool sleeps)

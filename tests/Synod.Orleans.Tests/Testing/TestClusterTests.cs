@@ -65,7 +65,7 @@ public class TestClusterTests
     }
 
     [Fact]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public async Task A_reservation_expires_by_the_clock_of_the_test()
     {
         var clock = new FakeTimeProvider(DateTimeOffset.UtcNow);

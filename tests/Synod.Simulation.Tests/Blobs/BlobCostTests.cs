@@ -14,7 +14,7 @@ public class BlobCostTests(ITestOutputHelper output)
     private readonly CountedBlobs _blobs = new();
 
     [SimulatedFact]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public async Task Publishing_1024_blocks_takes_8_writes_and_lists_on_average_with_merges()
     {
         const int Rounds = 32;
@@ -61,7 +61,7 @@ public class BlobCostTests(ITestOutputHelper output)
     }
 
     [SimulatedTheory]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     [InlineData(4_000, 40)]
     public Task Cold_reads_stay_within_their_round_trips_and_the_disk_within_its_limit(int blocks, int payments) =>
         RequireColdCostsAsync(blocks, payments, linesPerTotals: 4 * Mib);

@@ -73,6 +73,7 @@ public sealed class ChangeTests : IDisposable
     }
 
     [SimulatedFact]
+    [Trait("Tier", "Long")]
     public async Task Two_new_journals_stop_the_ledger_until_the_members_do_what_the_warning_says()
     {
         await using var all = await Consortium.FoundAsync();

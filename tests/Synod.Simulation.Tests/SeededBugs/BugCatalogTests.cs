@@ -68,7 +68,7 @@ public class BugCatalogTests
     }
 
     [Theory]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     [InlineData("Synod.Consensus.Quorum.Gone", "anything", "no Synod.Consensus.Quorum.Gone")]
     [InlineData("Synod.Consensus.Quorum", "there is no such text", "occurs 0 times in Synod.Consensus.Quorum")]
     [InlineData("Synod.Consensus.Quorum", "acceptors", "times in Synod.Consensus.Quorum, not once")]

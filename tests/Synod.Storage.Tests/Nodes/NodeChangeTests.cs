@@ -44,6 +44,7 @@ public sealed class NodeChangeTests
     }
 
     [FactIf(Has.Linux)]
+    [Trait("Tier", "Long")]
     public async Task A_retired_machine_is_erased_while_it_runs_and_then_named_until_it_is_forgotten()
     {
         await using var trio = new Trio();
@@ -179,6 +180,7 @@ public sealed class NodeChangeTests
         trio.LocationOf(1) with { Machines = NodeList.Parse($"{trio.LocationOf(1).Own}") };
 
     [FactIf(Has.Linux)]
+    [Trait("Tier", "Long")]
     public async Task After_a_change_all_machines_get_new_names_at_once_and_keep_them()
     {
         await using var trio = new Trio();

@@ -89,6 +89,7 @@ public sealed class SegmentModelTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Two_open_files_are_enough()
     {
         var chain = new SegmentChain(new Random(1));
@@ -133,6 +134,7 @@ public sealed class SegmentModelTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "Long")]
     public async Task Blocks_are_appended_while_a_snapshot_is_written_and_made_durable()
     {
         var chain = new SegmentChain(new Random(1));

@@ -23,7 +23,7 @@ public sealed partial class FastPathTests : IDisposable
     public Task A_thousand_random_requests_get_the_same_bytes_on_both_paths() => CompareRandomRequestsAsync(seed: 1, hasKeys: false);
 
     [Fact]
-    [Trait("Tier", "Thorough")]
+    [Trait("Tier", "Long")]
     public Task A_thousand_random_requests_with_keys_get_the_same_bytes_on_both_paths() =>
         CompareRandomRequestsAsync(seed: 2, hasKeys: true);
 
