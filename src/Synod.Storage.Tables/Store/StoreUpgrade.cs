@@ -37,6 +37,12 @@ public sealed class StoreUpgrade(ITableBackend backend, IReadOnlyList<string> co
             return saved.Any(row => row is not null) || all.Rows.Any(one => one.Row is { Mode: StoreMode.Upgrading, Account: not null });
         }
 
+        if (HasLostHomeAfterCopy(search))
+        {
+            _ = RequireClosedMajority(search);
+            return true;
+        }
+
         await OpenAsync(search, cancellationToken);
         return true;
     }
@@ -51,8 +57,7 @@ public sealed class StoreUpgrade(ITableBackend backend, IReadOnlyList<string> co
         var search = await SearchAsync(cancellationToken);
         if (HasLostHomeAfterCopy(search))
         {
-            var closed = search.Rows.Where(one => one.Row.Mode == StoreMode.Upgrading).Select(one => (one.Row.Acceptor, one.Service));
-            await PrepareAsync(closed, search.DescribeMajority().Row, cancellationToken);
+            await PrepareAsync(RequireClosedMajority(search), search.DescribeMajority().Row, cancellationToken);
         }
         else if (!search.IsMajority)
         {
@@ -130,6 +135,24 @@ public sealed class StoreUpgrade(ITableBackend backend, IReadOnlyList<string> co
     // A row is prepared only after everything else has left the home.
     private bool HasLostHomeAfterCopy(StoreSearch search) => SkipsLost && !search.IsMajority && search.Home is null
         && search.Rows.Any(one => one.Row.Mode == StoreMode.Upgrading && one.Service.IsOriginal(one.Row));
+
+    // An account that is left out never votes again, so a minority would leave a store that nothing can open or repair.
+    private (int Number, StoreTables Tables)[] RequireClosedMajority(StoreSearch search)
+    {
+        var (service, row) = search.DescribeMajority();
+        TableStoreException.ThrowIf(ServiceIds.Difference(service.ToString(), row.ServiceId, serviceId));
+        var closed = search.Rows.Where(one => one.Row.Mode == StoreMode.Upgrading).Select(one => (one.Row.Acceptor, one.Service)).ToArray();
+        var set = row.PlanOrFirst.Acceptors;
+        var found = set.Count(place => closed.Any(one => one.Acceptor == place.Number));
+        if (2 * found <= set.Count)
+        {
+            throw new TableStoreException(
+                $"--skip-lost needs a majority, and reaches {found} of the store's {set.Count} acceptors. "
+                + "Give all accounts that are left, and run the command when they answer.");
+        }
+
+        return closed;
+    }
 
     private void RequireAnswers(StoreSearch search)
     {

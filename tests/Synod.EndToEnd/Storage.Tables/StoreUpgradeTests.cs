@@ -70,6 +70,26 @@ public sealed class StoreUpgradeTests : IDisposable
     }
 
     [Fact]
+    public async Task Without_its_home_it_is_not_finished_in_a_minority()
+    {
+        await ((TableAcceptors)(await _accounts.OpenAsync(maxFormat: 7)).Sets).ReadIndexSecretAsync(default);
+        await InterruptAsync("abc", writes: 6);
+        var upgrade = new StoreUpgrade(_accounts.Backend, SixAccounts.Of("abc"), null, _accounts.Clock) { SkipsLost = true };
+        _accounts['a'].Refuses = true;
+        _accounts['c'].Refuses = true;
+
+        var refusal = await Assert.ThrowsAsync<TableStoreException>(() => upgrade.RunAsync(default));
+
+        Assert.Contains("reaches 1 of the store's 3", refusal.Message, StringComparison.Ordinal);
+        _accounts['c'].Refuses = false;
+        var ofOther = new StoreUpgrade(_accounts.Backend, SixAccounts.Of("abc"), "other", _accounts.Clock) { SkipsLost = true };
+        await Assert.ThrowsAsync<TableStoreException>(() => ofOther.RunAsync(default));
+        Assert.True(await upgrade.CheckAsync(default));
+        Assert.True(await upgrade.RunAsync(default));
+        Assert.Null((await _accounts.OpenAsync()).Home);
+    }
+
+    [Fact]
     public async Task A_start_finishes_the_rows_of_accounts_that_only_the_plan_names()
     {
         await SixAccounts.ChangeAsync((await _accounts.OpenAsync("a")).Sets, [], "bc");
