@@ -136,6 +136,27 @@ public sealed class IncompleteBackupTests : BackedUpBank
         await DoAsync(BackUp, ExitCode.VerificationFailed, "bank/0");
     }
 
+    [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
+    public async Task A_continuous_backup_outlasts_the_upgrade_of_its_store()
+    {
+        await using var tables = await TableServer.StartAsync();
+        await using (var server = await RunningServer.StartOnTablesAsync(tables.ConnectionString, Files["key"], acceptors: 1))
+        {
+            await server.OpenBankAsync();
+            await server.StopAsync();
+        }
+
+        using var stop = new CancellationTokenSource();
+        using var messages = new StringWriter();
+        var host = new CliHost { Out = messages, Error = messages, Clock = new Pauses(() => BeginUpgrade(tables), stop.Cancel) };
+
+        var code = await SynodCli.RunAsync(["backup", "--store", tables.ConnectionString, "-o", Folder, "--every", "1h"], host, stop.Token);
+
+        Assert.True(code == (int)ExitCode.Interrupted, messages.ToString());
+        Assert.Contains("will be retried: The upgrade", messages.ToString(), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_run_keeps_a_revocation_that_the_store_has_lost()
     {
@@ -204,6 +225,14 @@ public sealed class IncompleteBackupTests : BackedUpBank
         var keys = (await DoAsync($"key list --data {restored} --json")).Json;
         Assert.Equal(["admin", "rescue"], keys.EnumerateArray().Select(key => key.GetProperty("name").GetString()));
     }
+
+    private static void BeginUpgrade(TableServer tables) => Task.Run(async () =>
+    {
+        var table = tables.Service.Table("SynodStore");
+        var row = (await table.GetAsync("store", "acceptor-1", default))!;
+        row["Mode"] = "Upgrading";
+        await table.PutAsync(row, default);
+    }).GetAwaiter().GetResult();
 
     private async Task<string> CreateKeyAsync(string name, string data) =>
         (await DoAsync($"key create {name} --may administer --data {data} --json")).Json.GetProperty("secret").GetString()!;

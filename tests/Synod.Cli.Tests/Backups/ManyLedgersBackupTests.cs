@@ -58,6 +58,23 @@ public sealed class ManyLedgersBackupTests : IDisposable
     }
 
     [Fact]
+    public async Task A_run_from_a_database_that_may_lack_commits_keeps_the_mark()
+    {
+        await CreateAsync(3);
+        await RunAsync();
+        var mark = Saved.Mark;
+        _clock.Advance(TimeSpan.FromHours(1));
+
+        var writer = new SegmentWriter(_place, _clock) { Format = 7, Losses = ["It is a standby."] };
+        var (run, _) = await writer.BackUpAsync(Store, Now, default);
+
+        Assert.Empty(run.Faults);
+        Assert.Equal(mark, Saved.Mark);
+        await RunAsync();
+        Assert.NotEqual(mark, Saved.Mark);
+    }
+
+    [Fact]
     public async Task An_incomplete_run_keeps_the_mark_so_the_next_one_reads_the_same_change_rows()
     {
         await CreateAsync(3);
