@@ -32,6 +32,6 @@ public static class SynodPostgresExtensions
         ArgumentNullException.ThrowIfNull(location);
         ArgumentException.ThrowIfNullOrWhiteSpace(location.SigningKey);
         options.UseStore(
-            async (own, port, stop) => await PostgresSiloStore.OpenAsync(location, own, port, vaults: null, onWait: null, stop));
+            async (own, port, stop) => await PostgresSiloStore.OpenAsync(location, own, port, vaults: null, own.OnWait, stop));
     }
 }

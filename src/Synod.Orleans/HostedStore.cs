@@ -11,6 +11,8 @@ internal sealed class HostedStore : IAsyncDisposable
     public HostedStore(
         IOptions<SynodSiloOptions> options, ILocalSiloDetails silo, IHostApplicationLifetime host, ILogger<HostedStore> log)
     {
+        options.Value.OnWait = warning => log.LogWarning("{Warning}", warning);
+
         // Blocks: Orleans builds the silo's manifest, which names the store, in a constructor that runs before any hosted service.
         (Store, Access) = Task.Run(() => OpenAsync(options.Value, silo.SiloAddress.Endpoint.Port, host.ApplicationStopping))
             .GetAwaiter().GetResult();

@@ -49,6 +49,9 @@ public sealed class SynodSiloOptions
     /// <summary>True to refuse ambiguous requests (docs/reference/api/strict.md). Otherwise the log warns once of each kind.</summary>
     public bool Strict { get; set; }
 
+    /// <summary>Logs why the opening of the store waits.</summary>
+    internal Action<string>? OnWait { get; set; }
+
     /// <summary>Keeps the votes in another kind of store. Packages call this, such as <c>UseAzureTables</c>; the last call wins.</summary>
     /// <param name="open">Opens the store, once, when the silo starts.</param>
     public void UseStore(SiloStoreOpener open) => _open = open ?? throw new ArgumentNullException(nameof(open));

@@ -2,8 +2,10 @@ using System.Globalization;
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Npgsql;
 using Orleans.TestingHost;
+using Synod.Gateway.Tests;
 using Synod.Orleans.Tests;
 using Synod.Silo;
 using Synod.Storage.Postgres;
@@ -74,6 +76,30 @@ public class PostgresSiloTests
             using var http = new HttpClient();
             await Eventually.ReadAsync(() => http.GetAsync(silo.Addresses.Single() + "/health/ready"), one => one.StatusCode == wanted);
         }
+    }
+
+    [Fact]
+    public async Task An_own_silo_logs_why_it_waits_for_its_database()
+    {
+        using var scratch = new Scratch();
+        using var closed = new ClosedPort();
+        using var log = new LogSink();
+        var url = $"postgres://me:secret@{new Uri(closed.Url).Authority}/books";
+        var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        builder.Logging.AddProvider(log);
+        builder.UseOrleans(silo => silo.UseLocalhostClustering().AddSynodLedger(ledger => ledger.UsePostgres(url, scratch["signing.key"])));
+        using var host = builder.Build();
+        var lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
+
+        var start = Task.Run(() => host.StartAsync());
+        await Eventually.TrueAsync(() => start.IsCompleted || Logged("Waiting for the store"));
+        lifetime.StopApplication();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => start);
+        Assert.True(Logged("cannot be reached"));
+        Assert.False(Logged("secret"));
+
+        bool Logged(string words) => log.Lines.Any(line => line.Text.Contains(words, StringComparison.Ordinal));
     }
 
     [Fact]
