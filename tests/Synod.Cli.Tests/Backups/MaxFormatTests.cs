@@ -145,6 +145,59 @@ public sealed class MaxFormatTests : IDisposable
         Assert.Equal((limit == 7, limit), (advised.Code == ExitCode.Refused, await FormatAsync(server.Url)));
     }
 
+    // The entries of format 8 look like older ones, so a copy learns their format only from its replay.
+    [Fact]
+    public Task A_second_chargeback_raises_a_replica_and_a_restore_to_format_8() => AssertCopiesNeedFormat8Async(
+        [Grant, "transaction reverse grant --id dispute", "transaction reverse dispute --id won"],
+        url => RunAsync(url, "transaction reverse won --id second"), balance: "0");
+
+    [Fact]
+    public Task A_sale_in_debt_raises_a_replica_and_a_restore_to_format_8()
+    {
+        object[] transfers =
+            [new { debit = "a0", credit = "holder", amount = "50" }, new { debit = "holder", credit = "a1", amount = "5" }];
+        return AssertCopiesNeedFormat8Async(
+            ["transfer --debit holder --credit a0 --amount 90 --id debt --past-overdraft"],
+            url => SendAsync(HttpMethod.Post, url + "/v1/ledgers/bank/transactions", new { id = "sale", transfers }), balance: "-45");
+    }
+
+    private async Task AssertCopiesNeedFormat8Async(string[] before, Func<string, Task> raise, string balance)
+    {
+        await using var source = await RunningServer.StartAsync(Options);
+        await OpenBankAsync(source.Url, shards: 1, _scratch["trust"]);
+        foreach (var line in before.Prepend(OpenHolder))
+        {
+            await RunAsync(source.Url, line);
+        }
+
+        var copy = Options with { Data = _scratch["copy"], Follows = [new(new Uri(source.Url))], Trust = _scratch["trust"] };
+        await using (var limited = await RunningServer.StartAsync(copy with { MaxFormat = 7 }))
+        {
+            await CaughtUpAsync(limited.Url, source.Url);
+            await raise(source.Url);
+
+            await Eventually.ReadAsync(
+                () => TryAsync(limited.Url, "status --json"), run => run.Out.Contains("--max-format 7", StringComparison.Ordinal));
+            Assert.InRange(await FormatAsync(limited.Url), 1, 7);
+        }
+
+        await using var replica = await RunningServer.StartAsync(copy);
+        await CaughtUpAsync(replica.Url, source.Url);
+        await RunAsync(source.Url, $"backup -o {_scratch["backup"]} --data {_scratch.Data}");
+        var restore = $"restore {_scratch["backup"]} --data {_scratch["restored"]}";
+        await AssertRefusedAsync(restore + " --max-format 7", "needs store format 8", ExitCode.Refused);
+        await RunAsync(source.Url, restore);
+        await using var restored = await RunningServer.StartCopyAsync(_scratch["restored"]);
+
+        foreach (var url in new[] { replica.Url, restored.Url })
+        {
+            Assert.Equal(8, await FormatAsync(url));
+            Assert.Equal(balance, (await RunAsync(url, "account show holder --json")).Json.GetProperty("balance").GetString());
+        }
+
+        await RunAsync(restored.Url, "audit " + restored.Url);
+    }
+
     private static async Task<int> FormatAsync(string url, string key = "") =>
         (await TryAsync(url, "status --json", key)).Json.GetProperty("format").GetInt32();
 }
