@@ -18,6 +18,9 @@ internal sealed partial class SleepKeeper
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
 
+    // Each retry of a waking reads all alarms, and a damaged ledger may fail for days.
+    private static readonly TimeSpan QuickRetriesFor = TimeSpan.FromMinutes(5);
+
     private readonly AlarmWatch _watch;
     private readonly SleepHost _host;
     private readonly LedgerSweep _sweep;
@@ -35,6 +38,9 @@ internal sealed partial class SleepKeeper
     // Both set when the work begins.
     private CancellationToken _stop;
     private TimeProvider _time;
+
+    // Since when wakings have failed without a break. Used only by the loop.
+    private long? _failingSince;
 
     public SleepKeeper(AlarmWatch watch, SleepHost host)
     {
@@ -221,7 +227,8 @@ internal sealed partial class SleepKeeper
         _wakings.Start(stop);
         var failure = _wakings.Failure;
         Report($"{MayBeLate} A waking has failed.", failure);
-        if (failure is not null)
+        _failingSince = failure is null ? null : _failingSince ?? _time.GetTimestamp();
+        if (_failingSince is { } since && _time.GetElapsedTime(since) < QuickRetriesFor)
         {
             // The next poll tries again.
             _watch.PollWithin(RetryPause);

@@ -104,6 +104,24 @@ public sealed class PollerTests : IAsyncLifetime, IAsyncDisposable
         Assert.Contains("silo 9 is slow", Assert.Single(_silos[0].Keeper.Troubles).Text, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_ledger_that_keeps_failing_to_wake_adds_no_reads_of_all_alarms_after_five_minutes()
+    {
+        await StartAsync(6, new Random(1));
+        _machine.Stores[0].BeforeWrite = (shard, _, _) =>
+            shard.Ledger.Value == "t1" ? throw new StoreException("The row cannot be written.") : Task.CompletedTask;
+        await AdvanceToAsync(_expiry + (6.5 * Minute));
+        _silos[0].Requests.Clear();
+
+        await Simulated.AdvanceAsync(2 * Minute);
+
+        Assert.Equal(2, _silos[0].Requests.Count(method => method == nameof(IAlarmStore.ReadDueAsync)));
+        Assert.Contains(_silos[0].Keeper.Troubles, trouble => trouble.Text.Contains("'t1' does not wake", StringComparison.Ordinal));
+        _machine.Stores[0].BeforeWrite = (_, _, _) => Task.CompletedTask;
+        await Simulated.AdvanceAsync(2 * Minute);
+        await AssertAllLapsedAsync(within: 11 * Minute);
+    }
+
     [Theory]
     [MemberData(nameof(Seeds))]
     public async Task A_failing_poller_loses_no_timer(int seed)
