@@ -42,16 +42,15 @@ export const unlessApart = error => error instanceof Problem && error.is('batch-
  * @param {string} label
  * @param {object} item
  * @param {Expected} expected
- * @param {(lapses: Move[]) => Child} [lead] The text above the tables.
  * @returns {Promise<Review>}
  */
-export async function reviewOf(ledger, label, item, expected, lead) {
+export async function reviewOf(ledger, label, item, expected) {
   const write = batch(ledger, [item]);
   const results = await preview(write);
   const posted = expected.isVoided ? expected.moves.map(one => ({ ...one, amount: '0' })) : expected.moves;
   return {
     label, writes: [write], to: path(ledger, 'transactions', expected.id), expected: [expected],
-    shown: [lead?.(lapsesOf(results)), summary(expected), await balances(ledger, posted, results)],
+    shown: [summary(expected), await balances(ledger, posted, results)],
   };
 }
 
