@@ -220,7 +220,9 @@ internal abstract class LedgerGrain : FrontGrain, ILedgerGrain
     // The commands are in memory already, so only small ones may wait in any number.
     private static Task ReserveAsync(MemoryLease lease, IReadOnlyList<Command> commands, long bytes, CancellationToken cancellationToken)
     {
-        if (commands.Count == 1 && Footprint.Of(commands, 0) <= MemoryBudget.Uncounted)
+        const int MaxSmallBatch = 64;
+        if (commands.Count <= MaxSmallBatch
+            && Enumerable.Range(0, commands.Count).Sum(i => Footprint.Of(commands, i)) <= MemoryBudget.Uncounted)
         {
             return lease.GrowToAsync(bytes, cancellationToken);
         }

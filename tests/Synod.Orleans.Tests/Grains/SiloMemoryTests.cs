@@ -31,6 +31,24 @@ public class SiloMemoryTests
         Assert.All(await cluster.Ledger.SubmitAsync(batch, default), one => Assert.False(Assert.IsType<CommandResult.Done>(one).IsRepeat));
     }
 
+    [Fact]
+    public async Task Several_small_batches_wait_for_memory_together()
+    {
+        await using var disks = new Disks(1);
+        await using var cluster = await StartAsync(disks, silos: 1);
+        await cluster.OpenBankAsync();
+        Command[] batch = [.. Enumerable.Range(0, 20).Select(number => Pay($"t-{number}", "world", "a", 1))];
+        var held = Exhaust(cluster.Silos[0].ServiceProvider.GetRequiredService<MemoryBudget>());
+
+        var start = TimeProvider.System.GetTimestamp();
+        Task[] calls = [cluster.Ledger.SubmitAsync(batch, default), cluster.Ledger.SubmitBatchAsync(batch, true, false, default)];
+        await Task.WhenAny(calls);
+
+        Assert.True(TimeProvider.System.GetElapsedTime(start) > MemoryBudget.MaxWait * 0.9, "A batch was refused without a wait.");
+        Assert.All(await Task.WhenAll(calls.Select(call => Record.ExceptionAsync(() => call))), AssertOverloaded);
+        Array.ForEach(held, lease => lease.Dispose());
+    }
+
     private static void AssertOverloaded(Exception? failure) =>
         Assert.Equal(UnavailableReason.Overloaded, Assert.IsType<UnavailableException>(failure).Reason);
 
