@@ -12,6 +12,9 @@ namespace Synod.Runtime;
     "Reliability", "CA1001", Justification = "None of them holds anything to dispose of: no timer, no wait handle.")]
 public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
 {
+    // How long a start waits for the other acceptors to repair the ledger that lists the read replicas.
+    private static readonly TimeSpan RepairWait = TimeSpan.FromSeconds(30);
+
     private readonly LocalPorts _ports;
     private readonly BlockCache _cache = new();
     private readonly ProcessClock _clock;
@@ -215,8 +218,22 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     /// <exception cref="UnavailableException">Another store has taken this one's place, or the list of ledgers does not answer.</exception>
     public async Task AskFollowersAsync(CancellationToken cancellationToken)
     {
-        await (_fencing?.AskAsync(cancellationToken) ?? Task.CompletedTask);
-        ThrowIfUnavailable();
+        var start = _ports.Time.GetTimestamp();
+        var canRepair = _repair is not null && _ports.Store.Plan.Acceptors.Count > 1;
+        while (true)
+        {
+            try
+            {
+                await (_fencing?.AskAsync(cancellationToken) ?? Task.CompletedTask);
+                ThrowIfUnavailable();
+                return;
+            }
+            catch (UnavailableException e) when (canRepair && e == _fencing?.Blocked && _ports.Time.GetElapsedTime(start) < RepairWait)
+            {
+                // The repair ends with the process, so after a refusal each further start would meet the same damage.
+                await Task.Delay(_options.BackoffMax, _ports.Time, cancellationToken);
+            }
+        }
     }
 
     /// <summary>Goes on asking the read replicas, until the ledgers end or are fenced.</summary>

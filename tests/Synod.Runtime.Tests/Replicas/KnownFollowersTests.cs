@@ -233,6 +233,40 @@ public class KnownFollowersTests
     }
 
     [Theory]
+    [InlineData(3UL, null)]
+    [InlineData(2UL, UnavailableReason.Stopped)]
+    public async Task A_start_without_a_copy_fails_only_if_the_acceptors_cannot_repair_each_other(ulong slot, UnavailableReason? refusal)
+    {
+        await using var machine = new Machine(3) { Clock = Simulated.Time, KeepsAlarms = true };
+        var first = await machine.StartWithBankAsync();
+        await first.SubmitOneAsync(Pay("t", "world", "a", 1));
+        await first.WhenIdleAsync();
+        await machine.CrashAsync();
+        machine.Stores[0].FlipBit(BankShard, new Slot(2), -1);
+        machine.Stores[1].FlipBit(BankShard, new Slot(slot), -1);
+        var (store, entropy) = (StoreAcceptors.Fixed(machine.Stores), new SeededEntropy(99));
+        var ports = new LocalPorts(store, new FaultyShardIndex(), machine.Signer, entropy, Simulated.Time, machine.Origin)
+        {
+            Mending = MendingPorts.Of(store, new MemoryCheckNotes(), entropy, Simulated.Time),
+            Followers = new SilentFollowers(),
+        };
+        await using var server = new LocalLedgers(ports, machine.Options, NullLoggerFactory.Instance);
+        await server.StartAsync(default);
+
+        var asking = server.AskFollowersAsync(default);
+        await Simulated.AdvanceAsync(TimeSpan.FromMinutes(1));
+
+        if (refusal is null)
+        {
+            await asking;
+            Assert.Equal("1", await server.BalanceAsync("a"));
+            return;
+        }
+
+        Assert.Equal(refusal, (await Assert.ThrowsAsync<UnavailableException>(() => asking)).Reason);
+    }
+
+    [Theory]
     [InlineData("a b")]
     [InlineData("b a")]
     [InlineData("c b a")]
