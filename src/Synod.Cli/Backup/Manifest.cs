@@ -39,6 +39,9 @@ internal sealed record Manifest(
     /// <summary>When a complete run last listed all objects; null if the next run must.</summary>
     public DateTimeOffset? Listed { get; init; }
 
+    /// <summary>True if the last complete run, or a later one, has read a database that may lack commits.</summary>
+    public bool MayLackCommits { get; init; }
+
     /// <summary>A warning if later runs have saved the ledgers but not the callers' keys; otherwise null.</summary>
     internal string? StaleAccess => AccessRenewed is { } renewed && renewed < Completed
         ? $"The backup's API keys date from {Timestamp.From(renewed)}, because later runs could not save them. "

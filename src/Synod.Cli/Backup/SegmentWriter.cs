@@ -253,6 +253,7 @@ internal sealed partial class SegmentWriter : IBackupTarget
             Chains = chains,
             Pages = pages,
             Mark = completed is null || Losses.Any() ? _manifest.Mark : _run!.Scope.Next,
+            MayLackCommits = Losses.Any() || (completed is null && _manifest.MayLackCommits),
             Listed = completed is null ? null : _listedAt,
             Completed = completed?.ToDateTimeOffset() ?? _manifest.Completed,
             Partial = completed is null && (_manifest.Partial || _uncommittedBytes > 0),

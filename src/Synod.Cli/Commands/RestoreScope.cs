@@ -56,6 +56,14 @@ internal sealed class RestoreScope
             throw new CliException(ExitCode.Refused, "The backup is partial, so --replace needs --after-loss.");
         }
 
+        if (isReplacement && source.Segments is { Commit.MayLackCommits: true } && !setback.IsAfterLoss(session))
+        {
+            throw new CliException(
+                ExitCode.Refused,
+                "The backup was read from a standby or a closed database, which may lack commits, so --replace needs --after-loss. "
+                + "If nothing is lost, first repeat the backup from the primary, or after 'synod store confirm'.");
+        }
+
         var audit = await BackupAudit.RunAsync(session.Output, source, session.Get(_cut), [], scratch);
         audit.RequireValid();
         if (setback.Given(session) == "--nothing-lost" && source.Folder.Shards.Any(source.Folder.IsEnded))

@@ -38,6 +38,24 @@ public sealed class RestoreScopeTests : BackedUpBank
     }
 
     [Fact]
+    public async Task A_backup_of_a_standby_keeps_its_timeline_only_after_a_run_from_the_primary()
+    {
+        await DoAsync(BackUp + " --segments");
+        await using (var data = await StoreLocation.OfDirectory(Data).ReadAsync(default))
+        {
+            using var place = new FolderObjectStore(Folder, default);
+            await new SegmentWriter(place, TimeProvider.System) { Losses = ["It is a standby."] }.BackUpAsync(data.Store, Now, default);
+        }
+
+        await DoAsync(Replace, ExitCode.Refused, "may lack commits");
+        await DoAsync(Replace + " --nothing-lost", ExitCode.Refused, "may lack commits");
+        await DoAsync($"restore {Folder} --data {Files["drill"]}");
+
+        await DoAsync(BackUp);
+        await DoAsync(Replace + " --nothing-lost");
+    }
+
+    [Fact]
     public async Task A_time_within_a_closing_says_how_to_complete_it()
     {
         await DoAsync("ledger close bank --before 2020-01-01");
