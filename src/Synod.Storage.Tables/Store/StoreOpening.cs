@@ -39,6 +39,12 @@ internal sealed class StoreOpening(
             var store = first.Mode == StoreMode.Home
                 ? await HomeAcceptors.OpenStoreAsync(search, home, first, isServing: !isRestore, clock, cancellationToken)
                 : await OpenMajorityAsync(search, cancellationToken);
+            if (isRestore && store.Acceptors.FirstOrDefault(acceptor => acceptor.Store is null) is { } lost)
+            {
+                throw new TableStoreException(
+                    $"A restore needs every acceptor. {lost.Lost} Delete the new store's {search.Words.Tables}, and repeat the restore.");
+            }
+
             var (count, majority) = (store.Acceptors.Count, (store.Acceptors.Count / 2) + 1);
             if (store.Acceptors.Count(acceptor => acceptor.Lost is null) < majority)
             {

@@ -236,6 +236,19 @@ public sealed class MajorityStoreTests : IDisposable
         Assert.Contains("0123abcd", (await _accounts.OpenAsync("bc")).Origin, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(7, 1)]
+    [InlineData(8, 2)]
+    public async Task A_restore_names_an_account_that_fails_right_after_the_creation(int format, int lastWrite)
+    {
+        var writes = 0;
+        _accounts['c'].BeforeWrite = () => _accounts['b'].Refuses = ++writes >= lastWrite;
+
+        var refusal = await Assert.ThrowsAsync<TableStoreException>(() => _accounts.OpenAsync(maxFormat: format, isRestore: true));
+
+        Assert.Contains("A restore needs every acceptor. Acceptor 2", refusal.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_creation_may_be_interrupted_after_each_write()
     {
