@@ -79,6 +79,21 @@ public sealed class PostgresBackendTests(SharedPostgres postgres) : IAsyncLifeti
         Assert.Contains("in a new schema", refusal.Message, StringComparison.Ordinal);
     }
 
+    [TheoryIf(Has.Postgres)]
+    [InlineData("data_corrupted")]
+    [InlineData("index_corrupted")]
+    public async Task A_corrupt_page_is_named_with_its_remedy(string condition)
+    {
+        var service = await postgres.ConnectAsync(_url);
+        await postgres.Server.SqlAsync(
+            $"create function {Schema}.fail() returns trigger language plpgsql as 'begin raise {condition}; end'; "
+            + $"create trigger fail before insert on {Schema}.vote for each row execute function {Schema}.fail()");
+
+        var failure = await Assert.ThrowsAsync<StoreException>(() => VoteAsync(service, 1));
+
+        Assert.Contains("Its files are damaged.", failure.Message, StringComparison.Ordinal);
+    }
+
     [FactIf(Has.Postgres)]
     public async Task A_query_reads_all_pages_and_a_damaged_row_has_no_values()
     {
