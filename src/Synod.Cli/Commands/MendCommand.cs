@@ -83,6 +83,11 @@ internal sealed class MendCommand
         // While a change of the acceptors waits for a damaged ledger, the other chains go on in the next set.
         var plan = store.Plan;
         var holders = plan.Stage == ChangeStage.Binding ? plan.All : plan.Acceptors;
+        foreach (var lost in holders.Select(place => store.LossProblem(place.Number)).OfType<string>())
+        {
+            session.Output.Note($"Warning: {lost} This command does not bring it back.");
+        }
+
         var entropy = new CryptographicEntropy();
         var run = new RepairFromCopy(VotesOf(holders), index, source.FindBlockAsync, entropy, session.Cancel)
         {

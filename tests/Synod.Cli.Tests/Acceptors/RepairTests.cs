@@ -162,6 +162,21 @@ public sealed class RepairTests : IDisposable
         Assert.Contains("There is no ledger 'bnak'.", unknown.Error, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_lost_acceptor_is_named_as_not_mended()
+    {
+        await using (var server = await RunningServer.StartAsync(_scratch.Data, 3))
+        {
+            await server.StopAsync();
+        }
+
+        Array.ForEach(Directory.GetFiles(_scratch.Data, "acceptor-1.db*"), File.Delete);
+
+        var mend = await OkAsync("mend", "--data", _scratch.Data);
+
+        Assert.Contains("Warning: Acceptor 1", mend.Error, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("nothing", "has no backup")]
     [InlineData("http://127.0.0.1:1", "is not a data directory")]
