@@ -646,7 +646,7 @@ type JournalLine struct {
 	// The asset.
 	Asset string `json:"asset"`
 
-	// The transaction's reference. A capture or a refund without one has that of the first transaction.
+	// The transaction's reference. A capture has that of the first transaction.
 	Reference string `json:"reference"`
 
 	// Its metadata as `key=value, key=value`; empty if it has none, or if it was erased.
@@ -847,7 +847,7 @@ type StatementLine struct {
 	// The transaction that the entry belongs to.
 	Transaction string `json:"transaction"`
 
-	// The transaction's reference. A capture or a refund without one has that of the first transaction.
+	// The transaction's reference. A capture has that of the first transaction.
 	Reference string `json:"reference"`
 
 	// The accounts that the transaction moves money to or from.

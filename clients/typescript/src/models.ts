@@ -580,7 +580,7 @@ export interface JournalLine {
   currency: string;
   /** The asset. */
   asset: string;
-  /** The transaction's reference. A capture or a refund without one has that of the first transaction. */
+  /** The transaction's reference. A capture has that of the first transaction. */
   reference: string;
   /** Its metadata as `key=value, key=value`; empty if it has none, or if it was erased. */
   text: string;
@@ -731,7 +731,7 @@ export interface StatementLine {
   kind: 'posted' | 'reserved' | 'pending-posted' | 'pending-voided' | 'pending-expired' | 'committed';
   /** The transaction that the entry belongs to. */
   transaction: string;
-  /** The transaction's reference. A capture or a refund without one has that of the first transaction. */
+  /** The transaction's reference. A capture has that of the first transaction. */
   reference: string;
   /** The accounts that the transaction moves money to or from. */
   otherSide: string[];

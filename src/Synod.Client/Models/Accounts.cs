@@ -181,7 +181,7 @@ internal sealed record BalanceList(IReadOnlyList<GroupBalance> Balances) : IPage
 /// <param name="Timestamp">Its block's timestamp.</param>
 /// <param name="Kind">The entry's effect.</param>
 /// <param name="Transaction">The transaction that the entry belongs to.</param>
-/// <param name="Reference">The transaction's reference. A capture or a refund without one has that of the first transaction.</param>
+/// <param name="Reference">The transaction's reference. A capture has that of the first transaction.</param>
 /// <param name="DebitPosted">Change of the posted debits, minor units, signed.</param>
 /// <param name="CreditPosted">Change of the posted credits.</param>
 /// <param name="DebitPending">Change of the reserved debits.</param>

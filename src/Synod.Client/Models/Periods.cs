@@ -45,7 +45,7 @@ internal sealed record PeriodBalanceList(IReadOnlyList<PeriodBalance> Balances) 
 /// <param name="Credit">The amount in the line of the credited account, else 0.</param>
 /// <param name="Currency">The code of the asset, such as <c>EUR</c>.</param>
 /// <param name="Asset">The asset.</param>
-/// <param name="Reference">The transaction's reference. A capture or a refund without one has that of the first transaction.</param>
+/// <param name="Reference">The transaction's reference. A capture has that of the first transaction.</param>
 /// <param name="Text">Its metadata as <c>key=value, key=value</c>; empty if it has none, or if it was erased.</param>
 public sealed record JournalLine(
     DateOnly Date, Timestamp EffectiveAt, TransactionId Transaction, AccountId Account, Amount Debit, Amount Credit, string Currency,

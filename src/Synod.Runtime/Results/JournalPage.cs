@@ -23,7 +23,7 @@ public sealed record JournalPage(IReadOnlyList<JournalEntry> Entries, ChainPlace
 /// <param name="Id">The transaction.</param>
 /// <param name="Transfers">The posted amounts. A transfer that a reservation's part or a formula left out has 0.</param>
 /// <param name="Assets">The asset of each transfer.</param>
-/// <param name="Reference">The transaction's reference. A capture or a refund without one has that of the first transaction.</param>
+/// <param name="Reference">The transaction's reference. A capture has that of the first transaction.</param>
 /// <param name="Metadata">Its metadata, as a read of it shows; null if it was erased.</param>
 public sealed record JournalEntry(
     ChainPlace Place, TransactionId Id, TransferList Transfers, ValueList<Asset> Assets, Reference Reference, Metadata? Metadata);

@@ -225,7 +225,7 @@ public sealed record AccountVersion(AccountView? View, ulong LastEntry);
 /// <param name="After">The account's totals after it.</param>
 public sealed record StatementEntry(EntryPlace Place, Entry Entry, Totals Before, Totals After)
 {
-    /// <summary>The transaction's reference. A capture or a refund without one has that of the first transaction.</summary>
+    /// <summary>The transaction's reference. A capture has that of the first transaction.</summary>
     public Reference Reference { get; init; }
 
     /// <summary>The accounts that the transaction moves money to or from, as seen from the statement's account.</summary>

@@ -79,7 +79,8 @@ public partial class Scenario
         {
             var rows = await bank.CsvAsync(list);
             Assert.Contains(rows, row => row.Contains("my:ship-2", StringComparison.Ordinal));
-            Assert.All(rows[1..], row => Assert.Contains(",ORD-7,", row, StringComparison.Ordinal));
+            Assert.All(rows[1..], row => Assert.NotEqual(
+                row.Contains("my:back-", StringComparison.Ordinal), row.Contains(",ORD-7,", StringComparison.Ordinal)));
         }
     });
 

@@ -36,7 +36,7 @@ internal sealed class PlainLedger
         .OrderBy(transaction => filter.Dates is null ? transaction.Place : transaction.Dated!.Value)
         .Select(transaction => transaction.Entry.Id);
 
-    /// <summary>A transaction's own reference, or else that of the first transaction behind it.</summary>
+    /// <summary>A transaction's own reference, or for a capture that of the first transaction behind it.</summary>
     public Reference LineReferenceOf(TransactionEntry entry)
     {
         var first = entry;
@@ -45,7 +45,7 @@ internal sealed class PlainLedger
             first = _transactions[parent].Entry;
         }
 
-        return entry.Reference == default ? first.Reference : entry.Reference;
+        return entry.Additions?.Capture is not null ? first.Reference : entry.Reference;
     }
 
     /// <summary>The events that fit a filter, oldest first.</summary>

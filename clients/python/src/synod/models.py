@@ -688,7 +688,7 @@ class JournalLine:
     asset: str
     """The asset."""
     reference: str
-    """The transaction's reference. A capture or a refund without one has that of the first transaction."""
+    """The transaction's reference. A capture has that of the first transaction."""
     text: str
     """Its metadata as `key=value, key=value`; empty if it has none, or if it was erased."""
 
@@ -862,7 +862,7 @@ class StatementLine:
     transaction: str
     """The transaction that the entry belongs to."""
     reference: str
-    """The transaction's reference. A capture or a refund without one has that of the first transaction."""
+    """The transaction's reference. A capture has that of the first transaction."""
     other_side: list[str]
     """The accounts that the transaction moves money to or from."""
     debit_posted: Amount

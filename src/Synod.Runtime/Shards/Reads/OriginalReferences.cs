@@ -26,18 +26,21 @@ internal sealed class OriginalReferences(ShardReads shard)
             [.. children.Select(child => child?.Parent).OfType<TransactionId>().Where(id => !_earlier.ContainsKey(id)).Distinct()];
     }
 
-    /// <summary>The references for the lines of a journal or a statement: each transaction's own, or else that of its original.</summary>
+    /// <summary>The references for the lines of a journal or a statement: each transaction's own, or a capture's original's.</summary>
     public async ValueTask<Dictionary<TransactionId, Reference>> ForLinesAsync(
         IReadOnlyCollection<TransactionEntry> entries, CancellationToken cancellationToken)
     {
-        await PrefetchAsync(entries.Where(entry => entry.Reference == default), cancellationToken);
+        await PrefetchAsync(entries.Where(Inherits), cancellationToken);
         var references = new Dictionary<TransactionId, Reference>();
         foreach (var entry in entries)
         {
-            references[entry.Id] = entry.Reference == default ? await OfAsync(entry, cancellationToken) ?? default : entry.Reference;
+            references[entry.Id] = Inherits(entry) ? await OfAsync(entry, cancellationToken) ?? default : entry.Reference;
         }
 
         return references;
+
+        // A refund's lines keep its own reference, even an empty one, since programs may sum an order's lines by it.
+        static bool Inherits(TransactionEntry entry) => entry.Reference == default && entry.Additions?.Capture is not null;
     }
 
     /// <summary>The reference, which may be empty; null if the entry is neither a capture nor a refund.</summary>
