@@ -26,6 +26,7 @@ public sealed class ShownAmountTests : IDisposable
     private readonly List<TransactionId> _grants = [];
     private readonly List<TransactionId> _pending = [];
     private readonly List<TransactionId> _payments = [];
+    private readonly List<TransactionId> _refunds = [];
     private int _count;
 
     private ISynodClient Books => _ledger.Client;
@@ -95,7 +96,7 @@ public sealed class ShownAmountTests : IDisposable
 
         var journal = await Books.ReadJournalAsync(Shop, default).ToArrayAsync();
         Assert.NotEmpty(journal);
-        Assert.All(journal, line => Assert.NotEmpty(line.Reference));
+        Assert.All(journal, line => Assert.Equal(_refunds.Contains(line.Transaction), line.Reference.Length == 0));
         var lines = journal.Select(line => $"{line.Transaction} {line.Account} {line.Debit} {line.Credit}");
         Assert.Equal(lines.Order(), sides.Order());
     }
@@ -125,8 +126,10 @@ public sealed class ShownAmountTests : IDisposable
             case 6 when _pending.Count > 0:
                 return new VoidPending(TakeFrom(_pending));
             case 7 when _payments.Count > 0:
+                _refunds.Add(id);
                 return new ReverseTransaction(id, AnyOf(_payments)) { Amounts = PartOrAll() };
             case 8 when _grants.Count > 0 && _random.Next(3) == 0:
+                _refunds.Add(id);
                 return new ReverseTransaction(id, AnyOf(_grants)) { PastOverdraft = true };
             default:
                 PendingTerms? terms = _random.Next(3) == 0 ? null : new PendingTerms(null);
