@@ -8,7 +8,7 @@ namespace Synod.EndToEnd;
 /// Servers are killed in the middle of what they do, fifty times, and start again on what is on the disk. Whatever the
 /// clients were told must be true, as one order of all of their calls.
 /// </summary>
-[Trait("Tier", "Long")]
+[Trait("Tier", "Thorough")]
 public class KillTests(ITestOutputHelper output)
 {
     private const int Clients = 8;

@@ -4,7 +4,7 @@ using System.Text.Json;
 namespace Synod.Scenarios;
 
 /// <summary>A new route, parameter, field or property of a command fails here until a scenario uses it.</summary>
-[Trait("Tier", "Long")]
+[Trait("Tier", "Thorough")]
 public sealed class CoverageTests
 {
     [Fact]

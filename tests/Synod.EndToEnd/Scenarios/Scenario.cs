@@ -39,7 +39,7 @@ public abstract partial class Scenario(Setting setting)
 
 public sealed class OnAServer(Server setting) : Scenario(setting), IClassFixture<Server>;
 
-[Trait("Tier", "Long")]
+[Trait("Tier", "Thorough")]
 public sealed class OnFourShards(FourShards setting) : Scenario(setting), IClassFixture<FourShards>;
 
 [Trait("Tier", "Long")]
