@@ -9,7 +9,7 @@ public class SetsTests
     [InlineData(SimulationKind.Sets, 4)]
     [InlineData(SimulationKind.MachineSets, 2)]
     public void The_first_seeds_find_nothing(SimulationKind kind, int last) =>
-        Seeds.AssertFindNothing(new RunOptions(1, kind), Effort.Of(2, last));
+        Seeds.AssertFindNothing(new RunOptions(1, kind), last);
 
     [Theory]
     [Trait("Tier", "Thorough")]

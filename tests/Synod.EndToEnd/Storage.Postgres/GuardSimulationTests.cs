@@ -9,7 +9,7 @@ public sealed class GuardSimulationTests(SharedPostgres postgres)
     private static readonly string Script = PostgresSchema.Script("sim", "synod");
 
     [FactIf(Has.Postgres)]
-    public void The_guard_serves_until_a_loss_and_never_after_one() => Assert.Null(FindViolation(Script, Effort.Of(20, 2_000)));
+    public void The_guard_serves_until_a_loss_and_never_after_one() => Assert.Null(FindViolation(Script, Effort.Of(60, 2_000)));
 
     [TheoryIf(Has.Postgres)]
     [Trait("Tier", "Long")]

@@ -34,7 +34,7 @@ public sealed class SegmentDamageTests : IAsyncLifetime
         var random = new Random(1);
         foreach (var file in Files.Where(file => file.EndsWith(extension, StringComparison.Ordinal)))
         {
-            for (var i = 0; i < Effort.Of(5, 25); i++)
+            for (var i = 0; i < 25; i++)
             {
                 var at = random.NextInt64(new FileInfo(file).Length);
                 var bit = (byte)(1 << random.Next(8));
