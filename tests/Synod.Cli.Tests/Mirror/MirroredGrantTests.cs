@@ -57,11 +57,11 @@ public sealed class MirroredGrantTests : IDisposable
         await using var server = await StartAsync(File);
         await ReadAsync(WithoutGrants + "create view grants as select 'mine'");
 
-        await RunAsync(server, $"mirror --once --to {File}");
+        await MirrorAsync(server, File);
         Assert.Equal(["mine"], await ReadAsync("select * from grants"));
 
         await ReadAsync("drop view grants");
-        await RunAsync(server, $"mirror --once --to {File}");
+        await MirrorAsync(server, File);
         Assert.Equal(AfterHold, await ReadAsync(Grants));
     }
 
@@ -71,7 +71,7 @@ public sealed class MirroredGrantTests : IDisposable
         await using var server = await StartAsync(File);
         var before = await ReadAsync("select shard, height, entries from mirror");
         await ChargeBackAsync(server);
-        await RunAsync(server, $"mirror --once --to {File}");
+        await MirrorAsync(server, File);
         foreach (var shard in before.Select(row => row.Split('|')))
         {
             await ReadAsync($"""
@@ -80,7 +80,7 @@ public sealed class MirroredGrantTests : IDisposable
                 """);
         }
 
-        await RunAsync(server, $"mirror --once --to {File}");
+        await MirrorAsync(server, File);
 
         Assert.Equal(AfterChargeback, await ReadAsync(Grants));
     }
@@ -95,7 +95,8 @@ public sealed class MirroredGrantTests : IDisposable
         }
 
         await ChargeBackAsync(server);
-        await RunAsync(server, $"mirror --once --to {to}", $"mirror --once --to {to}");
+        await MirrorAsync(server, to);
+        await MirrorAsync(server, to);
 
         Assert.Equal(AfterChargeback, await read(Grants));
         Assert.Equal(
@@ -117,13 +118,20 @@ public sealed class MirroredGrantTests : IDisposable
             "transfer --id pack --debit ada:gifts --credit ada:credits --amount 200 --expires-at 2099-01-15",
             "grant change pack --expires-at 2099-08-15", "grant change pack --expires-at 2099-06-15",
             "transfer --id job --debit ada:credits --credit ada:sales --amount 280 --pending never",
-            "grant change plan --expires-at now", "transaction post job --id part --amounts 30", $"mirror --once --to {to}");
+            "grant change plan --expires-at now", "transaction post job --id part --amounts 30");
+        await MirrorAsync(server, to);
         return server;
     }
 
     private static Task ChargeBackAsync(RunningServer server) => RunAsync(
         server, "transaction post job --amounts 30", "transfer --id pay --debit ada:credits --credit sales --amount 50",
         "transaction reverse pack --id chargeback --past-overdraft");
+
+    private static async Task MirrorAsync(RunningServer server, string to)
+    {
+        var run = await server.RunAsync("mirror", "--once", "--to", to);
+        Assert.True(run.Code == ExitCode.Ok, $"{run}");
+    }
 
     private static async Task RunAsync(RunningServer server, params string[] lines)
     {
