@@ -1,4 +1,5 @@
 using Synod.Ledger;
+using Synod.Proofs;
 using Synod.Storage.Contract;
 using static Synod.Scenarios.Bank;
 
@@ -127,9 +128,14 @@ public partial class Scenario
         await bank.PutAsync("closed", """{"before": "2026-02-15"}""").Is(200);
 
         await bank.GetAsync(January).Refuses("404 not-found");
-        var receipt = (await bank.PutAsync(January).Is(201)).Text;
-        Assert.Equal(receipt, (await bank.PutAsync(January).Is(200)).Text);
+        var first = Receipt.Parse((await bank.PutAsync(January).Is(201)).Text);
+        var again = Receipt.Parse((await bank.PutAsync(January).Is(200)).Text);
         var stated = Assert.IsType<ClosedBalanceStated>(await ProvenAsync(bank, January));
+
+        // A block may be signed again, with another nonce. So the two signatures are verified, and all else is compared.
+        var keys = await KeysAsync(bank);
+        Assert.All([first, again], receipt => Assert.Equal(stated, LedgerReceipt.Verify(receipt.ToString(), keys).Subject.Entry));
+        Assert.Equal(first, again with { Note = new SignedNote(again.Note.Text, first.Note.Signatures) });
         Assert.Equal("7 2026-02-01T00:00:00.000000Z", $"{stated.Balance} {stated.Before}");
         var seen = await bank.GetAsync(Ada);
         await bank.GetAsync($"shards/{seen["seen.shard"]}/blocks/{seen["seen.height"]}").Is(200, "entries.0.credits=7");
