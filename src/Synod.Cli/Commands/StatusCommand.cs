@@ -32,7 +32,7 @@ internal static class StatusCommand
         console.WriteFields([
             ("service", status.Status + ScopeOf(status) + (status.Following == false ? ", but it is not following any source" : "")),
             ("copies", status.Copies?.Verdict),
-            ("backup", status.LastBackup?.ToString() ?? "none recorded"),
+            ("backup", status.LastBackup?.ToString() ?? (status.Warnings.Any(IsOfUnreadBackup) ? "not known" : "none recorded")),
             ("format", status.Format is { } format ? Texts.Number(format) : null),
             ("ledgers", status.Sleep is { } sleep ? TextOf(sleep) : null),
             .. (status.Followers ?? []).Select(follower => ("follower", (string?)TextOf(follower))),
@@ -51,6 +51,8 @@ internal static class StatusCommand
             }));
         PrintShards(console, status.Shards);
     }
+
+    private static bool IsOfUnreadBackup(string warning) => warning.StartsWith(Gateway.LastBackup.NotKnown, StringComparison.Ordinal);
 
     // The service's status is that of its worst part, which may be a single tenant's ledger.
     private static string ScopeOf(ServiceDetails status)
@@ -93,7 +95,8 @@ internal static class StatusCommand
             ["shard", "status", "leader", ">height", "newest block", ">lag", ">waiting", ">clock"],
             shards.Select(shard => new[]
             {
-                $"{shard.Ledger}/{shard.Shard}", shard.Status, shard.Leader ?? "", Texts.Number(shard.Height), $"{shard.Timestamp}",
+                $"{shard.Ledger}/{shard.Shard}", shard.Status, shard.Leader ?? "", Texts.Number(shard.Height),
+                shard.Timestamp == default(Timestamp) ? "" : $"{shard.Timestamp}",
                 shard.Followers.Count == 0 ? "" : Texts.Number(shard.Followers.Max(follower => follower.Behind)),
                 Texts.Number(shard.Waiting), shard.SecondsAhead == 0 ? "" : $"{shard.SecondsAhead:+0;-0} s",
             }));

@@ -4,6 +4,9 @@ namespace Synod.Gateway;
 /// <param name="note">Returns the store's note; null while the store is not open.</param>
 public sealed class LastBackup(Func<IBackupNote?> note)
 {
+    /// <summary>How the warning begins.</summary>
+    internal const string NotKnown = "The time of the last backup is not known: ";
+
     /// <summary>When the last backup began, or a warning if that cannot be read; neither if there was none.</summary>
     internal async Task<(Timestamp? Began, string? Warning)> ReadAsync(TimeProvider time, CancellationToken cancellationToken)
     {
@@ -14,7 +17,7 @@ public sealed class LastBackup(Func<IBackupNote?> note)
         }
         catch (Exception e) when (e is StoreException or TimeoutException)
         {
-            return (null, "The time of the last backup is not known: " + e.Message);
+            return (null, NotKnown + e.Message);
         }
     }
 }

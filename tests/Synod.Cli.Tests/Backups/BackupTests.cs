@@ -77,7 +77,9 @@ public sealed class BackupTests : IDisposable
         Assert.Equal(noted, await LastBackupAsync(server));
 
         await File.WriteAllTextAsync(Path.Combine(Data, "synod.backup"), "yesterday");
-        Assert.Contains("The time of the last backup is not known", (await server.RunAsync("status")).Out, StringComparison.Ordinal);
+        var status = await server.RunAsync("status");
+        Assert.Contains("The time of the last backup is not known", status.Out, StringComparison.Ordinal);
+        Assert.Contains("backup   not known\n", status.Out, StringComparison.Ordinal);
     }
 
     [Fact]

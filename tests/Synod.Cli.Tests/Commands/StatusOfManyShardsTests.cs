@@ -42,6 +42,17 @@ public sealed class StatusOfManyShardsTests
         Assert.Matches($"^service +{status}$", lines[0]);
     }
 
+    [Fact]
+    public void A_shard_that_stopped_before_it_read_a_block_shows_no_time()
+    {
+        var time = Timestamp.From(new DateTimeOffset(2027, 1, 2, 3, 4, 5, TimeSpan.Zero));
+
+        var lines = Print([Shard(0) with { Timestamp = time }, Stopped(1) with { Height = 0, Timestamp = default(Timestamp) }]);
+
+        Assert.Matches("^t1/0 +stopped +server +0 +0$", lines[^2]);
+        Assert.Contains($" {time} ", lines[^1], StringComparison.Ordinal);
+    }
+
     private static ShardDetails Shard(int number) => new(LedgerName.Parse($"t{number}"), 0, "ready", null, "server", 6, null, 0, 0, []);
 
     private static ShardDetails Stopped(int number) => Shard(number) with { Status = "stopped", Reason = $"t{number} is damaged." };
