@@ -125,6 +125,7 @@ async function* support(page, user, at, front) {
     }
   }
 
+  await read(page, `${at}/transactions/order`);
   await user.press('Refund');
   await user.fill('From sales:books', '2');
   await user.fill('Reason', 'Torn cover');
