@@ -6,10 +6,11 @@ namespace Synod.Simulation;
 /// <summary>Keeps its own book of the chosen reservations and events, and compares alarms and timers with it after each write.</summary>
 /// <param name="disks">The acceptors, in the order of their numbers.</param>
 /// <param name="plan">Reads the durable plan.</param>
-internal sealed class AlarmChecker(SlotDisk[] disks, Func<AcceptorPlan> plan)
+/// <param name="clock">Reads the clock of the newest server.</param>
+internal sealed class AlarmChecker(SlotDisk[] disks, Func<AcceptorPlan> plan, Func<DateTimeOffset> clock)
 {
     private readonly Dictionary<TransactionId, TimeSpan> _timeouts = [];
-    private readonly List<(LedgerName Ledger, TransactionId Id, DateTimeOffset Due)> _open = [];
+    private readonly List<(LedgerName Ledger, TransactionId Id, DateTimeOffset Due, DateTimeOffset ChosenAt)> _open = [];
     private readonly List<(LedgerName Ledger, TransactionId Id)> _payments = [];
     private readonly HashSet<TransactionId> _sent = [];
 
@@ -44,13 +45,15 @@ internal sealed class AlarmChecker(SlotDisk[] disks, Func<AcceptorPlan> plan)
         switch (entry)
         {
             case TransactionEntry { Id: var id } when _timeouts.TryGetValue(id, out var timeout):
-                _open.Add((shard.Ledger, id, entry.Timestamp.ToDateTimeOffset() + timeout));
+                _open.Add((shard.Ledger, id, entry.Timestamp.ToDateTimeOffset() + timeout, clock()));
                 break;
             case TransactionEntry { Id: var id }:
                 _payments.Add((shard.Ledger, id));
                 break;
             case ResolutionEntry { Id: var id }:
-                var due = _open.Find(one => one.Id == id).Due;
+                // A block with a minority of votes may be adopted after its reservation was due. That must then expire at once.
+                var open = _open.Find(one => one.Id == id);
+                var due = open.ChosenAt > open.Due ? open.ChosenAt : open.Due;
                 var late = entry.Timestamp.ToDateTimeOffset() - due;
                 Require(Checkers.SleepersWake, due < CalmSince || late < TimeSpan.FromSeconds(1), $"{id} of {shard} expires {late} late.");
                 _open.RemoveAll(one => one.Id == id);

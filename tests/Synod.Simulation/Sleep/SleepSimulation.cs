@@ -54,7 +54,7 @@ internal sealed partial class SleepSimulation
             WhenDeposed = _random.Pick([WhenDeposed.Retire, WhenDeposed.WalkAgain, WhenDeposed.WalkAgain]),
         };
         Disks = [.. Enumerable.Range(0, _acceptors * (MostChanges + 1)).Select(number => new SlotDisk(number))];
-        Alarms = new AlarmChecker(Disks, () => Plan!.Value);
+        Alarms = new AlarmChecker(Disks, () => Plan!.Value, () => Now);
         Chains = new DeletionChecker(Keys.PublicKey, state => World.Log($"the ledger is {state}")) { OnChosen = Alarms.Chosen };
         Plan = new SimPlan(AcceptorPlan.First(_acceptors), plan => World.Check(() =>
         {
