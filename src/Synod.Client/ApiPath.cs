@@ -11,6 +11,11 @@ internal static class ApiPath
         ? throw new ArgumentException("The ledger name is missing.", nameof(ledger))
         : $"v1/ledgers/{ledger}";
 
+    /// <summary>The ledger that a path is about; null if there is none.</summary>
+    public static string? LedgerIn(string path) => path.Split('?')[0].Split('/') is ["v1", "ledgers", var name, ..] ? name : null;
+
+    public const string Caller = "v1/caller";
+
     public const string Keys = "v1/keys";
 
     public const string KeyLog = "v1/key-log";

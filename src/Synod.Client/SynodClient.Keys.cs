@@ -8,7 +8,7 @@ public sealed partial class SynodClient
 {
     /// <summary>The name and the permissions of this client's key or token.</summary>
     public Task<CallerDetails> ReadCallerAsync(CancellationToken cancellationToken = default) =>
-        _sender.AskAsync(ApiRequest.Get("v1/caller"), SynodJson.Default.CallerDetails, cancellationToken);
+        _sender.AskAsync(ApiRequest.Get(ApiPath.Caller), SynodJson.Default.CallerDetails, cancellationToken);
 
     /// <summary>Where callers get tokens; null if the service takes none, or is too old to say. It needs no key.</summary>
     public async Task<ProviderDetails?> ReadProviderAsync(CancellationToken cancellationToken = default)

@@ -6,8 +6,8 @@ namespace Synod.Client;
 public sealed record SynodClientOptions
 {
     /// <summary>
-    /// The addresses of a service on several nodes, instead of the HTTP client's base address. The client stays with one until it fails
-    /// or hangs, and then repeats the request at the next one, under the same id.
+    /// The addresses of a service on several nodes, instead of the HTTP client's base address. The client prefers each ledger's
+    /// leader. If a node fails or hangs, it repeats the request at another one, under the same id.
     /// </summary>
     public IReadOnlyList<Uri> Addresses { get; init; } = [];
 

@@ -57,6 +57,12 @@ public sealed partial class StartingLedgers : ILedgerService
     /// <inheritdoc/>
     public bool MaySpanShards(LedgerName ledger) => _opened?.MaySpanShards(ledger) ?? true;
 
+    /// <inheritdoc/>
+    public string? SiloAlias => _opened?.SiloAlias;
+
+    /// <inheritdoc/>
+    public string? FindLeaderAlias(LedgerName ledger) => _opened?.FindLeaderAlias(ledger);
+
     // A fresh exception for each caller: an exception object is not to be thrown twice at once.
     private UnavailableException Closed => new(_why.Reason, _why.Message, _why);
 

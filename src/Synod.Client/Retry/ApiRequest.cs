@@ -80,6 +80,12 @@ internal sealed record ApiAnswer(int Status, byte[] Body, TimeSpan? RetryAfter)
     /// <summary>The <c>Location</c> header; null for none.</summary>
     public Uri? Location { get; init; }
 
+    /// <summary>The alias of the silo that has responded; null for none.</summary>
+    public string? Silo { get; init; }
+
+    /// <summary>The alias of the ledger's leader; null for none.</summary>
+    public string? Leader { get; init; }
+
     public bool IsSuccess => Status is >= 200 and < 300;
 
     /// <summary>True for a failure without one of Synod's problems. A proxy may send it after it has passed the request on.</summary>

@@ -30,10 +30,19 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
     {
         var schedule = Begin();
         var mayHaveHappened = false;
+        var ledger = addresses.Count > 1 ? ApiPath.LedgerIn(request.Path) : null;
         while (true)
         {
-            var server = addresses.Current;
+            var server = addresses.For(ledger);
             var attempt = await TryAtAsync(server, request, schedule.Remaining, cancellationToken);
+            if (ledger is not null && !attempt.IsFaultOfMachine)
+            {
+                foreach (var address in addresses.Leaders.Learn(server, ledger, attempt.Answer!, _clock))
+                {
+                    _ = IdentifyAsync(address);
+                }
+            }
+
             if (attempt.Answer is { IsSuccess: true } answer)
             {
                 return mayHaveHappened ? answer with { FollowsUnknown = true } : answer;
@@ -42,7 +51,7 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
             mayHaveHappened |= request.IsWrite && attempt.MayHaveHappened;
 
             // Retry-After is about the node that answered.
-            var retryAfter = addresses.Current == server ? attempt.Answer?.RetryAfter : null;
+            var retryAfter = addresses.For(ledger) == server ? attempt.Answer?.RetryAfter : null;
             if (!attempt.IsWorthRepeating || !await schedule.WaitAsync(retryAfter, cancellationToken))
             {
                 throw GiveUp(server, attempt, mayHaveHappened, schedule.Attempts);
@@ -79,10 +88,18 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
             : await WatchAsync(server, request, limit, cancellationToken);
         if (attempt.IsFaultOfMachine)
         {
-            addresses.Leave(server);
+            addresses.Leave(server, _clock);
         }
 
         return attempt;
+    }
+
+    // Runs in the background, so it ignores all exceptions: the application may dispose of its HTTP client meanwhile.
+    private async Task IdentifyAsync(Uri server)
+    {
+        var asking = ExchangeAsync(server, ApiRequest.Get(ApiPath.Caller), ProbeTimeOfBusyService, CancellationToken.None);
+        await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        addresses.Leaders.Identify(server, asking.IsCompletedSuccessfully ? (await asking).Answer?.Silo : null);
     }
 
     // A hung node keeps its connections open. Health probes distinguish it from one that is busy with a long request.
@@ -143,6 +160,8 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
                 NextPage = NextPage(response),
                 Location = response.IsSuccessStatusCode ? null : response.Headers.Location,
                 IsOfWrite = request.IsWrite,
+                Silo = Header(response, LeaderHints.SiloHeader),
+                Leader = Header(response, LeaderHints.LeaderHeader),
             };
             return new Attempt(answer, null);
         }
@@ -160,6 +179,9 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
     private static bool IsOfTransport(Exception exception) =>
         exception is OperationCanceledException or HttpRequestException or IOException or SocketException
         || exception.GetType().FullName!.StartsWith("Polly.", StringComparison.Ordinal);
+
+    private static string? Header(HttpResponseMessage response, string name) =>
+        response.Headers.NonValidated.TryGetValues(name, out var values) ? values.ToString() : null;
 
     // <?cursor=...>; rel="next", relative to what was asked for (RFC 8288).
     private static string? NextPage(HttpResponseMessage response) =>

@@ -16,10 +16,14 @@ internal sealed class ServiceAddresses
     private int _current;
 
     /// <param name="addresses">At least one absolute address.</param>
-    public ServiceAddresses(IEnumerable<Uri> addresses) =>
-
+    public ServiceAddresses(IEnumerable<Uri> addresses)
+    {
         // A base without a slash at its end would lose its last segment to every relative path (RFC 3986 §5.2.3).
         _all = [.. addresses.Select(one => one.AbsoluteUri.EndsWith('/') ? one : new Uri(one.AbsoluteUri + "/")).Distinct()];
+        Leaders = new(_all);
+    }
+
+    public LeaderHints Leaders { get; }
 
     public int Count => _all.Length;
 
@@ -43,6 +47,9 @@ internal sealed class ServiceAddresses
 
     public static bool IsOfService(Uri address) => address is { IsAbsoluteUri: true, Scheme: "http" or "https" };
 
+    /// <summary>The address for a request: that of its ledger's leader if it is known, or else the one in use.</summary>
+    public Uri For(string? ledger) => (ledger is null ? null : Leaders.Find(ledger)) ?? Current;
+
     /// <summary>Notes that a node has not answered a probe in time.</summary>
     public void NoteSlow(Uri address, TimeProvider clock)
     {
@@ -57,8 +64,9 @@ internal sealed class ServiceAddresses
     public bool AreAllSlow(TimeProvider clock) => _busyAt is { } at && clock.GetElapsedTime(at.Value) < BusyFor;
 
     /// <summary>Goes on to the next address. Calls that fail at the same address together move on only once.</summary>
-    public void Leave(Uri failed)
+    public void Leave(Uri failed, TimeProvider clock)
     {
+        Leaders.Forget(failed, clock);
         var position = Array.IndexOf(_all, failed);
         Interlocked.CompareExchange(ref _current, (position + 1) % _all.Length, position);
     }

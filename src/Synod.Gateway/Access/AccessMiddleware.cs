@@ -10,7 +10,7 @@ namespace Synod.Gateway;
 /// </summary>
 internal sealed class AccessMiddleware(
     RequestDelegate next, AccessControl access, RequestRates rates, GatewayOptions options, IConfiguration configuration,
-    ITokenVerifier? tokens = null)
+    ILedgerService ledgers, ITokenVerifier? tokens = null)
 {
     private const string Scheme = "Bearer ";
 
@@ -72,7 +72,7 @@ internal sealed class AccessMiddleware(
 
     private static Task Refuse(HttpContext httpContext, Problem problem) => new ProblemAnswer(problem).ExecuteAsync(httpContext);
 
-    private static Permission? Lacking(Caller caller, OperationDoc? doc, HttpContext httpContext)
+    private static Permission? Lacking(Caller caller, LedgerName? ledger, OperationDoc? doc, HttpContext httpContext)
     {
         // Without a route there is nothing to protect.
         if (httpContext.GetEndpoint() is not RouteEndpoint { Metadata: var metadata } || metadata.GetMetadata<ForEveryCaller>() is not null)
@@ -81,9 +81,6 @@ internal sealed class AccessMiddleware(
         }
 
         var right = doc?.Right ?? (IsRead(httpContext.Request) ? Right.Read : Right.Administer);
-
-        // An invalid name is reported by the endpoint.
-        LedgerName? ledger = LedgerName.TryParse(httpContext.GetRouteValue("ledger") as string, out var name) ? name : null;
         return caller.May(right, ledger) || (doc?.ChecksCaller == true && caller.MayForSome(right, ledger))
             ? null
             : new Permission(right, ledger, null);
@@ -135,11 +132,15 @@ internal sealed class AccessMiddleware(
 
     private Task AnswerAsync(HttpContext httpContext, OperationDoc? doc, Caller caller, AuthorId author)
     {
+        // An invalid name is reported by the endpoint.
+        LedgerName? ledger = LedgerName.TryParse(httpContext.GetRouteValue("ledger") as string, out var name) ? name : null;
+        var hasAccess = caller.Permissions.Any(permission => permission.Ledger is null || permission.Ledger == ledger);
+        LeaderHeaders.Add(httpContext.Response, ledgers, hasAccess ? ledger : null);
         if (caller != Caller.Anyone)
         {
             Authorship.Current = author;
             httpContext.Features.Set(caller);
-            if (Lacking(caller, doc, httpContext) is { } lacking)
+            if (Lacking(caller, ledger, doc, httpContext) is { } lacking)
             {
                 return Refuse(httpContext, caller.Lacks(lacking));
             }

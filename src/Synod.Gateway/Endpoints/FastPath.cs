@@ -139,6 +139,7 @@ internal sealed class FastPath(
 
         try
         {
+            LeaderHeaders.Add(httpContext.Response, ledgers, ledger);
             caller.Require(ledger, transactions);
             limits.Charge(httpContext, caller, submission.Charged);
             IReadOnlyList<CommandResult> results;

@@ -71,7 +71,7 @@ internal sealed class ProblemMiddleware(RequestDelegate next, ILogger<ProblemMid
             return;
         }
 
-        httpContext.Response.Clear();
+        LeaderHeaders.ClearAllButSilo(httpContext.Response);
         ForbidSniffing(httpContext);
         await new ProblemAnswer(problem).ExecuteAsync(httpContext);
     }

@@ -12,6 +12,7 @@ internal sealed class ClusterLedgers(
     : LedgerService
 {
     private readonly ConcurrentDictionary<LedgerName, OpenLedger> _open = new();
+    private readonly SiloAliases _aliases = new(ports.Signer);
     private readonly SiloTimes _times = new(silos, places);
     private readonly GrainShard _directory = new(grains, places, ShardKey.Directory, options, log);
 
@@ -26,6 +27,11 @@ internal sealed class ClusterLedgers(
     public override ServiceRole? Role => fencing.Fencing?.Role;
 
     public override IReadOnlyList<FollowerAnswer> Followers => fencing.Fencing?.Followers ?? [];
+
+    public override string SiloAlias => _aliases.Of(places.Here);
+
+    public override string? FindLeaderAlias(LedgerName ledger) =>
+        _open.ContainsKey(ledger) && places.LeaderOf(new ShardKey(ledger, 0).ToString()) is { } leader ? _aliases.Of(leader) : null;
 
     public override Proofs.Timeline TimelineOf(LedgerName ledger) => ShardOrigin.TimelineOf(ports.OriginPrefix);
 

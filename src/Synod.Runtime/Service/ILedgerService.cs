@@ -79,6 +79,12 @@ public partial interface ILedgerService
     /// <summary>False if the ledger is known to have one shard. Writes to other ledgers need more memory.</summary>
     bool MaySpanShards(LedgerName ledger) => true;
 
+    /// <summary>The opaque name of this silo, for clients; null if the process is not a silo.</summary>
+    string? SiloAlias => null;
+
+    /// <summary>The <see cref="SiloAlias"/> of the leader of a ledger's first shard; null unless the ledger is in use here.</summary>
+    string? FindLeaderAlias(LedgerName ledger) => null;
+
     /// <summary>
     /// Raises the store's format permanently, if every running process reads the new one. A feature calls this before its first use. The
     /// processes are checked even if the store has the format, since an earlier call may have failed after raising it.

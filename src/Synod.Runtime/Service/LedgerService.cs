@@ -36,6 +36,12 @@ public abstract partial class LedgerService : ILedgerService
     public bool MaySpanShards(LedgerName ledger) => FindOpen(ledger) is not { Shards.Count: 1 };
 
     /// <inheritdoc/>
+    public virtual string? SiloAlias => null;
+
+    /// <inheritdoc/>
+    public virtual string? FindLeaderAlias(LedgerName ledger) => null;
+
+    /// <inheritdoc/>
     public virtual ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) => new(Unavailable);
 
     /// <inheritdoc/>

@@ -54,6 +54,35 @@ public partial class Scenario
     });
 
     [ContractFact]
+    public Task A_silo_names_itself_and_the_leader_to_callers_with_access() => RunAsync(async bank =>
+    {
+        Answer[] answers = [await bank.PayAsync("my:1", 1).Is(201), await bank.GetAsync("accounts/my:ada").Is(200)];
+        if (setting is OrleansClient || setting is not Silos { LedgersSleep: false } silos)
+        {
+            Assert.True(setting is Silos || answers.All(answer => AliasesIn(answer) == default));
+            return;
+        }
+
+        var (aliases, status) = (await silos.ReadAliasesAsync(), await bank.GetAsync("/v1/status").Is(200));
+        var leader = status.At("shards.*.ledger").Zip(status.At("shards.*.leader")).First(shard => shard.First == bank.Name).Second;
+        var here = AliasesIn(answers[0]).Silo;
+        Assert.Distinct(aliases.Values);
+        Assert.Contains(here, aliases.Values);
+        Assert.All(answers, answer => Assert.Equal((here, aliases[leader]), AliasesIn(answer)));
+        Assert.Equal(here, AliasesIn(await bank.GetAsync("accounts?limit=none").Is(400)).Silo);
+
+        var other = await bank.PutAsync("/v1/keys/" + bank.Name, """{"may": ["other/read"]}""").Is(201);
+        var refused = await Eventually.ReadAsync(() => ReadAsync(other["secret"]), answer => answer.Status == 403);
+        Assert.Equal((here, null), AliasesIn(refused));
+        Assert.Equal(default, AliasesIn(await ReadAsync("none")));
+
+        Task<Answer> ReadAsync(string key) => bank.GetAsync("accounts/my:ada", ("Authorization", "Bearer " + key));
+
+        static (string? Silo, string? Leader) AliasesIn(Answer answer) =>
+            (answer.Headers.GetValueOrDefault("Synod-Silo"), answer.Headers.GetValueOrDefault("Synod-Leader"));
+    });
+
+    [ContractFact]
     public Task A_key_is_the_author_of_its_transactions_until_its_name_is_erased() => RunAsync(Feature.Keys, async bank =>
     {
         var key = await bank.PutAsync("/v1/keys/" + bank.Name, $$"""{"may": ["{{bank.Name}}/write"]}""").Is(201);

@@ -10,9 +10,12 @@ internal static class DocumentCheck
     private const string Json = "application/json";
     private const string NdJson = "application/x-ndjson";
 
-    // The headers that belong to HTTP, and to no operation.
+    // The headers that belong to HTTP or to the process, and to no operation.
     private static readonly string[] General =
-        ["Accept", "Cache-Control", "Content-Length", "Content-Type", "Date", "Transfer-Encoding", "Vary", "X-Content-Type-Options"];
+    [
+        "Accept", "Cache-Control", "Content-Length", "Content-Type", "Date", "Transfer-Encoding", "Vary", "X-Content-Type-Options",
+        "Synod-Leader", "Synod-Silo",
+    ];
 
     /// <summary>The contradictions. A request may break the document only if the service refuses it before the ledger's rules.</summary>
     public static IEnumerable<string> Errors(Answer answer)

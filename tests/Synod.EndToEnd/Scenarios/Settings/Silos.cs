@@ -41,6 +41,13 @@ public abstract class Silos : Setting
         _ => SendAsync(Url, request, Key),
     };
 
+    /// <summary>The aliases that the silos give for themselves, by their addresses in the status.</summary>
+    internal async Task<Dictionary<string, string>> ReadAliasesAsync() => (await Task.WhenAll(Cluster.Select(async one =>
+    {
+        var answer = await SendAsync(one.Silo.Addresses.Single(), new Request("GET", "/v1/caller"), Key).Is(200);
+        return ($"127.0.0.1:{one.Options.SiloPort}", answer.Headers["Synod-Silo"]);
+    }))).ToDictionary();
+
     /// <summary>Starts the silos, and waits until each of them has seen that all are ready.</summary>
     private protected async Task StartAsync(int count, IReadOnlyList<string> stores, Func<int, SiloOptions, SiloOptions> complete)
     {
