@@ -10,6 +10,7 @@ import { afterCommit, page, redirect, startProxy } from './proxy.js';
 import calls from './scenarios/calls.js';
 import faults from './scenarios/faults.js';
 import grants from './scenarios/grants.js';
+import leaders from './scenarios/leaders.js';
 import options from './scenarios/options.js';
 import proofs from './scenarios/proofs.js';
 import reservations from './scenarios/reservations.js';
@@ -41,7 +42,7 @@ after(async () => {
   console.table(table);
 });
 
-for (const { name, ledger, notDotNet, run } of [...calls, ...options, ...faults, ...webhooks, ...proofs, ...reservations, ...grants]) {
+for (const { name, ledger, notDotNet, run } of [calls, options, faults, leaders, webhooks, proofs, reservations, grants].flat()) {
   test(name, { concurrency: true, timeout: 180_000 }, t => withEach(t, notDotNet, async driver => {
     const books = { ...await createLedger(server, apiKey, ledger), apiKey };
     await inSession(driver, Array(3).fill(server.url), books, session => run({ ...session, earlier }));

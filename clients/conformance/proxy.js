@@ -14,9 +14,12 @@ export async function listen(handle) {
   return { port, url: `http://127.0.0.1:${port}`, close: () => server.close().closeAllConnections() };
 }
 
-/** Each request takes the next of `faults`, and is added to `requests`. Probes do neither. */
+/**
+ * Each request takes the next of `faults`, and is added to `requests`. Probes and searches do neither. A machine that has one of
+ * `aliases` responds as a silo, and names `leader`.
+ */
 export async function startProxy(upstreams) {
-  const proxy = { faults: [], requests: [], violations: [] };
+  const proxy = { faults: [], requests: [], violations: [], aliases: [], leader: '' };
   const ports = await Promise.all(upstreams.map((upstream, number) => {
     const machine = Object.assign(new EventEmitter(), { upstream, number });
     return listen((incoming, response) => handle(proxy, machine, incoming, response).catch(error => {
@@ -35,6 +38,15 @@ async function handle(proxy, machine, incoming, response) {
   if (incoming.url === '/health/ready') {
     response.end('{"status": "ready"}');
     machine.emit('probe');
+    return;
+  }
+
+  if (proxy.aliases[machine.number]) {
+    response.setHeader('Synod-Silo', proxy.aliases[machine.number]).setHeader('Synod-Leader', proxy.leader);
+  }
+
+  if (proxy.leader && incoming.url === '/v1/caller') {
+    response.end('{}');
     return;
   }
 

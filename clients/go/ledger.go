@@ -15,7 +15,7 @@ import (
 
 // Config describes a client. Only Servers is needed.
 type Config struct {
-	Servers    []string     // The addresses of the service. The client stays with one until it fails or hangs.
+	Servers    []string     // The addresses of the service. The client prefers a ledger's leader, and leaves one that fails or hangs.
 	APIKey     string       // An access key or a token.
 	Retry      RetryPolicy  // When to give up.
 	HTTPClient *http.Client // For a proxy, a private certificate authority or tracing.

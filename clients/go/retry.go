@@ -64,6 +64,7 @@ type attempt struct {
 	status         int
 	body           []byte
 	retryAfter     string
+	silo, leader   string
 	isForeign      bool // A failure without one of Synod's problems. A proxy may send it after it has passed the request on.
 	failure        error
 	followsUnknown bool // An earlier attempt of the write may have happened.

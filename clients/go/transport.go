@@ -16,6 +16,7 @@ import (
 type transport struct {
 	http    http.Client
 	servers *servers
+	leaders *leaders
 	key     string
 	policy  RetryPolicy
 }
@@ -25,6 +26,8 @@ type request struct {
 	body         []byte
 	isWrite      bool
 }
+
+const identifyTime = 4 * time.Second
 
 var errHung = errors.New("no answer, and a probe of /health/ready failed")
 
@@ -48,7 +51,9 @@ func newTransport(config Config) (t *transport, err error) {
 	if p := t.policy; p.Attempts < 0 || min(p.TotalTime, p.AttemptTime, p.FirstDelay, p.MaxDelay) < 0 {
 		return t, fmt.Errorf("%w: a value of the retry policy is negative", ErrInvalidArgument)
 	}
-	t.servers, err = newServers(config.Servers)
+	if t.servers, err = newServers(config.Servers); err == nil {
+		t.leaders = newLeaders(t.servers.all)
+	}
 	return t, err
 }
 
@@ -56,27 +61,47 @@ func (t *transport) send(ctx context.Context, r request) (attempt, error) {
 	if ctx.Err() != nil {
 		return attempt{}, &Error{Kind: ErrUnavailable, Cause: ctx.Err()}
 	}
+	ledger := ledgerOf(r.path)
 	for schedule, isUnknown := t.policy.begin(), false; ; {
-		server := t.servers.current()
+		server := t.serverFor(ledger)
 		a := t.try(ctx, server, r, min(t.policy.AttemptTime, time.Until(schedule.end)))
+		if ctx.Err() == nil {
+			t.learn(ctx, server, ledger, a)
+		}
 		if a.status >= 200 && a.status < 300 {
 			a.followsUnknown = isUnknown
 			return a, nil
 		}
 		isUnknown = isUnknown || (r.isWrite && a.mayHaveHappened())
-		if a.isFaultOfMachine() && ctx.Err() == nil {
-			t.servers.leave(server)
-		}
 
 		// Retry-After is about the machine that answered.
 		var delay time.Duration
-		if t.servers.current() == server {
+		if t.serverFor(ledger) == server {
 			delay = a.delay()
 		}
 		if !a.isWorthRepeating() || !schedule.wait(ctx, delay) {
 			return attempt{}, &Error{Kind: a.kind(isUnknown), Status: a.status, Problem: a.problem(), Cause: cmp.Or(ctx.Err(), a.failure)}
 		}
 	}
+}
+
+func (t *transport) serverFor(ledger string) string {
+	return cmp.Or(t.leaders.find(ledger), t.servers.current())
+}
+
+func (t *transport) learn(ctx context.Context, server, ledger string, a attempt) {
+	if a.isFaultOfMachine() {
+		t.leaders.forget(server)
+		t.servers.leave(server)
+	} else if ledger != "" && len(t.servers.all) > 1 {
+		for _, address := range t.leaders.learn(server, ledger, a) {
+			go t.identify(context.WithoutCancel(ctx), address)
+		}
+	}
+}
+
+func (t *transport) identify(ctx context.Context, server string) {
+	t.leaders.identify(server, t.exchange(ctx, server, request{method: http.MethodGet, path: "/v1/caller"}, identifyTime).silo)
 }
 
 func (t *transport) try(ctx context.Context, server string, r request, limit time.Duration) attempt {
@@ -126,6 +151,7 @@ func (t *transport) exchange(ctx context.Context, server string, r request, limi
 		return attempt{failure: err}
 	}
 	a := attempt{status: response.StatusCode, body: body, retryAfter: response.Header.Get("Retry-After")}
+	a.silo, a.leader = response.Header.Get("Synod-Silo"), response.Header.Get("Synod-Leader")
 	a.isForeign = a.status >= 300 && a.problem().Type == ""
 	if location := response.Header.Get("Location"); a.status/100 == 3 && location != "" {
 		a.failure = fmt.Errorf("the answer redirects to %s: use the service's final address", location)

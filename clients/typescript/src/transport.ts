@@ -1,12 +1,13 @@
 // Sends a request until it is answered (docs/reference/api/README.md, "Retries").
 
 import { codeOf, OutcomeUnknown, Refused, type RequestError, Unavailable } from './errors.js';
+import { type Aliases, Leaders, ledgerOf } from './leaders.js';
 import type { Problem } from './models.js';
 import { type RetryPolicy, Schedule, withDefaults, within } from './retry.js';
 import { Servers } from './servers.js';
 
 export interface Options {
-  /** The addresses of the service. The client stays with one until it fails or hangs. */
+  /** The addresses of the service. The client prefers a ledger's leader, and leaves one that fails or hangs. */
   servers: readonly string[];
 
   /** An access key or a token; none for a service without access control. */
@@ -23,8 +24,11 @@ export interface Call { method: string; path: string; body?: string; isWrite?: b
 export interface Answer { status: number; text: string; followsUnknown: boolean }
 
 /** Status 0 stands for no answer, and then `text` says why. */
-interface Attempt { status: number; text: string; retryAfter?: number; location?: string | null; isUnsent?: boolean; cause?: unknown }
+interface Attempt extends Aliases {
+  status: number; text: string; retryAfter?: number; location?: string | null; isUnsent?: boolean; cause?: unknown;
+}
 
+const IDENTIFY_MS = 4_000;
 const BEFORE_SENDING = /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UND_ERR_CONNECT_TIMEOUT|UNABLE_TO_VERIFY_LEAF_SIGNATURE)$|CERT/;
 
 // A failure without one of Synod's problems may be a proxy's, sent after it has passed the request on.
@@ -38,6 +42,7 @@ const isWorthRepeating = ({ status, text, retryAfter }: Attempt) =>
 export class Transport {
   readonly policy: Required<RetryPolicy>;
   readonly #servers: Servers;
+  readonly #leaders: Leaders;
   readonly #headers: Record<string, string>;
   readonly #fetch: Options['fetch'];
 
@@ -49,30 +54,48 @@ export class Transport {
 
     this.policy = withDefaults(options.retry);
     this.#servers = new Servers(options.servers);
+    this.#leaders = new Leaders(this.#servers.all);
     this.#headers = key ? { Authorization: `Bearer ${key}` } : {};
     this.#fetch = options.fetch;
   }
 
   async send(call: Call): Promise<Answer> {
     const schedule = new Schedule(this.policy, call.signal);
+    const ledger = this.#servers.all.length > 1 ? ledgerOf(call.path) : '';
     for (let isUnknown = false; ;) {
       call.signal?.throwIfAborted();
-      const server = this.#servers.current;
+      const server = this.#serverFor(ledger);
       const attempt = await this.#attempt(server, call, Math.min(schedule.remaining, this.policy.attemptMs));
+      this.#learn(server, ledger, attempt);
       if (attempt.status >= 200 && attempt.status < 300) {
         return { status: attempt.status, text: attempt.text, followsUnknown: isUnknown };
       }
 
       isUnknown ||= call.isWrite === true && mayHaveHappened(attempt);
-      if (isFaultOfMachine(attempt)) {
-        this.#servers.leave(server);
-      }
 
       // Retry-After is about the machine that answered.
-      if (!isWorthRepeating(attempt) || !await schedule.wait(this.#servers.current === server ? attempt.retryAfter : 0)) {
+      if (!isWorthRepeating(attempt) || !await schedule.wait(this.#serverFor(ledger) === server ? attempt.retryAfter : 0)) {
         throw errorOf(attempt, isUnknown, `attempt ${schedule.attempts} at ${server}`);
       }
     }
+  }
+
+  #serverFor(ledger: string): string {
+    return this.#leaders.find(ledger) ?? this.#servers.current;
+  }
+
+  #learn(server: string, ledger: string, attempt: Attempt): void {
+    if (isFaultOfMachine(attempt)) {
+      this.#leaders.forget(server);
+      this.#servers.leave(server);
+    } else if (ledger) {
+      this.#leaders.learn(server, ledger, attempt).forEach(address => void this.#identify(address));
+    }
+  }
+
+  async #identify(server: string): Promise<void> {
+    const { silo } = await this.#exchange(server, { method: 'GET', path: '/v1/caller' }, AbortSignal.timeout(IDENTIFY_MS));
+    this.#leaders.identify(server, silo);
   }
 
   async #attempt(server: string, call: Call, limit: number): Promise<Attempt> {
@@ -109,7 +132,8 @@ export class Transport {
       // A redirect may turn a POST into a GET, whose 200 would pass for the write's.
       const response = await (this.#fetch ?? fetch)(server + path, { method, headers, body, signal, redirect: 'manual' });
       const [retryAfter, location] = [delayOf(response.headers.get('Retry-After')), response.headers.get('Location')];
-      return { status: response.status, text: await response.text(), retryAfter, location };
+      const [silo, leader] = [response.headers.get('Synod-Silo'), response.headers.get('Synod-Leader')];
+      return { status: response.status, text: await response.text(), retryAfter, location, silo, leader };
     } catch (cause) {
       const code = (cause as { cause?: { code?: string } }).cause?.code ?? '';
       return { status: 0, text: `${String(cause)} ${code}`.trim(), isUnsent: BEFORE_SENDING.test(code), cause };

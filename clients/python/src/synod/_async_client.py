@@ -19,7 +19,7 @@ class AsyncSynod:
     """A client of one service. Make one, and share it.
 
     Args:
-        servers: The addresses of the service. The client stays with one until it fails or hangs.
+        servers: The addresses of the service. The client prefers a ledger's leader, and leaves one that fails or hangs.
         api_key: An access key or a token; None for a service without access control.
         retry: When to give up.
         http: Your own client, for a proxy, a private certificate authority or tracing. You close it.

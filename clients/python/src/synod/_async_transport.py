@@ -4,12 +4,14 @@ import re
 import time
 from collections.abc import AsyncIterator, Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import Protocol, Self, TypeVar
 
 import httpx
 
 from ._async_pool import AsyncPool
-from ._async_tasks import any_done, sleep, started
+from ._async_tasks import Background, any_done, sleep, started
+from ._leaders import Leaders, ledger_of
 from ._retry import Attempt, RetryPolicy, Schedule, as_unknown, delay_of, is_transient
 from ._servers import Servers
 from ._wire import decode, encode, query_of, segment_of
@@ -17,6 +19,7 @@ from .errors import ItemsFailed, OutcomeUnknown, ProtocolError, RequestError
 from .models import BatchRequest, BatchResults, ItemResult
 
 MAX_PAGE = 1_000
+IDENTIFY_SECONDS = 4
 
 
 class _Page(Protocol):
@@ -39,32 +42,53 @@ class AsyncTransport:
             raise ValueError("The API key has a character that no key has.")
         self.policy = policy
         self._servers = Servers(servers)
+        self._leaders = Leaders(self._servers.all)
+        self._background = Background()
         self._headers = {"Authorization": f"Bearer {key}"} if key else {}
 
         # With a limit on connections, probes would queue behind the requests that they watch.
         self._pool = AsyncPool(http, httpx.Limits(max_connections=None, max_keepalive_connections=100))
 
     async def aclose(self) -> None:
+        await self._background.stop()
         await self._pool.aclose()
 
     async def send(self, method: str, path: str, body: bytes | None, is_write: bool) -> Attempt:
         schedule = Schedule(self.policy)
         is_unknown = False
+        ledger = ledger_of(path) if len(self._servers.all) > 1 else ""
         while True:
-            server = self._servers.current
+            server = self._server_for(ledger)
             attempt = await self._attempt(server, method, path, body, schedule.attempt_time())
+            self._learn(server, ledger, attempt)
             if 200 <= attempt.status < 300:
                 attempt.follows_unknown = is_unknown
                 return attempt
             is_unknown |= is_write and attempt.may_have_happened
-            if attempt.is_fault_of_machine:
-                self._servers.leave(server)
 
             # Retry-After is about the machine that answered.
-            retry_after = attempt.retry_after if self._servers.current == server else None
+            retry_after = attempt.retry_after if self._server_for(ledger) == server else None
             if not attempt.is_worth_repeating or (delay := schedule.next_delay(retry_after)) is None:
                 raise attempt.error(is_unknown, f"attempt {schedule.attempts} at {server}") from attempt.failure
             await sleep(delay)
+
+    def _server_for(self, ledger: str) -> str:
+        return self._leaders.find(ledger) or self._servers.current
+
+    def _learn(self, server: str, ledger: str, attempt: Attempt) -> None:
+        if attempt.is_fault_of_machine:
+            self._leaders.forget(server)
+            self._servers.leave(server)
+        elif ledger:
+            for address in self._leaders.learn(server, ledger, attempt.silo, attempt.leader):
+                self._background.start(partial(self._identify, address))
+
+    async def _identify(self, server: str) -> None:
+        try:
+            attempt = await self._exchange("GET", server + "/v1/caller", None, IDENTIFY_SECONDS)
+        except Exception as error:  # The application may have closed its HTTP client meanwhile.
+            attempt = Attempt(failure=error)
+        self._leaders.identify(server, attempt.silo)
 
     async def _attempt(self, server: str, method: str, path: str, body: bytes | None, limit: float) -> Attempt:
         """A hung machine keeps its connections open. Probes distinguish it from one that is busy with a long request."""
@@ -93,7 +117,8 @@ class AsyncTransport:
         except httpx.RequestError as error:
             return Attempt(failure=error, is_unsent=isinstance(error, httpx.ConnectError | httpx.ConnectTimeout | httpx.PoolTimeout))
         retry_after = delay_of(response.headers.get("Retry-After", ""))
-        return Attempt(response.status_code, response.content, retry_after, response.headers.get("Location", ""))
+        location, silo, leader = (response.headers.get(name, "") for name in ("Location", "Synod-Silo", "Synod-Leader"))
+        return Attempt(response.status_code, response.content, retry_after, location, silo, leader)
 
 
 @dataclass(frozen=True)

@@ -60,6 +60,8 @@ class Attempt:
     body: bytes = b""
     retry_after: float | None = None
     location: str = ""
+    silo: str = ""
+    leader: str = ""
     failure: Exception | None = None
     is_unsent: bool = False
     follows_unknown: bool = False

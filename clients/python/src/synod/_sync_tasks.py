@@ -29,3 +29,13 @@ def started(work: Callable[[], T]) -> Iterator[Future[T]]:
 
 def any_done(seconds: float, *tasks: Future[T]) -> bool:
     return bool(wait(tasks, seconds, FIRST_COMPLETED).done)
+
+
+class Background:
+    """Work that no caller waits for."""
+
+    def start(self, work: Callable[[], None]) -> None:
+        Thread(target=copy_context().run, args=(work,), daemon=True).start()
+
+    def stop(self) -> None:
+        """A blocking read cannot be cancelled, so the work runs until its own time-out."""
