@@ -14,6 +14,9 @@ internal sealed class Journal(PagedFile file) : IDisposable
     private const int CorrectionsAt = FactsAt + sizeof(int);
     private const int HeaderBytes = CorrectionsAt + sizeof(int);
 
+    // Each read of a full page opens a file of the cache, and the record of a small block has some dozens of bytes.
+    private const int ReadAheadBytes = 32 << 10;
+
     private long _end;
     private long _staged;
 
@@ -48,14 +51,15 @@ internal sealed class Journal(PagedFile file) : IDisposable
     /// <exception cref="CorruptRecordException">The disk has damaged one.</exception>
     public IEnumerable<(ulong Height, FactRecord[] Facts, CorrectionRecord[] Corrections)> Read()
     {
-        var header = new byte[HeaderBytes];
+        var ahead = ArraySegment<byte>.Empty;
         for (var offset = 0L; offset < _end;)
         {
-            file.Read(header, offset);
-            var facts = BinaryPrimitives.ReadInt32LittleEndian(header.AsSpan(FactsAt));
-            var corrections = BinaryPrimitives.ReadInt32LittleEndian(header.AsSpan(CorrectionsAt));
-            var record = new byte[Math.Clamp(LengthOf(facts, corrections), 0, _end - offset)];
-            file.Read(record, offset);
+            ahead = Fill(ahead, offset, HeaderBytes);
+            var facts = BinaryPrimitives.ReadInt32LittleEndian(ahead.AsSpan(FactsAt));
+            var corrections = BinaryPrimitives.ReadInt32LittleEndian(ahead.AsSpan(CorrectionsAt));
+            var length = (int)Math.Clamp(LengthOf(facts, corrections), 0, _end - offset);
+            ahead = Fill(ahead, offset, length);
+            var record = ahead[..length];
             if (!Checksum.Matches(file.Seed ^ (ulong)offset, record))
             {
                 throw new CorruptRecordException("The disk has damaged an unpublished page of the index. Restart this process.");
@@ -69,7 +73,8 @@ internal sealed class Journal(PagedFile file) : IDisposable
             }
 
             yield return block;
-            offset += record.Length;
+            offset += length;
+            ahead = ahead[length..];
         }
     }
 
@@ -77,4 +82,17 @@ internal sealed class Journal(PagedFile file) : IDisposable
 
     private static int LengthOf(int facts, int corrections) =>
         HeaderBytes + (facts * FactRecord.Bytes) + (corrections * CorrectionRecord.Bytes) + Checksum.Bytes;
+
+    // Returns at least so many bytes from an offset on, given those that are read already.
+    private ArraySegment<byte> Fill(ArraySegment<byte> ahead, long offset, int needed)
+    {
+        if (ahead.Count >= needed)
+        {
+            return ahead;
+        }
+
+        var bytes = new byte[Math.Max(needed, Math.Min(ReadAheadBytes, _end - offset))];
+        file.Read(bytes, offset);
+        return bytes;
+    }
 }
