@@ -146,6 +146,9 @@ internal sealed partial class BlobShard
     private async Task<Cut> CutAsync()
     {
         using var writing = await BeginWriteAsync(CancellationToken.None);
+
+        // A holder that starts from the manifest cannot sign this row for a change of the key.
+        await SignNewestAsync();
         WriteFacts();
         WriteCorrections();
         var logs = _rows.Logs.Append((Name: ShardFiles.Lines, Length: Lines.Files.End))

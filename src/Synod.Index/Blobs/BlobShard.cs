@@ -91,6 +91,12 @@ internal sealed partial class BlobShard : ShardContents
         {
             if (block.Row.Height == Height + 1)
             {
+                if (block.BeginsSigner)
+                {
+                    // The old key may be forgotten later. Its last checkpoint then proves its blocks.
+                    await SignNewestAsync();
+                }
+
                 Describe(() => Append(block));
                 return;
             }
@@ -173,6 +179,16 @@ internal sealed partial class BlobShard : ShardContents
     {
         await _turn.WaitAsync();
         return new Lease(() => _turn.Release());
+    }
+
+    // The caller is the writer. Only a local key defers a checkpoint, so this waits for no network.
+    private async ValueTask SignNewestAsync()
+    {
+        if (_rows.SignNewest is { } sign)
+        {
+            var checkpoint = await sign();
+            Write(() => _rows.KeepCheckpoint(checkpoint));
+        }
     }
 
     private void RequireSame(BlockRow? row, BlockRow own)

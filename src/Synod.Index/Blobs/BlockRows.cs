@@ -46,6 +46,9 @@ internal sealed class BlockRows
     /// <summary>The newest committed block; null for none.</summary>
     public BlockRow? Newest { get; private set; }
 
+    /// <summary>Signs the newest block; null unless its checkpoint is deferred.</summary>
+    public Func<ValueTask<string>>? SignNewest { get; private set; }
+
     /// <inheritdoc cref="BlobManifest.Checkpoints"/>
     public ImmutableSortedDictionary<ulong, string> Checkpoints { get; private set; }
 
@@ -97,6 +100,14 @@ internal sealed class BlockRows
         }
 
         Remember(block.Row);
+        SignNewest = block.SignLater;
+    }
+
+    /// <summary>Adds the deferred checkpoint to the newest row. No thread may read meanwhile.</summary>
+    public void KeepCheckpoint(string checkpoint)
+    {
+        Remember(Newest! with { Checkpoint = checkpoint });
+        SignNewest = null;
     }
 
     /// <summary>A block's row; null if there is none.</summary>

@@ -17,7 +17,7 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
     private Signed?[]? _recent;
 
     /// <summary>True if the index takes late checkpoints. Read replicas and members cannot sign a block again.</summary>
-    public bool MayDefer => decisionOf is null && index is ILateCheckpoints;
+    public bool TakesLateCheckpoints => decisionOf is null && index is ILateCheckpoints;
 
     /// <summary>Appends a chosen block atomically. It may have been appended before.</summary>
     /// <param name="draft">The block.</param>
@@ -48,11 +48,12 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
             checkpoint = await SignAsync(draft, cancellationToken);
         }
 
-        var row = new BlockRow(header.Height, header.Hash(), draft.FirstIndex, draft.EntryCount, header.Timestamp, checkpoint);
+        var row = new BlockRow(header.Height, draft.BlockHash, draft.FirstIndex, draft.EntryCount, header.Timestamp, checkpoint);
         var block = IndexEntries.Of(row, draft, lookUp, (index as ISharedIndex)?.Erasures) with
         {
             IsCheckpointOptional = isOptional,
             IsCheckpointDeferred = isDeferred,
+            SignLater = isDeferred ? SigningOf(header, draft.Signers.Newest!) : null,
         };
         await index.AppendAsync(shard, block, cancellationToken);
         return row.Checkpoint;
@@ -62,7 +63,7 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
     /// <exception cref="StoreException">Whether it is stored is unknown.</exception>
     public async ValueTask KeepCheckpointAsync(BlockHeader header, ShardSigner named, CancellationToken cancellationToken)
     {
-        if (!CanSignLater(named) || await FindCheckpointAsync(header, cancellationToken) is not "")
+        if (!TakesLateCheckpoints || !CanSignLater(named) || await FindCheckpointAsync(header, cancellationToken) is not "")
         {
             return;
         }
@@ -112,7 +113,12 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
         $"The index of {shard} has another block {height} than the acceptors. It is derived data: move it away, and it will be rebuilt.");
 
     // With a key in a vault every new block is signed, so that its receipts do not depend on the vault.
-    private bool CanSignLater(ShardSigner named) => MayDefer && signer.Keys.Find(named.Key)?.Signer is { IsRemote: false };
+    private bool CanSignLater(ShardSigner named) =>
+        index is ILateCheckpoints or ISharedIndex && signer.Keys.Find(named.Key)?.Signer is { IsRemote: false };
+
+    // The index holds it until the next block, so it must not refer to the draft.
+    private Func<ValueTask<string>> SigningOf(BlockHeader header, ShardSigner named) =>
+        () => SignAsync(header, named, CancellationToken.None);
 
     private async ValueTask<string?> FindCheckpointAsync(BlockHeader header, CancellationToken cancellationToken)
     {

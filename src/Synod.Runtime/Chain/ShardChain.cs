@@ -467,7 +467,7 @@ internal sealed partial class ShardChain(
     // An audit of the stopped store then finds all blocks signed, and so does a start after the loss of the key.
     private async ValueTask KeepNewestCheckpointAsync(CancellationToken cancellationToken)
     {
-        if (!_indexing.MayDefer || _state.Head is not { } head || _state.Stage.HasEnded)
+        if (!_indexing.TakesLateCheckpoints || _state.Head is not { } head || _state.Stage.HasEnded)
         {
             return;
         }

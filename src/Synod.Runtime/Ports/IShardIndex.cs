@@ -204,6 +204,12 @@ public sealed record IndexedBlock(
     /// <summary>True if the block has no checkpoint although it is the newest: see <see cref="ILateCheckpoints"/>.</summary>
     public bool IsCheckpointDeferred { get; init; }
 
+    /// <summary>
+    /// Signs a deferred checkpoint, on any thread. An <see cref="ISharedIndex"/> calls it if the block ends a publication or its signer's
+    /// blocks. It returns an empty text if the key is gone, and may throw <see cref="StoreException"/>.
+    /// </summary>
+    public Func<ValueTask<string>>? SignLater { get; init; }
+
     /// <summary>True for the first block of a signing key, or of a timeline.</summary>
     public bool BeginsSigner { get; init; }
 
