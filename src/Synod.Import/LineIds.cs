@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
+using Synod.Proofs;
 
 namespace Synod.Import;
 
@@ -61,7 +62,8 @@ internal sealed class LineIds(ScratchFiles scratch)
 
     private ((ulong Low, ulong High) Key, long At, long Number) Find(ReadOnlySpan<byte> id)
     {
-        var hash = Sha256.Of(id, stackalloc byte[32]);
+        Span<byte> hash = stackalloc byte[Hash256.Size];
+        Hash256.Of(id).CopyTo(hash);
         var key = (BinaryPrimitives.ReadUInt64LittleEndian(hash), BinaryPrimitives.ReadUInt64LittleEndian(hash[8..]));
         var (at, number) = Find(key);
         return (key, at, number);

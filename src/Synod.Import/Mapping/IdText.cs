@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using Synod.Proofs;
 
 namespace Synod.Import;
 
@@ -63,7 +64,7 @@ internal static class IdText
     public static TransactionId Derive(TransactionId id, string ending) => TransactionId.Parse(Shorten(id.Value + ending));
 
     /// <summary>The SHA-256 of a text, in hexadecimal digits.</summary>
-    public static string Digest(string text) => Convert.ToHexStringLower(Sha256.Of(Encoding.UTF8.GetBytes(text), stackalloc byte[32]));
+    public static string Digest(string text) => Hash256.Of(Encoding.UTF8.GetBytes(text)).ToString();
 
     private static bool IsAllowed(string text, int i) => text[i] == '_'
         ? !(i + 2 < text.Length && !text.AsSpan(i + 1, 2).ContainsAnyExcept(OfHex))

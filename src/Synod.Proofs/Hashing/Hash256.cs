@@ -14,6 +14,10 @@ public readonly record struct Hash256 : ITextValue<Hash256>
     /// <summary>The length in bytes.</summary>
     public const int Size = 32;
 
+    // Each thread reuses one context: creating it costs more than hashing a short message.
+    [ThreadStatic]
+    private static IncrementalHash? Context;
+
     // The bytes in memory order, so that an array of digests can be read as one span of bytes.
     private readonly ulong _a, _b, _c, _d;
 
@@ -39,7 +43,13 @@ public readonly record struct Hash256 : ITextValue<Hash256>
     public static Hash256 Of(ReadOnlySpan<byte> bytes)
     {
         Span<byte> digest = stackalloc byte[Size];
-        SHA256.HashData(bytes, digest);
+        var context = Context ?? IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+
+        // A context that throws may have kept a part of the message, and is not used again.
+        Context = null;
+        context.AppendData(bytes);
+        context.GetHashAndReset(digest);
+        Context = context;
         return new Hash256(digest);
     }
 
