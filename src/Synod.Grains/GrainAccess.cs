@@ -26,7 +26,13 @@ internal sealed class GrainAccess(ClusterPorts ports, IOptions<DedicatedSiloOpti
             return context.Invoke();
         }
 
-        RequestContext.Set(SynodKey.ContextName, Own().All[0]);
+        // Setting a value copies the whole context. A shard's loop has inherited the secret, and calls a slot for each block.
+        var secret = Own().All[0];
+        if (RequestContext.Get(SynodKey.ContextName) as string != secret)
+        {
+            RequestContext.Set(SynodKey.ContextName, secret);
+        }
+
         if (Authorship.Current is var author && author != AuthorId.None)
         {
             RequestContext.Set(AuthorName, author.ToString());

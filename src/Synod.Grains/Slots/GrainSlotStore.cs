@@ -46,7 +46,7 @@ internal sealed class GrainSlotStore(IGrainStorage storage, SlotGrainKey key) : 
     {
         ThrowIfForeign(shard, slot);
         cancellationToken.ThrowIfCancellationRequested();
-        var written = new GrainState<SlotVotes>(new SlotVotes { Record = SlotRecord.Encode(state) }, expected.Value)
+        var written = new GrainState<SlotVotes>(SlotVotes.Of(state), expected.Value)
         {
             RecordExists = expected != SlotVersion.None,
         };

@@ -1,4 +1,5 @@
 using Orleans.Storage;
+using Synod.Consensus;
 
 namespace Synod.Grains;
 
@@ -30,9 +31,20 @@ internal sealed class SlotStorage(ClusterPorts ports) : ILifecycleParticipant<IS
 [GenerateSerializer, Alias("synod.SlotVotes")]
 public sealed class SlotVotes
 {
+    private byte[]? _encoded;
+
     /// <summary>The slot record (docs/reference/formats.md, "Slot record"); null before the first write.</summary>
     [Id(0)]
-    public byte[]? Record { get; set; }
+    public byte[]? Record
+    {
+        get => _encoded ??= Decoded is null ? null : SlotRecord.Encode(Decoded);
+        set => (_encoded, Decoded) = (value, null);
+    }
+
+    /// <summary>The state that is to be written. It is encoded only for a storage that asks for the <see cref="Record"/>.</summary>
+    internal SlotState? Decoded { get; private set; }
+
+    internal static SlotVotes Of(SlotState state) => new() { Decoded = state };
 }
 
 /// <summary>Stores <see cref="SlotVotes"/> as the bare slot record, so that either runtime can open the other's store.</summary>

@@ -17,7 +17,8 @@ internal sealed class VotesAsGrainStorage(ISlotStore votes) : IGrainStorage
     public async Task WriteStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)
     {
         var key = SlotGrainKey.Parse(grainId.Key.ToString());
-        var state = SlotRecord.Decode(((SlotVotes)(object)grainState.State!).Record!);
+        var given = (SlotVotes)(object)grainState.State!;
+        var state = given.Decoded ?? SlotRecord.Decode(given.Record!);
         var write = await votes.WriteAsync(key.Shard, key.Slot, state, new SlotVersion(grainState.ETag), CancellationToken.None);
         grainState.ETag = write.Written ? write.Version.Value : throw new InconsistentStateException($"{key} has another version.");
         grainState.RecordExists = true;
