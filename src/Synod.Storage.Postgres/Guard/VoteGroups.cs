@@ -8,13 +8,20 @@ internal sealed record CastVote(int Acceptor, string Chain, long Slot, long Old,
 /// <summary>
 /// A process's numbered statements of votes to one database. One is under way at a time, and votes that arrive meanwhile form the next.
 /// </summary>
-/// <remarks>A vote that finds none under way changes no thread: its caller sends it, and continues where the response arrives.</remarks>
+/// <remarks>
+/// A lone vote changes no thread: its caller sends it, and continues where the response arrives. If recent groups had several votes, a
+/// group first lets the thread pool finish its queued work, which on a busy silo adds more votes.
+/// </remarks>
 /// <param name="schema">The quoted name of the schema.</param>
 /// <param name="isLossless">The policy to declare; null to keep the stored one.</param>
 internal sealed class VoteGroups(ConnectionPool pool, string schema, WriterRow row, bool? isLossless)
 {
     private const int MaxVotes = 256;
     private const int MaxBytes = 4 << 20;
+
+    // So many groups yield after one with several votes, and each at most so often.
+    private const int YieldingGroups = 8;
+    private const int MaxYields = 8;
 
     // For so long a failure also answers later requests. A dead server would otherwise cost a connection attempt for each vote.
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(0.2);
@@ -27,6 +34,7 @@ internal sealed class VoteGroups(ConnectionPool pool, string schema, WriterRow r
     private volatile bool _isClosed;
 
     // Written only by the group under way.
+    private int _yieldingGroups;
     private long _born;
     private long _failedAt;
     private volatile RequestException? _failure;
@@ -47,6 +55,9 @@ internal sealed class VoteGroups(ConnectionPool pool, string schema, WriterRow r
     public bool IsSettled => _settledDoubts == Volatile.Read(ref _doubts);
 
     public bool HasOnlyAsyncReplicas { get; private set; }
+
+    /// <summary>The scheduler to whose queued work a group yields.</summary>
+    public TaskScheduler Scheduler { get; init; } = TaskScheduler.Default;
 
     public void Unsettle() => Interlocked.Increment(ref _doubts);
 
@@ -102,6 +113,17 @@ internal sealed class VoteGroups(ConnectionPool pool, string schema, WriterRow r
 
     private async Task RunAsync(List<Request> group)
     {
+        if (_yieldingGroups > 0)
+        {
+            _yieldingGroups--;
+            await GatherAsync(group).ConfigureAwait(false);
+        }
+
+        if (group.Count(one => one.Vote is not null) > 1)
+        {
+            _yieldingGroups = YieldingGroups;
+        }
+
         // Two groups in opposite orders would deadlock.
         Request[] sorted = [.. group.OrderBy(one => one.Vote is null).ThenBy(one => one.Vote?.Chain, StringComparer.Ordinal)
             .ThenBy(one => (one.Vote?.Acceptor, one.Vote?.Slot))];
@@ -110,7 +132,8 @@ internal sealed class VoteGroups(ConnectionPool pool, string schema, WriterRow r
         var failure = _failure;
 
         // Before the answers, since a caller may continue on this thread.
-        if (TakeNext() is { Count: > 0 } next)
+        List<Request> next = [];
+        if (TryFill(next))
         {
             _ = RunAsync(next);
         }
@@ -128,9 +151,22 @@ internal sealed class VoteGroups(ConnectionPool pool, string schema, WriterRow r
         }
     }
 
-    private List<Request> TakeNext()
+    // Task.Yield would stay on the scheduler of a slot grain. PreferFairness selects the end of the pool's global queue.
+    private async Task GatherAsync(List<Request> group)
     {
-        var (group, bytes) = (new List<Request>(), 0);
+        var hasGrown = true;
+        for (var yields = 0; hasGrown && yields < MaxYields; yields++)
+        {
+            hasGrown = await Task.Factory
+                .StartNew(() => TryFill(group), CancellationToken.None, TaskCreationOptions.PreferFairness, Scheduler)
+                .ConfigureAwait(false);
+        }
+    }
+
+    // Moves waiting requests into a group, and returns true if there were any. If the group stays empty, none is under way.
+    private bool TryFill(List<Request> group)
+    {
+        var (before, bytes) = (group.Count, group.Sum(one => one.Vote?.Record.Length ?? 0));
         lock (_lock)
         {
             while (group.Count < MaxVotes && bytes < MaxBytes && _waiting.TryDequeue(out var request))
@@ -153,7 +189,7 @@ internal sealed class VoteGroups(ConnectionPool pool, string schema, WriterRow r
             _isSending = group.Count > 0;
         }
 
-        return group;
+        return group.Count > before;
     }
 
     // Sets _failure. Nothing is sent again after an error: each acceptor reads its slot.
