@@ -33,6 +33,7 @@ public static class SynodGrains
         LocationCache.AddTo(silo.Services);
         silo.Services.TryAddSingleton(MemoryBudget.ForWrites(MemoryBudget.Heap, ClusterPorts.SiloTime));
         silo.Services.AddSingleton<LeaderMemory>();
+        silo.Services.AddSingleton<LocalShards>();
         silo.Services.AddSingleton<ISiloCluster, SiloCluster>();
         silo.Services.AddSingleton(services => services.GetRequiredService<ClusterPorts>().ToSiloPorts());
         silo.Services.AddSingleton<SiloShards>();

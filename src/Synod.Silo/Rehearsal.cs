@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Orleans.Configuration;
 using Orleans.Core.Internal;
 using Orleans.Serialization;
@@ -109,6 +110,9 @@ internal static class Rehearsal
             silo.Configure<SiloMessagingOptions>(messaging => messaging.WaitForMessageToBeQueuedForOutboundTime = TimeSpan.Zero);
             silo.AddIncomingGrainCallFilter(new AsIfRemote(serializer));
             silo.AddSynodLedger(store, access: null).DedicateToSynod();
+
+            // All calls must be messages, to reach that filter.
+            silo.Services.RemoveAll<LocalShards>();
         });
         return builder.Build();
     }

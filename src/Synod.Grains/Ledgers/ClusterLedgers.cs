@@ -8,7 +8,7 @@ internal sealed class ClusterLedgers(
     IGrainFactory grains, ShardOptions options, ClusterPorts ports, ShardLocations places, SiloReadiness readiness, SiloShards shards,
     SiloReport report, ClusterReport cluster, ClusterWrites writes, ClusterLag lag, SiloFencing fencing, FormatGate format,
     LedgerSilos silos, ClusterHeads heads, ClusterPoller poller, ILogger<GrainShard> log, ILogger<LedgerDeletions> deletionLog,
-    ILogger<AmbiguityGuard> ambiguityLog)
+    ILogger<AmbiguityGuard> ambiguityLog, LocalShards? local = null)
     : LedgerService
 {
     private readonly ConcurrentDictionary<LedgerName, OpenLedger> _open = new();
@@ -120,7 +120,7 @@ internal sealed class ClusterLedgers(
     }
 
     private Func<int, GrainShard> NewShard(LedgerInfo info) =>
-        number => new GrainShard(grains, places, new ShardKey(info.Name, number), options, log) { Times = _times };
+        number => new GrainShard(grains, places, new ShardKey(info.Name, number), options, log) { Times = _times, Local = local };
 
     private sealed class OpenLedger(LedgerShards router)
     {

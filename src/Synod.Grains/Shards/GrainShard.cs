@@ -21,6 +21,9 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
     /// <summary>The times that this proxy shares with others; null if it asks its shard.</summary>
     public SiloTimes? Times { get; init; }
 
+    /// <summary>The shards that need no message; null to send one for every call.</summary>
+    public LocalShards? Local { get; init; }
+
     private IShardGrain Grain => field ??= grains.GetGrain<IShardGrain>(_name);
 
     // Queries are batched apart from commands, whose message waits for a block. A race may make a second batcher, which is harmless.
@@ -127,8 +130,8 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
         {
             if (MayShareMessage(sent))
             {
-                var outcome = await Commands.CallAsync(SubmitCall.OfCaller(sent, validity), cancellationToken);
-                var submitted = outcome.As<Submitted>();
+                var outcome = await Commands.CallAsync(SubmitCall.OfCaller(sent, validity, readsPacked: true), cancellationToken);
+                var submitted = outcome.Answer is PackedAnswer packed ? packed.Unpack() : outcome.As<Submitted>();
                 Times?.Note(_name, submitted.Time);
                 return submitted.Results;
             }
@@ -147,7 +150,9 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
     private static bool MayShareMessage(IReadOnlyList<Command> commands) => commands.Count is > 0 and <= CallBatcher.Few
         && (commands is TransactionBatch or StepBatch || commands.All(command => CommandSyntax.Problem(command) is null));
 
-    private async Task<CallOutcome[]> CallAllAsync(ShardCall[] calls) => (await CallAsync(shard => shard.CallAllAsync(calls))).Value;
+    private Task<CallOutcome[]> CallAllAsync(ShardCall[] calls) => CallAsync(_ => Local?.TryCallAll(_name, calls) ?? SendAllAsync(calls));
+
+    private async Task<CallOutcome[]> SendAllAsync(ShardCall[] calls) => (await Grain.CallAllAsync(calls)).Value;
 
     private ValueTask<T> GatherAsync<T>(ShardCall call, CancellationToken cancellationToken) =>
         RetryAsync(async () => (await Questions.CallAsync(call, cancellationToken)).As<T>(), cancellationToken);

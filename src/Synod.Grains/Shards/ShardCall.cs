@@ -39,13 +39,14 @@ internal readonly record struct CallOutcome(object? Answer, Exception? Failure)
 }
 
 /// <summary>Commands, with their caller's author and trace.</summary>
+/// <param name="ReadsPacked">True if the caller reads a <see cref="PackedAnswer"/>. Version 1.7 neither sends nor heeds it.</param>
 [GenerateSerializer, Immutable, Alias("synod.SubmitCall")]
-internal sealed record SubmitCall(IReadOnlyList<Command> Commands, Validity Validity, string? Author, string? Trace, string? TraceState)
-    : ShardCall
+internal sealed record SubmitCall(
+    IReadOnlyList<Command> Commands, Validity Validity, string? Author, string? Trace, string? TraceState, bool ReadsPacked) : ShardCall
 {
-    public static SubmitCall OfCaller(IReadOnlyList<Command> commands, Validity validity) => new(
+    public static SubmitCall OfCaller(IReadOnlyList<Command> commands, Validity validity, bool readsPacked = false) => new(
         commands, validity, Authorship.Current == AuthorId.None ? null : Authorship.Current.ToString(), Activity.Current?.Id,
-        Activity.Current?.TraceStateString);
+        Activity.Current?.TraceStateString, readsPacked);
 
     protected override async Task<object?> AnswerAsync(ShardGrain shard)
     {

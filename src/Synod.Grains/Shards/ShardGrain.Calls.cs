@@ -68,8 +68,20 @@ internal sealed partial class ShardGrain
         return new(results);
     }
 
-    public async Task<Immutable<CallOutcome[]>> CallAllAsync(ShardCall[] calls) =>
-        new(await Task.WhenAll(Array.ConvertAll(calls, call => call.MakeAsync(this))));
+    public async Task<Immutable<CallOutcome[]>> CallAllAsync(ShardCall[] calls)
+    {
+        var outcomes = await MakeAllAsync(calls);
+        for (var i = 0; i < calls.Length; i++)
+        {
+            if (calls[i] is SubmitCall { ReadsPacked: true } && outcomes[i].Answer is Submitted whole
+                && PackedAnswer.TryPack(whole) is { } packed)
+            {
+                outcomes[i] = new CallOutcome(packed, null);
+            }
+        }
+
+        return new(outcomes);
+    }
 
     public Task<IdClaim> ClaimAsync(IdsAndHomes ids, CancellationToken cancellationToken) =>
         AnswerAsync(_ => _register!.ClaimAsync(ids, cancellationToken), cancellationToken);
@@ -141,6 +153,8 @@ internal sealed partial class ShardGrain
 
         return await AnswerAsync(s => s.EraseMetadataAsync(owner, cancellationToken), cancellationToken);
     }
+
+    private Task<CallOutcome[]> MakeAllAsync(ShardCall[] calls) => Task.WhenAll(Array.ConvertAll(calls, call => call.MakeAsync(this)));
 
     private Task<T> AnswerAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken) => question.IsLong
         ? AnswerBesideAsync(s => s.AskAsync(question, cancellationToken), question.IsUse, cancellationToken)

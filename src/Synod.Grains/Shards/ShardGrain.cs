@@ -32,7 +32,7 @@ namespace Synod.Grains;
 [Reentrant]
 internal sealed partial class ShardGrain(
     ClusterPorts ports, SiloShards silo, SiloFencing fencing, ShardLocations places, ShardOptions options, BackgroundTasks background,
-    ILoggerFactory logs)
+    ILoggerFactory logs, LocalShards? local = null)
     : Grain, IShardGrain, IShardActivation, IDisposable
 {
     private readonly ILogger<ShardGrain> _log = logs.CreateLogger<ShardGrain>();
@@ -46,6 +46,7 @@ internal sealed partial class ShardGrain(
     private Task _loop = Task.CompletedTask;
     private Task _keeper = Task.CompletedTask;
     private CheckpointKeeper? _checkpoints;
+    private LocalInbox? _inbox;
 
     // The caller asks again, which activates the grain again.
     private static UnavailableException FallingAsleep => new(UnavailableReason.Draining, "The ledger is falling asleep.");
@@ -92,6 +93,8 @@ internal sealed partial class ShardGrain(
         }
 
         silo.Lead(_shard, _loop, _checkpoints);
+        _inbox = new LocalInbox(MakeAllAsync, TaskScheduler.Current);
+        local?.Add(key.ToString(), _inbox);
         _ = ReportAsync(_shard);
         if (_shard.Sleep is { } sleep)
         {
@@ -101,6 +104,11 @@ internal sealed partial class ShardGrain(
 
     public override async Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
     {
+        if (_inbox is not null)
+        {
+            await Task.WhenAny(_inbox.CloseAsync().WaitAsync(cancellationToken));
+        }
+
         await _leaving.CancelAsync();
         if (_checkpoints is not null)
         {
@@ -141,6 +149,11 @@ internal sealed partial class ShardGrain(
 
     private void Return()
     {
+        if (_inbox is not null)
+        {
+            local?.Remove(_shard!.Key.ToString(), _inbox);
+        }
+
         if (_taken is { } key)
         {
             silo.Return(key, this);
@@ -196,7 +209,7 @@ internal sealed partial class ShardGrain(
     [
         .. Enumerable.Range(0, shards).Select(number => number == shard.Key.Number
             ? (IShard)shard
-            : new GrainShard(GrainFactory, places, new ShardKey(shard.Key.Ledger, number), options, _log)),
+            : new GrainShard(GrainFactory, places, new ShardKey(shard.Key.Ledger, number), options, _log) { Local = local }),
     ];
 
     private async Task EndAfterSleepAsync(ShardSleep sleep)

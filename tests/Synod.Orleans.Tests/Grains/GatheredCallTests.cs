@@ -82,6 +82,20 @@ public class GatheredCallTests(SharedClusters clusters)
         Assert.True(Done(Assert.Single(repeated)).IsRepeat);
     }
 
+    [Theory]
+    [OnEachStore]
+    public async Task A_new_transaction_is_packed_only_for_a_caller_that_reads_it(StoreKind store)
+    {
+        var cluster = await clusters.OpenBankAsync(store);
+
+        var outcomes = await SendAsync(
+            cluster, [Submit(Pay("old", "world", "a", 1)), SubmitCall.OfCaller([Pay("new", "world", "a", 1)], default, readsPacked: true)]);
+
+        Assert.Equal("old", Done(outcomes[0]).Transaction!.Creation.Id.Value);
+        var unpacked = Assert.Single(outcomes[1].As<PackedAnswer>().Unpack().Results);
+        Assert.Equal("new", Assert.IsType<CommandResult.Done>(unpacked).Transaction!.Creation.Id.Value);
+    }
+
     private static SubmitCall Submit(Command command) => SubmitCall.OfCaller([command], default);
 
     private static CommandResult.Done Done(CallOutcome outcome) =>

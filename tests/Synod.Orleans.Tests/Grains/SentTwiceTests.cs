@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Synod.Ledger;
 using Synod.Runtime;
 using static Synod.Grains.Tests.LedgerCluster;
@@ -16,7 +17,8 @@ public class SentTwiceTests
         await using var disks = await ClusterStore.OpenAsync(store);
         var payment = Pay("t", "b", "world", 5);
         var network = new DelayingFilter(payment.Id);
-        await using var cluster = await StartAsync(disks, silos: 2, configure: silo => silo.AddOutgoingGrainCallFilter(network));
+        await using var cluster = await StartAsync(
+            disks, silos: 2, configure: silo => silo.AddOutgoingGrainCallFilter(network).Services.RemoveAll<LocalShards>());
         await cluster.OpenBankAsync(shards);
 
         var first = Assert.Single(await cluster.Ledger.SubmitAsync([payment], default));

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Orleans.Configuration;
@@ -32,6 +33,9 @@ internal sealed class CountedCluster : IAsyncDisposable
             silo.Configure<ClusterMembershipOptions>(membership => membership.NumMissedProbesLimit = 1_000);
             silo.Configure<DeploymentLoadPublisherOptions>(load => load.DeploymentLoadPublisherRefreshTime = TimeSpan.FromMinutes(1));
             configure?.Invoke(silo);
+
+            // The counts must not depend on the share of calls that stay on their silo.
+            silo.Services.RemoveAll<LocalShards>();
             silo.AddIncomingGrainCallFilter(call =>
             {
                 Costs.AddCall(call);

@@ -1,0 +1,78 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Options;
+using Orleans.Configuration;
+
+namespace Synod.Grains;
+
+/// <summary>Hands batched calls to the shard grains of this silo without a message. They run on the grain's own scheduler.</summary>
+/// <remarks>Call filters do not see these calls. A silo without this service sends messages instead.</remarks>
+internal sealed class LocalShards(ShardLocations places, IOptions<SiloMessagingOptions> messaging)
+{
+    private readonly ConcurrentDictionary<string, LocalInbox> _inboxes = new();
+
+    public void Add(string shard, LocalInbox inbox) => _inboxes[shard] = inbox;
+
+    /// <summary>Removes an inbox, unless that of a newer activation has replaced it.</summary>
+    public void Remove(string shard, LocalInbox inbox) => _inboxes.TryRemove(KeyValuePair.Create(shard, inbox));
+
+    /// <summary>Makes the calls, with the timeout of a message. Null if Orleans must find or activate the shard's grain.</summary>
+    public Task<CallOutcome[]>? TryCallAll(string shard, ShardCall[] calls) =>
+        _inboxes.TryGetValue(shard, out var inbox) && places.Here.Equals(places.LeaderOf(shard))
+            ? inbox.TryCallAll(calls)?.WaitAsync(messaging.Value.ResponseTimeout, ClusterPorts.SiloTime)
+            : null;
+}
+
+/// <summary>The local calls of one activation. Orleans does not know them, so the activation itself waits for them at its end.</summary>
+internal sealed class LocalInbox(Func<ShardCall[], Task<CallOutcome[]>> answer, TaskScheduler scheduler)
+{
+    private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Lock _lock = new();
+
+    // Both guarded by _lock.
+    private int _running;
+    private bool _isClosed;
+
+    /// <summary>Queues the calls on the activation's scheduler; null if the inbox is closed.</summary>
+    public Task<CallOutcome[]>? TryCallAll(ShardCall[] calls)
+    {
+        lock (_lock)
+        {
+            if (_isClosed)
+            {
+                return null;
+            }
+
+            _running++;
+        }
+
+        return Task.Factory.StartNew(() => RunAsync(calls), CancellationToken.None, TaskCreationOptions.None, scheduler).Unwrap();
+    }
+
+    /// <summary>Takes no more calls, and completes when the running ones have ended.</summary>
+    public Task CloseAsync()
+    {
+        lock (_lock)
+        {
+            _isClosed = true;
+            return _running == 0 ? Task.CompletedTask : _drained.Task;
+        }
+    }
+
+    private async Task<CallOutcome[]> RunAsync(ShardCall[] calls)
+    {
+        try
+        {
+            return await answer(calls);
+        }
+        finally
+        {
+            lock (_lock)
+            {
+                if (--_running == 0 && _isClosed)
+                {
+                    _drained.SetResult();
+                }
+            }
+        }
+    }
+}

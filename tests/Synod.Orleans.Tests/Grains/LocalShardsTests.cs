@@ -1,0 +1,75 @@
+using Microsoft.Extensions.DependencyInjection;
+using Orleans.Core.Internal;
+using Synod.Ledger;
+using Synod.Runtime;
+using static Synod.Grains.Tests.LedgerCluster;
+
+namespace Synod.Grains.Tests;
+
+public class LocalShardsTests
+{
+    [Fact]
+    public async Task Calls_run_on_the_scheduler_of_their_inbox_and_closing_it_waits_for_them()
+    {
+        var (scheduler, release) = (new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler, new TaskCompletionSource());
+        var inbox = new LocalInbox(AnswerAsync, scheduler);
+        var running = inbox.TryCallAll([])!;
+
+        var closing = inbox.CloseAsync();
+
+        Assert.True(inbox.TryCallAll([]) is null);
+        Assert.False(closing.IsCompleted);
+        release.SetResult();
+        await closing;
+        Assert.Same(scheduler, Assert.Single(await running).Answer);
+
+        async Task<CallOutcome[]> AnswerAsync(ShardCall[] calls)
+        {
+            await release.Task;
+            return [new CallOutcome(TaskScheduler.Current, null)];
+        }
+    }
+
+    [Theory]
+    [OnEachStore(IsSlow = true)]
+    [Trait("Tier", "Thorough")]
+    public async Task A_payment_on_its_leader_needs_no_message_keeps_its_author_and_outlives_deactivations(StoreKind store)
+    {
+        var messages = 0;
+        await using var disks = await ClusterStore.OpenAsync(store);
+        await using var cluster = await StartAsync(disks, silos: 1, losesNoSilo: true, configure: silo => silo.AddIncomingGrainCallFilter(
+            call =>
+            {
+                Interlocked.Add(ref messages, call.MethodName == nameof(IShardGrain.CallAllAsync) ? 1 : 0);
+                return call.Invoke();
+            }));
+        await cluster.OpenBankAsync();
+        var service = cluster.Silos[0].ServiceProvider.GetRequiredService<ILedgerService>();
+        (messages, Authorship.Current) = (0, new AuthorId(7));
+
+        var place = (await PayAsync("first")).Place;
+
+        Assert.Equal(0, messages);
+        var block = BlockCodec.Decode((await cluster.Ledger.FindBlockAsync(0, place.Height, default))!.Value);
+        Assert.Equal(new AuthorId(7), block.AuthorOf(place.Index));
+
+        await Task.WhenAll(Enumerable.Range(0, 4).Select(PayOftenAsync));
+        Assert.Equal(new Amount(101), (await cluster.ReadBankAsync())["a"].Account.Totals.CreditsPosted);
+
+        async Task PayOftenAsync(int payer)
+        {
+            for (var i = 0; i < 25; i++)
+            {
+                await PayAsync($"t-{payer}-{i}");
+                if (i == 5 * payer)
+                {
+                    var shard = cluster.Client.GetGrain<IShardGrain>($"{cluster.Name}/0");
+                    await shard.AsReference<IGrainManagementExtension>().DeactivateOnIdle(default);
+                }
+            }
+        }
+
+        async Task<CommandResult.Done> PayAsync(string id) =>
+            Assert.IsType<CommandResult.Done>(Assert.Single(await service.SubmitAsync(cluster.Name, [Pay(id, "world", "a", 1)], default)));
+    }
+}
