@@ -36,8 +36,8 @@ internal readonly struct RequestReport(GatewayRequest request, ILogger logger) :
         _activity?.SetStatus(ActivityStatusCode.Error, outcome);
         var took = Count(outcome);
         logger.Log(
-            Outcomes.IsForOperators(e) ? LogLevel.Warning : LogLevel.Debug, "{Kind} on {Ledger}: {Outcome} in {ElapsedMs} ms: {Reason}",
-            request.Kind, Ledger, outcome, took.TotalMilliseconds, e.Message);
+            Outcomes.IsForOperators(e) ? LogLevel.Warning : LogLevel.Debug, new EventId(0, outcome),
+            "{Kind} on {Ledger}: {Outcome} in {ElapsedMs} ms: {Reason}", request.Kind, Ledger, outcome, took.TotalMilliseconds, e.Message);
     }
 
     /// <summary>Ends the span.</summary>

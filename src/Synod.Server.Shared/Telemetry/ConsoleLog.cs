@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
@@ -28,7 +29,7 @@ public static class ConsoleLog
     public static void LogToConsole(
         this IHostApplicationBuilder builder, LogFormat format, IReadOnlyDictionary<string, LogLevel> levels)
     {
-        var logging = builder.Logging.ClearProviders();
+        var logging = builder.Logging;
         if (format == LogFormat.Json)
         {
             logging.AddJsonConsole(console => Stamp(console, JsonLines.TimeFormat));
@@ -42,6 +43,9 @@ public static class ConsoleLog
             });
         }
 
+        logging.Services.Configure<ConsoleLoggerOptions>(console => console.QueueFullMode = ConsoleLoggerQueueFullMode.DropWrite);
+        logging.ClearProviders().Services.AddSingleton<ConsoleLoggerProvider>().AddSingleton<ILoggerProvider>(
+            services => new SampledLog(services.GetRequiredService<ConsoleLoggerProvider>(), TimeProvider.System));
         foreach (var (category, least) in levels)
         {
             logging.AddFilter(category, least);
