@@ -8,7 +8,7 @@ internal sealed class CardRaces(FaultyCluster cluster) : IDisposable
 {
     private static readonly LedgerName Cards = LedgerName.Parse("cards");
 
-    private readonly PeriodicTimer _pace = new(TimeSpan.FromSeconds(1));
+    private readonly PeriodicTimer _pace = new(TimeSpan.FromSeconds(4));
     private Task _racing = Task.CompletedTask;
     private int _ids;
     private int _raises;

@@ -20,6 +20,9 @@ internal sealed record DrillPlan(StoreKind Store, int Size, int Accounts, string
         "Kill:1+StoreDown:1/20,Blackout,Isolate:2,Freeze:3+StoreHang:1/65,Slow:1+OneWay:1,VotePort:2+Clock:3,FullDisk:3+StoreCut:2,"
         + "SiloPort:1,Restart:2,Link:3,StoreStall/10,Lose:2+StoreLost:1";
 
+    /// <summary>Another clone, whose build only machine 1 runs.</summary>
+    public string? Beside { get; init; }
+
     public TimeSpan Patience { get; init; }
 
     /// <summary>The machines whose clocks can be set. Only they load libfaketime, which slows a process down.</summary>
@@ -31,12 +34,15 @@ internal sealed record DrillPlan(StoreKind Store, int Size, int Accounts, string
 
     public string Program => IsNodes ? Cli : PathOf("Synod.Silo", "Synod.Silo.dll");
 
+    public string? ProgramBeside => Beside is null ? null : (this with { Build = Beside }).Program;
+
     /// <exception cref="FormatException">It cannot run here.</exception>
     public void Validate()
     {
         var server = Store switch { StoreKind.Azurite => Has.Azurite, StoreKind.Postgres => Has.Postgres, _ => Has.Linux };
         var problem = Size is < 3 or > 32 || (IsNodes && Size is not (3 or 5 or 7)) ? "--size takes 3, 5 or 7 nodes, or 3 to 32 silos."
             : !File.Exists(Cli) ? $"{Cli} is missing. Run 'dotnet build -c Release' in {Build}."
+            : Beside is not null && !File.Exists(ProgramBeside) ? $"{ProgramBeside} is missing. Run 'dotnet build -c Release' in {Beside}."
             : ThisMachine.Lacks(Has.Namespaces | Has.FakeTime | server);
         if (problem is not null)
         {

@@ -21,6 +21,7 @@ internal sealed class FaultDrill : IAsyncDisposable
     private readonly TimedWork _timed;
     private readonly Payments _payments;
     private readonly CardRaces _cards;
+    private readonly Crowd _crowd;
     private readonly RecordedClients _busy;
     private readonly RecordedClients _tenant;
 
@@ -29,7 +30,7 @@ internal sealed class FaultDrill : IAsyncDisposable
         (_plan, _log, _cluster) = (plan, log, new FaultyCluster(plan, log));
         (_injector, _resources) = (new(plan, _cluster), new(_cluster, log));
         (_keys, _timed, _payments) = (new(_cluster), new(_cluster), new(_cluster));
-        _cards = new(_cluster);
+        (_cards, _crowd) = (new(_cluster), new(_cluster));
         _busy = Record("busy", shards: plan.Size > 6 ? 16 : 4, clients: 3, TimeSpan.FromMilliseconds(500));
         _tenant = Record("tenant", shards: 1, clients: 2, TimeSpan.FromMilliseconds(250));
     }
@@ -62,6 +63,7 @@ internal sealed class FaultDrill : IAsyncDisposable
         _tenant.Dispose();
         await _payments.DisposeAsync();
         _cards.Dispose();
+        _crowd.Dispose();
         await _cluster.DisposeAsync();
         await _timed.DisposeAsync();
     }
@@ -91,9 +93,10 @@ internal sealed class FaultDrill : IAsyncDisposable
         await _cluster.CallAsync(client => client.CreateLedgerAsync(_tenant.Ledger));
         await _timed.HookAsync(_busy.Ledger);
         await _payments.StartAsync();
+        await _crowd.StartAsync();
 
         // Another build may be older than replacements.
-        if (_plan.Build is null)
+        if (_plan is { Build: null, Beside: null })
         {
             await _cards.StartAsync();
         }
@@ -109,6 +112,8 @@ internal sealed class FaultDrill : IAsyncDisposable
             await ExpectNoneAsync(await WatchVotesAsync());
         }
 
+        _crowd.Hurry(true);
+
         // No ledger sleeps on nodes, so a new one for each timer would look like a leak.
         await _cluster.SuperviseAsync(_timed.SetTimerAsync(mayShareLedger: _plan.IsNodes), "a timer to be set");
         _log.Note($"Beginning: {strike}");
@@ -119,6 +124,7 @@ internal sealed class FaultDrill : IAsyncDisposable
             healings.Add(await _injector.BeginAsync(fault));
         }
 
+        _crowd.Hurry(false);
         await HoldAsync(strike);
         Report($"{strike}");
         await _keys.WatchAsync(HealAsync(strike, healings));
@@ -204,7 +210,8 @@ internal sealed class FaultDrill : IAsyncDisposable
     // The closing reads come after the healing, since they wake the tenant.
     private async Task CheckAsync()
     {
-        await _cluster.SuperviseAsync(Task.WhenAll(_busy.StopAsync(), _payments.EndAsync(), _cards.EndAsync()), "the last payments");
+        await _cluster.SuperviseAsync(
+            Task.WhenAll(_busy.StopAsync(), _payments.EndAsync(), _cards.EndAsync(), _crowd.EndAsync()), "the last payments");
         await ExpectNoneAsync(await WatchVotesAsync(), () => _resources.FindGrowthAsync(isUnderFault: false), ReadWarningsAsync);
         await ExpectNoneAsync(_timed.FindUndoneAsync);
         foreach (var clients in new[] { _busy, _tenant })
@@ -216,9 +223,10 @@ internal sealed class FaultDrill : IAsyncDisposable
         }
 
         await _cluster.SuperviseAsync(_keys.CheckAsync(), "the keys");
+        _log.Report($"The running machines have gathered {await _crowd.CountGatheredAsync()} payments.");
         await _cluster.AuditAsync();
         _resources.CheckLogs(faults: 1);
-        _log.Report($"{_keys} {_timed} {_cards} The audit has passed.");
+        _log.Report($"{_keys} {_timed} {_cards} {_crowd} The audit has passed.");
     }
 
     // It looks only at the slots that exist now, since the newest votes are always on their way.

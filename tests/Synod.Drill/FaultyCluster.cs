@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Synod.Client;
@@ -22,7 +23,7 @@ internal sealed class FaultyCluster : IAsyncDisposable
     {
         (_plan, _log, _acceptors) = (plan, log, [.. Enumerable.Range(1, plan.IsNodes ? plan.Size : plan.Accounts)]);
         Machines = ProcessCluster.OfNodes(_scratch.Root, plan.Size);
-        Machines.Program = plan.Program;
+        (Machines.Program, Machines[1].Program) = (plan.Program, plan.ProgramBeside);
         Machines.Log = (machine, line) => log.Note(line, machine.Name);
         Machines.Options =
         [
@@ -61,7 +62,7 @@ internal sealed class FaultyCluster : IAsyncDisposable
         foreach (var machine in Machines.Members)
         {
             ClockOf(machine).SetAhead(TimeSpan.Zero);
-            await PrivateNetwork.AddAsync(machine);
+            await PrivateNetwork.AddAsync(machine, _plan.IsNodes);
         }
 
         Accounts.AddRange(_plan.IsNodes ? [] : await Task.WhenAll(_acceptors.Select(_ => FaultyAccount.StartAsync(_plan.Store))));
@@ -116,6 +117,14 @@ internal sealed class FaultyCluster : IAsyncDisposable
             _log.Note($"  {machine.Name} gives no {path}: {error.Message}");
             return null;
         }
+    }
+
+    /// <summary>The sum of a metric's samples; null if it has none. A sample is NAME{LABELS} VALUE [TIME].</summary>
+    public async Task<int?> ReadMetricAsync(ClusterMachine machine, string name)
+    {
+        var metrics = await Eventually.ReadAsync(() => TryGetAsync(machine, "/metrics"), text => text is not null);
+        var samples = metrics!.Split('\n').Where(line => line.Split('{', ' ')[0] == name).ToArray();
+        return samples is [] ? null : samples.Sum(line => int.Parse(line.Split('}')[^1].Split(' ')[1], CultureInfo.InvariantCulture));
     }
 
     /// <summary>Keeps the machines running until some work has ended.</summary>

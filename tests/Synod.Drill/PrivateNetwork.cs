@@ -46,7 +46,8 @@ internal static partial class PrivateNetwork
         throw new InvalidOperationException($"env cannot be run: {Marshal.GetLastPInvokeErrorMessage()}");
     }
 
-    public static Task AddAsync(ClusterMachine machine) => Tool.RunAsync("sh", "-ec", $"""
+    // A node's warm-up calls its own 127.0.0.1. A silo's only listens there, so that address can lead to the storage servers.
+    public static Task AddAsync(ClusterMachine machine, bool isNode) => Tool.RunAsync("sh", "-ec", $"""
         ip netns add {machine.Name}
         ip link add name {machine.Name} type veth peer name eth0 netns {machine.Name}
         ip address add {Router}/32 dev {machine.Name} scope global
@@ -54,6 +55,7 @@ internal static partial class PrivateNetwork
         ip route add {machine.Address} dev {machine.Name}
         {string.Join(' ', LauncherOf(machine))} sh -ec '{RouteLoopback}
             ip address add {machine.Address} peer {Router} dev eth0 scope global
+            {(isNode ? "ip address add 127.0.0.1/32 dev lo" : "sysctl -qw net.ipv4.ip_nonlocal_bind=1")}
             ip link set eth0 up
             ip route add 127.0.0.0/8 via {Router}'
         """);

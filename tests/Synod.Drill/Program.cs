@@ -9,17 +9,19 @@ var strikes = new Option<string>("--strikes") { Description = "Such as Kill:1+St
 var minutes = new Option<double?>("--minutes") { Description = "Draws strikes for so long instead." };
 var seed = new Option<int?>("--seed") { Description = "The seed of --minutes; by default a fresh one." };
 var build = new Option<string>("--build") { Description = "Another clone, whose Release build is drilled." };
+var beside = new Option<string>("--beside") { Description = "Another clone, whose Release build only machine 1 runs." };
 var patience = new Option<uint>("--patience") { Description = "Seconds that the healing may take.", DefaultValueFactory = _ => 200 };
 accounts.AcceptOnlyFromAmong("1", "3", "5");
 
 var command = new RootCommand("Strikes a cluster of real processes, and checks its responses and its healing.")
 {
-    on, size, accounts, strikes, minutes, seed, build, patience,
+    on, size, accounts, strikes, minutes, seed, build, beside, patience,
 };
 command.SetAction(async parsed =>
 {
     var plan = new DrillPlan(parsed.GetValue(on), parsed.GetValue(size), parsed.GetValue(accounts), parsed.GetValue(build))
     {
+        Beside = parsed.GetValue(beside),
         Patience = TimeSpan.FromSeconds(parsed.GetValue(patience)),
     };
     var (duration, drawn) = (parsed.GetValue(minutes), parsed.GetValue(seed) ?? Random.Shared.Next());

@@ -1,18 +1,15 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 
 namespace Synod.Drill;
 
 /// <summary>Checks that a fault costs each machine a bounded amount, however long it lasts, and that the cost is given back.</summary>
+/// <remarks>A machine of another build, beside the drilled one, is not judged.</remarks>
 internal sealed class ResourceWatch
 {
     // Leaders move, and pools keep some connections. A leak of one for each block passes these within a long strike.
     private const int Slack = 60;
     private const int SlackUnderFault = 150;
     private const int LinesForEachFault = 100;
-
-    // Orleans reports stalls whenever the processors are busy, and the gateway has a line for each request that it fails.
-    private static readonly string[] Uncounted = [".WorkItemGroup[", ".LocalSiloHealthMonitor[", ".Watchdog[", ".GatewayRequest["];
 
     private readonly ConcurrentQueue<(string Machine, string Line)> _lines = new();
     private readonly FaultyCluster _cluster;
@@ -22,7 +19,13 @@ internal sealed class ResourceWatch
     public ResourceWatch(FaultyCluster cluster, FaultLog log)
     {
         (_cluster, _log) = (cluster, log);
-        cluster.Machines.Log += (machine, line) => _lines.Enqueue((machine.Name, line));
+        cluster.Machines.Log += (machine, line) =>
+        {
+            if (machine.Program is null)
+            {
+                _lines.Enqueue((machine.Name, line));
+            }
+        };
     }
 
     /// <summary>Notes the most that any machine uses under load and without a fault.</summary>
@@ -58,29 +61,22 @@ internal sealed class ResourceWatch
     }
 
     // A silo that is declared dead ends with one stack trace, which has hundreds of lines.
-    private static bool IsCounted(string line) =>
-        !line.StartsWith("   at ", StringComparison.Ordinal) && !Uncounted.Any(line.Contains);
+    private static bool IsCounted(string line) => !line.StartsWith("   at ", StringComparison.Ordinal);
 
     private static bool IsBug(string line) =>
         line.StartsWith("Unhandled exception.", StringComparison.Ordinal) || line.Contains(" crit: Synod", StringComparison.Ordinal);
 
-    // A sample is NAME{LABELS} VALUE, perhaps with a time after it.
-    private static int ActivationsIn(string metrics) => metrics.Split('\n')
-        .Where(line => line.Split('{', ' ')[0] == "orleans_catalog_activations")
-        .Select(line => int.Parse(line.Split('}')[^1].Split(' ')[1], CultureInfo.InvariantCulture)).ToArray() is [_, ..] counts
-            ? counts.Sum()
-            : throw new InvalidOperationException("The metrics have no count of activations.");
-
     private async Task<List<(string Machine, string Resource, int Count)>> MeasureAsync()
     {
         var uses = new List<(string, string, int)>();
-        foreach (var machine in _cluster.Sound)
+        foreach (var machine in _cluster.Sound.Where(machine => machine.Program is null))
         {
-            var metrics = await Eventually.ReadAsync(() => _cluster.TryGetAsync(machine, "/metrics"), text => text is not null);
+            var activations = await _cluster.ReadMetricAsync(machine, "orleans_catalog_activations")
+                ?? throw new InvalidOperationException("The metrics have no count of activations.");
             var open = new DirectoryInfo($"/proc/{machine.Process.Id}/fd").GetFileSystemInfos().Select(file => file.LinkTarget ?? "")
                 .Where(target => !target.EndsWith(".dll", StringComparison.Ordinal) && !target.EndsWith(".pdb", StringComparison.Ordinal))
                 .ToLookup(target => target.StartsWith("socket:", StringComparison.Ordinal));
-            uses.Add((machine.Name, "activations", ActivationsIn(metrics!)));
+            uses.Add((machine.Name, "activations", activations));
             uses.Add((machine.Name, "connections", open[true].Count()));
             uses.Add((machine.Name, "open files", open[false].Count()));
         }

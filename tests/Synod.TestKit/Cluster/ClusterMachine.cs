@@ -22,6 +22,9 @@ internal sealed class ClusterMachine(ProcessCluster cluster, int number, IPAddre
 
     public string GatewayPort { get; } = PortAt(address, "21283");
 
+    /// <summary>The file that it starts instead of the cluster's.</summary>
+    public string? Program { get; set; }
+
     public string Data => Path.Combine(cluster.Root, Name);
 
     /// <summary>The options that <c>serve</c> and <c>restore</c> share.</summary>
@@ -52,7 +55,7 @@ internal sealed class ClusterMachine(ProcessCluster cluster, int number, IPAddre
         LastWords = _process?.LastLines;
         string[] arguments = [.. Options, "--urls", Url, "--silo-port", SiloPort, "--gateway-port", GatewayPort, .. cluster.Options];
         var command = ServerProcess.Through(
-            cluster.Launcher(this), cluster.Program, cluster.Stores.Length > 0 ? arguments : ["serve", .. arguments]);
+            cluster.Launcher(this), Program ?? cluster.Program, cluster.Stores.Length > 0 ? arguments : ["serve", .. arguments]);
         _process = ServerProcess.Start(command, printed => cluster.Log?.Invoke(this, printed), line);
     }
 
