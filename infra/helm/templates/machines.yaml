@@ -32,10 +32,6 @@ spec:
   # No machine gets ready alone. Updates still take one pod at a time.
   podManagementPolicy: Parallel
   updateStrategy: { type: RollingUpdate }
-  {{- if $postgres }}
-  # After a restore, the next install would refuse the old index. A silo that is only scaled away keeps its memory of the store.
-  persistentVolumeClaimRetentionPolicy: { whenDeleted: Delete, whenScaled: Retain }
-  {{- end }}
   selector:
     matchLabels: {{- include "synod.machineLabels" . | nindent 6 }}
   template:

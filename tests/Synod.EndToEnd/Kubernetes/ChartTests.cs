@@ -147,10 +147,10 @@ public sealed class ChartTests : IDisposable
     }
 
     [TheoryIf(Has.Kubernetes)]
-    [InlineData(Silos, "Delete")]
-    [InlineData("machines=3", null)]
-    public async Task An_uninstall_deletes_only_volumes_without_votes(string values, string? policy) =>
-        Assert.Equal(policy, (await Chart.RenderAsync("--set", values)).Machines.Text("persistentVolumeClaimRetentionPolicy.whenDeleted"));
+    [InlineData(Silos)]
+    [InlineData("machines=3")]
+    public async Task An_uninstall_keeps_the_volumes_that_remember_the_store(string values) =>
+        Assert.Null((await Chart.RenderAsync("--set", values)).Machines.Text("persistentVolumeClaimRetentionPolicy.whenDeleted"));
 
     [FactIf(Has.Kubernetes)]
     public async Task The_machines_and_their_restore_get_a_limit_of_the_format_only_if_one_is_set()
