@@ -22,6 +22,9 @@ internal sealed class ReservedConnections(NpgsqlDataSource source) : Connections
     private (string? Host, int Port) _server;
     private int _opening;
 
+    // True from a request's timeout until a held connection returns.
+    private bool _areHeldStuck;
+
     // Three, or about a quarter of a small pool.
     private int _reserve = Math.Min(3, (new NpgsqlConnectionStringBuilder(source.ConnectionString).MaxPoolSize + 2) / 4);
 
@@ -70,8 +73,11 @@ internal sealed class ReservedConnections(NpgsqlDataSource source) : Connections
             if (!_held.Contains(connection))
             {
                 connection.Dispose();
+                return;
             }
-            else if (connection.State != ConnectionState.Open)
+
+            _areHeldStuck = false;
+            if (connection.State != ConnectionState.Open)
             {
                 // The others have probably lost their server too.
                 connection.Dispose();
@@ -98,7 +104,7 @@ internal sealed class ReservedConnections(NpgsqlDataSource source) : Connections
     {
         lock (_lock)
         {
-            _waiting.RemoveAll(one => one.Task == taking);
+            _areHeldStuck |= _waiting.RemoveAll(one => one.Task == taking) > 0;
         }
 
         return PostgresErrors.NoConnection();
@@ -142,6 +148,12 @@ internal sealed class ReservedConnections(NpgsqlDataSource source) : Connections
         lock (_lock)
         {
             _opening--;
+
+            // Requests to a host without power end only when TCP gives up, and must not keep the next primary out.
+            if (_areHeldStuck && _server != (connection.Host, connection.Port))
+            {
+                _held.Clear();
+            }
 
             // Npgsql takes the first primary of a list, which may be a former one that has returned.
             if (_held.Count == 0 || _server == (connection.Host, connection.Port))

@@ -26,6 +26,9 @@ internal sealed class VoteGroups(ConnectionPool pool, string schema, WriterRow r
     // For so long a failure also answers later requests. A dead server would otherwise cost a connection attempt for each vote.
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(0.2);
 
+    // As in verdict_1.
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(3);
+
     private readonly Lock _lock = new();
 
     // Guarded by _lock.
@@ -220,6 +223,13 @@ internal sealed class VoteGroups(ConnectionPool pool, string schema, WriterRow r
 
     private async Task<bool[]> SendAsync(CastVote[] votes, bool isBeat)
     {
+        // Other processes cannot mark the database while the commit that begins a pause waits for a standby, so that time must not count.
+        if (_failure is { Kind: FailureKind.Outage }
+            && await pool.SendAsync(Timeouts.Database, row.IsFirstAfterPause()).ConfigureAwait(false) is [_, [true]])
+        {
+            await Task.Delay(Pause).ConfigureAwait(false);
+        }
+
         while (true)
         {
             // Not in the first group: there, a lost table of items would pass for a missing schema.

@@ -53,6 +53,17 @@ internal sealed class WriterRow(string schema, Guid process, RememberedCommit[] 
         return [UseKeys, new($"select {schema}.{function}($1, $2, '{schema}.vote'::regclass)", writer, number)];
     }
 
+    /// <summary>Its second row is true if the guard would admit a group now, and has admitted none since its last pause.</summary>
+    public Statement[] IsFirstAfterPause()
+    {
+        var query = $"""
+            select {schema}.verdict_1($1, $2, '{schema}.vote'::regclass) = 'open'
+                and not exists (select from {schema}.writer where written > paused)
+            from {schema}.guard where paused is not null
+            """;
+        return [UseKeys, new(query, _known.Writer, _known.Number)];
+    }
+
     /// <summary>The next group, whose second row is the result of <c>cast_1</c>.</summary>
     public Statement[] NextGroup(CastVote[] votes, bool isBeat, bool? isLossless)
     {

@@ -60,6 +60,40 @@ public sealed class PostgresConnectionTests(SharedPostgres postgres) : IAsyncLif
     }
 
     [FactIf(Has.Postgres)]
+    public async Task A_reserve_that_hangs_at_a_lost_host_does_not_keep_the_next_one_out()
+    {
+        using var lost = new Scratch();
+        var (server, socket) = (postgres.Server, $".s.PGSQL.{postgres.Server.Port}");
+        File.CreateSymbolicLink(lost[socket], Path.Combine(server.Root, socket));
+        await using var source = NpgsqlDataSource.Create($"{server.Connection};Pooling=true;MaxPoolSize=4;Host={lost.Root},{server.Root}");
+        using var connections = new ReservedConnections(source);
+        await connections.SendAsync(Timeouts.Database, new Statement("select 1"));
+        var hanging = connections.SendAsync(Timeouts.Database, new Statement("select pg_sleep('infinity')"));
+        File.Delete(lost[socket]);
+        await Assert.ThrowsAsync<RequestException>(() => connections.SendAsync(TimeSpan.Zero, new Statement("select 1")));
+
+        await connections.SendAsync(Timeouts.Database, new Statement("select 1"));
+
+        var end = "select pg_terminate_backend(pid) from pg_stat_activity where wait_event = 'PgSleep'";
+        await Eventually.TrueAsync(async () => await server.SqlAsync(end) == "True");
+        await Assert.ThrowsAsync<RequestException>(() => hanging);
+    }
+
+    [FactIf(Has.Postgres)]
+    public async Task A_pause_that_an_outage_has_used_up_is_repeated()
+    {
+        var service = await postgres.ConnectAsync(_url);
+        await postgres.Server.SqlAsync($"alter table {Schema}.writer add constraint outage check (false)");
+        await Assert.ThrowsAsync<StoreException>(service.VoteAsync);
+
+        await postgres.Server.SqlAsync(
+            $"update {Schema}.guard set paused = now() - interval '60 s'; alter table {Schema}.writer drop constraint outage");
+        await service.UntilVotedAsync();
+
+        Assert.Equal("True", await postgres.Server.SqlAsync($"select written - paused > '62.9 s' from {Schema}.writer, {Schema}.guard"));
+    }
+
+    [FactIf(Has.Postgres)]
     public async Task A_pool_without_a_connection_for_the_reserve_is_named()
     {
         await using var source = NpgsqlDataSource.Create($"{postgres.Server.Connection};Pooling=true;MaxPoolSize=1;Timeout=1");
