@@ -48,7 +48,7 @@ public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
     public void RememberCommits(string? directory) => _memory ??= new CommitMemory(directory, All);
 
     /// <inheritdoc/>
-    public ITableService Connect(string connection) => new PostgresService(Open(connection));
+    public ITableService Connect(string connection) => new PostgresService(Open(connection), All);
 
     /// <inheritdoc/>
     public IIndexBlobs ConnectIndex(string connection) => new PostgresIndexBlobs(Open(connection));

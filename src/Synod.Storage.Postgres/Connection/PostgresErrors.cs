@@ -54,6 +54,9 @@ internal static class PostgresErrors
         _ => new(FailureKind.Outage, $"it cannot be reached: {Sentence(error.Message)}"),
     };
 
+    /// <summary>True if a server, or any in a list of hosts, has answered that a password is missing or wrong.</summary>
+    public static bool IsOfPassword(RequestException error) => Says(error, Password);
+
     public static RequestException NoConnection() =>
         new(FailureKind.Outage, "its connection pool gave no connection in time. Check the server, and the pool's Maximum Pool Size.")
         {

@@ -63,7 +63,8 @@ internal sealed class CommitMemory : IAsyncDisposable
     // A database that is closed or away keeps its earlier entry.
     private void Save()
     {
-        var own = _databases().Select(database => database.LastCommit).OfType<RememberedCommit>().ToArray();
+        var own = _databases().Where(database => database.LacksCommitNotedIn is null).Select(database => database.LastCommit)
+            .OfType<RememberedCommit>().ToArray();
         if (own.Length > 0)
         {
             _file?.Save([.. own.Concat(_atStart.Where(old => !own.Any(one => one.Born == old.Born))).Take(MaxCommits)]);

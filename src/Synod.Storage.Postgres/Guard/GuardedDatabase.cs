@@ -24,6 +24,7 @@ internal sealed class GuardedDatabase : IAsyncDisposable
     private readonly SemaphoreSlim _turns = new(7);
     private long _usedAt;
     private volatile string? _loss;
+    private volatile bool _isChecked;
 
     /// <param name="isLossless">See <see cref="VoteGroups"/>.</param>
     /// <param name="readsClosed">True for an audit or a backup, whose reads the guard only comments on.</param>
@@ -58,15 +59,25 @@ internal sealed class GuardedDatabase : IAsyncDisposable
     /// <summary>True if the process uses it, and its last group has committed.</summary>
     public bool IsServing => IsUsed && _groups.Failure is null;
 
-    /// <summary>The address of a database whose note shows that this one was set back; null for none.</summary>
+    /// <summary>True once the store has sent it a request. An address that only a copy's plan names gets none.</summary>
+    public bool WasAsked => Volatile.Read(ref _usedAt) != 0;
+
+    /// <summary>True once this process has asked it to store a vote.</summary>
+    public bool HasVoted { get; private set; }
+
+    /// <inheritdoc cref="ITableService.RefusesPassword"/>
+    public bool RefusesPassword => _groups.Failure is { } failure && PostgresErrors.IsOfPassword(failure);
+
+    /// <summary>The address of a database whose note shows that this one was set back, which closes it; null for none.</summary>
     public string? LacksCommitNotedIn { get; set; }
 
     /// <inheritdoc cref="ITableService.LostCommits"/>
-    public string? LostCommits => LacksCommitNotedIn is not { } keeper ? null : Describe(
-        $"it was set back: it lacks a commit that is noted in '{keeper}'. A ledger may have lost payments, and signed a second "
-        + "history. Run 'synod audit' while all databases answer, and 'synod acceptors replace' with a new schema as --at.");
+    public string? LostCommits => Setback is { } setback ? Describe(setback.Message) : null;
 
-    private bool IsUsed => _groups.Known > 0 && Stopwatch.GetElapsedTime(Volatile.Read(ref _usedAt)) < UnusedAfter;
+    private RequestException? Setback => LacksCommitNotedIn is { } keeper ? Verdicts.ExplainNoteIn(keeper) : null;
+
+    private bool IsUsed =>
+        _groups.Known > 0 && LacksCommitNotedIn is null && Stopwatch.GetElapsedTime(Volatile.Read(ref _usedAt)) < UnusedAfter;
 
     /// <inheritdoc cref="ITableService.Warning"/>
     public string? Warning => _groups switch
@@ -80,8 +91,11 @@ internal sealed class GuardedDatabase : IAsyncDisposable
     };
 
     /// <summary>Returns false after a conflict.</summary>
-    public Task<bool> CastAsync(CastVote vote, CancellationToken cancellationToken) =>
-        ReportAsync(_groups.CommitAsync(vote, cancellationToken));
+    public Task<bool> CastAsync(CastVote vote, CancellationToken cancellationToken)
+    {
+        HasVoted = true;
+        return ReportAsync(Setback is { } setback ? Task.FromException<bool>(setback) : _groups.CommitAsync(vote, cancellationToken));
+    }
 
     /// <summary>Returns the rows of all statements.</summary>
     public Task<List<object[]>> ReadAsync(Statement[] statements, CancellationToken cancellationToken) => ReportAsync(
@@ -94,6 +108,31 @@ internal sealed class GuardedDatabase : IAsyncDisposable
     /// <summary>Runs a statement of the guard itself, which does not count as a use of the database.</summary>
     /// <exception cref="RequestException">It has failed.</exception>
     public Task<List<object[]>> RunAsideAsync(Statement statement) => RunAsync([statement], Timeouts.Database, CancellationToken.None);
+
+    /// <summary>Reads rows that are true in a closed database too. Returns null after a failure.</summary>
+    public async Task<List<object[]>?> TryReadUnguardedAsync(Statement statement, TimeSpan patience)
+    {
+        try
+        {
+            return await _pool.SendAsync(Timeouts.Database, statement).WaitAsync(patience);
+        }
+        catch (Exception error) when (error is RequestException or TimeoutException)
+        {
+            return null;
+        }
+    }
+
+    /// <inheritdoc cref="ITableService.CheckCommitsAsync"/>
+    public async Task CheckCommitsAsync(GuardedDatabase[] all)
+    {
+        _isChecked = _isChecked || _readsClosed || await ReportAsync(CheckAsync());
+
+        async Task<bool> CheckAsync()
+        {
+            await CrossCheck.CheckAsync(this, all);
+            return Setback is { } setback ? throw setback : true;
+        }
+    }
 
     /// <summary>Creates the whole schema, unless it exists or this process has used it before.</summary>
     public Task CreateIfMissingAsync(CancellationToken cancellationToken) => _groups.Known > 0
@@ -120,7 +159,7 @@ internal sealed class GuardedDatabase : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _beats.Dispose();
-        if (_groups is { Known: > 0, Failure: null })
+        if (_groups is { Known: > 0, Failure: null } && LacksCommitNotedIn is null)
         {
             // A row that stays does no harm.
             await _groups.CloseAsync(_isRemembered).WaitAsync(Timeouts.SpareAccount).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -151,6 +190,11 @@ internal sealed class GuardedDatabase : IAsyncDisposable
 
     private async Task<List<object[]>> RunAsync(Statement[] statements, TimeSpan patience, CancellationToken cancellationToken)
     {
+        if (Setback is { } setback)
+        {
+            throw setback;
+        }
+
         for (var isFirst = true; ; isFirst = false)
         {
             if (!_groups.IsSettled)

@@ -28,6 +28,13 @@ internal static class Verdicts
         _ => null,
     };
 
+    /// <summary>The refusal of a database that lacks a commit which another has noted.</summary>
+    public static RequestException ExplainNoteIn(string keeper) => new(
+        FailureKind.Lasting,
+        $"it was set back, and lacks a commit that is noted in '{keeper}'. If it has voted since, a ledger may have a second history: run "
+        + $"'synod audit' while all databases answer. If another server has all commits, restart with that one. {Recover} If you are sure "
+        + $"that no vote was lost, delete the rows of the kind '{CrossCheck.Kind}' from each database's table 'item', and restart.");
+
     public static RequestException Explain(string verdict) => verdict switch
     {
         "copied" or "promoted" => new(FailureKind.Lasting, $"{LossIn(verdict)} {Confirm} {Recover}"),

@@ -1,7 +1,8 @@
 namespace Synod.Storage.Postgres;
 
 /// <summary>One schema as a service of tables. It holds one store, so its keys need no service id.</summary>
-internal sealed class PostgresService(GuardedDatabase database) : ITableService, IVoteTable
+/// <param name="all">Returns the databases of this process.</param>
+internal sealed class PostgresService(GuardedDatabase database, Func<GuardedDatabase[]> all) : ITableService, IVoteTable
 {
     public string Address => database.Address;
 
@@ -13,6 +14,8 @@ internal sealed class PostgresService(GuardedDatabase database) : ITableService,
 
     public string? LostCommits => database.LostCommits;
 
+    public bool RefusesPassword => database.RefusesPassword;
+
     public IVoteTable Votes => this;
 
     public string Where => $"'{Address}', table vote";
@@ -21,6 +24,8 @@ internal sealed class PostgresService(GuardedDatabase database) : ITableService,
 
     // The guard refuses a copy.
     public bool IsOriginal(string recordedName) => true;
+
+    public Task CheckCommitsAsync() => database.CheckCommitsAsync(all());
 
     public async ValueTask CreateIfMissingAsync(CancellationToken cancellationToken) =>
         await database.CreateIfMissingAsync(cancellationToken);

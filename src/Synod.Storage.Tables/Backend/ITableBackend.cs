@@ -65,8 +65,11 @@ public interface ITableService
     /// <summary>A danger that earlier requests have shown, for an operator; null for none.</summary>
     string? Warning => null;
 
-    /// <summary>The warning for a service that has lost commits and still votes; null for none. Its text does not change.</summary>
+    /// <summary>The warning for a service that lacks a commit which another has noted; null for none. Its text does not change.</summary>
     string? LostCommits => null;
+
+    /// <summary>True if the last request reached the service, and failed for its password.</summary>
+    bool RefusesPassword => false;
 
     /// <summary>The votes of all acceptors in this service.</summary>
     IVoteTable Votes { get; }
@@ -77,6 +80,10 @@ public interface ITableService
     /// <summary>False if a row that records this <see cref="Name"/> was copied here, so that its acceptor must not vote.</summary>
     /// <remarks>A backend that detects copies by itself returns true, and fails their requests.</remarks>
     bool IsOriginal(string recordedName) => recordedName == Name;
+
+    /// <summary>Looks for <see cref="LostCommits"/>, before the service's first vote in this process.</summary>
+    /// <exception cref="StoreException">It has lost some, or does not answer.</exception>
+    Task CheckCommitsAsync() => Task.CompletedTask;
 }
 
 /// <summary>A service's votes, in a layout of the backend's choice. A failed request throws <see cref="StoreException"/>.</summary>

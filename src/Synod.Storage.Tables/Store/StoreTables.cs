@@ -29,6 +29,9 @@ internal sealed class StoreTables
     /// <inheritdoc cref="ITableService.LostCommits"/>
     public string? LostCommits => _service.LostCommits;
 
+    /// <inheritdoc cref="ITableService.RefusesPassword"/>
+    public bool RefusesPassword => _service.RefusesPassword;
+
     public ITableBackend Backend => _backend;
 
     /// <summary>The table that identifies the store and its acceptors.</summary>
@@ -130,6 +133,7 @@ internal sealed class StoreTables
                 return new AcceptorLoss($"'{this}' has only a copy of its tables, or has missed the store's upgrade.");
             }
 
+            await _service.CheckCommitsAsync().WaitAsync(cancellationToken);
             return await Votes.ExistsAsync(cancellationToken)
                 ? null
                 : new AcceptorLoss($"The store {Votes.Where}: the table does not exist; its data is lost unless it is restored.");

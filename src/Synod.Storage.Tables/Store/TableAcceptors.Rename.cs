@@ -86,6 +86,13 @@ internal abstract partial class TableAcceptors
             }
         }
 
+        // The plan has no passwords, so a live original often refuses this command. A lone database votes with no other.
+        var isAlone = Plan.All.All(one => Search.HolderOf(Row, one.Number) == tables);
+        if (!isAlone && (planned is null ? Search.Services : [planned]).FirstOrDefault(one => one.RefusesPassword) is { } running)
+        {
+            throw Refuse($"'{running}' runs and may still have it, but refuses this command's password. Give that password, or stop it.");
+        }
+
         AcceptorChangeException Refuse(string why) => new($"Acceptor {number} cannot get the address '{tables}'. {why}");
     }
 

@@ -50,6 +50,49 @@ public class PostgresAddressTests
     }
 
     [FactIf(Has.Postgres)]
+    public async Task An_older_copy_of_an_original_acceptor_does_not_vote_in_its_place()
+    {
+        await using var server = await PostgresServer.CreateAsync();
+        await using var bank = new PostgresBank(server.Url, server.NewUrl(), server.Url + "?schema=third");
+        await bank.OpenAsync();
+        await using var copy = await server.CopyAsync();
+        await copy.StartAsync();
+        await bank.PayAsync("later");
+        await bank.StopAsync();
+        await server.SqlAsync("update third.guard set marked = now()");
+        bank.Stores[0] = copy.Url;
+
+        await bank.AssertNoStartAsync("is noted in");
+        await bank.RunAsync("key create drill --may administer", code: ExitCode.Unavailable);
+        await bank.RunAsync($"acceptors rename 1 --at {copy.Url}", "is noted in", ExitCode.Refused);
+
+        bank.Stores[0] = server.Url;
+        await bank.StartAsync();
+        Assert.True(await bank.HasAsync("later"));
+    }
+
+    [FactIf(Has.Postgres)]
+    public async Task A_refused_password_does_not_show_that_an_acceptor_has_moved()
+    {
+        await using var server = await PostgresServer.CreateAsync();
+        await using var bank = new PostgresBank(server.Url, server.NewUrl(), server.NewUrl());
+        await bank.OpenAsync();
+        await bank.StopAsync();
+        await using var copy = await server.CopyAsync();
+        await copy.StartAsync();
+        var rename = $"acceptors rename 1 --at {copy.Url}";
+
+        bank.Stores[0] = server.Url.Replace("//synod", "//other");
+        await bank.RunAsync(rename, "may still have it", ExitCode.Refused);
+
+        bank.Stores[0] = copy.Url;
+        await bank.RunAsync(rename);
+        await bank.StartAsync();
+        await bank.PayAsync("next");
+        await bank.StopAsync();
+    }
+
+    [FactIf(Has.Postgres)]
     public async Task A_new_acceptor_needs_an_address_of_its_own()
     {
         await using var server = await PostgresServer.CreateAsync();

@@ -80,6 +80,40 @@ public sealed class CommitMemoryTests(SharedPostgres postgres) : IDisposable
         }
     }
 
+    [FactIf(Has.Postgres)]
+    public async Task A_database_stops_voting_when_a_late_note_shows_its_loss()
+    {
+        var other = postgres.Server.NewUrl();
+        await ServeAsync(null, _url, other);
+        await postgres.Server.SqlAsync($"truncate {Schema}.writer");
+        await using var backend = new PostgresBackend();
+        backend.RememberCommits(null);
+        var service = backend.Connect(_url);
+        await service.VoteAsync();
+
+        await backend.Connect(other).VoteAsync();
+        await service.UntilWarnsAsync("it was set back");
+
+        await Assert.ThrowsAsync<StoreException>(service.VoteAsync);
+        await Assert.ThrowsAsync<StoreException>(() => service.Votes.HasVotesAsync(default).AsTask());
+    }
+
+    [FactIf(Has.Postgres)]
+    public async Task A_copy_needs_the_commits_of_its_original_unless_it_has_an_acceptor_of_its_own()
+    {
+        var (other, copy) = (postgres.Server.NewUrl(), postgres.Server.NewUrl());
+        var items = PostgresUrl.Parse(copy).Schema + ".item";
+        await ServeAsync(null, _url, other);
+        await ServeAsync(null, copy);
+        await postgres.Server.SqlAsync($"truncate {items}; insert into {items} table {Schema}.item");
+        Assert.Contains("it was set back", (await ServeAsync(null, copy, other))[0], StringComparison.Ordinal);
+
+        await postgres.Server.SqlAsync($"insert into {items} values ('SynodStore', 'store', 'acceptor-4', 1, now(), 'null')");
+
+        Assert.All(await ServeAsync(null, copy, other), Assert.Null);
+        Assert.All(await ServeAsync(null, _url, other), Assert.Null);
+    }
+
     private Task<string> SaveAsync() => postgres.Server.SqlAsync($"create table {Schema}.saved as table {Schema}.writer");
 
     private Task<string> SetBackAsync() =>
