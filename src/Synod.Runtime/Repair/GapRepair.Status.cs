@@ -11,6 +11,8 @@ internal sealed partial class GapRepair
     // Most failures are an acceptor that is just leaving.
     private static readonly TimeSpan TimeToWarn = TimeSpan.FromMinutes(1);
 
+    private static readonly TimeSpan MaxReportAge = TimeSpan.FromMinutes(1);
+
     // Used by the loop only.
     private long? _handedOverAt;
     private long? _failingSince;
@@ -32,6 +34,12 @@ internal sealed partial class GapRepair
             if (report?.Set != plan.Set)
             {
                 return ["The search for missing votes has not begun."];
+            }
+
+            // The loop may wait for a disk that hangs, or may have stopped.
+            if (HasPassed(report.At, MaxReportAge))
+            {
+                return ["The search for missing votes has stalled for over a minute."];
             }
 
             // The gaps of a ledger that has just woken are in its note. Wakings would otherwise keep this from ever being empty.
@@ -58,7 +66,7 @@ internal sealed partial class GapRepair
             isHandingOver ? "A shard with unverified votes has just moved or fallen asleep." : null,
             failure,
         ];
-        _report = new RoundReport(plan.Set, _led, [.. lines.OfType<string>()]);
+        _report = new RoundReport(time.GetTimestamp(), plan.Set, _led, [.. lines.OfType<string>()]);
 
         // A failure ends only with the work, since each pass through the sleeping ledgers begins without one.
         if (IsAnyAbsent || _report.Lines.Length == 0)
@@ -86,5 +94,5 @@ internal sealed partial class GapRepair
             : string.Create(CultureInfo.InvariantCulture, $"Votes to verify or copy for acceptor {acceptor}: {count:N0}.");
     }
 
-    private sealed record RoundReport(int Set, IReadOnlyDictionary<VerifiedVotes, TrackedChain> Led, string[] Lines);
+    private sealed record RoundReport(long At, int Set, IReadOnlyDictionary<VerifiedVotes, TrackedChain> Led, string[] Lines);
 }

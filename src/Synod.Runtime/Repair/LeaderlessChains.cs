@@ -25,6 +25,9 @@ internal sealed class LeaderlessChains
     private string? _lastGap;
     private long? _surveyedAt;
 
+    // True if the list of gaps has been begun again since the last step of the walk.
+    private bool _hasStartedOver;
+
     // False only after the walk has caught up, and the list of gaps was then found empty.
     private bool _mayHaveGaps = true;
 
@@ -84,6 +87,7 @@ internal sealed class LeaderlessChains
             _surveyedAt = isPeriodic ? _time.GetTimestamp() : _surveyedAt;
             var walks = isPeriodic || _walk.HasMore;
             walked = walks ? await _walk.StepAsync(stop) : 0;
+            _hasStartedOver &= !walks;
             if ((walks || HasClosedGaps) && !_page.Any(isBusy))
             {
                 await TurnPageAsync(stop);
@@ -123,6 +127,14 @@ internal sealed class LeaderlessChains
         if (gaps.Length == 0 && _lastGap is not null)
         {
             gaps = await _notes.ReadGapsAsync(after: null, stop);
+            if (gaps.Length > 0 && _hasStartedOver)
+            {
+                // An acceptor that refuses writes keeps showing the deleted notes, so a further pass waits for the next period.
+                (_page, _lastGap) = ([], null);
+                return;
+            }
+
+            _hasStartedOver = true;
         }
 
         // A purge gives each acceptor its stubs by itself.

@@ -15,6 +15,9 @@ internal sealed class FaultyAlarmStore : IAlarmStore
     /// <summary>Called before a timer is written.</summary>
     public Func<Alarm, Task> BeforeTimer { get; set; } = _ => Task.CompletedTask;
 
+    /// <summary>Called before a note is written or deleted.</summary>
+    public Action BeforeNoteChange { get; set; } = () => { };
+
     /// <summary>The damage that every request meets.</summary>
     public IReadOnlyList<string> Damage { get; set; } = [];
 
@@ -80,9 +83,17 @@ internal sealed class FaultyAlarmStore : IAlarmStore
         string after, string before, int limit, CancellationToken cancellationToken) =>
         _rows.ReadNotesAsync(after, before, limit, cancellationToken);
 
-    public ValueTask DeleteNoteAsync(string name, CancellationToken cancellationToken) => _rows.DeleteNoteAsync(name, cancellationToken);
+    public ValueTask DeleteNoteAsync(string name, CancellationToken cancellationToken)
+    {
+        BeforeNoteChange();
+        return _rows.DeleteNoteAsync(name, cancellationToken);
+    }
 
-    public ValueTask WriteNoteAsync(StoreNote note, CancellationToken cancellationToken) => _rows.WriteNoteAsync(note, cancellationToken);
+    public ValueTask WriteNoteAsync(StoreNote note, CancellationToken cancellationToken)
+    {
+        BeforeNoteChange();
+        return _rows.WriteNoteAsync(note, cancellationToken);
+    }
 
     public IReadOnlyList<string> TakeDamage() => IsDamageTaken ? [] : Damage;
 

@@ -277,6 +277,63 @@ public sealed class MissedVotesTests
     }
 
     [Fact]
+    public async Task A_note_that_a_read_only_acceptor_keeps_does_not_make_repair_spin()
+    {
+        await using var rig = await Rig.StartAsync();
+        rig.Store.Lose(1);
+        await rig.PayAsync(5);
+        await Simulated.AdvanceAsync(Asleep);
+        var refused = 0;
+        rig.Store[2].Alarms.BeforeNoteChange = () => throw new StoreException($"Read-only for {++refused} writes.");
+
+        rig.BringBack(1);
+        await Simulated.AdvanceAsync(Soon);
+
+        rig.AssertWhole(BankShard);
+        Assert.InRange(refused, 1, 10);
+        rig.Store[2].Alarms.BeforeNoteChange = () => { };
+        await rig.UntilReportedWholeAsync(Soon);
+        Assert.Empty(await rig.NotesAsync("gap"));
+    }
+
+    [Fact]
+    public async Task A_repair_that_has_stopped_does_not_report_that_no_vote_is_missing()
+    {
+        await using var rig = await Rig.StartAsync(maySleep: false);
+        rig.Store[1].Alarms.BeforeNoteChange = () => throw new InvalidOperationException("A bug.");
+        await rig.PayAsync(1);
+        await Simulated.UntilAsync(() => rig.Server.Warnings.Count > 0);
+
+        rig.Store.Lose(1);
+        await rig.PayAsync(5);
+        await Simulated.AdvanceAsync(2 * Soon);
+
+        Assert.Equal(["The search for missing votes has stalled for over a minute."], await rig.MissingAsync());
+    }
+
+    [Fact]
+    public async Task Votes_return_after_outages_of_two_acceptors_in_turn_with_a_crash_between()
+    {
+        await using var rig = await Rig.StartAsync();
+        foreach (var away in Enumerable.Range(1, 2))
+        {
+            rig.Store.Lose(away);
+            rig.Store[away].Alarms.BeforeNoteChange = () => throw new StoreException("Away.");
+            await rig.RestartAsync();
+            await rig.PayAsync(20);
+            await Simulated.AdvanceAsync(2 * ChangeRow.Overlap);
+            Assert.NotEmpty(await rig.MissingAsync());
+            rig.BringBack(away);
+            rig.Store[away].Alarms.BeforeNoteChange = () => { };
+        }
+
+        await rig.UntilReportedWholeAsync(2 * Soon);
+
+        rig.AssertWhole(BankShard);
+        Assert.Equal(rig.Blocks(3, BankShard), rig.Blocks(2, BankShard));
+    }
+
+    [Fact]
     public void A_cluster_is_not_reported_whole_while_a_silo_does_not_say()
     {
         ProcessStatus older = new("older", null), newer = new("newer", null) { MissingVotes = [] };
