@@ -273,6 +273,16 @@ public class FailoverRuleTests
     }
 
     [Fact]
+    public void An_outage_for_all_silos_costs_the_first_that_notices_it_one_demotion()
+    {
+        Pass(20, "bc", Failing);
+        Pass(10_000, "bc", CutOff, canTakeOver: false);
+
+        Assert.Equal(("a", 1), (Demoted, _rule.Newest.Version));
+        Assert.Equal(FailoverRule.MinRest, TicksUntilReturn(_rule));
+    }
+
+    [Fact]
     public void Silos_that_are_cut_off_together_do_not_wait_for_each_other()
     {
         for (var i = 0; i < 200; i++)
