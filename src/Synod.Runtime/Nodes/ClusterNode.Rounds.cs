@@ -17,7 +17,7 @@ public sealed partial class ClusterNode
     private volatile string[] _silent = [];
     private volatile string? _mendingFailure;
     private volatile string? _notesFailure;
-    private volatile string? _defect;
+    private volatile Exception? _defect;
     private volatile bool _hearsAll;
     private volatile bool _hearsMajority;
     private volatile bool _hasCaughtUp;
@@ -41,7 +41,11 @@ public sealed partial class ClusterNode
         : new(UnavailableReason.Starting, MissingVotes ?? "The node has not compared its votes with those of a majority yet.");
 
     /// <summary>The failures of the rounds, for operators; null for each kind that does not fail.</summary>
-    internal string?[] Failures => [_mendingFailure is null ? null : MissingVotes, _notesFailure, _defect];
+    internal string?[] Failures => [_mendingFailure is null ? null : MissingVotes, _notesFailure];
+
+    /// <summary>The bug that has ended the rounds; null while they run.</summary>
+    internal (string Text, Exception Cause)? Defect =>
+        _defect is { } bug ? ($"Missing votes are not fetched any more, until a restart: {bug.Message}", bug) : null;
 
     /// <summary>How many missing votes this node has fetched since its start.</summary>
     internal long Fetched => Interlocked.Read(ref _fetched);
@@ -86,7 +90,7 @@ public sealed partial class ClusterNode
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
-            _defect = $"Missing votes are not fetched any more, until a restart: {e.Message}";
+            _defect = e;
             throw;
         }
     }

@@ -35,6 +35,7 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
     private long _retried;
 
     // Written by the loop, read by any thread.
+    private readonly RoundFailures _defects = new(log);
     private volatile GapRepair? _gaps;
     private volatile string[] _summaries = [];
     private volatile string[] _warnings = [];
@@ -48,6 +49,7 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
     public IReadOnlyList<string>? MissingVotes => ports switch
     {
         { Store.Plan.Acceptors.Count: 1 } => null,
+        { Machine.Defect: { } defect } => [defect.Text],
         { Machine: not null } => WhyNotWhole is { } why ? [why.Message] : [],
         _ => _gaps?.Missing,
     };
@@ -56,7 +58,7 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
     public IReadOnlyList<string> Warnings => _warnings;
 
     /// <summary><see cref="Warnings"/>, and the failures of the repair and of the weekly check themselves.</summary>
-    public IReadOnlyList<Trouble> Troubles => [.. Trouble.Of(BackgroundWork.Mending, _warnings), .. _failures];
+    public IReadOnlyList<Trouble> Troubles => [.. Trouble.Of(BackgroundWork.Mending, _warnings), .. _failures, .. _defects.Troubles];
 
     /// <summary>The acceptors that still answer and that damage has made useless, each with its warning.</summary>
     public IReadOnlyDictionary<int, string> Lost => _lost;
@@ -250,6 +252,11 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
 
     private void ReportFailures()
     {
+        if (ports.Machine?.Defect is var (text, cause))
+        {
+            _defects.Report(this, new Trouble(BackgroundWork.Mending, text), cause);
+        }
+
         var before = _failures;
         _failures =
         [

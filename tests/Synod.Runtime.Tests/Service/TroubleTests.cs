@@ -87,6 +87,27 @@ public sealed class TroubleTests
     }
 
     [Fact]
+    public async Task A_bug_that_ends_the_rounds_of_a_node_is_logged_with_its_stack_and_leaves_its_votes_in_doubt()
+    {
+        var (log, own, entropy) = (new LevelLog(), new EmptyNode(1), new SeededEntropy(1));
+        var node = new ClusterNode(await own.DescribeAsync(CancellationToken.None), own, own, entropy, Simulated.Time);
+        await node.StartAsync(_ => { }, default);
+        var repair = new VoteRepair(MendingPorts.Of(node, new MemoryCheckNotes(), entropy, Simulated.Time), () => [], log);
+        using var stop = new CancellationTokenSource();
+        var running = Task.WhenAll(node.RunAsync(stop.Token), repair.RunAsync(stop.Token));
+        await Simulated.UntilAsync(() => repair.MissingVotes is []);
+
+        own.NotesFailure = new InvalidOperationException("A bug.");
+        await Simulated.AdvanceAsync(TimeSpan.FromMinutes(2));
+
+        Assert.Equal(["Missing votes are not fetched any more, until a restart: A bug."], repair.MissingVotes);
+        Assert.Equal(repair.MissingVotes, repair.Troubles.Select(trouble => trouble.Text));
+        Assert.Equal([(LogLevel.Critical, own.NotesFailure)], log.Lines);
+        stop.Cancel();
+        await Assert.ThrowsAsync<InvalidOperationException>(() => running);
+    }
+
+    [Fact]
     public async Task A_refused_commit_is_a_trouble_and_no_later_part_passes_it()
     {
         await using var machine = new Machine { Options = Patient };
