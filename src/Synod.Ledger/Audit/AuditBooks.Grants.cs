@@ -112,6 +112,7 @@ internal sealed partial class AuditBooks
                 expected.Add(new GrantChange(i, GrantChangeKind.Drawn, transaction, original, giver, new Amount(part)));
                 _drawnFrom.Add(debit);
                 Move(debit, expected[^1], left: -1, reserved: entry is TransactionReserved ? 1 : 0);
+                first.LastReturn = first.Left > 0 ? first.LastReturn : default;
                 rest -= part;
             }
 

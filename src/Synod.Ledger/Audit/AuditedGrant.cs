@@ -18,7 +18,7 @@ internal sealed class AuditedGrant(GrantName name)
 
     public BigInteger Reserved { get; set; }
 
-    /// <summary>The latest date of a refund or release that left it an amount, since its last lapse.</summary>
+    /// <summary>The latest date of a refund or release that left it an amount, since it last lapsed or was drawn whole.</summary>
     public Timestamp LastReturn { get; set; }
 
     public void Returned(Timestamp date) => LastReturn = Net > 0 && date > LastReturn ? date : LastReturn;

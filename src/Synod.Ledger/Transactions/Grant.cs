@@ -29,7 +29,7 @@ public sealed record Grant(TransactionId Transaction, Timestamp ExpiresAt, Accou
     /// <summary>The expiry by which entries name it.</summary>
     internal Timestamp OriginalExpiry => OriginalExpiresAt ?? ExpiresAt;
 
-    /// <summary>The latest date after its expiry on which an amount came back that has not lapsed yet; otherwise 0.</summary>
+    /// <summary>The latest date after its expiry on which an amount came back; 0 for none, and whenever nothing is left.</summary>
     internal Timestamp ReturnedAt { get; init; }
 
     /// <summary>True if nothing of it remains, so that it leaves the state.</summary>

@@ -132,6 +132,9 @@ internal sealed partial class BlockOverlay
             {
                 Left = new Amount(grant.Left.Value - drawn),
                 Reserved = new Amount(grant.Reserved.Value + (reserves ? drawn : 0)),
+
+                // A release that a successor draws whole must not date a later lapse.
+                ReturnedAt = drawn < grant.Left.Value ? grant.ReturnedAt : default,
             };
             Grants.Stage(transfer.Debit, after, grant.Change(number, GrantChangeKind.Drawn, new Amount(drawn)));
         }

@@ -124,6 +124,16 @@ public sealed class ReplacementTests : IDisposable
     }
 
     [Fact]
+    public void A_prolongation_does_not_move_the_date_of_a_later_lapse()
+    {
+        _shard.Have(Give("old", 30, until: 10), Hold("a", 30)).Next(20).Have(For("a", Hold("b", 30)));
+
+        _shard.Next(21).Have(new PostPending(Make.Id("b"), [new(12)]) { EffectiveAt = Make.At(15) });
+
+        Assert.Equal("Lapsed old 18 at 15", _shard.Next(22).Lapses());
+    }
+
+    [Fact]
     public void A_release_repays_a_charge_before_the_successor_draws()
     {
         _shard.Have(Give("g", 50, until: 90), Hold("a", 50), ChargeBack("back", "g", 20));
@@ -193,6 +203,70 @@ public sealed class ReplacementTests : IDisposable
         }
 
         Assert.InRange(replaced, 200, 3_000);
+    }
+
+    [Fact]
+    public void Random_successors_with_all_options_replay_and_pass_the_audit()
+    {
+        var random = new Random(1);
+        string[] accounts = ["ada", "bob", "sales", "bank", "promo"];
+        var (now, last, grant, replaced) = (10, "r", "none", 0);
+        _shard.Next(now);
+        for (var step = 0; step < 5_000; step++)
+        {
+            var id = $"t{step}";
+            Command command = random.Next(20) switch
+            {
+                0 or 1 => Give(grant = id, (uint)random.Next(1, 90), now + random.Next(1, 4), accounts[random.Next(2)]),
+                2 => TopUp(id, 90, accounts[random.Next(2)]),
+                3 => ChargeBack(id, OneIn(2) ? grant : last) with { PastFreeze = true, Pending = OneIn(4) ? new(3) : null },
+                4 => Expire(grant, now + random.Next(1, 4)),
+                5 => new PostPending(Make.Id(last), [new(1), new(0)]) { EffectiveAt = Make.At(now - random.Next(4)) },
+                6 or 7 => Make.Change(accounts[random.Next(5)], status: OneIn(3) ? AccountStatus.Frozen : AccountStatus.Open),
+                8 or 9 or 10 or 11 => NewTransaction(id),
+                _ => For(last, NewTransaction(id)),
+            };
+            if (_shard.Do(command) is Outcome.Applied && command is SubmitTransaction { Transfers.Count: 2 } submit)
+            {
+                last = id;
+                replaced += submit.Replaces is null ? 0 : 1;
+            }
+
+            if (OneIn(3))
+            {
+                _shard.Next(++now, expire: OneIn(3));
+            }
+        }
+
+        Assert.InRange(replaced, 200, int.MaxValue);
+
+        bool OneIn(int times) => random.Next(times) == 0;
+
+        Transfer NewTransfer(int usual, bool hasAmount)
+        {
+            var debit = OneIn(4) ? random.Next(5) : usual;
+            var credit = debit == 2 || OneIn(4) ? (debit + random.Next(1, 5)) % 5 : 2;
+            return Make.Move(accounts[debit], accounts[credit], hasAmount ? (uint)random.Next(1, 30) : 0);
+        }
+
+        SubmitTransaction NewTransaction(string id)
+        {
+            var hasTotal = OneIn(4);
+            var plain = Make.Post(id, NewTransfer(0, !hasTotal), NewTransfer(1, !hasTotal)) with
+            {
+                Total = hasTotal ? new Amount((uint)random.Next(1, 60)) : null,
+                PastFreeze = OneIn(2),
+                PastOverdraft = OneIn(8),
+            };
+            return random.Next(10) switch
+            {
+                0 => plain with { EffectiveAt = Make.At(now - random.Next(4)) },
+                1 when !hasTotal => plain with { Expiries = [new(1, Make.At(now + 2))] },
+                2 => plain with { Pending = new(null) { PostAt = Make.At(now + random.Next(-1, 4)) } },
+                3 => plain with { Pending = new(5), Bounds = [new(plain.Transfers[0].Debit, new Amount(5), null)] },
+                _ => plain with { Pending = new(random.Next(1, 9)) },
+            };
+        }
     }
 
     private static SubmitTransaction For(string replaced, SubmitTransaction successor) => successor with { Replaces = Make.Id(replaced) };
