@@ -18,7 +18,7 @@ internal record struct NotYetSurrogate(string Message, bool IsDate);
 internal record struct RefusedExceptionSurrogate(Refusal Why);
 
 [GenerateSerializer, Immutable, Alias("synod.UpgradeIncomplete")]
-internal record struct UpgradeIncompleteSurrogate(int Format, string[] Processes, int? MaxFormat);
+internal record struct UpgradeIncompleteSurrogate(int Format, string[] Processes, int? MaxFormat, string? Feature);
 
 [RegisterConverter]
 internal sealed class FailureConverters :
@@ -30,10 +30,10 @@ internal sealed class FailureConverters :
     IConverter<RefusedException, RefusedExceptionSurrogate>
 {
     public UpgradeIncompleteException ConvertFromSurrogate(in UpgradeIncompleteSurrogate surrogate) =>
-        new(surrogate.Format, surrogate.Processes, surrogate.MaxFormat);
+        new(surrogate.Format, surrogate.Processes, surrogate.MaxFormat) { Feature = surrogate.Feature };
 
     public UpgradeIncompleteSurrogate ConvertToSurrogate(in UpgradeIncompleteException value) =>
-        new(value.Format, [.. value.Processes], value.MaxFormat);
+        new(value.Format, [.. value.Processes], value.MaxFormat, value.Feature);
 
     public UnavailableException ConvertFromSurrogate(in UnavailableSurrogate surrogate) =>
         new(surrogate.Reason, surrogate.Message);

@@ -90,7 +90,7 @@ public sealed class UpgradeIncompleteException(int format, IReadOnlyList<string>
     public override string Message => Feature is null ? base.Message : $"{base.Message} The refused feature is {Feature}.";
 
     /// <summary>The name of the feature that needs the format; null if it is not known.</summary>
-    internal string? Feature { get; init; }
+    public string? Feature { get; init; }
 
     private static string Describe(int format, string processes, int? maxFormat) => maxFormat is null
         ? $"This needs store format {format}, and these processes may be too old to read it: {processes}. "

@@ -39,9 +39,12 @@ public class MaxFormatTests
             var key = await Assert.ThrowsAsync<UpgradeIncompleteException>(
                 () => ledgers.RequireFormatAsync(StoreFeature.ExpiringKey.Format, default).AsTask());
             Assert.Equal((5, $"silo {limited.SiloAddress.Endpoint}"), (grant.MaxFormat, Assert.Single(grant.Processes)));
-            Assert.Equal(grant.Message, key.Message);
+            Assert.Equal($"{key.Message} The refused feature is {StoreFeature.Grant.Name}.", grant.Message);
         }
 
+        var remote = await Assert.ThrowsAsync<UpgradeIncompleteException>(
+            () => cluster.Client.GetGrain<ILedgerGrain>(Bank.Name.Value).SubmitBatchAsync([Grant], atomic: false, preview: false, default));
+        Assert.Equal(StoreFeature.Grant.Name, remote.Feature);
         await Bank.SubmitAsync(cluster.Client, Bank.Pay("payment"));
         Assert.Equal(StoreFormats.First, (await LedgersOf(other).StatusAsync(default)).Format);
         Assert.Equal("5", FormatForVersion15(limited));
