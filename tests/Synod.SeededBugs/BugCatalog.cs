@@ -28,6 +28,7 @@ public static class BugCatalog
         .. RuleBugs.All,
         .. GrantBugs.All,
         .. ChangedGrantBugs.All,
+        .. CardBugs.All,
         .. CopyBugs.All,
         .. SetbackBugs.All,
         .. DeletionBugs.All,

@@ -64,6 +64,27 @@ public sealed class MirroredGrantTests : IDisposable
         Assert.Equal(AfterHold, await ReadAsync(Grants));
     }
 
+    [FactIf(Has.Postgres)]
+    [Trait("Tier", "Long")]
+    public async Task In_PostgreSQL_a_mirror_of_version_1_7_gets_successors_past_a_freeze()
+    {
+        await using var postgres = await PostgresServer.CreateAsync();
+        await using var server = await StartAsync(postgres.Connection);
+        await postgres.ReadAsync("alter table bank.transactions drop column replaced_by");
+
+        await RunAsync(
+            server, "account change ada:credits --status frozen",
+            "transfer --id more --replaces job --debit ada:credits --credit sales --amount 260 --pending never --past-freeze",
+            "transfer --id less --replaces more --debit ada:credits --credit sales --amount 250 --pending never");
+        await MirrorAsync(server, postgres.Connection);
+
+        Assert.Equal(
+            ["job|voided|more", "more|voided|less"],
+            await postgres.ReadAsync("select id, status, replaced_by from bank.transactions where replaced_by is not null order by id"));
+        Assert.Equal(["frozen"], await postgres.ReadAsync("select status from bank.accounts where id = 'ada:credits'"));
+        Assert.Equal(AfterHold, await postgres.ReadAsync("set search_path to bank; " + Grants));
+    }
+
     [Fact]
     public async Task A_users_own_view_named_grants_stays_until_it_is_dropped()
     {

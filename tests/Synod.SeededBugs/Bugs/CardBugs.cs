@@ -1,0 +1,27 @@
+namespace Synod.SeededBugs;
+
+/// <summary>Synod.Ledger: replacements of reservations.</summary>
+internal static class CardBugs
+{
+    private const string Decider = "Synod.Ledger.CommandDecider";
+
+    public static IReadOnlyList<SeededBug> All { get; } =
+    [
+        Of(
+            "ended-reservation-replaced", "Two workers raise one reservation, and both amounts are reserved.",
+            new(Decider, "return NotOpen(replaced);", "return DecideNew(submit, agreement, estimates);")),
+        Of(
+            "replacement-counts-as-a-void", "A cancellation of a replaced reservation succeeds, and the money stays reserved.",
+            new(Decider, "PendingVoided { ReplacedBy: null }", "PendingVoided")),
+    ];
+
+    private static SeededBug Of(string name, string harm, SourceEdit edit) => new()
+    {
+        Name = name,
+        Checker = Checkers.BooksBalance,
+        MaxSeeds = 20,
+        Kind = SimulationKind.Cards,
+        Harm = harm,
+        Edits = [edit],
+    };
+}
