@@ -1,10 +1,10 @@
 // @ts-check
 // Changes a reservation's amounts and its end, by a successor with the same reference, metadata and bounds.
 
-import { path } from '../api.js';
+import { path, Problem } from '../api.js';
 import { field, h } from '../dom.js';
 import { dateAndTime, moneyText, readMoney, typed } from '../format.js';
-import { totalText } from '../payment.js';
+import { movesOf, sum, totalText } from '../payment.js';
 import { balances, batch, preview, summary } from './preview.js';
 import { stillReserved } from './settle.js';
 
@@ -19,17 +19,16 @@ const DAY = 86_400_000;
 export async function replace(ledger, reservation, id) {
   const { id: replaces, reference, bounds, postAt, expiresAt } = reservation;
   const [left, metadata, verb] = [await stillReserved(ledger, reservation), reservation.metadata ?? {}, postAt ? 'posts' : 'expires'];
+  const amounts = reservation.total ? byTotal(left) : byTransfer(left);
   return {
     title: `Change ${replaces}`,
     fields: [
-      left.map(({ debit, credit, amount, asset }, i) => field(`From ${debit} to ${credit}, instead of ${moneyText(amount, asset)}`,
-        { name: `amount${i}`, value: typed(BigInt(amount), asset), inputmode: 'decimal', required: true })),
+      amounts.fields,
       field(`Days until it ${verb} (default: unchanged)`, { name: 'days', type: 'number', min: 1, max: 3650 }),
     ],
     async review(values) {
-      const moves = left.map((one, i) => ({ ...one, amount: String(readMoney(values.get(`amount${i}`) ?? '0', one.asset)) }))
-        .filter(one => one.amount !== '0');
-      if (moves.length === 0) {
+      const { transfers, total, moves: typedMoves } = amounts.read(values);
+      if (transfers.length === 0 || total === '0') {
         throw new Error('Enter an amount above zero, or void the transaction.');
       }
 
@@ -37,8 +36,9 @@ export async function replace(ledger, reservation, id) {
       const end = days > 0 ? new Date(now + days * DAY).toISOString() : postAt ?? expiresAt;
       const timeout = end && !postAt ? Math.max(1, Math.ceil((Date.parse(end) - now) / 1000)) : null;
       const pending = postAt ? { postAt: end } : { timeout };
-      const transfers = moves.map(({ debit, credit, amount }) => ({ debit, credit, amount }));
-      const write = batch(ledger, [{ submit: { id, replaces, transfers, pending, reference, metadata, bounds } }]);
+      const write = batch(ledger, [{ submit: { id, replaces, transfers, total, pending, reference, metadata, bounds } }]);
+      const results = await preview(write).catch(explainApart);
+      const moves = typedMoves ?? movesOf({ ...reservation, transfers: results[0].transfers ?? [] });
       const successor = { id, moves, reference, metadata, pending };
       return {
         label: `Reserve ${totalText(moves)}`, writes: [write], to: path(ledger, 'transactions', id),
@@ -46,9 +46,40 @@ export async function replace(ledger, reservation, id) {
         shown: [
           h('p', `A pending transaction with a new id replaces ${replaces}. `,
             end ? [`It ${verb} `, dateAndTime(end)] : 'It has no end', '.'),
-          summary(successor), await balances(ledger, left.map(one => ({ ...one, amount: '0' })), await preview(write)),
+          summary(successor), await balances(ledger, left.map(one => ({ ...one, amount: '0' })), results),
         ],
       };
     },
   };
 }
+
+/**
+ * The fields for the new amounts. With a total there are no moves, since the ledger computes them.
+ * @typedef {{fields: Child, read: (values: URLSearchParams) => {transfers: object[], total?: string, moves?: Move[]}}} Amounts
+ */
+
+/** @type {(left: Move[]) => Amounts} */
+const byTransfer = left => ({
+  fields: left.map((one, i) => amountField(`From ${one.debit} to ${one.credit}`, `amount${i}`, BigInt(one.amount), one.asset)),
+  read(values) {
+    const moves = left.map((one, i) => ({ ...one, amount: String(readMoney(values.get(`amount${i}`) ?? '0', one.asset)) }))
+      .filter(one => one.amount !== '0');
+    return { moves, transfers: moves.map(({ debit, credit, amount }) => ({ debit, credit, amount })) };
+  },
+});
+
+/** @type {(left: Move[]) => Amounts} An application can post by total only if the successor has one too. */
+const byTotal = left => ({
+  fields: amountField('Total', 'total', sum(left.map(one => one.amount)), left[0].asset),
+  read: values => ({
+    transfers: left.map(({ debit, credit }) => ({ debit, credit })), total: String(readMoney(values.get('total') ?? '0', left[0].asset)),
+  }),
+});
+
+/** @type {(label: string, name: string, minor: bigint, asset: string) => Child} */
+const amountField = (label, name, minor, asset) =>
+  field(`${label}, instead of ${moneyText(minor, asset)}`, { name, value: typed(minor, asset), inputmode: 'decimal', required: true });
+
+/** @param {unknown} error */
+const explainApart = error => Promise.reject(error instanceof Problem && error.is('formulas-apart')
+  ? new Error('A total with accounts on several shards cannot be changed. Capture or void the transaction.') : error);

@@ -267,3 +267,19 @@ promise('a reservation is raised and prolonged, and each of its steps shows all 
   has(first, 'Verified in this browser', `Replaced by ${id}`, 'Replaced 8.00 EUR', 'Posted 5.00 EUR');
   assert.doesNotMatch(first, /voided/i);
 });
+
+promise('a changed total can still be posted by total', async ({ visit }) => {
+  const [shop, page] = [await newShop('total'), await visit(open)];
+  const user = plain(page);
+  const transfers = ['customers:17', 'capital'].map(debit => ({ debit, credit: 'sales:books' }));
+  await shop.send('POST', '/transactions', { id: 'job', total: '500', transfers, pending: {} });
+  await read(page, `${shop.at}/transactions/job`);
+  await user.press('Change');
+  await user.fill('Total, instead of', '30');
+  await user.press('Review');
+  has(await user.confirm('Reserve 30.00 EUR'), 'as you confirmed them');
+
+  const { resolution: { replacedBy } } = await shop.send('GET', '/transactions/job');
+  const { resolution } = await shop.send('POST', `/transactions/${encodeURIComponent(replacedBy)}/post`, { total: '2600' });
+  assert.deepEqual(resolution.transfers.map(one => one.amount), ['2481', '119']);
+});
