@@ -19,6 +19,22 @@ const LATE_JOB = `import { Synod } from 'synod-client';
   const outcome = await runJob(books, { id: 'late', customer: 'max', estimate: 10n, seconds: 1 }, work);
   console.log(outcome, (await walletOf(books, 'max')).available);`;
 
+// Jobs of the sample with a price of 30, whose reservation or wallet staff change meanwhile.
+const DISTURBED_JOBS = `import { Synod } from 'synod-client';
+  import { runJob, topUp, walletOf } from './dist/credits.js';
+  const books = new Synod({ servers: [process.env.SYNOD_SERVER] }).ledger('credits');
+  const transfers = [{ debit: 'wallets:lowered', credit: 'used', amount: 5n }];
+  for (const [id, act] of Object.entries({
+    voided: () => books.transactions.void('job/voided'),
+    captured: () => books.transactions.post('job/captured', { amounts: [4n] }),
+    lowered: () => books.transactions.submit({ id: 'less', replaces: 'job/lowered', transfers, pending: {} }),
+    frozen: () => books.accounts.change('wallets:frozen', { status: 'frozen' }),
+  })) {
+    await topUp(books, id, id, 50n);
+    await runJob(books, { id, customer: id, estimate: 10n, seconds: 3600 }, () => act().then(() => 30n));
+    console.log(id, (await walletOf(books, id)).available);
+  }`;
+
 let server;
 
 // The quick start's examples use the accounts that its first commands open.
@@ -72,6 +88,8 @@ longTest('TypeScript, and samples/credits', async () => {
 
   write('late.js', LATE_JOB);
   assert.equal(await run('node', 'late.js'), 'done -20n\n');
+  write('disturbed.js', DISTURBED_JOBS);
+  assert.equal(await run('node', 'disturbed.js'), 'voided 50n\ncaptured 46n\nlowered 20n\nfrozen 20n\n');
 });
 
 test('the package for a git URL is the same client', () => {

@@ -107,17 +107,31 @@ export async function runJob(books: Ledger, job: Job, work: () => Promise<bigint
   }
 }
 
-async function charge(books: Ledger, job: Job, price: bigint): Promise<void> {
-  const transaction = `job/${job.id}`;
+async function charge(books: Ledger, job: Job, price: bigint, transaction = `job/${job.id}`): Promise<void> {
   const covered = least(price, job.estimate);
   const end: BatchItem = covered > 0n ? { post: { transaction, amounts: [covered] } } : { void: { transaction } };
 
   // The work is done, so the rest is charged even if that leaves a debt. A top-up or the next allowance settles it.
-  const rest = (amount: bigint) => ({ id: `rest/${job.id}`, transfers: use(job, amount), pastOverdraft: true });
+  const rest = (amount: bigint) => ({ id: `rest/${job.id}`, transfers: use(job, amount), pastOverdraft: true, pastFreeze: true });
   try {
     await books.batch({ atomic: true, items: price > covered ? [end, { submit: rest(price - covered) }] : [end] });
   } catch (error) {
-    if (!(error instanceof Refused && error.code === 'already-expired')) {
+    if (!(error instanceof Refused)) {
+      throw error;
+    }
+
+    // Staff have changed the reservation.
+    if (error.problem.replacedBy) {
+      const { id, transfers } = await books.transactions.get(error.problem.replacedBy);
+      return charge(books, { ...job, estimate: transfers[0].amount }, price, id);
+    }
+
+    // Staff or another run have waived the price or charged it.
+    if (error.code === 'already-voided' || error.code === 'already-posted' || error.code === 'not-pending') {
+      return;
+    }
+
+    if (error.code !== 'already-expired') {
       throw error;
     }
 
