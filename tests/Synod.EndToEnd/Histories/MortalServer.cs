@@ -70,8 +70,8 @@ internal sealed class MortalServer : IAsyncDisposable
         {
             _server = server;
             _http = new HttpClient { BaseAddress = new Uri(server.Url) };
-            Client = new SynodClient(_http, Once);
-            Caller = new LedgerCaller(Client, Ledger);
+            Client = Patient.Client(_http);
+            Caller = new LedgerCaller(new SynodClient(_http, Once), Ledger);
         }
 
         public Uri Address => _http.BaseAddress!;
