@@ -6,6 +6,7 @@ using Synod.Silo.Tests;
 namespace Synod.EndToEnd;
 
 /// <summary>The sample of a client app, built from packages outside of the checkout.</summary>
+[Collection(nameof(PackageFeed))]
 [Trait("Tier", "Long")]
 public sealed class GrainClientTests(PackedPackages packages) : IClassFixture<PackedPackages>
 {

@@ -1,6 +1,7 @@
 namespace Synod.EndToEnd;
 
 /// <summary>The packages as a team uses them in its own product: in a folder without a checkout.</summary>
+[Collection(nameof(PackageFeed))]
 [Trait("Tier", "Long")]
 public sealed class PackageTests(PackedPackages packages) : IClassFixture<PackedPackages>
 {

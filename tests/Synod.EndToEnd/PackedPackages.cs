@@ -2,8 +2,8 @@ using System.Diagnostics;
 
 namespace Synod.EndToEnd;
 
-/// <summary>A folder outside of the checkout whose only package source has Synod's packages, packed once for all tests.</summary>
-public sealed class PackedPackages : IAsyncLifetime, IDisposable
+/// <summary>A folder outside of the checkout whose only package source has Synod's packages.</summary>
+public sealed class PackedPackages(PackageFeed feed) : IAsyncLifetime, IDisposable
 {
     private readonly Scratch _scratch = new();
 
@@ -11,16 +11,12 @@ public sealed class PackedPackages : IAsyncLifetime, IDisposable
 
     public async Task InitializeAsync()
     {
-        await RunAsync(
-            "dotnet", "pack", Path.Combine(Checkout.Root, "Orleans.sln"), "--no-build", "-c", Checkout.Configuration,
-            "-o", _scratch["packages"]);
-
         // The build has restored their dependencies on this machine. These packages themselves do not stay on it.
         await File.WriteAllTextAsync(_scratch["nuget.config"], $"""
             <configuration>
               <config><add key="globalPackagesFolder" value="restored" /></config>
               <fallbackPackageFolders><clear /><add key="machine" value="{Checkout.PackageFolder}" /></fallbackPackageFolders>
-              <packageSources><clear /><add key="synod" value="packages" /></packageSources>
+              <packageSources><clear /><add key="synod" value="{feed.Folder}" /></packageSources>
             </configuration>
             """);
     }

@@ -5,6 +5,7 @@ using Synod.Azurite;
 namespace Synod.EndToEnd;
 
 /// <summary>Follows the tutorial as a reader does: its commands and its files, from packages, in a folder without a checkout.</summary>
+[Collection(nameof(PackageFeed))]
 [Trait("Tier", "Long")]
 public sealed partial class TutorialTests(PackedPackages packages) : IClassFixture<PackedPackages>
 {

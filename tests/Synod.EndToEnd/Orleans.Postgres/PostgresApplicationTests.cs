@@ -7,7 +7,7 @@ using Synod.Silo.Tests;
 namespace Synod.Orleans.Postgres.Tests;
 
 /// <summary>A store moves in as the manual says, under an application that is built from packages and has its own clustering.</summary>
-[Collection(nameof(ProcessCluster))]
+[Collection(nameof(PackageFeed))]
 [Trait("Tier", "Long")]
 public sealed class PostgresApplicationTests(PackedPackages packages) : IClassFixture<PackedPackages>, IDisposable
 {
