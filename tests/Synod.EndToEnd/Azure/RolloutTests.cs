@@ -14,6 +14,9 @@ public sealed class RolloutTests(ITestOutputHelper log)
 
     private static readonly string OldBuild = Environment.GetEnvironmentVariable("ROLL_FROM") ?? ThisBuild;
 
+    // The test of blobs rolls silos without a share too.
+    public static TheoryData<string> Shares => Effort.IsFull ? ["", "index"] : ["index"];
+
     [FactIf(Has.Azurite)]
     public async Task The_index_moves_to_blobs_and_back_and_a_second_upgrade_knows_old_payments()
     {
@@ -42,8 +45,7 @@ public sealed class RolloutTests(ITestOutputHelper log)
     }
 
     [TheoryIf(Has.Azurite)]
-    [InlineData("")]
-    [InlineData("index")]
+    [MemberData(nameof(Shares))]
     public async Task Every_silo_drains_and_a_broken_image_leaves_two_serving(string share)
     {
         await using var azurite = await AzuriteServer.StartAsync();
@@ -69,40 +71,38 @@ public sealed class RolloutTests(ITestOutputHelper log)
 
     private sealed class LocalSilos(string store) : ContainerApps
     {
-        private readonly string[] _siloPorts = [Ports.Free(), Ports.Free(), Ports.Free()];
-        private readonly Dictionary<int, ServerProcess> _replicas = [];
+        public string[] Urls => [.. Cluster.Members.Select(member => member.Url)];
 
-        public string[] Urls { get; } = [.. Enumerable.Range(0, 3).Select(_ => "http://127.0.0.1:" + Ports.Free())];
+        private ProcessCluster Cluster => field ??= ProcessCluster.OfSilos(Folder.Root, 3, store);
 
         public override async ValueTask DisposeAsync()
         {
-            await Task.WhenAll(_replicas.Values.Select(replica => replica.DisposeAsync().AsTask()));
+            await Cluster.DisposeAsync();
             await base.DisposeAsync();
         }
 
         protected override async Task<bool> StartAsync(int silo, string image, IndexPlace index)
         {
             var (blobs, hasShare) = index;
-            var start = ServerProcess.Program(
-                image,
-                [
-                    "--store", store, "--key", Folder["signing.key"], "--data", Folder[hasShare ? $"silo-{silo}" : $"{Guid.NewGuid()}"],
-                    "--urls", Urls[silo], "--advertise", "127.0.0.1", "--silo-port", _siloPorts[silo], "--gateway-port", Ports.Free(),
-                ]);
-            start.Environment["SYNOD_EXCLUSIVE_INDEX"] = hasShare ? "true" : "false";
-            start.Environment["SYNOD_INDEX_BLOBS"] = blobs;
-            var replica = _replicas[silo] = ServerProcess.Start(start);
+            var member = Cluster[silo + 1];
+            if (!hasShare && Directory.Exists(member.Data))
+            {
+                await member.DestroyAsync();
+            }
+
+            Cluster.Program = image;
+            Cluster.Launcher = _ => ["env", $"SYNOD_EXCLUSIVE_INDEX={(hasShare ? "true" : "false")}", $"SYNOD_INDEX_BLOBS={blobs}"];
+            await member.LaunchAsync();
 
             // The template's probe. A silo also listens for a moment before it opens the store, to see that the port is free.
             await Eventually.TrueAsync(
-                () => replica.HasEnded || (Ports.IsOpen($"{new Uri(Urls[silo]).Port}") && Ports.IsOpen(_siloPorts[silo])));
-            return !replica.HasEnded;
+                () => !member.IsRunning || (Ports.IsOpen($"{new Uri(member.Url).Port}") && Ports.IsOpen(member.SiloPort)));
+            return member.IsRunning;
         }
 
         protected override async Task StopAsync(int silo)
         {
-            await using var replica = _replicas[silo];
-            _replicas.Remove(silo);
+            var replica = Cluster[silo + 1].Process;
             Assert.True(!replica.HasEnded && await replica.StopAsync() == 0, replica.Output);
             Assert.Contains("Stopped", replica.Output, StringComparison.Ordinal);
         }

@@ -1,6 +1,6 @@
 namespace Synod.Silo.Tests;
 
-/// <summary>A silo in a process of its own, on tables.</summary>
+/// <summary>One process of a silo on tables. Unlike a <see cref="ClusterMachine"/>, it may be started twice at once.</summary>
 internal sealed class SiloProcess : IAsyncDisposable
 {
     private readonly ServerProcess _process;
@@ -24,13 +24,9 @@ internal sealed class SiloProcess : IAsyncDisposable
 
     public static async Task<SiloProcess> StartAsync(string store, string key, params string[] options)
     {
-        var gateway = Ports.Free();
-        return await StartAsync(
-            gateway,
-            [
-                "--store", store, "--key", key, "--urls", "http://127.0.0.1:0", "--advertise", "127.0.0.1",
-                "--silo-port", Ports.Free(), "--gateway-port", gateway, .. options,
-            ]);
+        await using var cluster = ProcessCluster.OfSilos(Path.GetDirectoryName(key)!, 1, store);
+        (cluster.Key, cluster.HasDisks, cluster.Options, cluster[1].Url) = (key, false, options, "http://127.0.0.1:0");
+        return await StartAsync($"{cluster[1].Address}:{cluster[1].GatewayPort}", cluster[1].Arguments);
     }
 
     /// <summary>Types the same command once more.</summary>
@@ -46,6 +42,6 @@ internal sealed class SiloProcess : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _process.DisposeAsync();
 
-    private static async Task<SiloProcess> StartAsync(string gateway, string[] command) => new(
-        await ServerProcess.StartProgramAsync("Synod.Silo.dll", "Listening on ", command), "127.0.0.1:" + gateway.Split(':')[^1], command);
+    private static async Task<SiloProcess> StartAsync(string gateway, string[] command) =>
+        new(await ServerProcess.StartProgramAsync("Synod.Silo.dll", ServerProcess.Listening, command), gateway, command);
 }

@@ -16,7 +16,7 @@ internal sealed class ClusterMachine(ProcessCluster cluster, int number, IPAddre
     public IPAddress Address { get; } = address;
 
     /// <summary>The address of its HTTP API.</summary>
-    public string Url { get; } = $"http://{address}:{PortAt(address, "21280")}";
+    public string Url { get; set; } = $"http://{address}:{PortAt(address, "21280")}";
 
     public string SiloPort { get; set; } = PortAt(address, "21282");
 
@@ -28,7 +28,10 @@ internal sealed class ClusterMachine(ProcessCluster cluster, int number, IPAddre
     public string Data => Path.Combine(cluster.Root, Name);
 
     /// <summary>The options that <c>serve</c> and <c>restore</c> share.</summary>
-    public string[] Options => [.. cluster.StoreOptions, "--advertise", $"{Address}", "--data", Data, "--key", cluster.Key];
+    public string[] Options => [.. cluster.StoreOptions, "--advertise", $"{Address}", .. DataOption, "--key", cluster.Key];
+
+    /// <summary>All options of its process.</summary>
+    public string[] Arguments => [.. Options, "--urls", Url, "--silo-port", SiloPort, "--gateway-port", GatewayPort, .. cluster.Options];
 
     /// <summary>Its newest process.</summary>
     public ServerProcess Process => _process ?? throw new InvalidOperationException($"Member {number} was never started.");
@@ -40,6 +43,8 @@ internal sealed class ClusterMachine(ProcessCluster cluster, int number, IPAddre
 
     /// <summary>The end of the output of its previous process.</summary>
     public string? LastWords { get; private set; }
+
+    private string[] DataOption => cluster.HasDisks ? ["--data", Data] : [];
 
     /// <summary>Starts a process in the place of the previous one, and waits for a line that begins like this.</summary>
     public async Task StartAsync(string line = ServerProcess.Listening)
@@ -53,9 +58,8 @@ internal sealed class ClusterMachine(ProcessCluster cluster, int number, IPAddre
     {
         await KillAsync();
         LastWords = _process?.LastLines;
-        string[] arguments = [.. Options, "--urls", Url, "--silo-port", SiloPort, "--gateway-port", GatewayPort, .. cluster.Options];
         var command = ServerProcess.Through(
-            cluster.Launcher(this), Program ?? cluster.Program, cluster.Stores.Length > 0 ? arguments : ["serve", .. arguments]);
+            cluster.Launcher(this), Program ?? cluster.Program, cluster.Stores.Length > 0 ? Arguments : ["serve", .. Arguments]);
         _process = ServerProcess.Start(command, printed => cluster.Log?.Invoke(this, printed), line);
     }
 

@@ -13,7 +13,7 @@ internal sealed class ProcessCluster : IAsyncDisposable
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
     private readonly List<ClusterMachine> _members = [];
 
-    private ProcessCluster(string root, string program) => (Root, Program) = (root, program);
+    private ProcessCluster(string root, string program) => (Root, Program, Key) = (root, program, Path.Combine(root, "signing.key"));
 
     /// <summary>The folder of the signing key and of the members' directories.</summary>
     public string Root { get; }
@@ -36,7 +36,10 @@ internal sealed class ProcessCluster : IAsyncDisposable
     public IReadOnlyList<ClusterMachine> Members => _members;
 
     /// <summary>The signing key's file. The first member to start creates it.</summary>
-    public string Key => Path.Combine(Root, "signing.key");
+    public string Key { get; set; }
+
+    /// <summary>False for silos that get no <c>--data</c>, unless <see cref="Options"/> has it.</summary>
+    public bool HasDisks { get; set; } = true;
 
     /// <summary>The addresses of all, as <c>--server</c> takes them.</summary>
     public string Server => string.Join(',', _members.Select(member => member.Url));
