@@ -19,9 +19,6 @@ public sealed record SeededBug
     /// <summary>Within how many seeds it must be caught.</summary>
     public required int MaxSeeds { get; init; }
 
-    /// <summary>True for the classic mistakes, which the long tier of tests hunts. The weekly workflow hunts all bugs.</summary>
-    public bool IsClassic { get; init; }
-
     /// <summary>
     /// True if the simulator does not catch it yet within so many seeds. A script in <c>BlindSpotTests</c> catches it instead.
     /// </summary>

@@ -23,6 +23,8 @@ public class BlindSpotTests
 
     public static TheoryData<string> Names => [.. BugCatalog.All.Where(bug => bug.IsBlindSpot).Select(bug => bug.Name)];
 
+    public static TheoryData<string> Sample => [.. Scripts.Keys.Take(Effort.Of(1, Scripts.Count))];
+
     [Theory]
     [MemberData(nameof(Names))]
     public static void The_script_passes(string bug) => Simulated.Run(async () =>
@@ -34,7 +36,7 @@ public class BlindSpotTests
 
     [Theory]
     [Trait("Tier", "Long")]
-    [MemberData(nameof(Names))]
+    [MemberData(nameof(Sample))]
     public void The_script_fails_with_its_bug(string bug)
     {
         var world = new BuggyWorld(BugCatalog.Find(bug));

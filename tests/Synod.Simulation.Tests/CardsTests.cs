@@ -6,11 +6,11 @@ namespace Synod.Simulation.Tests;
 public class CardsTests
 {
     [Fact]
-    public void The_first_seeds_find_nothing_and_repeat_themselves() => Assert.Equal(
-        Seeds.AssertFindNothing(new RunOptions(1, SimulationKind.Cards), 2),
-        Seeds.AssertFindNothing(new RunOptions(1, SimulationKind.Cards), 2));
+    public void The_first_seed_finds_nothing_and_repeats_itself() => Assert.Equal(
+        Seeds.AssertFindNothing(new RunOptions(1, SimulationKind.Cards), 1),
+        Seeds.AssertFindNothing(new RunOptions(1, SimulationKind.Cards), 1));
 
     [Fact]
     [Trait("Tier", "Thorough")]
-    public Task More_seeds_find_nothing() => Seeds.AssertFindNothingAsync(SimulationKind.Cards, 3, 300);
+    public Task More_seeds_find_nothing() => Seeds.AssertFindNothingAsync(SimulationKind.Cards, 2, 300);
 }

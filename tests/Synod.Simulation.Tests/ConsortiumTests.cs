@@ -14,10 +14,4 @@ public class ConsortiumTests
     [Fact]
     [Trait("Tier", "Thorough")]
     public Task More_seeds_find_nothing() => Seeds.AssertFindNothingAsync(SimulationKind.Consortium, 3, 60);
-
-    [Theory]
-    [Trait("Tier", "Long")]
-    [InlineData("member-votes-after-the-last-block")]
-    [InlineData("member-waits-for-a-quorum-of-reports")]
-    public void A_seeded_bug_is_caught(string name) => Assert.NotNull(BuggyCampaign.Run(BugCatalog.Find(name)).CaughtBy);
 }

@@ -13,10 +13,4 @@ public class DeletionTests
     [Fact]
     [Trait("Tier", "Thorough")]
     public Task More_seeds_find_nothing() => Seeds.AssertFindNothingAsync(SimulationKind.Deletion, 3, 500);
-
-    [Theory]
-    [Trait("Tier", "Long")]
-    [InlineData("purge-removes-votes")]
-    [InlineData("stubs-not-copied")]
-    public void A_seeded_bug_is_caught(string name) => Assert.NotNull(BuggyCampaign.Run(BugCatalog.Find(name)).CaughtBy);
 }

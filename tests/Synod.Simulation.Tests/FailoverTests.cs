@@ -25,16 +25,4 @@ public class FailoverTests
     [InlineData(9, true, "9ea4f4b6bda4528f")]
     public void The_heartbeats_and_lists_are_those_of_1_6(int silos, bool isBesideOlder, string hashes) => Assert.All(
         hashes.Split(' '), (hash, index) => Assert.Equal(hash, FailoverSimulation.Trace((ulong)index + 1, silos, isBesideOlder)));
-
-    [Fact]
-    [Trait("Tier", "Long")]
-    public async Task The_seeded_bugs_are_caught()
-    {
-        var bugs = BugCatalog.All.Where(bug => bug.Kind is SimulationKind.Failover or SimulationKind.ManySilos);
-        string[] names = [.. bugs.Select(bug => bug.Name)];
-
-        var said = await Seeds.AssertSucceedsAsync("--bug", string.Join(',', names));
-
-        Assert.All(names, name => Assert.Contains($"{name}: caught by", said, StringComparison.Ordinal));
-    }
 }

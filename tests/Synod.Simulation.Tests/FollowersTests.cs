@@ -21,11 +21,4 @@ public class FollowersTests
 
         Assert.Equal(Simulation.Run(options).Transcript.Hash, Simulation.Run(options).Transcript.Hash);
     });
-
-    [Theory]
-    [Trait("Tier", "Long")]
-    [InlineData("follower-takes-a-block-early")]
-    [InlineData("follower-copies-half-a-capture")]
-    [InlineData("follower-misses-an-erasure")]
-    public void A_seeded_bug_is_caught(string name) => Assert.NotNull(BuggyCampaign.Run(BugCatalog.Find(name)).CaughtBy);
 }

@@ -17,10 +17,4 @@ public class ForksTests
     [Fact]
     [Trait("Tier", "Thorough")]
     public Task More_seeds_find_nothing() => Seeds.AssertFindNothingAsync(SimulationKind.Witnesses, 4, 100);
-
-    [Theory]
-    [Trait("Tier", "Long")]
-    [InlineData("witness-counts-twice")]
-    [InlineData("follower-cosigns-before-it-has-the-block")]
-    public void A_seeded_bug_is_caught(string name) => Assert.NotNull(BuggyCampaign.Run(BugCatalog.Find(name)).CaughtBy);
 }

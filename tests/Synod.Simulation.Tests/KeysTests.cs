@@ -11,8 +11,4 @@ public class KeysTests
     [Fact]
     [Trait("Tier", "Thorough")]
     public Task More_seeds_find_nothing() => Seeds.AssertFindNothingAsync(SimulationKind.Keys, 6, 1_000);
-
-    [Fact]
-    [Trait("Tier", "Long")]
-    public void A_skipped_revocation_is_caught() => Assert.NotNull(BuggyCampaign.Run(BugCatalog.Find("revocation-skipped")).CaughtBy);
 }

@@ -20,11 +20,4 @@ public class NodeTests
 
         Assert.Equal(Simulation.Run(options).Transcript.Hash, Simulation.Run(options).Transcript.Hash);
     });
-
-    [Theory]
-    [Trait("Tier", "Long")]
-    [InlineData("equal-texts-both-win")]
-    [InlineData("store-name-lacks-an-id")]
-    [InlineData("mended-from-one-other")]
-    public void A_seeded_bug_is_caught(string name) => Assert.NotNull(BuggyCampaign.Run(BugCatalog.Find(name)).CaughtBy);
 }

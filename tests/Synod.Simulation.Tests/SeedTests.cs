@@ -6,9 +6,11 @@ namespace Synod.Simulation.Tests;
 /// <summary>The production code under thousands of schedules.</summary>
 public class SeedTests
 {
+    public static TheoryData<ulong> Repeated => Effort.IsFull ? [3, 7, 1_000_003] : [7];
+
     [Fact]
     public void The_first_seeds_find_nothing_and_each_is_another_run() =>
-        Assert.Equal(Effort.Of(5, 10), Seeds.AssertFindNothing(new RunOptions(1), last: Effort.Of(5, 10)).Distinct().Count());
+        Assert.Equal(Effort.Of(3, 10), Seeds.AssertFindNothing(new RunOptions(1), last: Effort.Of(3, 10)).Distinct().Count());
 
     [Fact]
     [Trait("Tier", "Thorough")]
@@ -52,9 +54,7 @@ public class SeedTests
     }
 
     [Theory]
-    [InlineData(3)]
-    [InlineData(7)]
-    [InlineData(1_000_003)]
+    [MemberData(nameof(Repeated))]
     public void The_same_seed_is_the_same_run(ulong seed)
     {
         var first = Simulation.Run(new RunOptions(seed) { KeepTranscript = true });

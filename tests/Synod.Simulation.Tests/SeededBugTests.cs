@@ -1,37 +1,30 @@
 using Synod.SeededBugs;
-using Xunit.Abstractions;
 
 namespace Synod.Simulation.Tests;
 
-/// <summary>Tests the checkers: every seeded bug is caught by its named checker, within its limit of seeds.</summary>
-public class SeededBugTests(ITestOutputHelper output)
+/// <summary>Tests the checkers with a sample of the seeded bugs. <c>.ci/run --soak</c> hunts all of them.</summary>
+public class SeededBugTests
 {
-    // Most are in the smallest project, which compiles fastest.
-    private static readonly string[] Sample =
-    [
-        "lower-ballot-accepted", "half-is-a-majority", "ballots-ordered-by-round-only", "accept-does-not-raise-the-promise",
-        "acceptor-counted-twice", "reply-before-persist", "strong-read-without-confirmation", "commits-before-the-decision-is-durable",
-        "repeat-executed-again",
-    ];
-
-    public static TheoryData<string> SampleNames => [.. Sample];
-
+    // Each costs a compilation, so most simulations have one, which an early seed catches.
     [Theory]
     [Trait("Tier", "Long")]
-    [MemberData(nameof(SampleNames))]
+    [InlineData("lower-ballot-accepted")]
+    [InlineData("commits-before-the-decision-is-durable")]
+    [InlineData("member-votes-after-the-last-block")]
+    [InlineData("purge-removes-votes")]
+    [InlineData("demoted-silo-accuses")]
+    [InlineData("follower-takes-a-block-early")]
+    [InlineData("witness-counts-twice")]
+    [InlineData("due-grant-drawn-in-a-backlog")]
+    [InlineData("revocation-skipped")]
+    [InlineData("equal-texts-both-win")]
+    [InlineData("cursor-compares-only-sizes")]
+    [InlineData("base-moves-before-settling")]
+    [InlineData("journal-cut-by-position")]
+    [InlineData("sleep-round-throws-once")]
+    [InlineData("cut-off-silo-keeps-its-timers")]
+    [InlineData("new-leader-skips-the-repair")]
     public void A_mistake_is_caught(string name) => Assert.NotNull(BuggyCampaign.Run(BugCatalog.Find(name)).CaughtBy);
-
-    [Fact]
-    [Trait("Tier", "Long")]
-    public async Task The_classic_mistakes_are_caught()
-    {
-        string[] names = [.. BugCatalog.Caught.Where(bug => bug.IsClassic).Select(bug => bug.Name).Except(Sample)];
-
-        var said = await Seeds.AssertSucceedsAsync("--bug", string.Join(',', names));
-
-        output.WriteLine(said);
-        Assert.All(names, name => Assert.Contains($"{name}: caught by", said, StringComparison.Ordinal));
-    }
 
     [Fact]
     [Trait("Tier", "Long")]

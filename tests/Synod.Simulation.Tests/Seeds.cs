@@ -33,10 +33,7 @@ internal static class Seeds
         Assert.Matches($"(?m)^{runs} runs, 0 failed", said);
     }
 
-    /// <summary>
-    /// Runs the simulator's program at the lowest priority. It computes for minutes in virtual time, while the tests beside it have real
-    /// time-outs.
-    /// </summary>
+    /// <summary>Runs the simulator's program.</summary>
     /// <returns>Its output.</returns>
     public static async Task<string> AssertSucceedsAsync(params string[] arguments)
     {
@@ -45,9 +42,6 @@ internal static class Seeds
         // It has a delay of its own, in Runtime.props.
         start.Environment.Remove("DOTNET_TC_CallCountingDelayMs");
         using var process = Process.Start(start)!;
-
-        // On Linux this reaches the first thread, from which the later ones inherit it.
-        process.PriorityClass = ProcessPriorityClass.Idle;
         var said = string.Concat(await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync()));
         await process.WaitForExitAsync();
 

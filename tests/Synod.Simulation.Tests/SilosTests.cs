@@ -13,10 +13,4 @@ public class SilosTests
     [Fact]
     [Trait("Tier", "Thorough")]
     public Task More_seeds_find_nothing() => Seeds.AssertFindNothingAsync(SimulationKind.Silos, 2, 200);
-
-    [Theory]
-    [Trait("Tier", "Long")]
-    [InlineData("cut-off-silo-keeps-its-timers")]
-    [InlineData("new-leader-skips-the-repair")]
-    public void A_seeded_bug_is_caught(string name) => Assert.NotNull(BuggyCampaign.Run(BugCatalog.Find(name)).CaughtBy);
 }

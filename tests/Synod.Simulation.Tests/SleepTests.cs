@@ -13,11 +13,4 @@ public class SleepTests
     [Fact]
     [Trait("Tier", "Thorough")]
     public Task More_seeds_find_nothing() => Seeds.AssertFindNothingAsync(SimulationKind.Sleep, 3, 1_000);
-
-    [Theory]
-    [Trait("Tier", "Long")]
-    [InlineData("higher-alarms-deleted")]
-    [InlineData("restore-skips-the-sweep")]
-    [InlineData("sleep-round-throws-once")]
-    public void A_seeded_bug_is_caught(string name) => Assert.NotNull(BuggyCampaign.Run(BugCatalog.Find(name)).CaughtBy);
 }

@@ -15,7 +15,6 @@ internal static class AcceptorBugs
             Name = "ballots-ordered-by-round-only",
             Checker = VotesNeverGoBack,
             MaxSeeds = 20,
-            IsClassic = true,
             Harm = "An acceptor that promised a round to one proposer promises it to another one too, and both win.",
             Edits =
             [
@@ -57,7 +56,6 @@ internal static class AcceptorBugs
             Name = "lower-ballot-accepted",
             Checker = VotesNeverGoBack,
             MaxSeeds = 10,
-            IsClassic = true,
             Harm = "A vote is compared with the vote before it and not with the promise, so a promise is broken.",
             Edits = [new(Acceptor, "if (ballot < state.Promised)", "if (ballot < state.Vote?.Ballot)")],
         },
@@ -88,7 +86,6 @@ internal static class AcceptorBugs
             Name = "accept-does-not-raise-the-promise",
             Checker = VotesNeverGoBack,
             MaxSeeds = 5,
-            IsClassic = true,
             Harm = "After a vote without phase 1 a lower ballot still gathers promises and votes.",
             Edits = [new(Acceptor, "new SlotState(ballot, vote)", "state with { Vote = vote }")],
         },

@@ -22,7 +22,6 @@ internal static class AnswerBugs
             Name = "answered-before-chosen",
             Checker = AcknowledgedOnce,
             MaxSeeds = 20,
-            IsClassic = true,
             Harm = "Commands are answered when their block is made, and the block can still lose.",
             Edits =
             [
@@ -99,7 +98,6 @@ internal static class AnswerBugs
             Name = "prepared-on-a-block-that-failed",
             Checker = NoCrash,
             MaxSeeds = 100,
-            IsClassic = true,
             Harm = "What was executed on top of a block is proposed though that block failed.",
             Edits =
             [
@@ -139,7 +137,6 @@ internal static class AnswerBugs
             Name = "strong-read-without-confirmation",
             Checker = Linearizable,
             MaxSeeds = 50,
-            IsClassic = true,
             Harm = "A leader trusts its memory, and after another took over it answers strong reads with old balances.",
             Edits =
             [
@@ -194,7 +191,6 @@ internal static class AnswerBugs
             Name = "answer-as-of-an-open-time",
             Checker = PastIsFinal,
             MaxSeeds = 200,
-            IsClassic = true,
             Harm = "A time counts as past by the leader's clock, and the next leader's, which is behind, puts a block into it.",
             Edits =
             [

@@ -103,7 +103,6 @@ internal static class BookkeepingBugs
             Name = "clock-followed-at-every-step",
             Checker = HoldsEndInTime,
             MaxSeeds = 200,
-            IsClassic = true,
             Harm = "A clock that jumps ahead for a moment ends reservations for good.",
             Edits = [new(Clock, "if (ahead <= Tolerance)", "if (ahead > TimeSpan.Zero)")],
         },

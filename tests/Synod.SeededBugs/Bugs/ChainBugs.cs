@@ -23,7 +23,6 @@ internal static class ChainBugs
             Name = "gap-in-the-votes-skipped",
             Checker = NoCrash,
             MaxSeeds = 200,
-            IsClassic = true,
             Harm = "Catching up leaves out a slot that is not shown as chosen and goes on with the next.",
             Edits =
             [
@@ -37,7 +36,6 @@ internal static class ChainBugs
             Name = "snapshot-newer-than-the-chain",
             Checker = NoCrash,
             MaxSeeds = 50,
-            IsClassic = true,
             Harm = "A snapshot is saved with the block in hand already in it, and the process ends before that is chosen.",
             Edits =
             [
@@ -94,7 +92,6 @@ internal static class ChainBugs
             Name = "failed-append-forgotten",
             Checker = NoCrash,
             MaxSeeds = 50,
-            IsClassic = true,
             Harm = "The state moves on before the index has the block, and what failed to be appended is never looked for again.",
             Edits =
             [
@@ -114,7 +111,6 @@ internal static class ChainBugs
             Name = "look-up-before-the-append",
             Checker = BooksBalance,
             MaxSeeds = 50,
-            IsClassic = true,
             Harm = "An id is looked up while the block that made it is on its way to the index, and the transaction happens twice.",
             Edits = [new(Trailing, "return Array.Exists(drafts, matters) ? DrainAsync() : default;", "return default;")],
         },
@@ -123,7 +119,6 @@ internal static class ChainBugs
             Name = "taken-for-new",
             Checker = BooksBalance,
             MaxSeeds = 200,
-            IsClassic = true,
             Harm = "Many transactions are executed as if they were new, and nobody waits for the index to say whether they are.",
             Edits =
             [

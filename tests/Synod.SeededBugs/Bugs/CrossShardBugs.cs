@@ -23,7 +23,6 @@ internal static class CrossShardBugs
             Name = "decides-without-all-votes",
             Checker = ChainAudits,
             MaxSeeds = 200,
-            IsClassic = true,
             Harm = "A participant that refuses counts as one that has nothing against it, if another has agreed.",
             Edits =
             [
@@ -40,7 +39,6 @@ internal static class CrossShardBugs
             Name = "commits-before-the-decision-is-durable",
             Checker = ChainAudits,
             MaxSeeds = 100,
-            IsClassic = true,
             Harm = "The participants are told to commit while the home is still asked to decide.",
             Edits =
             [
@@ -138,7 +136,6 @@ internal static class CrossShardBugs
             Name = "vote-forgotten-by-the-snapshot",
             Checker = NoCrash,
             MaxSeeds = 300,
-            IsClassic = true,
             Harm = "A participant's snapshot leaves its holds out, and after a start it knows nothing of its votes.",
             Edits =
             [
@@ -150,7 +147,6 @@ internal static class CrossShardBugs
             Name = "decided-for-after-decided-against",
             Checker = ChainAudits,
             MaxSeeds = 200,
-            IsClassic = true,
             Harm = "The home does not look whether it has aborted the attempt that it is asked to decide for.",
             Edits =
             [
@@ -169,7 +165,6 @@ internal static class CrossShardBugs
             Name = "hold-leaked",
             Checker = Progress,
             MaxSeeds = 300,
-            IsClassic = true,
             Harm = "Nobody looks after what a lost process has left held.",
             Edits = [new(Keeper, "_watched[h.Position].IsDue()", "_watched[h.Position].IsDue() && h.Attempt < 0")],
         },

@@ -16,7 +16,6 @@ internal static class FollowerBugs
             Name = "follower-that-votes",
             Checker = AnswersAreDurable,
             MaxSeeds = 20,
-            IsClassic = true,
             Harm = "A leader keeps the acceptors that its follower has read, and they answer from what they have read without writing.",
             Edits =
             [
@@ -58,7 +57,6 @@ internal static class FollowerBugs
             Name = "leader-trusts-a-follower-ahead-of-the-chain",
             Checker = IndexFollowsTheChain,
             MaxSeeds = 50,
-            IsClassic = true,
             Harm = "A follower applies a block as soon as it hears of it, and the next leader goes on from there though the block lost.",
             Edits =
             [
@@ -81,7 +79,6 @@ internal static class FollowerBugs
             Name = "index-of-another-shard",
             Checker = BooksBalance,
             MaxSeeds = 200,
-            IsClassic = true,
             Harm = "A shard looks its transactions up in the index of the ledger's first shard, and what is repeated happens twice.",
             Edits =
             [

@@ -45,7 +45,6 @@ internal static class LedgerBugs
             Name = "repeat-executed-again",
             Checker = BooksBalance,
             MaxSeeds = 100,
-            IsClassic = true,
             Harm = "A transaction's id is looked for in the block in hand only, so a repeat in a later block moves the amounts again.",
             Edits =
             [
@@ -74,7 +73,6 @@ internal static class LedgerBugs
             Name = "draft-writes-through",
             Checker = NoCrash,
             MaxSeeds = 20,
-            IsClassic = true,
             Harm = "A draft changes the accounts as it goes, and when another block wins nobody undoes it.",
             Edits =
             [
@@ -93,7 +91,6 @@ internal static class LedgerBugs
             Name = "block-before-overlooked",
             Checker = ChainAudits,
             MaxSeeds = 100,
-            IsClassic = true,
             Harm = "A block that is executed while the one before it is decided does not see what that one does to accounts.",
             Edits = [new(Accounts, "_before?.FindRow(place) ?? -1", "-1")],
         },

@@ -21,7 +21,6 @@ internal static class ProposerBugs
             Name = "first-value-adopted",
             Checker = OneValueASlot,
             MaxSeeds = 400,
-            IsClassic = true,
             Harm = "Phase 1 adopts the value of whoever answers first, not of the highest ballot.",
             Edits =
             [
@@ -35,7 +34,6 @@ internal static class ProposerBugs
             Name = "most-frequent-value-adopted",
             Checker = OneValueASlot,
             MaxSeeds = 400,
-            IsClassic = true,
             Harm = "Phase 1 adopts the value that most acceptors report, not that of the highest ballot.",
             Edits =
             [
@@ -75,7 +73,6 @@ internal static class ProposerBugs
             Name = "phase-1-stops-before-a-majority",
             Checker = NoCrash,
             MaxSeeds = 100,
-            IsClassic = true,
             Harm = "A promise is missing that would have told of a chosen value.",
             Edits =
             [
@@ -95,7 +92,6 @@ internal static class ProposerBugs
             Name = "half-is-a-majority",
             Checker = IndexFollowsTheChain,
             MaxSeeds = 20,
-            IsClassic = true,
             Harm = "With three acceptors one is enough, and two of one share nobody.",
             Edits = [new(Quorum, "(acceptors / 2) + 1", "Math.Max(1, acceptors / 2)")],
         },
@@ -140,7 +136,6 @@ internal static class ProposerBugs
             Name = "earlier-answers-counted",
             Checker = OneValueASlot,
             MaxSeeds = 500,
-            IsClassic = true,
             Harm = "Late answers to an earlier attempt count for the present one.",
             Edits =
             [
@@ -186,7 +181,6 @@ internal static class ProposerBugs
             Name = "acceptor-counted-twice",
             Checker = IndexFollowsTheChain,
             MaxSeeds = 20,
-            IsClassic = true,
             Harm = "Answers are counted, not acceptors, and one that is asked twice is a majority of three.",
             Edits =
             [
@@ -202,7 +196,6 @@ internal static class ProposerBugs
             Name = "round-zero-decided-by-one-vote",
             Checker = IndexFollowsTheChain,
             MaxSeeds = 20,
-            IsClassic = true,
             Harm = "Round 0 has one owner, so its first vote is taken for the decision: the next block rests on one merely accepted.",
             Edits =
             [

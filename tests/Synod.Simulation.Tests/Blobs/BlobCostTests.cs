@@ -69,6 +69,7 @@ public class BlobCostTests(ITestOutputHelper output)
     // More than 2^20 blocks have three levels of rows. The lines of 1.2 million payments have two files of totals.
     [SimulatedFact]
     [Trait("Tier", "Long")]
+    [Trait("Soak", "Only")]
     public Task They_do_so_after_a_million_blocks_too() => RequireColdCostsAsync(1_200_000, 1, linesPerTotals: 64 * Mib);
 
     // All holders overwrite each other's pieces of logs. So a change of these bytes needs a new BlobSeals.Format.

@@ -15,15 +15,4 @@ public class BlobsTests
     [Fact]
     [Trait("Tier", "Thorough")]
     public void A_seed_always_leads_to_the_same_run() => Assert.Null(BuggyCampaign.CheckerOfTwo(1, (int)SimulationKind.Blobs));
-
-    [Fact]
-    [Trait("Tier", "Long")]
-    public async Task The_seeded_bugs_are_caught()
-    {
-        string[] names = [.. BugCatalog.All.Where(bug => bug.Kind == SimulationKind.Blobs).Select(bug => bug.Name)];
-
-        var said = await Seeds.AssertSucceedsAsync("--bug", string.Join(',', names));
-
-        Assert.All(names, name => Assert.Contains($"{name}: caught by", said, StringComparison.Ordinal));
-    }
 }

@@ -48,7 +48,7 @@ public class SimulatorTests(ITestOutputHelper output)
 
     public static TheoryData<string> Names => [.. Bugs.Take(Effort.Of(1, Bugs.Length)).Select(bug => bug.Name)];
 
-    public static TheoryData<string> NamesOfExecution => [.. BugsOfExecution.Select(bug => bug.Name)];
+    public static TheoryData<string> NamesOfExecution => [.. BugsOfExecution.Take(Effort.Of(1, int.MaxValue)).Select(bug => bug.Name)];
 
     [Fact]
     public void Up_to_f_faulty_members_break_nothing_in_the_first_seeds() => AssertNothingBreaks(first: 1, last: 10);
