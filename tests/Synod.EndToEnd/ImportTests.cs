@@ -8,6 +8,7 @@ public class ImportTests
     public async Task The_excerpt_goes_in_once_and_adds_up() => await ImportTwiceAsync(BankFile.Excerpt(), acceptors: "3");
 
     [FactIf(Has.WholeBankFile)]
+    [Trait("Soak", "Only")]
     public async Task The_whole_file_goes_in_once_and_adds_up_where_it_is_at_hand()
     {
         var file = BankFile.Whole();

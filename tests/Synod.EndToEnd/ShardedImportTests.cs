@@ -16,6 +16,7 @@ public class ShardedImportTests
 
     [FactIf(Has.WholeBankFile)]
     [Trait("Tier", "Long")]
+    [Trait("Soak", "Only")]
     public async Task The_whole_file_adds_up_on_eight_shards_where_it_is_at_hand() => await ImportAsync(BankFile.Whole());
 
     private static async Task ImportAsync(BankFile file)

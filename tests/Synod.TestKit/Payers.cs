@@ -40,7 +40,7 @@ internal sealed class Payers : IAsyncDisposable
     /// <summary>Creates the ledger "bank" with its two accounts, and begins to pay.</summary>
     /// <param name="server">The addresses of the service, as <c>--server</c> takes them.</param>
     /// <param name="shards">How many shards the ledger has.</param>
-    /// <param name="clients">How many clients pay, each up to 25 times a second.</param>
+    /// <param name="clients">How many clients pay, each up to 8 times a second, or 25 at full effort.</param>
     /// <param name="transport">Makes the connections; null for the network as it is.</param>
     public static async Task<Payers> StartAsync(string server, int shards = 1, int clients = 2, Func<HttpMessageHandler>? transport = null)
     {
@@ -127,7 +127,7 @@ internal sealed class Payers : IAsyncDisposable
 
     private async Task PayAsync(int client)
     {
-        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(40));
+        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(Effort.Of(125, 40)));
         for (var i = 0; !_stop.IsCancellationRequested; i++)
         {
             var start = Stopwatch.GetTimestamp();

@@ -81,9 +81,10 @@ public sealed class ObjectStoreTests : IDisposable
         Assert.True(place.Holds(Name));
         await using (var rival = Start())
         {
-            for (var kill = 0; kill < 20; kill++)
+            var kills = Effort.Of(4, 20);
+            for (var kill = 0; kill < kills; kill++)
             {
-                await (kill == 10 ? OkAsync(server.RunAsync("erase account ada")) : Task.CompletedTask);
+                await (kill == kills / 2 ? OkAsync(server.RunAsync("erase account ada")) : Task.CompletedTask);
 
                 // A run is killed after a random number of uploads, or when it has reported its end.
                 var (before, uploads) = (objects.List("chains/"), random.Next(1, 7));

@@ -43,6 +43,7 @@ public sealed class OnAServer(Server setting) : Scenario(setting), IClassFixture
 public sealed class OnFourShards(FourShards setting) : Scenario(setting), IClassFixture<FourShards>;
 
 [Trait("Tier", "Long")]
+[Trait("Soak", "Only")]
 public sealed class AmongHundredsOfLedgers(ManyLedgers setting) : Scenario(setting), IClassFixture<ManyLedgers>;
 
 [Trait("Tier", "Long")]
@@ -50,6 +51,7 @@ public sealed class AsleepOnAServer(SleepingServer setting) : Scenario(setting),
 
 [Trait("Tier", "Long")]
 [Trait("Store", "Any")]
+[Trait("Soak", "OnPostgres")]
 public sealed class AsleepOnSilosOfTables(SleepingTables setting) : Scenario(setting), IClassFixture<SleepingTables>
 {
     public static string? SkipReason => ThisMachine.Lacks(Has.Azurite);
@@ -72,6 +74,7 @@ public sealed class OnASiloOfTablesThatDoesNotLead(Tables setting) : Scenario(se
 }
 
 [Trait("Tier", "Long")]
+[Trait("Soak", "Only")]
 public sealed class AtAzuresLatency(DistantTables setting) : Scenario(setting), IClassFixture<DistantTables>
 {
     public static string? SkipReason => ThisMachine.Lacks(Has.Azurite);

@@ -23,6 +23,9 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
 
     private readonly Scratch _scratch = new();
 
+    // A store of format 5 takes the same steps, and some more.
+    public static TheoryData<bool> Formats => Effort.IsFull ? [false, true] : [true];
+
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
@@ -40,8 +43,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
 
     [TheoryIf(Has.Azurite)]
     [Trait("Tier", "Long")]
-    [InlineData(false)]
-    [InlineData(true)]
+    [MemberData(nameof(Formats))]
     public async Task A_dead_machine_is_replaced_by_a_new_one_and_a_wiped_one_by_itself(bool isFormat5)
     {
         await using var machines = ProcessCluster.OfNodes(_scratch.Root);
@@ -117,8 +119,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
 
     [TheoryIf(Has.Azurite)]
     [Trait("Tier", "Long")]
-    [InlineData(false)]
-    [InlineData(true)]
+    [MemberData(nameof(Formats))]
     public async Task A_lost_account_is_replaced_under_two_silos_and_so_is_the_first_one(bool isFormat5)
     {
         var accounts = await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => TableServer.StartAsync()));
@@ -163,8 +164,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
 
     [TheoryIf(Has.Azurite)]
     [Trait("Tier", "Long")]
-    [InlineData(false)]
-    [InlineData(true)]
+    [MemberData(nameof(Formats))]
     public async Task A_store_without_a_majority_is_restored_from_what_is_left(bool isFormat5)
     {
         await using var server = await ServerProcess.StartAsync(_scratch.Data, "--acceptors", "3");

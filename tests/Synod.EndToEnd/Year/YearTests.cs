@@ -6,6 +6,7 @@ namespace Synod.Scenarios.Year;
 /// <summary>Sleep, timers, grants, the index in blobs, erasure, replicas and backups together, under faults (tests/README.md).</summary>
 [Collection(nameof(ProcessCluster))]
 [Trait("Tier", "Long")]
+[Trait("Soak", "OnPostgres")]
 public sealed class YearTests(ITestOutputHelper output)
 {
     public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Effort.Of(1, 5))];

@@ -9,7 +9,12 @@ internal sealed class Lull(Func<Request, Task<Answer>> sendAsync)
     // A ledger with several shards, a reservation, an unsent event or a waiting reader stays awake. So the looks are limited.
     private const int MostLooks = 20;
 
+    private static readonly Request Look = new("GET", "/v1/status");
+
     public static TimeSpan SleepAfter { get; } = TimeSpan.FromMilliseconds(5);
+
+    /// <summary>Most requests are looks. Only the scenarios' own reads of the status are checked against the API's document.</summary>
+    public static bool IsLook(Answer answer) => ReferenceEquals(answer.Request, Look);
 
     /// <summary>Creates the oldest ledger, which stays awake, and checks that a second one does not.</summary>
     public async Task BeginAsync()
@@ -34,7 +39,7 @@ internal sealed class Lull(Func<Request, Task<Answer>> sendAsync)
         return await sendAsync(request);
     }
 
-    private Task<Answer> ReadStatusAsync() => sendAsync(new Request("GET", "/v1/status")).Is(200);
+    private Task<Answer> ReadStatusAsync() => sendAsync(Look).Is(200);
 }
 
 /// <summary>A server with keys, whose ledgers fall asleep between requests.</summary>
@@ -53,6 +58,8 @@ public sealed class SleepingServer : Setting
     }
 
     internal override Task<Answer> SendAsync(Request request) => Lull.SendAsync(request);
+
+    private protected override bool IsOutsideTheApi(Answer answer) => Lull.IsLook(answer);
 }
 
 /// <summary>Two silos on tables, whose ledgers fall asleep between requests. One silo gets the requests, whichever leads.</summary>
@@ -71,4 +78,6 @@ public sealed class SleepingTables : Silos
     }
 
     internal override Task<Answer> SendAsync(Request request) => Lull.SendAsync(request);
+
+    private protected override bool IsOutsideTheApi(Answer answer) => Lull.IsLook(answer);
 }
