@@ -11,8 +11,13 @@ if ! cmp -s clients/environment.yml "$tools/environment.yml"; then
 fi
 [ -d clients/node_modules ] || npm ci --prefix clients --no-audit --no-fund
 
-node clients/generate/generate.js --check
 npm run --prefix clients/typescript prepare
+if [ "${SYNOD_LONG_TESTS:-}" = only ]; then
+  grep -l longTest clients/conformance/*.test.js | xargs node --test --test-reporter=spec --test-concurrency=1
+  exit
+fi
+
+node clients/generate/generate.js --check
 eslint --config clients/eslint.config.js samples/credits samples/witnesses
 python=(. ../../samples/outbox)
 (cd clients/python && ruff check --config pyproject.toml "${python[@]}" && ruff format --config pyproject.toml --check "${python[@]}")

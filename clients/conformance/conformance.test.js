@@ -1,10 +1,10 @@
 // Runs every scenario with every client, and prints the table.
 
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, before } from 'node:test';
 import { scratch, serve, stopAll, synod } from '../console/tests/synod.js';
 import { startDrivers } from './drivers.js';
-import { longTest } from './effort.js';
+import { longTest, shortTest } from './effort.js';
 import { payThroughKill } from './machines.js';
 import { afterCommit, page, redirect, startProxy } from './proxy.js';
 import calls from './scenarios/calls.js';
@@ -43,13 +43,13 @@ after(async () => {
 });
 
 for (const { name, ledger, notDotNet, run } of [calls, options, faults, leaders, webhooks, proofs, reservations, grants].flat()) {
-  test(name, { concurrency: true, timeout: 180_000 }, t => withEach(t, notDotNet, async driver => {
+  shortTest(name, { concurrency: true, timeout: 180_000 }, t => withEach(t, notDotNet, async driver => {
     const books = { ...await createLedger(server, apiKey, ledger), apiKey };
     await inSession(driver, Array(3).fill(server.url), books, session => run({ ...session, earlier }));
   }));
 }
 
-test('the terminal reports a payment that a proxy has answered', async t => {
+shortTest('the terminal reports a payment that a proxy has answered', async t => {
   const [{ ledger }, proxy] = [await createLedger(server, apiKey), await startProxy([server.url])];
   t.after(proxy.close);
   const line = `transfer --debit bank --credit ada --amount 1 --id a --ledger ${ledger} --server ${proxy.servers[0]} --api-key ${apiKey}`;

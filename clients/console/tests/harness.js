@@ -7,7 +7,7 @@ import { newPage } from './world.js';
 /** The tests that were declared, each as its name and its function. */
 export const promises = [];
 
-export const promise = (name, check) => promises.push([name, async () => {
+const declare = (name, check) => promises.push([name, async () => {
   const [pages, fronts] = [[], []];
   const kept = async (all, one) => all[all.push(await one) - 1];
   try {
@@ -22,8 +22,11 @@ export const promise = (name, check) => promises.push([name, async () => {
   }
 }]);
 
-/** A test that runs only with SYNOD_LONG_TESTS=1, as in `.ci/run --long`. */
-export const longPromise = (name, check) => process.env.SYNOD_LONG_TESTS === '1' && promise(name, check);
+/** A test of each commit. `.ci/run --long` leaves it out. */
+export const promise = (name, check) => process.env.SYNOD_LONG_TESTS !== 'only' && declare(name, check);
+
+/** A test that SYNOD_LONG_TESTS=1 adds. */
+export const longPromise = (name, check) => ['1', 'only'].includes(process.env.SYNOD_LONG_TESTS) && declare(name, check);
 
 /** Asserts that a text has these parts. */
 export const has = (text, ...parts) => parts.forEach(part => assert.ok(text.includes(part), `'${part}' is not in: ${text}`));
