@@ -7,8 +7,11 @@
 # RolloutTests upgrades from this commit, version 1.7.0, and returns to it.
 previous_release=9646d94907b807de5c6b2beda395f2312cd1b697
 
-# The lanes run side by side, since drills and clusters mostly wait. Units that may share a port or a folder are in one lane.
-lanes=('drills|clients|console' 'processes' 'postgres|orleans|seeds' 'simulation|storage|service|counts|bugs')
+# Classes run in batches, since each test host spends many seconds on its start and on compiling. These are their sizes.
+declare -A batch_sizes=([packages]=16 [processes]=6 [postgres]=6 [service]=12 [orleans]=16 [simulation]=16 [storage]=16)
+
+# The parts that any lane may take, those with the longest batches first.
+queued=(packages console processes postgres service orleans simulation clients storage bugs counts)
 
 read_options() {
   local usage='Usage: .ci/run [--long [--minutes MINUTES] | --soak MINUTES] [--no-build] [PART | CLASS]...'
@@ -35,10 +38,11 @@ dll_of() { echo "tests/Synod.$1/bin/Debug/net10.0/Synod.$1.dll"; }
 classes() {
   SYNOD_TEST_STORE=${4:-} dotnet test "$(dll_of "$2")" --list-tests --filter "$3" |
     sed -nE 's/^    (Synod[A-Za-z0-9_.+]*)\.[A-Za-z0-9_]+([(<].*)?$/\1/p' | sort -u |
-    awk -v part="$1" -v project="$2" -v filter="$3" -v store="${4:-}" '{
+    awk -v part="$1" -v project="$2" -v filter="$3" -v store="${4:-}" -v packing="${packing:-}" '{
       name = project "-" substr($0, 7) (store ? "-" store : "")
-      own = /\.DrillTests\+OnEightSilos/ ? "large" : /\.DrillTests\+/ ? "drills" : part
-      print own, name, "run_class", project, "FullyQualifiedName~" $0 ".&(" filter ")", store
+      own = /\.DrillTests\+OnEightSilos/ ? "large" : /\.DrillTests\+/ ? "drills" : $0 ~ "[.](" packing ")$" ? "packages" : part
+      if (/\.RebuildTests$/) own = "rebuild"
+      print own, name, "run_classes", project, filter, store
     } END { exit !NR }' || refuse "The tests of $2 cannot be listed."
 }
 
@@ -46,28 +50,32 @@ classes() {
 projects_with() { git grep -lE --untracked "$1" 'tests/*Tests*.cs' | cut -d / -f 2 | cut -d . -f 2- | sort -u; }
 
 long_units() {
-  local project
+  local long='Tier=Long&Soak!=Only' project packing
+  # These classes share the packages that their test host packs.
+  packing=$(git grep -lF 'Collection(nameof(PackageFeed))' tests | xargs -r basename -s .cs | paste -sd '|')
   for project in $(projects_with '"Tier", "Long"'); do
     case $project in
-      EndToEnd) classes processes "$project" Tier=Long ;;
+      EndToEnd) classes processes "$project" "$long" ;;
       # SYNOD_LONG_TESTS gives theories of all tiers a case on nodes.
-      Orleans.Tests) classes orleans "$project" 'Tier=Long|DisplayName~Machines' ;;
-      Storage.Tests) classes storage "$project" Tier=Long ;;
-      Service.Tests | Cli.Tests) classes service "$project" Tier=Long ;;
-      *) classes simulation "$project" Tier=Long ;;
+      Orleans.Tests) classes orleans "$project" "($long)|DisplayName~Machines" ;;
+      Storage.Tests) classes storage "$project" "$long" ;;
+      Service.Tests | Cli.Tests) classes service "$project" "$long" ;;
+      *) classes simulation "$project" "$long" ;;
     esac
   done
-  for project in $(projects_with '"Store", "Any"'); do classes postgres "$project" Store=Any postgres; done
-  printf '%s\n' 'clients clients run_node clients' 'console console run_node console' 'culture culture culture' 'wine wine under_wine'
+  for project in $(projects_with '"Store", "Any"'); do classes postgres "$project" 'Store=Any&Soak!=OnPostgres' postgres; done
+  printf '%s\n' 'clients clients run_node clients only' 'console console run_node console only' 'culture culture culture' 'wine wine under_wine'
 }
 
 soak_units() {
-  local repeats='Effort\.Of|Seeds\.AssertFindNothingAsync' project name store simulations flags
+  local repeats='Effort\.(Of|IsFull)|Seeds\.AssertFindNothingAsync' project name store simulations flags
   for project in $(projects_with "$repeats"); do
     for name in $(git grep -lE "$repeats" "tests/Synod.$project/*Tests*.cs" | sed -E 's|.*/||; s|\..*||' | sort -u); do
       echo "counts $project-$name run_class $project FullyQualifiedName~.$name"
     done
   done
+  for project in $(projects_with '"Soak", "Only"'); do classes counts "$project" Soak=Only; done
+  classes counts EndToEnd Soak=OnPostgres postgres
   echo 'counts clients run_node clients'
   echo 'bugs bugs run_program Simulation --bug all'
   echo 'seeds properties run_class Core.Tests Tier!=None'
@@ -91,15 +99,23 @@ build_previous_release() {
 
 # run_class PROJECT FILTER [STORE]
 run_class() {
-  if [[ $2 == *.RolloutTests.* && -z ${ROLL_FROM:-} ]] && ! build_previous_release; then
+  if [[ $2 == *.RolloutTests* && -z ${ROLL_FROM:-} ]] && ! build_previous_release; then
     fail_each 'The previous release cannot be built. A shallow clone lacks its commit' "$previous_release"
     return
   fi
   SYNOD_TEST_STORE=${3:-} tests "$unit" "$(dll_of "$1")" --settings .runsettings --filter "$2" \
-    --blame-hang-timeout 30min --blame-hang-dump-type mini
+    --blame-hang-timeout 30min --blame-hang-dump-type mini -- xUnit.ParallelizeTestCollections=false
 }
 
-run_node() { "$1"; add_node "$1"; }
+class_of() { echo "Synod.$(cut -d - -f 2 <<<"$1")."; }
+
+# run_classes PROJECT FILTER [STORE]: the classes of the current batch.
+run_classes() {
+  run_class "$1" "($(for name in "${names[@]}"; do echo "FullyQualifiedName~$(class_of "$name")"; done | paste -sd '|'))&($2)" "${3:-}"
+}
+
+# run_node PART [only]
+run_node() { SYNOD_LONG_TESTS=${2:-1} "$1"; add_node "$1"; }
 
 # run_program PROJECT ARGUMENT...
 run_program() { if part "$unit" dotnet "$(dll_of "$1")" "${@:2}"; then add 0 1 0; else add 1 0 1; fi; }
@@ -123,14 +139,34 @@ under_wine() {
   done
 }
 
-# run_unit NAME COMMAND...
-run_unit() {
-  local unit=$mode/$1 start=$SECONDS passed=0 failed=0 runs=() result=passed
+# record NAME FAILURES SECONDS TESTS
+record() {
+  local result=passed
+  [ "$2" -eq 0 ] || result=failed
+  echo "$result $(date +%s) $3 $4 $source" >"artifacts/$mode/$1.result"
+  printf '%s %5d s  %s\n' $result "$3" "$1"
+}
+
+# Records each class of the current batch. All fail if their own tests do not explain every failure, as after a crash.
+record_classes() {
+  local all name others failures seconds tests
+  all=$(results "$unit")
+  others=$((failed - $(grep -c ^Failed <<<"$all")))
+  ! grep -q '^The active test run was aborted' "artifacts/$unit.log" || others=1
+  for name in "${names[@]}"; do
+    read -r failures seconds tests < <(grep -F " $(class_of "$name")" <<<"$all" |
+      LC_ALL=C awk '{ n[$1]++; time += $2 } END { printf "%d %d %d\n", n["Failed"] + !NR, time, n["Passed"] }')
+    record "$name" $((failures + others)) "$seconds" "$tests"
+  done
+}
+
+# run_batch NAME[,NAME]... COMMAND...: its log has the first name.
+run_batch() {
+  local unit=$mode/${1%%,*} names start=$SECONDS passed=0 failed=0 runs=()
+  IFS=, read -r -a names <<<"$1"
   "${@:2}" >/dev/null </dev/null
   fail_unexpected_skips
-  [ "$failed" -eq 0 ] || result=failed
-  echo "$result $(date +%s) $((SECONDS - start)) $passed $source" >"artifacts/$unit.result"
-  printf '%s %5d s  %s\n' $result $((SECONDS - start)) "$1"
+  if [ "$2" = run_classes ]; then record_classes; else record "$1" "$failed" $((SECONDS - start)) "$passed"; fi
 }
 
 # with_states: puts STATE TIME TESTS before each unit. A pass is "done" until the source changes, or with fresh seeds until the next run.
@@ -145,18 +181,34 @@ with_states() {
   done
 }
 
-# run_lane PARTS: first their failed units, then those whose last run is the oldest.
+# batches_of PART...: their open units as lines of NAME[,NAME]... COMMAND...
+# Failed units come first. If the minutes are limited, those whose last run is the oldest come next.
+batches_of() {
+  local part
+  for part in "$@"; do
+    grep "^$part " <<<"$units" | with_states | awk -v size="${batch_sizes[$part]:-1}" '$1 != "done" { $3 = size; print }'
+  done | sort -s -k 1,1 ${minutes:+-k 2,2n} | awk '{
+    command = $6
+    for (i = 7; i <= NF; i++) command = command " " $i
+    kind = $4 command
+    if (seen[kind]++ % $3) names[last[kind]] = names[last[kind]] "," $5
+    else { last[kind] = ++n; names[n] = $5; commands[n] = command }
+  } END { for (i = 1; i <= n; i++) print names[i], commands[i] }'
+}
+
+# run_lane BATCHES...: those that no other lane has taken.
 run_lane() {
   local words
-  grep -E "^($1) " <<<"$units" | with_states | grep -v ^done | sort -s -k 1,1 -k 2,2n | while read -r -a words; do
-    [[ -n $minutes && $(date +%s) -ge $((began + minutes * 60)) ]] || run_unit "${words[@]:4}"
+  printf '%s\n' "$@" | grep . | while read -r -a words; do
+    [[ -z $minutes || $(date +%s) -lt $((began + minutes * 60)) ]] || break
+    if mkdir "artifacts/$mode/${words[0]%%,*}.taken" 2>/dev/null; then run_batch "${words[@]}"; fi
   done
 }
 
-# select_units UNITS: those of the wanted parts and classes. Culture and Wine run only on request.
+# select_units UNITS: those of the wanted parts and classes. The checks for Windows run only on request.
 select_units() {
   local name
-  [ ${#wanted[@]} -gt 0 ] || grep -Ev '^(culture|wine) ' <<<"$1"
+  [ ${#wanted[@]} -gt 0 ] || grep -Ev '^(rebuild|culture|wine) ' <<<"$1"
   for name in "${wanted[@]}"; do
     awk -v name="$name" '$1 == name || (name ~ /^[A-Z]/ && index($2, name)) { print; found = 1 } END { exit !found }' <<<"$1" ||
       refuse "'$name' is neither a class nor a part. The parts are: $(cut -d ' ' -f 1 <<<"$1" | sort -u | xargs)."
@@ -169,7 +221,7 @@ describe_source() {
 }
 
 run_units() {
-  local lane list states
+  local lane list queue states
   export SYNOD_LONG_TESTS=1
   [ "$mode" = long ] || export SYNOD_SOAK_TESTS=1 PROPERTY_SEED=$RANDOM
   mkdir -p "artifacts/$mode"
@@ -182,17 +234,20 @@ run_units() {
   began=$(date +%s)
   echo "$(with_states <<<"$units" | grep -c ^done) of $(wc -l <<<"$units") units have already passed on this source."
   [ "$mode" = long ] || echo "PROPERTY_SEED=$PROPERTY_SEED"
+  queue=$(batches_of "${queued[@]}")
+  rm -rf "artifacts/$mode"/*.taken
 
   # With job control each lane has a process group, and its programs do not inherit an ignored SIGINT.
   trap 'for lane in $(jobs -pr); do kill -- "-$lane"; done; echo "Interrupted. The same command resumes."; exit 130' INT TERM HUP
   set -m
-  for lane in "${lanes[@]}"; do run_lane "$lane" & done
+  # Three lanes keep two processors busy. Drills and seeds each have their own, which then helps with the queue.
+  for lane in drills seeds none; do run_lane "$(batches_of $lane)" "$queue" & done
   set +m
   wait
   trap - INT TERM HUP
 
   # These need all processors.
-  run_lane 'large|culture|wine'
+  run_lane "$(batches_of large rebuild culture wine)"
 
   states=$(with_states <<<"$units")
   passed=$(awk '$1 != "left" { n += $3 } END { print n + 0 }' <<<"$states")
