@@ -4,7 +4,7 @@ namespace Synod.Grains.Surrogates;
 
 [GenerateSerializer, Immutable, Alias("synod.Validity")]
 internal record struct ValiditySurrogate(
-    long Term, Timestamp? NotAfter, bool IsAtomic, bool IsPreview, bool IsRider, LeaderTime? BorrowedTime);
+    long Term, Timestamp? NotAfter, bool IsAtomic, bool IsPreview, bool IsRider, LeaderTime? BorrowedTime, bool IsGathered);
 
 [GenerateSerializer, Immutable, Alias("synod.LeaderTime")]
 internal record struct LeaderTimeSurrogate(Guid Process, Timestamp Time, TimeSpan Steady);
@@ -33,10 +33,11 @@ internal sealed class ClaimConverters :
             IsPreview = surrogate.IsPreview,
             IsRider = surrogate.IsRider,
             BorrowedTime = surrogate.BorrowedTime,
+            IsGathered = surrogate.IsGathered,
         };
 
     public ValiditySurrogate ConvertToSurrogate(in Validity value) =>
-        new(value.Term, value.NotAfter, value.IsAtomic, value.IsPreview, value.IsRider, value.BorrowedTime);
+        new(value.Term, value.NotAfter, value.IsAtomic, value.IsPreview, value.IsRider, value.BorrowedTime, value.IsGathered);
 
     public LeaderTime ConvertFromSurrogate(in LeaderTimeSurrogate surrogate) => new(surrogate.Process, surrogate.Time, surrogate.Steady);
 

@@ -33,7 +33,7 @@ internal sealed partial class ShardGrain
         }
 
         // The service's own commands are not counted. Other shards hold money for steps, and their coordinator has counted them.
-        var isBatch = commands is not StepBatch && commands.Count > 1
+        var isBatch = commands is not StepBatch && commands.Count > 1 && !validity.IsGathered
             && (areColumns || commands[0] is not (CrossShardCommand or ChangeSetting));
         using var lease = refusal is null && isBatch ? Memory.Commands.Lease(_shard!.Key.Ledger) : null;
         if (lease is not null)
@@ -63,6 +63,10 @@ internal sealed partial class ShardGrain
         if (results is [CommandResult.Done done] && TransactionOf(commands[0]) is { } id)
         {
             results = [await WithTransactionAsync(done, id, cancellationToken)];
+        }
+        else if (validity.IsGathered)
+        {
+            results = results.Select(WithFreshTransaction).ToArray();
         }
 
         return new(results);
@@ -243,6 +247,10 @@ internal sealed partial class ShardGrain
         DecideTransaction decide => TransactionOf(decide.Transaction),
         _ => null,
     };
+
+    // The caller of a repeat reads its transaction separately, so that the others do not wait for the index.
+    private static CommandResult WithFreshTransaction(CommandResult result) =>
+        result is CommandResult.Done done ? done with { Transaction = FreshTransaction.Find(done) } : result;
 
     // The command is done even if its transaction cannot be read now. The caller then reads it separately.
     private async Task<CommandResult> WithTransactionAsync(CommandResult.Done done, TransactionId id, CancellationToken cancellationToken)

@@ -101,6 +101,22 @@ public sealed class TransactionBatch : IReadOnlyList<SubmitTransaction>
         return NextTransfer(ref at);
     }
 
+    /// <summary>A copy of the transactions of several batches, in order.</summary>
+    public static TransactionBatch Concat(ReadOnlySpan<TransactionBatch> batches)
+    {
+        var all = new TransactionBatchBuilder(batches.Length);
+        foreach (var batch in batches)
+        {
+            for (var i = 0; i < batch.Count; i++)
+            {
+                var (transfers, reference) = batch.PartsOf(i);
+                all.Add(batch.BytesAt(transfers), batch.BytesAt(reference), batch._options?[i], batch.DateOf(i), batch._metadata?[i]);
+            }
+        }
+
+        return all.Build();
+    }
+
     /// <summary>Some of the transactions, over the same bytes.</summary>
     /// <param name="numbers">Which of them, in their new order.</param>
     public TransactionBatch Select(ReadOnlySpan<int> numbers)

@@ -5,12 +5,11 @@ namespace Synod.Runtime;
 /// Postings in one asset take each step together, with one <see cref="StepBatch"/> for each shard. Every other transaction goes on alone,
 /// as a <see cref="CrossShardTransaction"/>, and so does a posting after any refusal: a repeated step finds its hold again.
 /// </remarks>
-internal sealed class CrossShardBatch
+internal sealed partial class CrossShardBatch
 {
     private readonly CrossShardLedger _ledger;
     private readonly RoutedBatch _batch;
     private readonly CommandResults _results;
-    private readonly Task _facts;
 
     // Shards answer at the same time, and each answer changes other rows or legs.
     private readonly Row[] _rows;
@@ -39,7 +38,7 @@ internal sealed class CrossShardBatch
 
         _legs = [.. legs];
         var (decided, held) = (RowsByHome(Step.Prepare), LegsByShard(Step.Prepare));
-        _facts = Task.WhenAll(ledger.Shards.Select((shard, number) => FindFactsAsync(shard, decided[number], held[number])));
+        Facts = Task.WhenAll(ledger.Shards.Select((shard, number) => FindFactsAsync(shard, decided[number], held[number])));
     }
 
     private enum Step : byte
@@ -51,13 +50,16 @@ internal sealed class CrossShardBatch
         None,
     }
 
+    /// <summary>Completes when all shards have sent their facts.</summary>
+    public Task Facts { get; }
+
     /// <summary>Completes when every transaction has its result. The commits follow in the background.</summary>
     /// <param name="validity">The term in which the ids were claimed.</param>
     public async Task RunAsync(Validity validity)
     {
         try
         {
-            await _facts;
+            await Facts;
             Advance(Step.Prepare, AfterFacts);
             await TakeAsync(LegsByShard(Step.Prepare), PrepareAsync);
             Advance(Step.Prepare, AfterVotes);
@@ -202,12 +204,18 @@ internal sealed class CrossShardBatch
         }
     }
 
-    private Task TakeAsync(int[][] byShard, Func<IShard, int[], Task> take) =>
-        Task.WhenAll(byShard.Select((some, shard) => some.Length == 0 ? Task.CompletedTask : take(_ledger.Shards[shard], some)));
+    private Task TakeAsync(int[][] byShard, Func<IShard, int[], Task> take) => Task.WhenAll(Start(byShard, take));
 
-    private int[][] RowsByHome(Step next) => ByShard(_rows.Length, row => _rows[row].Next == next ? _rows[row].Home : -1);
+    private Task[] Start(int[][] byShard, Func<IShard, int[], Task> take) =>
+        [.. byShard.Select((some, shard) => some.Length == 0 ? Task.CompletedTask : take(_ledger.Shards[shard], some))];
 
-    private int[][] LegsByShard(Step next) => ByShard(_legs.Length, leg => _rows[_legs[leg].Row].Next == next ? _legs[leg].Shard : -1);
+    private int[][] RowsByHome(Step next, int[]? among = null) =>
+        ByShard(_rows.Length, row => Takes(row, next, among) ? _rows[row].Home : -1);
+
+    private int[][] LegsByShard(Step next, int[]? among = null) =>
+        ByShard(_legs.Length, leg => Takes(_legs[leg].Row, next, among) ? _legs[leg].Shard : -1);
+
+    private bool Takes(int row, Step next, int[]? among) => (among is null || among.Contains(row)) && _rows[row].Next == next;
 
     // The numbers below a count for each shard, in order. Those of the shard -1 are left out.
     private int[][] ByShard(int count, Func<int, int> shardOf)

@@ -21,6 +21,9 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
     /// <summary>Limits the pauses that readers of sums ask of the shards.</summary>
     public PauseBudget Pauses { get; } = new(time);
 
+    /// <summary>The shards that gathered payments do not wait for.</summary>
+    public LateShards Late { get; } = new(shards.Count, time);
+
     /// <summary>Counts the work of <see cref="InBackground"/>.</summary>
     public WorkCount Background { get; } = new();
 

@@ -70,6 +70,9 @@ internal sealed class TransactionRouter(IReadOnlyList<IShard> shards, ShardLayou
         return null;
     }
 
+    /// <summary>Lets the transactions of a batch release their claimed ids one by one.</summary>
+    public SharedClaim Share(RoutedBatch batch, ClaimedIds claimed) => new(register, batch, claimed);
+
     /// <summary>The answer to a command whose id is claimed, and may become free again.</summary>
     public static CommandResult.Failed OnItsWay(TransactionId id) => new(new UnavailableException(
         UnavailableReason.Overloaded, $"A transaction with the id '{id}' and other content is in progress."));

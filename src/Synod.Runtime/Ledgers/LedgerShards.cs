@@ -58,7 +58,7 @@ public sealed partial class LedgerShards(
             ThrowIfStep(commands);
         }
 
-        return shards is [var only] ? only.SubmitAsync(commands, cancellationToken) : SubmitInSlicesAsync(commands, cancellationToken);
+        return shards is [var only] ? only.SubmitAsync(commands, cancellationToken) : Gatherer.SubmitAsync(commands, cancellationToken);
     }
 
     // Clients may not submit these: steps of transactions come from other shards, and settings and stated balances from services.

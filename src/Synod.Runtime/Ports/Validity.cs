@@ -25,6 +25,9 @@ public readonly record struct Validity(long Term, Timestamp? NotAfter = null)
     /// <summary>The reading from which <see cref="NotAfter"/> was estimated, if it may be of another shard.</summary>
     public LeaderTime? BorrowedTime { get; init; }
 
+    /// <summary>True if each command is the payment of another caller, whose response shows the transaction.</summary>
+    internal bool IsGathered { get; init; }
+
     /// <summary>True if the commands must be executed together, in one draft.</summary>
     internal bool IsIndivisible => IsAtomic || IsPreview;
 }

@@ -1,6 +1,8 @@
+using System.Runtime.CompilerServices;
+
 namespace Synod.Runtime;
 
-/// <summary>Tasks of completion sources, for callers who stay on their own scheduler.</summary>
+/// <summary>Waits for tasks, for callers who stay on their own scheduler.</summary>
 internal static class SchedulerTask
 {
     /// <summary>The source's task as one that <c>WaitAsync</c> and <c>WhenAll</c> may continue on the caller's scheduler.</summary>
@@ -13,4 +15,8 @@ internal static class SchedulerTask
 
     /// <inheritdoc cref="StayOnScheduler{T}"/>
     public static async Task StayOnScheduler(this TaskCompletionSource source) => await source.Task;
+
+    /// <summary>Waits until a task has ended or a time has passed, and throws in neither case.</summary>
+    public static ConfiguredTaskAwaitable WaitAtMostAsync(this Task task, TimeSpan limit, TimeProvider time) => task
+        .WaitAsync(limit, time).ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
 }

@@ -96,6 +96,19 @@ public class GatheredCallTests(SharedClusters clusters)
         Assert.Equal("new", Assert.IsType<CommandResult.Done>(unpacked).Transaction!.Creation.Id.Value);
     }
 
+    [Theory]
+    [OnEachStore]
+    public async Task Gathered_payments_come_back_with_their_transactions(StoreKind store)
+    {
+        var cluster = await clusters.OpenBankAsync(store);
+        var payments = BulkTransactions.ToBatch([Pay("one", "world", "a", 1), Pay("other", "world", "b", 1)]);
+
+        var outcomes = await SendAsync(cluster, [SubmitCall.OfCaller(payments, new Validity { IsGathered = true })]);
+
+        var results = Assert.Single(outcomes).As<Submitted>().Results.Cast<CommandResult.Done>();
+        Assert.Equal(["one", "other"], results.Select(done => done.Transaction?.Creation.Id.Value));
+    }
+
     private static SubmitCall Submit(Command command) => SubmitCall.OfCaller([command], default);
 
     private static CommandResult.Done Done(CallOutcome outcome) =>

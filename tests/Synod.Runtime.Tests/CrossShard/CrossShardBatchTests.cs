@@ -201,11 +201,4 @@ public class CrossShardBatchTests
             _ = counts(command) && Interlocked.Decrement(ref times) == 0 && done.TrySetResult());
         return done.Task;
     }
-
-    private static string Say(CommandResult result) => result switch
-    {
-        CommandResult.Done done => done.IsRepeat ? "repeat" : "new",
-        CommandResult.Refused refused => refused.Why.Code.ToString(),
-        _ => ((CommandResult.Failed)result).Why.GetType().Name,
-    };
 }

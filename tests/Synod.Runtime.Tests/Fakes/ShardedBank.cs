@@ -70,6 +70,13 @@ internal sealed class ShardedBank : IAsyncDisposable
             TransactionId.Parse(id), [.. legs.Select(l => new Transfer(l.Debit, l.Credit, new Amount(l.Amount)))],
             pending, Metadata.None, default);
 
+    public static string Say(CommandResult result) => result switch
+    {
+        CommandResult.Done done => done.IsRepeat ? "repeat" : "new",
+        CommandResult.Refused refused => refused.Why.Code.ToString(),
+        _ => ((CommandResult.Failed)result).Why.GetType().Name,
+    };
+
     public async Task<CommandResult> SubmitAsync(Command command, LedgerShards? ledger = null) =>
         Assert.Single(await (ledger ?? Ledger).SubmitAsync([command], default));
 
