@@ -23,6 +23,7 @@ public static class BugCatalog
         .. StepBugs.All,
         .. RegisterBugs.All,
         .. CallBatcherBugs.All,
+        .. GatheringBugs.All,
         .. SumBugs.All,
         .. BookkeepingBugs.All,
         .. RuleBugs.All,

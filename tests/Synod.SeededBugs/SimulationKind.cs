@@ -20,4 +20,5 @@ public enum SimulationKind
     ManySilos,
     Silos,
     Cards,
+    Gathering,
 }

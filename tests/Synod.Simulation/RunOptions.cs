@@ -59,4 +59,7 @@ public sealed record RunResult(
 {
     /// <summary>The verdict of the linearizability checker on each history of the run.</summary>
     public IReadOnlyList<Verdict> Verdicts { get; init; } = [];
+
+    /// <summary>How many payments shared a group under faults. Only the simulation of gathering counts them.</summary>
+    public long Gathered { get; init; }
 }

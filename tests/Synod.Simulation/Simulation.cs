@@ -42,6 +42,11 @@ public sealed partial class Simulation : IDisposable
         _options = options;
         _world = options.NewWorld();
         _topology = Topology.Draw(_world.Random.Fork()) with { ChangesSets = options.ChangesSets };
+        if (options.Kind == SimulationKind.Gathering)
+        {
+            _topology = _topology with { Shards = 3, Options = _topology.Options with { MaxLonePayments = options.Seed % 4 == 0 ? 1 : 0 } };
+        }
+
         _faults = options.Without.Aggregate(
             FaultMix.Draw(_world.Random.Fork(), _topology.Acceptors), (mix, name) => FaultMix.Without[name](mix));
         _world.Log($"{_topology}; {_faults}");
@@ -79,6 +84,7 @@ public sealed partial class Simulation : IDisposable
             {
                 SimulationKind.Grants => simulation.RunGrantPhases,
                 SimulationKind.Cards => simulation.RunCardPhases,
+                SimulationKind.Gathering => simulation.RunGatheringPhases,
                 _ => simulation.RunPhases,
             };
             run();
@@ -433,5 +439,6 @@ public sealed partial class Simulation : IDisposable
         _calls.Count(c => c.Answer is not null) + _grantClients.Sum(c => c.Answers), _world.Transcript, _world.Failure)
     {
         Verdicts = _verdicts,
+        Gathered = _gathered,
     };
 }

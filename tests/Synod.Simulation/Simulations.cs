@@ -19,6 +19,9 @@ public static class Simulations
             SimulationKind.Cards, "--cards", Simulation.RunLedger,
             "A ledger whose clients race replacements of reservations with posts and voids."),
         new(
+            SimulationKind.Gathering, "--gathering", Simulation.RunLedger,
+            "Three shards with bursts of single payments, which are gathered."),
+        new(
             SimulationKind.Machines, "--machines", NodeSimulation.Run,
             "Three machines without a ledger: first starts, texts, lost disks."),
         new(
