@@ -101,6 +101,9 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
     /// <summary>Asks until there is an answer, within the bounds of the <see cref="RetryPolicy"/>, as a client over HTTP does.</summary>
     private async Task<T> AskAsync<T>(Func<DirectCall, Task<T>> ask, CancellationToken cancellationToken)
     {
+        // A call may start work that other callers wait for, such as a group of payments. That must not depend on this caller's thread.
+        // The caller gets its context back when this method returns its task.
+        SynchronizationContext.SetSynchronizationContext(null);
         RetrySchedule? schedule = null;
         SynodOutcomeUnknownException? unknown = null;
         while (true)

@@ -85,6 +85,23 @@ public class SynodTestLedgerTests
         Assert.Single(await ledger.Client.ListLedgersAsync());
     }
 
+    [Fact]
+    public async Task Payments_do_not_run_in_the_synchronization_context_of_a_caller()
+    {
+        await using var ledger = new SynodTestLedger();
+        var client = await OpenAsync(ledger.Client, shards: 3);
+        var (original, context) = (SynchronizationContext.Current, new WatchedContext());
+
+        SynchronizationContext.SetSynchronizationContext(context);
+        var payments = Task.WhenAll(Enumerable.Range(0, 32).Select(i => client.SubmitAsync(Shop, Pay($"order-{i}", 0, 1))));
+        var afterCalls = SynchronizationContext.Current;
+        SynchronizationContext.SetSynchronizationContext(original);
+        await payments;
+
+        Assert.Same(context, afterCalls);
+        Assert.False(context.WasUsed);
+    }
+
     private static SubmitTransaction Pay(string id, int from, int to) =>
         new(TransactionId.Parse(id), new Transfer(Accounts[from], Accounts[to], new Amount(1)));
 
@@ -94,6 +111,17 @@ public class SynodTestLedgerTests
         await client.OpenAccountsAsync(
             Shop, [.. Accounts.Select(id => new OpenAccount(id, Asset.Parse("EUR/2")) { Overdraft = overdraft ?? Overdraft.Unlimited })]);
         return client;
+    }
+
+    private sealed class WatchedContext : SynchronizationContext
+    {
+        public bool WasUsed { get; private set; }
+
+        public override void Post(SendOrPostCallback d, object? state)
+        {
+            WasUsed = true;
+            base.Post(d, state);
+        }
     }
 
     private sealed class Calendar : TimeProvider
