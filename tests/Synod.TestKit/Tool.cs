@@ -12,8 +12,9 @@ internal static class Tool
     public static async Task<string> RunAsync(ProcessStartInfo start)
     {
         var (exitCode, output, error) = await TryAsync(start);
-        Assert.True(exitCode == 0, $"{start.FileName} {string.Join(' ', start.ArgumentList)}: {exitCode}\n{output}{error}");
-        return output;
+        return exitCode == 0
+            ? output
+            : throw new InvalidOperationException($"{start.FileName} {string.Join(' ', start.ArgumentList)}: {exitCode}\n{output}{error}");
     }
 
     public static async Task<(int ExitCode, string Output, string Error)> TryAsync(ProcessStartInfo start)

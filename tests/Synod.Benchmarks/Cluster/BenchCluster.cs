@@ -13,7 +13,7 @@ internal sealed class BenchCluster : IAsyncDisposable
     private readonly ProcessCluster _processes;
     private readonly List<ClusterMachine> _silos = [];
     private BenchStorage? _tables;
-    private PostgresCluster? _postgres;
+    private PostgresServer? _postgres;
 
     private BenchCluster(BenchDirectory directory, ClusterPlan plan) =>
         (_directory, _plan, _processes) = (directory, plan, ProcessCluster.OfSilos(directory.Root, size: 0));
@@ -28,7 +28,10 @@ internal sealed class BenchCluster : IAsyncDisposable
     public BenchStorage? Blobs { get; private set; }
 
     /// <summary>The connection to the tables.</summary>
-    public string Store => _postgres?.Store ?? Tables.Connection;
+    public string Store => _postgres?.ConnectionTo("postgres") ?? Tables.Connection;
+
+    /// <summary>The CPU time that PostgreSQL has used; zero on an emulator.</summary>
+    public TimeSpan DatabaseTime => _postgres is null ? TimeSpan.Zero : Benchmarks.Usage.WithChildren(_postgres.ProcessId);
 
     public static async Task<BenchCluster> StartAsync(ClusterPlan plan, int silos, CancellationToken cancellationToken)
     {
@@ -37,7 +40,7 @@ internal sealed class BenchCluster : IAsyncDisposable
         {
             if (plan.IsOnPostgres)
             {
-                cluster._postgres = await PostgresCluster.StartAsync(PostgresPrograms.Find(), plan.Directory);
+                cluster._postgres = await BenchPostgres.StartAsync(plan.Directory);
             }
             else
             {

@@ -20,7 +20,7 @@ internal static class CompareCommand
         var batch = LoadOptions.Of("--batch", "Transactions in a batch.", LoadPlan.MaxBatch);
         var accounts = LoadOptions.Of("--accounts", "Accounts to move money between.", 10_000);
         var json = LoadOptions.Of<string?>("--json", "A file for the result.", null);
-        var command = new Command("compare", $"Synod and PostgreSQL {PostgresPrograms.Version} under the same load.")
+        var command = new Command("compare", "Synod and PostgreSQL under the same load.")
         {
             directory, rounds, singles, batched, warmUp, batch, accounts, json,
         };
@@ -36,7 +36,7 @@ internal static class CompareCommand
             var times = Rounds.Checked(parsed.GetValue(rounds));
             var (output, log) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
             var parent = parsed.GetValue(directory);
-            await using var cluster = await PostgresCluster.StartAsync(PostgresPrograms.Find(), parent);
+            await using var cluster = await BenchPostgres.StartAsync(parent);
             var comparison = new Comparison(cluster, parent, log, stop);
             var report = await comparison.RunAsync(single, many, times, Concurrencies, BatchConnections);
             report.WriteTo(output);

@@ -37,6 +37,8 @@ internal sealed class BenchDeployment : IAsyncDisposable
     /// <summary>How many requests of loads it has got.</summary>
     public long Requests { get; set; }
 
+    private Func<TimeSpan> DatabaseTime { get; init; } = () => TimeSpan.Zero;
+
     /// <summary>Starts a deployment with fresh stores.</summary>
     /// <param name="kind">The deployment.</param>
     /// <param name="build">Its programs.</param>
@@ -104,7 +106,7 @@ internal sealed class BenchDeployment : IAsyncDisposable
     public static async Task<BenchDeployment> StartSilosAsync(ClusterPlan plan, int silos, CancellationToken stop)
     {
         var cluster = await BenchCluster.StartAsync(plan, silos, stop);
-        return new([.. cluster.Silos.Select(silo => silo.Process)], cluster.DisposeAsync);
+        return new([.. cluster.Silos.Select(silo => silo.Process)], cluster.DisposeAsync) { DatabaseTime = () => cluster.DatabaseTime };
     }
 
     /// <summary>Reads the time that a process has spent in the JIT compiler from its metrics.</summary>
@@ -115,8 +117,12 @@ internal sealed class BenchDeployment : IAsyncDisposable
                 sample[Math.Max(sample.LastIndexOf('}'), 0)..].Split(' ')[1], CultureInfo.InvariantCulture))
             : throw new BenchmarkException($"A process does not report {CompilerMetric}, so its warm-up has no end.");
 
-    /// <summary>The resources that its processes have used, without those of an emulator.</summary>
-    public ResourceUsage Usage() => Benchmarks.Usage.Of(Programs);
+    /// <summary>The resources that its processes have used, with the CPU time of PostgreSQL, but not that of an emulator.</summary>
+    public ResourceUsage Usage()
+    {
+        var own = Benchmarks.Usage.Of(Programs);
+        return own with { Cpu = own.Cpu + DatabaseTime() };
+    }
 
     /// <summary>The time that each process has spent in the JIT compiler.</summary>
     public Task<TimeSpan[]> ReadCompilerTimesAsync(CancellationToken stop) => Task.WhenAll(Programs.Select(

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Synod.Client;
 
 namespace Synod.Benchmarks;
 
@@ -32,12 +33,18 @@ internal sealed class DeploymentBench(DeploymentKind kind, DeploymentPlan plan, 
     // The share of a round that a resting compiler takes at most in each process. Rare code keeps it from ever reaching zero.
     private const double RestingShare = 0.02;
 
+    // The compiler reports elapsed time. Beside many connections, most of that is a wait for a processor.
+    private const double RestingShareUnderLoad = 0.06;
+    private const double BackloggedShare = 0.5;
+
     // Work that trails a load, such as that of standbys, must not count against the next build.
     private static readonly TimeSpan BetweenRounds = TimeSpan.FromSeconds(0.1);
     private static readonly TimeSpan BeforeIdle = TimeSpan.FromSeconds(6);
     private static readonly TimeSpan IdleRound = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan WarmUpRound = TimeSpan.FromSeconds(2);
 
     private readonly List<BenchDeployment> _deployments = [];
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false });
 
     private bool HasSilos => kind is DeploymentKind.Silos or DeploymentKind.LateSilos or DeploymentKind.Postgres;
 
@@ -63,7 +70,7 @@ internal sealed class DeploymentBench(DeploymentKind kind, DeploymentPlan plan, 
         // Many ledgers come first: every process leads some, and makes many blocks, which warms it soonest.
         var loads = new Dictionary<LoadKind, IReadOnlyList<IReadOnlyList<LoadMeasurement>>>();
         foreach (var load in plan.Loads.Except([LoadKind.Idle, LoadKind.Quiet])
-            .OrderBy(load => load is not (LoadKind.Ledgers or LoadKind.Tenants))
+            .OrderBy(load => PaymentLoad.Of(load).Plan.Ledgers == 1)
             .Where(load => load != LoadKind.Forwarded || kind != DeploymentKind.Server))
         {
             loads[load] = await MeasureAsync(load, stop);
@@ -79,23 +86,38 @@ internal sealed class DeploymentBench(DeploymentKind kind, DeploymentPlan plan, 
 
     public async ValueTask DisposeAsync()
     {
+        _http.Dispose();
         foreach (var deployment in _deployments)
         {
             await deployment.DisposeAsync();
         }
     }
 
-    private static async Task<HttpTarget> PrepareAsync(BenchDeployment deployment, LoadKind kind, CancellationToken stop)
+    // The share of some work's time that the busiest compiler takes.
+    private static async Task<double> CompilerShareAsync(BenchDeployment deployment, Func<Task> work, CancellationToken stop)
     {
-        var (load, programs, ledger) = (PaymentLoad.Of(kind), deployment.Programs, $"bench{(int)kind}");
+        var (start, before) = (Stopwatch.GetTimestamp(), await deployment.ReadCompilerTimesAsync(stop));
+        await work();
+        var after = await deployment.ReadCompilerTimesAsync(stop);
+        return after.Zip(before, (now, then) => now - then).Max() / Stopwatch.GetElapsedTime(start);
+    }
+
+    private async Task<HttpTarget> PrepareAsync(BenchDeployment deployment, LoadKind loadKind, CancellationToken stop)
+    {
+        var (load, programs, ledger) = (PaymentLoad.Of(loadKind), deployment.Programs, $"bench{(int)loadKind}");
         await using (var first = HttpTarget.At(load.Plan.Mix(), load.Body, programs[0].Address, ledger))
         {
             await first.PrepareAsync(stop);
         }
 
-        var asked = (ChildProgram.LeaderOf(ledger, programs) + (kind == LoadKind.Forwarded ? 1 : 0)) % programs.Count;
+        var leader = ChildProgram.LeaderOf(ledger, programs);
+        var asked = load.Route is LoadRoute.Other or LoadRoute.Client ? (leader + 1) % programs.Count : leader;
         var target = HttpTarget.At(load.Plan.Mix(), load.Body, programs[asked].Address, ledger, deployment.Usage);
-        target.GatewaysOf = kind == LoadKind.Tenants ? _ => programs.Select(program => program.Address) : null;
+        var all = programs.Skip(asked).Concat(programs.Take(asked)).Select(program => program.Address);
+        target.GatewaysOf = load.Route == LoadRoute.Random ? _ => all : null;
+        target.Client = load.Route == LoadRoute.Client
+            ? new SynodClient(_http, new SynodClientOptions { Addresses = [.. all.Select(address => address.Url)] })
+            : null;
         return target;
     }
 
@@ -162,17 +184,23 @@ internal sealed class DeploymentBench(DeploymentKind kind, DeploymentPlan plan, 
 
     private async Task WarmUpAsync(BenchDeployment deployment, LoadSession session, PaymentLoad load, CancellationToken stop)
     {
-        var (start, before) = (Stopwatch.GetTimestamp(), await deployment.ReadCompilerTimesAsync(stop));
+        var start = Stopwatch.GetTimestamp();
+        var resting = load.Plan.Connections > 1 ? RestingShareUnderLoad : RestingShare;
         double share;
         bool isWarm;
         var quiet = 0;
         do
         {
-            var round = await session.SendAsync(long.MaxValue, plan.Duration, stop);
-            var after = await deployment.ReadCompilerTimesAsync(stop);
-            (share, before) = (after.Zip(before, (now, then) => (now - then) / round.Took).Max(), after);
-            deployment.Requests += round.Transactions / load.Plan.Batch;
-            quiet = share > RestingShare ? 0 : quiet + 1;
+            var sent = session.Next;
+            share = await CompilerShareAsync(deployment, () => session.SendAsync(long.MaxValue, WarmUpRound, stop), stop);
+            deployment.Requests += (session.Next - sent) / load.Plan.Batch;
+            quiet = share > resting ? 0 : quiet + 1;
+
+            // More load would only take the processors from a compiler that has a backlog.
+            for (var backlog = share; backlog > BackloggedShare;)
+            {
+                backlog = await CompilerShareAsync(deployment, () => Pause.ForAsync(WarmUpRound / 2, stop), stop);
+            }
 
             // Where ledgers may sleep, a new one gets its standby at the next full minute.
             isWarm = quiet >= QuietRounds && deployment.Requests >= LeastRequests
@@ -183,7 +211,7 @@ internal sealed class DeploymentBench(DeploymentKind kind, DeploymentPlan plan, 
         await session.ForgetAsync(stop);
         await progress.WriteLineAsync(
             $"{kind}, {load.Name}: {(isWarm ? "warm" : "NOT WARM")} after {Stopwatch.GetElapsedTime(start).TotalSeconds:0} s,"
-            + $" with the compiler at {share:P1}");
+            + $" with the compiler at {share:P1}, and {deployment.Requests:N0} requests since its start");
     }
 
     // Idle builds do not compete, so they share their rounds.

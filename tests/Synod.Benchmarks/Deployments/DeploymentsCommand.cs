@@ -8,13 +8,15 @@ internal static class DeploymentsCommand
     public static Command Build()
     {
         var on = AllOf<DeploymentKind>("--on", "The deployments. Default: all.");
-        var loads = AllOf<LoadKind>("--loads", "The loads. Default: all but Quiet, whose rounds take a minute.", LoadKind.Quiet);
+        var loads = AllOf<LoadKind>(
+            "--loads", "The loads. Default: all but Quiet, and those that begin with Random or Client.",
+            [.. Enum.GetValues<LoadKind>().Where(load => load is >= LoadKind.RandomOne and <= LoadKind.Quiet)]);
         var silos = LoadOptions.Of("--silos", "The number of silos.", 3);
         var calls = LoadOptions.Of("--compile-after", "Calls after which a method is optimized. Fewer also warm rare code.", 1_024);
         var against = LoadOptions.Of<string?>("--against", "A clone with a Release build, to be measured in pairs with this one.", null);
         var rounds = LoadOptions.Of("--rounds", "How often each build is measured with each load.", 5);
         var seconds = LoadOptions.Of("--duration", "Seconds of one round.", 1.0);
-        var warmUp = LoadOptions.Of("--longest-warm-up", "Seconds after which a load is measured although the compiler works.", 90.0);
+        var warmUp = LoadOptions.Of("--longest-warm-up", "Seconds after which a load is measured although the compiler works.", 900.0);
         var directory = LoadOptions.Of<string?>("--directory", "Where stores are made, on a disk. They are deleted afterwards.", null);
         var command = new Command("deployments", "Payments on a server, on three nodes and on three silos, each after its warm-up.")
         {

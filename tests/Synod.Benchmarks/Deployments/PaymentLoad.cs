@@ -13,6 +13,13 @@ internal enum LoadKind
     BinaryBatches,
     ShardBatches,
     Transfers,
+    RandomOne,
+    RandomMany,
+    RandomShards,
+    ClientOne,
+    ClientMany,
+    ClientShards,
+    ClientLedgers,
 
     /// <summary>See <see cref="QuietTenants"/>. Only on silos.</summary>
     Quiet,
@@ -21,7 +28,23 @@ internal enum LoadKind
     Idle,
 }
 
-/// <summary>A load on ledgers of its own. Most go to the process that leads their first shard.</summary>
+/// <summary>Where the requests of a load go.</summary>
+internal enum LoadRoute
+{
+    /// <summary>To the process that leads the first shard of its first ledger.</summary>
+    Leader,
+
+    /// <summary>To another process.</summary>
+    Other,
+
+    /// <summary>Each to a random process, as behind a load balancer.</summary>
+    Random,
+
+    /// <summary>Through the .NET client with all addresses, of which the leader's is not the first.</summary>
+    Client,
+}
+
+/// <summary>A load on ledgers of its own.</summary>
 /// <param name="Name">Its name in reports.</param>
 /// <param name="Plan">Its requests.</param>
 /// <param name="Body">Their format.</param>
@@ -31,15 +54,24 @@ internal sealed record PaymentLoad(string Name, LoadPlan Plan, BodyKind Body = B
     private static readonly LoadPlan Many = One with { Connections = 64 };
     private static readonly LoadPlan Batches = One with { Connections = 4, Batch = 4_000 };
 
+    public LoadRoute Route { get; init; }
+
     // With accounts that are drawn at random, three of four transfers on four shards are between two.
     public static PaymentLoad Of(LoadKind kind) => kind switch
     {
         LoadKind.One => new("1 connection", One),
         LoadKind.Many => new("64 connections", Many),
-        LoadKind.Forwarded => new("64 connections, through another process", Many),
+        LoadKind.Forwarded => new("64 connections, through another process", Many) { Route = LoadRoute.Other },
         LoadKind.Shards => new("64 connections, four shards", Many with { Shards = 4, CrossShardPercent = 75 }),
         LoadKind.Ledgers => new("64 connections, 64 ledgers", Many with { Ledgers = 64, Accounts = 30 }),
-        LoadKind.Tenants => Of(LoadKind.Ledgers) with { Name = "64 ledgers, random gateways" },
+        LoadKind.Tenants => Of(LoadKind.Ledgers) with { Name = "64 ledgers, random gateways", Route = LoadRoute.Random },
+        LoadKind.RandomOne => Of(LoadKind.One).AtRandom(),
+        LoadKind.RandomMany => Of(LoadKind.Many).AtRandom(),
+        LoadKind.RandomShards => Of(LoadKind.Shards).AtRandom(),
+        LoadKind.ClientOne => Of(LoadKind.One).ByClient(),
+        LoadKind.ClientMany => Of(LoadKind.Many).ByClient(),
+        LoadKind.ClientShards => Of(LoadKind.Shards).ByClient(),
+        LoadKind.ClientLedgers => Of(LoadKind.Ledgers).ByClient(),
         LoadKind.Quiet => new("Quiet tenants", One with { Connections = 240, Ledgers = 240, Accounts = 2, Rate = 20 }),
         LoadKind.Batches => new("Batches of 4,000", Batches),
         LoadKind.BinaryBatches => new("Batches of 4,000, binary", Batches, BodyKind.Binary),
@@ -47,4 +79,8 @@ internal sealed record PaymentLoad(string Name, LoadPlan Plan, BodyKind Body = B
         LoadKind.Transfers => new("Batches of 4,000 plain transfers, binary", Batches with { IsReal = false }, BodyKind.Binary),
         _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "This load has no payments."),
     };
+
+    private PaymentLoad AtRandom() => this with { Name = $"{Name}, random gateways", Route = LoadRoute.Random };
+
+    private PaymentLoad ByClient() => this with { Name = $"{Name}, .NET client", Route = LoadRoute.Client };
 }

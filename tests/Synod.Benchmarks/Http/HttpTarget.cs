@@ -5,6 +5,8 @@ using System.Net.Http.Json;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text.Json;
+using Synod.Client;
+using Synod.Ledger;
 
 namespace Synod.Benchmarks;
 
@@ -58,6 +60,9 @@ internal sealed class HttpTarget : ISumsTarget
 
     /// <summary>The gateways of a connection, by its number. Each request goes to a random one. Null for the target's address.</summary>
     public Func<int, IEnumerable<ServerAddress>>? GatewaysOf { get; set; }
+
+    /// <summary>The client that sends the load; null for plain sockets.</summary>
+    public ISynodClient? Client { get; set; }
 
     /// <summary>Starts a server on a fresh store.</summary>
     /// <param name="mix">The transfers.</param>
@@ -124,7 +129,10 @@ internal sealed class HttpTarget : ISumsTarget
     public ILoadConnection Connect()
     {
         var number = _connections++;
-        return new Connection(this, _ledgers[number % _ledgers.Length], GatewaysOf?.Invoke(number) ?? [_address]);
+        var ledger = _ledgers[number % _ledgers.Length];
+        return Client is null
+            ? new Connection(this, ledger, GatewaysOf?.Invoke(number) ?? [_address])
+            : new ClientConnection(Client, LedgerName.Parse(Path.GetFileName(ledger)), _mix);
     }
 
     public ResourceUsage? Usage() => _server?.Usage() ?? _usage?.Invoke();

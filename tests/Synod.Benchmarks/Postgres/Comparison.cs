@@ -1,7 +1,7 @@
 namespace Synod.Benchmarks;
 
 /// <summary>Measures Synod and PostgreSQL in turn, each with the concurrency that suits it best.</summary>
-internal sealed class Comparison(PostgresCluster cluster, string? parent, TextWriter log, CancellationToken stop)
+internal sealed class Comparison(PostgresServer cluster, string? parent, TextWriter log, CancellationToken stop)
 {
     // A quarter of the load is enough to find the best concurrency.
     private const int ProbeShare = 4;
@@ -39,7 +39,7 @@ internal sealed class Comparison(PostgresCluster cluster, string? parent, TextWr
         var batches = loads[2..];
         return new CompareReport(
             _machine,
-            PostgresCluster.Settings.ToDictionary(s => s.Name, s => s.Value),
+            BenchPostgres.Settings.ToDictionary(s => s.Name, s => s.Value),
             [.. loads.Select(l => l.Load)],
             [
                 Ratio.Between(loads[0].Load, loads[1].Load),

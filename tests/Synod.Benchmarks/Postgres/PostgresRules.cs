@@ -24,7 +24,7 @@ internal static class PostgresRules
 
     /// <summary>Checks each rule by an example.</summary>
     /// <exception cref="BenchmarkException">An answer is wrong.</exception>
-    public static async Task CheckAsync(PostgresCluster cluster, CancellationToken cancellationToken)
+    public static async Task CheckAsync(PostgresServer cluster, CancellationToken cancellationToken)
     {
         await using var source = await cluster.FreshDatabaseAsync(cancellationToken);
         await using var schema = source.CreateCommand(PostgresSchema.Sql + Accounts);

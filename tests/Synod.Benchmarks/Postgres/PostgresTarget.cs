@@ -19,7 +19,7 @@ internal sealed class PostgresTarget : ILoadTarget
 
     public string Name => "postgres";
 
-    public static async Task<PostgresTarget> StartAsync(PostgresCluster cluster, TransferMix mix, CancellationToken cancellationToken) =>
+    public static async Task<PostgresTarget> StartAsync(PostgresServer cluster, TransferMix mix, CancellationToken cancellationToken) =>
         new(mix, await cluster.FreshDatabaseAsync(cancellationToken));
 
     public async Task PrepareAsync(CancellationToken cancellationToken)

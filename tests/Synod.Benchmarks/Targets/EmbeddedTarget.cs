@@ -41,7 +41,7 @@ internal sealed class EmbeddedTarget : ISumsTarget
         }
     }
 
-    public ILoadConnection Connect() => new Connection(this);
+    public ILoadConnection Connect() => new ClientConnection(_client, Ledger, _mix);
 
     public ResourceUsage? Usage() => Benchmarks.Usage.Own();
 
@@ -73,52 +73,5 @@ internal sealed class EmbeddedTarget : ISumsTarget
     {
         await _services.DisposeAsync();
         _directory.Dispose();
-    }
-
-    private sealed class Connection(EmbeddedTarget target) : ILoadConnection
-    {
-        private uint[] _amounts = [];
-        private TransactionBatch? _transactions;
-        private IReadOnlyList<ItemResult> _results = [];
-        private bool _isNew;
-
-        public void Make(long first, int count)
-        {
-            _amounts = count == _amounts.Length ? _amounts : new uint[count];
-            _transactions = BenchTransaction.Of(target._mix, first, _amounts);
-        }
-
-        public async Task SendAsync(CancellationToken cancellationToken)
-        {
-            if (_amounts.Length == 1)
-            {
-                _isNew = (await target._client.SubmitAsync(Ledger, _transactions![0], cancellationToken)).IsNew;
-            }
-            else
-            {
-                _results = await target._client.SubmitManyAsync(Ledger, _transactions!, cancellationToken);
-            }
-        }
-
-        public Tally Check()
-        {
-            if (_amounts.Length == 1)
-            {
-                return _isNew ? Tally.Done(_amounts[0]) : Tally.Not("repeated");
-            }
-
-            var tally = default(Tally);
-            for (var i = 0; i < _results.Count; i++)
-            {
-                var result = _results[i];
-                tally += result.Status == 201 ? Tally.Done(_amounts[i]) : Tally.Not(result.ToString());
-            }
-
-            return tally;
-        }
-
-        public void Dispose()
-        {
-        }
     }
 }

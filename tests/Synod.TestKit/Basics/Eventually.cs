@@ -30,7 +30,7 @@ internal static class Eventually
 
             if (waited.Elapsed > Timeout)
             {
-                Assert.Fail($"Waited {Timeout} for {what}. The last value: {value}");
+                throw new InvalidOperationException($"Waited {Timeout} for {what}. The last value: {value}");
             }
 
             // The pause grows with the wait: a short wait ends soon, and a long one leaves the processor to the code under test.
@@ -47,7 +47,7 @@ internal static class Eventually
         {
             if (waited.Elapsed > Timeout)
             {
-                Assert.Fail($"Waited {Timeout} for {what}.");
+                throw new InvalidOperationException($"Waited {Timeout} for {what}.");
             }
 
             step();

@@ -13,12 +13,10 @@ internal sealed class PostgresServer : IAsyncDisposable
     public const string Password = "open-sesame";
 
     private const string Admin = "postgres";
-    private readonly Scratch _directory = new();
+    private readonly Scratch _directory;
     private Process? _process;
 
-    private PostgresServer()
-    {
-    }
+    private PostgresServer(Scratch directory) => _directory = directory;
 
     /// <summary>Its port. A stopped copy may take that of its original.</summary>
     public string Port { get; set; } = Ports.Free();
@@ -33,6 +31,9 @@ internal sealed class PostgresServer : IAsyncDisposable
     public string Root => _directory.Root;
 
     public string Data => _directory.Data;
+
+    /// <summary>The id of its first process, while it runs.</summary>
+    public int ProcessId => _process!.Id;
 
     /// <summary>Creates a server and starts it.</summary>
     public static async Task<PostgresServer> CreateAsync()
@@ -54,10 +55,10 @@ internal sealed class PostgresServer : IAsyncDisposable
         return server;
     }
 
-    /// <summary>Creates only the folder of a server.</summary>
-    public static async Task<PostgresServer> EmptyAsync()
+    /// <summary>Creates only the folder of a server, or takes over an empty one.</summary>
+    public static async Task<PostgresServer> EmptyAsync(string? root = null)
     {
-        var server = new PostgresServer();
+        var server = new PostgresServer(root is null ? new Scratch() : Scratch.At(root));
         await OwnAsync(server.Root);
         return server;
     }
@@ -83,7 +84,10 @@ internal sealed class PostgresServer : IAsyncDisposable
         string[] all = ["listen_addresses=127.0.0.1", $"unix_socket_directories={Root}", "shared_buffers=16MB", .. settings];
         var process = _process = Launch("postgres", [.. all.Select(setting => "--" + setting)]);
         await Eventually.TrueAsync(async () => process.HasExited || (await Tool.TryAsync(StartOf("pg_isready", []))).ExitCode == 0);
-        Assert.False(process.HasExited, await File.ReadAllTextAsync(_directory["postgres.log"]));
+        if (process.HasExited)
+        {
+            throw new InvalidOperationException(await File.ReadAllTextAsync(_directory["postgres.log"]));
+        }
     }
 
     /// <summary>Shuts it down cleanly. Its standbys get all commits.</summary>
