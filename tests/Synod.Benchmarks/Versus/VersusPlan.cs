@@ -69,6 +69,7 @@ internal sealed record VersusLoad(string Name, BodyKind Body, LoadPlan Plan)
         new("one client, 10 at once", BodyKind.Json, new LoadPlan { Batch = 10 }),
         new("one client, 100 at once", BodyKind.Json, new LoadPlan { Batch = 100 }),
         new("one client, 1,000 in bytes", BodyKind.Binary, new LoadPlan { Batch = 1_000 }),
+        new("one client, 4,000 in bytes", BodyKind.Binary, new LoadPlan { Batch = 4_000 }),
         new("four clients, 8,000 in bytes", BodyKind.Binary, new LoadPlan { Connections = 4, Batch = LoadPlan.MaxBatch }),
         .. OnFourShards(LoadPlan.MaxBatch, 0, 10, 100),
         .. OnFourShards(1_000, 0, 10, 100),
