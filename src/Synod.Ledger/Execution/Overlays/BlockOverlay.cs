@@ -15,10 +15,10 @@ internal sealed partial class BlockOverlay(
 {
     private BlockOverlay? _before = before;
 
-    // The positions in the block of the entries that made transactions, by the hashes of their ids; and the metadata of those that
-    // have any.
+    // The positions in the block of the entries that made transactions, by the hashes of their ids; and their metadata by position,
+    // up to the last that has any.
     private readonly RowHashes _created = new();
-    private readonly Dictionary<int, Metadata> _createdMetadata = [];
+    private readonly List<Metadata> _createdMetadata = [];
     private readonly Dictionary<TransactionId, (TransactionEntry Entry, ulong Index)> _reversed = [];
     private readonly Dictionary<TransactionId, KnownChange> _changed = [];
     private readonly Dictionary<TransactionId, AbortedAttempt> _aborted = [];
@@ -277,7 +277,12 @@ internal sealed partial class BlockOverlay(
         _created.Add(_lastLookup.Hash, _lastLookup.Position);
         if (!metadata.IsEmpty)
         {
-            _createdMetadata.Add(_lastLookup.Position, metadata);
+            while (_createdMetadata.Count < _lastLookup.Position)
+            {
+                _createdMetadata.Add(Metadata.None);
+            }
+
+            _createdMetadata.Add(metadata);
         }
     }
 
@@ -290,7 +295,7 @@ internal sealed partial class BlockOverlay(
         {
             before = new KnownTransaction(
                 (TransactionEntry)entries[position], firstIndex + (ulong)position,
-                _createdMetadata.GetValueOrDefault(position, Metadata.None), null, null, null);
+                _createdMetadata.ElementAtOrDefault(position) ?? Metadata.None, null, null, null);
         }
 
         if (before is null)
