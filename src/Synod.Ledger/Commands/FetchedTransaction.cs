@@ -1,14 +1,24 @@
 namespace Synod.Ledger;
 
-/// <summary>The prefetched data of a transaction with one transfer. For any other transaction only the hash of its id is set.</summary>
+/// <summary>The prefetched data of a transaction.</summary>
 internal struct FetchedTransaction
 {
+    /// <summary>The most transfers that are prefetched for one transaction.</summary>
+    public const int MaxTransfers = 8;
+
     /// <summary>The hash of its id.</summary>
     public int IdHash;
 
     /// <summary>True if the block before, which is not part of the state yet, has an entry about its id.</summary>
     public bool IsInBlockBefore;
 
+    /// <summary>All its transfers; none if there are too many, or if an amount has more than 64 bits.</summary>
+    public ArraySegment<FetchedTransfer> Transfers;
+}
+
+/// <summary>A transfer of a transaction.</summary>
+internal struct FetchedTransfer
+{
     /// <summary>The account that is debited.</summary>
     public FetchedAccount Debit;
 
@@ -19,10 +29,10 @@ internal struct FetchedTransaction
     public ulong Amount;
 }
 
-/// <summary>An account of a transaction.</summary>
+/// <summary>An account of a transfer.</summary>
 internal struct FetchedAccount
 {
-    /// <summary>The offset of its name in the batch's buffer; 0 for none.</summary>
+    /// <summary>The offset of its name in the batch's buffer.</summary>
     public int NameAt;
 
     /// <summary>The hash of its name.</summary>

@@ -284,30 +284,47 @@ public sealed class TransactionBatch : IReadOnlyList<SubmitTransaction>
     /// <summary>The text at a place, with its length before it.</summary>
     internal ReadOnlySpan<byte> TextAt(int at) => _bytes.AsSpan(at + 1, _bytes[at]);
 
-    /// <summary>Reads the keys for a transaction's lookup: its id and, if it is one transfer with a 64-bit amount, its accounts.</summary>
-    internal void Read(int index, out FetchedTransaction transaction)
+    /// <summary>Reads the keys for a transaction's lookup: the hashes of its id and of its accounts.</summary>
+    /// <param name="index">Which transaction.</param>
+    /// <param name="room">Receives its transfers, if they fit.</param>
+    internal FetchedTransaction ReadKeys(int index, ArraySegment<FetchedTransfer> room)
     {
-        transaction = default;
         if (!Has(index))
         {
-            return;
+            return default;
         }
 
-        var id = _places[index].Start;
-        transaction.IdHash = IdHash.Of(TextAt(id));
-        var transfers = id + 1 + _bytes[id];
-        var debit = transfers + sizeof(ushort);
-        var credit = debit + 1 + _bytes[debit];
-        var amount = credit + 1 + _bytes[credit];
-        if (BinaryPrimitives.ReadUInt16BigEndian(_bytes.AsSpan(transfers)) == 1 && _bytes[amount] <= sizeof(ulong))
+        var transaction = new FetchedTransaction { IdHash = IdHash.Of(TextAt(_places[index].Start)) };
+        var (at, count) = TransfersOf(index);
+        if (count > room.Count)
         {
-            (transaction.Debit.NameAt, transaction.Debit.Hash) = (debit, IdHash.Of(TextAt(debit)));
-            (transaction.Credit.NameAt, transaction.Credit.Hash) = (credit, IdHash.Of(TextAt(credit)));
-            foreach (var digit in TextAt(amount))
-            {
-                transaction.Amount = (transaction.Amount << 8) | digit;
-            }
+            return transaction;
         }
+
+        foreach (ref var transfer in room.AsSpan(0, count))
+        {
+            transfer = new FetchedTransfer { Debit = NextKey(ref at), Credit = NextKey(ref at) };
+            if (_bytes[at] > sizeof(ulong))
+            {
+                return transaction;
+            }
+
+            foreach (var digit in TextAt(at))
+            {
+                transfer.Amount = (transfer.Amount << 8) | digit;
+            }
+
+            at += 1 + _bytes[at];
+        }
+
+        return transaction with { Transfers = room[..count] };
+    }
+
+    private FetchedAccount NextKey(ref int at)
+    {
+        var account = new FetchedAccount { NameAt = at, Hash = IdHash.Of(TextAt(at)) };
+        at += 1 + _bytes[at];
+        return account;
     }
 
     /// <summary>Reads a transaction's transfers, whose names live as long as the batch.</summary>

@@ -38,23 +38,23 @@ public sealed partial class BlockDraft
         other = null;
         ref readonly var fetched = ref Fetch(steps.Transactions, number);
         var writer = new ByteWriter(stackalloc byte[EntryCodec.UsualSize]);
-        var isDone = steps.Kind switch
+        var isDone = fetched.Transfers is [var transfer] && steps.Kind switch
         {
-            StepKind.Prepare => TryPrepare(ref writer, steps, number, fetched, history),
-            StepKind.Decide => TryDecide(ref writer, steps, number, fetched, history),
-            _ => TryCommit(ref writer, steps, number, fetched),
+            StepKind.Prepare => TryPrepare(ref writer, steps, number, fetched.IdHash, transfer, history),
+            StepKind.Decide => TryDecide(ref writer, steps, number, fetched.IdHash, transfer, history),
+            _ => TryCommit(ref writer, steps, number, fetched.IdHash, transfer),
         };
         return isDone || TryExecuteWhole(steps[number], history, default, out index, out other);
     }
 
-    private bool TryPrepare(ref ByteWriter writer, StepBatch steps, int number, in FetchedTransaction fetched, History history)
+    private bool TryPrepare(ref ByteWriter writer, StepBatch steps, int number, int idHash, in FetchedTransfer fetched, History history)
     {
         var id = steps.Transactions.IdOf(number);
         var transfer = steps.Transactions.TransferOf(number);
         var (home, attempt, asset) = steps.TermsOf(number);
         EntryCodec.WritePrepared(ref writer, Timestamp, steps.Transactions.WithoutReference(number), home, attempt, asset);
         if (!HasRoomFor(BlockFrame.EntryOverhead + writer.Length)
-            || Overlay.MayKnow(id, fetched.IdHash, history)
+            || Overlay.MayKnow(id, idHash, history)
             || Overlay.Elsewhere(transfer.Debit) != home
             || !Overlay.Accounts.HasAsset(fetched.Credit, asset)
             || !Overlay.Accounts.MayCredit(fetched.Credit, fetched.Amount, Overlay.Holds, out _))
@@ -63,12 +63,12 @@ public sealed partial class BlockDraft
         }
 
         var hold = new Hold(id, NextIndex, home, attempt, IsPending: false, Timestamp, new TransferList(new[] { transfer }));
-        Overlay.Holds.Make(PlacedHold.OfCredit(hold, fetched.Credit.Place), fetched.IdHash);
+        Overlay.Holds.Make(PlacedHold.OfCredit(hold, fetched.Credit.Place), idHash);
         AddWithoutObject(Store(writer.Written), ArraySegment<AccountTotals>.Empty);
         return true;
     }
 
-    private bool TryDecide(ref ByteWriter writer, StepBatch steps, int number, in FetchedTransaction fetched, History history)
+    private bool TryDecide(ref ByteWriter writer, StepBatch steps, int number, int idHash, in FetchedTransfer fetched, History history)
     {
         var id = steps.Transactions.IdOf(number);
         var date = steps.Transactions.DateOf(number);
@@ -77,7 +77,7 @@ public sealed partial class BlockDraft
         var (debit, credit, _) = steps.Transactions.TransferOf(number);
         EntryCodec.WriteDecided(ref writer, Timestamp, steps.Transactions.BytesOf(number), attempt, asset, vote, date);
         if (!HasRoomFor(BlockFrame.EntryOverhead + writer.Length)
-            || Overlay.MayKnow(id, fetched.IdHash, history)
+            || Overlay.MayKnow(id, idHash, history)
             || Overlay.FindAbort(id, history)?.Attempt >= attempt
             || (date is { } given && Overlay.RefusalOfDate(given) is not null)
             || Overlay.Elsewhere(credit) != participant
@@ -93,7 +93,7 @@ public sealed partial class BlockDraft
         return true;
     }
 
-    private bool TryCommit(ref ByteWriter writer, StepBatch steps, int number, in FetchedTransaction fetched)
+    private bool TryCommit(ref ByteWriter writer, StepBatch steps, int number, int idHash, in FetchedTransfer fetched)
     {
         var position = steps.VoteOf(number).Position;
         var date = steps.EffectiveAt(number);
@@ -101,7 +101,7 @@ public sealed partial class BlockDraft
             ref writer, Timestamp, steps.Transactions.WithoutReference(number), position, steps.DecisionOf(number).Entry, date);
         if (!HasRoomFor(BlockFrame.EntryOverhead + writer.Length)
             || date < Overlay.Closing.SettledBefore
-            || !Overlay.Holds.TryGet(steps.Transactions.IdOf(number), fetched.IdHash, out var placed)
+            || !Overlay.Holds.TryGet(steps.Transactions.IdOf(number), idHash, out var placed)
             || placed.Hold.Position != position
             || !placed.IsCreditOf(fetched.Credit.Place)
             || placed.Hold.Transfers[0] != steps.Transactions.TransferOf(number)
@@ -110,7 +110,7 @@ public sealed partial class BlockDraft
             return false;
         }
 
-        Overlay.Holds.End(placed, fetched.IdHash);
+        Overlay.Holds.End(placed, idHash);
         AddWithoutObject(Store(writer.Written), Overlay.Accounts.Post(fetched.Credit, after));
         return true;
     }

@@ -9,6 +9,31 @@ public sealed partial class BlockDraft
     private Transfer[] _transfers = new Transfer[1];
 
     /// <summary>
+    /// Divides postings by their bytes into even shares, for the fewest blocks that hold them. Returns the length of the first share.
+    /// </summary>
+    /// <param name="postings">The batch.</param>
+    /// <param name="first">The first posting to divide.</param>
+    /// <param name="count">How many to divide, at least 1.</param>
+    public static int FirstShareOf(TransactionBatch postings, int first, int count)
+    {
+        var bytes = 0L;
+        for (var i = first; i < first + count; i++)
+        {
+            bytes += SizeInBlock(postings, i);
+        }
+
+        var blocks = (bytes + Block.MaxBytes - 1) / Block.MaxBytes;
+        var excess = bytes - (bytes / blocks);
+        while (SizeInBlock(postings, first + count - 1) is var last && last <= excess)
+        {
+            excess -= last;
+            count--;
+        }
+
+        return count;
+    }
+
+    /// <summary>
     /// Executes a transaction of a batch, as <see cref="TryExecute(Command, History, MetadataSalt, out Outcome)"/> would its command.
     /// </summary>
     /// <param name="transactions">The batch.</param>
@@ -131,6 +156,13 @@ public sealed partial class BlockDraft
         return true;
     }
 
+    private static int SizeInBlock(TransactionBatch postings, int number)
+    {
+        var metadata = postings.MetadataOf(number);
+        var size = EntryCodec.SizeOfPosting(postings.BytesOf(number), postings.DateOf(number) is not null, !metadata.IsEmpty);
+        return BlockFrame.EntryOverhead + size + SizeOfAttachment(metadata);
+    }
+
     // True if the id is not in the history, the state, this block or the previous one.
     private bool IsNew(TransactionBatch transactions, int number, History history)
     {
@@ -164,7 +196,7 @@ public sealed partial class BlockDraft
             return forbidden;
         }
 
-        if (Overlay.Accounts.TryPost(Fetch(transactions, number), Overlay.Holds, out accounts))
+        if (Overlay.Accounts.TryPost(Fetch(transactions, number).Transfers, Overlay.Holds, out accounts))
         {
             return null;
         }

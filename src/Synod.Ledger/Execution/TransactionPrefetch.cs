@@ -9,6 +9,7 @@ internal sealed class TransactionPrefetch(BlockOverlay overlay)
 {
     private const int AtOnce = 32;
     private FetchedTransaction[] _fetched = [];
+    private FetchedTransfer[] _transfers = [];
     private TransactionBatch? _transactions;
     private int _first;
 
@@ -29,6 +30,7 @@ internal sealed class TransactionPrefetch(BlockOverlay overlay)
             if (_fetched.Length < count)
             {
                 _fetched = new FetchedTransaction[count];
+                _transfers = new FetchedTransfer[count * FetchedTransaction.MaxTransfers];
             }
 
             LookUp(transactions, _fetched.AsSpan(0, count));
@@ -40,15 +42,31 @@ internal sealed class TransactionPrefetch(BlockOverlay overlay)
     // Each loop does one step for all transactions, and prefetches the data of the next step.
     private void LookUp(TransactionBatch transactions, Span<FetchedTransaction> fetched)
     {
-        var accounts = overlay.Accounts;
+        var transfers = 0;
         for (var i = 0; i < fetched.Length; i++)
         {
-            transactions.Read(_first + i, out fetched[i]);
+            fetched[i] = transactions.ReadKeys(_first + i, new(_transfers, transfers, FetchedTransaction.MaxTransfers));
+            transfers += fetched[i].Transfers.Count;
         }
 
         foreach (ref readonly var one in fetched)
         {
-            _consumed += overlay.Fetch(one.IdHash) + accounts.FetchHash(one.Debit.Hash) + accounts.FetchHash(one.Credit.Hash);
+            _consumed += overlay.Fetch(one.IdHash);
+        }
+
+        LookUpAccounts(transactions, _transfers.AsSpan(0, transfers));
+        for (var i = 0; i < fetched.Length; i++)
+        {
+            fetched[i].IsInBlockBefore = overlay.IsInBlockBefore(transactions.IdOf(_first + i), fetched[i].IdHash);
+        }
+    }
+
+    private void LookUpAccounts(TransactionBatch transactions, Span<FetchedTransfer> fetched)
+    {
+        var accounts = overlay.Accounts;
+        foreach (ref readonly var one in fetched)
+        {
+            _consumed += accounts.FetchHash(one.Debit.Hash) + accounts.FetchHash(one.Credit.Hash);
         }
 
         foreach (ref var one in fetched)
@@ -58,10 +76,8 @@ internal sealed class TransactionPrefetch(BlockOverlay overlay)
             _consumed += accounts.FetchAccount(one.Debit.Place) + accounts.FetchAccount(one.Credit.Place);
         }
 
-        for (var i = 0; i < fetched.Length; i++)
+        foreach (ref var one in fetched)
         {
-            ref var one = ref fetched[i];
-            one.IsInBlockBefore = overlay.IsInBlockBefore(transactions.IdOf(_first + i), one.IdHash);
             one.Debit.Place = Find(transactions, one.Debit);
             one.Credit.Place = Find(transactions, one.Credit);
             _consumed += accounts.FetchNumber(one.Debit.Place) + accounts.FetchNumber(one.Credit.Place);
@@ -74,7 +90,7 @@ internal sealed class TransactionPrefetch(BlockOverlay overlay)
             _consumed += accounts.FetchDraft(one.Debit) + accounts.FetchDraft(one.Credit);
         }
 
-        // Adds the accounts that the block has not used yet. Two of these transactions may share such an account.
+        // Adds the accounts that the block has not used yet. Two of these transfers may share such an account.
         foreach (ref var one in fetched)
         {
             if (one.Debit.Row < 0)
@@ -90,5 +106,5 @@ internal sealed class TransactionPrefetch(BlockOverlay overlay)
     }
 
     private int Find(TransactionBatch transactions, in FetchedAccount account) =>
-        account.NameAt == 0 ? -1 : overlay.Accounts.FindNumber(transactions.TextAt(account.NameAt), account.Hash, account.Place);
+        overlay.Accounts.FindNumber(transactions.TextAt(account.NameAt), account.Hash, account.Place);
 }

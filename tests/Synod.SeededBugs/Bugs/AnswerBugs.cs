@@ -27,7 +27,7 @@ internal static class AnswerBugs
             [
                 new(
                     Leader,
-                    "if (pending.Count < _options.ManyCommands && !_mailbox.HasMore)",
+                    "if (!AreMany(pending.Taken) && !_mailbox.HasMore)",
                     """
                     if (pending.Draft.EntryCount > 0)
                     {
@@ -38,7 +38,7 @@ internal static class AnswerBugs
                         return;
                     }
 
-                    if (pending.Count < _options.ManyCommands && !_mailbox.HasMore)
+                    if (!AreMany(pending.Taken) && !_mailbox.HasMore)
                     """),
             ],
         },

@@ -2,39 +2,49 @@ using System.Runtime.CompilerServices;
 
 namespace Synod.Ledger;
 
-/// <content>The fast path for nearly all transactions: one amount from one account to another, neither of them near a limit.</content>
+/// <content>The fast path for nearly all transactions: a few transfers between accounts that are not near a limit.</content>
 internal sealed partial class AccountOverlay
 {
     // If at most this is held on a side, two 64-bit numbers still fit: the total, and the grants that the account gave. Those are at most
     // its posted debits.
     private static readonly UInt128 MaxHeld = UInt128.MaxValue - ulong.MaxValue - ulong.MaxValue;
 
+    // The accounts that the current posting has changed, each with its totals before it.
+    private readonly List<(int Row, PostedTotals Before)> _posted = [];
+
     /// <summary>
-    /// Posts a transfer at once if no rule can refuse it. Otherwise returns false and changes nothing; the caller then stages the transfer,
-    /// which reports any refusal.
+    /// Posts a transaction if no rule could refuse any of its transfers, taken one after the other. Otherwise returns false and changes
+    /// nothing; the caller then stages the transaction, which reports any refusal.
     /// </summary>
-    /// <param name="post">The transfer, between two accounts that differ.</param>
+    /// <param name="transfers">Its <see cref="FetchedTransaction.Transfers"/>, each between two accounts that differ.</param>
     /// <param name="holds">The holds on accounts.</param>
-    /// <param name="after">The totals of both accounts after the transfer.</param>
-    public bool TryPost(in FetchedTransaction post, HoldOverlay holds, out ArraySegment<AccountTotals> after)
+    /// <param name="after">The new totals of its accounts, in the order of first touch.</param>
+    public bool TryPost(ReadOnlySpan<FetchedTransfer> transfers, HoldOverlay holds, out ArraySegment<AccountTotals> after)
     {
         after = default;
-        if (!MayDebit(post.Debit, post.Amount, holds, out var debitAfter)
-            || !MayCredit(post.Credit, post.Amount, holds, out var creditAfter))
+        if (transfers.IsEmpty)
         {
             return false;
         }
 
-        ref var debit = ref _drafts[post.Debit.Row];
-        ref var credit = ref _drafts[post.Credit.Row];
-        if (!ReferenceEquals(debit.Terms, credit.Terms) && debit.Terms.Asset != credit.Terms.Asset)
+        Begin();
+        _posted.Clear();
+        foreach (ref readonly var transfer in transfers)
         {
-            return false;
+            if (!TryMove(transfer, holds))
+            {
+                UndoMoves();
+                return false;
+            }
         }
 
-        after = _totals.Take(2);
-        after[0] = Commit(ref debit, post.Debit.Row, new PackedTotals(debitAfter));
-        after[1] = Commit(ref credit, post.Credit.Row, new PackedTotals(creditAfter));
+        after = _totals.Take(_posted.Count);
+        for (var i = 0; i < after.Count; i++)
+        {
+            ref var draft = ref _drafts[_posted[i].Row];
+            after[i] = Commit(ref draft, _posted[i].Row, draft.Totals);
+        }
+
         return true;
     }
 
@@ -79,6 +89,45 @@ internal sealed partial class AccountOverlay
         var after = _totals.Take(1);
         after[0] = Commit(ref _drafts[account.Row], account.Row, new PackedTotals(totals));
         return after;
+    }
+
+    private bool TryMove(in FetchedTransfer transfer, HoldOverlay holds)
+    {
+        if (!MayDebit(transfer.Debit, transfer.Amount, holds, out var debitAfter)
+            || !MayCredit(transfer.Credit, transfer.Amount, holds, out var creditAfter))
+        {
+            return false;
+        }
+
+        ref var debit = ref _drafts[transfer.Debit.Row];
+        ref var credit = ref _drafts[transfer.Credit.Row];
+        if (!ReferenceEquals(debit.Terms, credit.Terms) && debit.Terms.Asset != credit.Terms.Asset)
+        {
+            return false;
+        }
+
+        SetPosted(ref debit, transfer.Debit.Row, debitAfter);
+        SetPosted(ref credit, transfer.Credit.Row, creditAfter);
+        return true;
+    }
+
+    private void SetPosted(ref AccountDraft draft, int row, PostedTotals totals)
+    {
+        if (draft.Staging.Entry != _entry)
+        {
+            draft.Staging = (_entry, _posted.Count);
+            _posted.Add((row, draft.Totals.Posted));
+        }
+
+        draft.Totals = new PackedTotals(totals);
+    }
+
+    private void UndoMoves()
+    {
+        foreach (var (row, totals) in _posted)
+        {
+            _drafts[row].Totals = new PackedTotals(totals);
+        }
     }
 
     /// <summary>True if an account may have these totals, after one of its sides was raised.</summary>

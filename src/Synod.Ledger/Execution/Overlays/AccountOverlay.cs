@@ -330,8 +330,8 @@ internal struct AccountDraft(AccountId id, int place, AccountTerms terms, in Pac
     /// <summary>The overlay's number of the newest entry that staged it, and its index among that entry's accounts.</summary>
     public (int Entry, int Place) Staging { get; set; }
 
-    /// <summary>Its totals after the block's committed entries.</summary>
-    public PackedTotals Totals { get; private set; } = totals;
+    /// <summary>Its totals after the block's committed entries, and after the transfers so far of a posting on the fast path.</summary>
+    public PackedTotals Totals { get; set; } = totals;
 
     /// <summary>Commits an entry's totals; true if the entry is the first of the block to touch the account.</summary>
     public bool Commit(in PackedTotals totals)

@@ -73,7 +73,7 @@ internal sealed partial class PaxosRole
 
     private async ValueTask<PendingBlock> ExecuteAsync(int count, FormatLimit? limit, CancellationToken cancellationToken)
     {
-        var taken = _mailbox.Take(count);
+        var taken = Take(count);
         var pending = new PendingBlock(_chain.State.Draft(TimeFor(taken), _proposer.Self.Value), taken);
         pending.Draft.Calendar = _calendar;
         pending.Draft.Entropy = _ports.Entropy.Fill;
@@ -142,10 +142,26 @@ internal sealed partial class PaxosRole
         return _expectsNew;
     }
 
+    // A batch that needs several blocks is divided evenly, so that each share is executed while the one before it is decided.
+    private List<TakenCommands> Take(int limit)
+    {
+        var taken = _mailbox.Take(limit);
+        if (taken is not [var (source, first, count)] || source.Validity.IsIndivisible || !_expectsNew || !AreManyTransactions(taken))
+        {
+            return taken;
+        }
+
+        var share = BlockDraft.FirstShareOf(source.Transactions!, first, count);
+        source.PutBack(first + share);
+        return [new(source, first, share)];
+    }
+
+    // A part of a large batch counts as the whole batch.
+    private bool AreMany(IReadOnlyList<TakenCommands> commands) => commands.Sum(c => c.Source.Count) >= _options.ManyCommands;
+
     // Reservations and formulas must wait until the previous block is decided.
     private bool AreManyTransactions(List<TakenCommands> commands) =>
-        commands.Sum(c => c.Count) >= _options.ManyCommands
-        && commands.TrueForAll(c => c.Source.Transactions is { ArePostings: true });
+        AreMany(commands) && commands.TrueForAll(c => c.Source.Transactions is { ArePostings: true });
 
     private Timestamp TimeFor(List<TakenCommands> commands)
     {
@@ -176,7 +192,7 @@ internal sealed partial class PaxosRole
     private async ValueTask ProposeAndAnswerAsync(CancellationToken cancellationToken)
     {
         var pending = _unanswered!;
-        if (pending.Count < _options.ManyCommands && !_mailbox.HasMore)
+        if (!AreMany(pending.Taken) && !_mailbox.HasMore)
         {
             await ProposeAsync(pending, cancellationToken);
             await _chain.CommitAsync(pending.Draft, pending.LookUp, cancellationToken);
@@ -249,7 +265,7 @@ internal sealed partial class PaxosRole
     /// </summary>
     private async Task PrepareAsync(PendingBlock pending, NextBlockPreparation preparation, CancellationToken cancellationToken)
     {
-        if (pending.Count >= _options.ManyCommands)
+        if (AreMany(pending.Taken))
         {
             // Callers of large batches often have the next one ready, which is worth waiting for until the block is decided.
             await Task.WhenAny(_mailbox.MoreAsync(), preparation.Ended);
@@ -289,7 +305,7 @@ internal sealed partial class PaxosRole
         }
 
         // Commands may have arrived or been given up since the peek.
-        var taken = _mailbox.Take(_options.CommandsPerBlock);
+        var taken = Take(_options.CommandsPerBlock);
         var prepared = new PendingBlock(draft, taken);
         if (AreManyTransactions(taken) && await ExecuteAsNewAsync(prepared, cancellationToken, preparation.EndExecution))
         {

@@ -93,6 +93,47 @@ public class TransactionBatchTests
         Assert.Distinct(drawn.Values);
     }
 
+    // Small amounts keep the totals within 64 bits, and so the accounts on the fast path.
+    [Fact]
+    public void Transfers_that_share_accounts_have_the_effects_of_their_command_or_none()
+    {
+        var (random, ordinary, plain) = (new Random(7), NewShard(), NewShard());
+        string[] names = ["world", "a0", "a1", "a2", "credit", "cash"];
+        var columns = InColumns([.. Enumerable.Range(0, 1_000).Select(i => Make.Post(
+            $"t{i}", [.. Enumerable.Range(0, random.Next(1, FetchedTransaction.MaxTransfers + 3)).Select(_ => Move())]))]);
+
+        for (var i = 0; i < columns.Count; i++)
+        {
+            Assert.Equal(ordinary.Do(columns[i]), plain.Do(columns, i));
+        }
+
+        Assert.InRange(plain.Draft.EntryCount, 100, 950);
+        Assert.Equal(ordinary.Draft.Effects.SelectMany(one => one.Accounts), plain.Draft.Effects.SelectMany(one => one.Accounts));
+        Assert.Equal(BlockCodec.Encode(ordinary.Draft.Seal()), BlockCodec.Encode(plain.Draft.Seal()));
+
+        Transfer Move()
+        {
+            random.Shuffle(names);
+            return Make.Move(names[0], random.Next(60) switch { 0 => "nobody", 1 => "yen", _ => names[1] }, (UInt128)random.Next(1, 60));
+        }
+    }
+
+    [Theory]
+    [InlineData(0, 1, 1)]
+    [InlineData(0, 200, 200)]
+    [InlineData(0, 240, 120)]
+    [InlineData(0, 600, 200)]
+    [InlineData(360, 260, 121)]
+    public void Postings_are_divided_evenly_by_their_bytes(int first, int count, int share)
+    {
+        // A block holds about 220 of the first 600. The others are small.
+        var metadata = Make.MetadataOf(("note", new string('x', 4_000)));
+        var columns = InColumns([.. Enumerable.Range(0, 620).Select(
+            i => Make.Post($"t{i:D3}", Make.Move("world", "a0", 1)) with { Metadata = i < 600 ? metadata : Metadata.None })]);
+
+        Assert.Equal(share, BlockDraft.FirstShareOf(columns, first, count));
+    }
+
     [Fact]
     public void Leaves_that_were_taken_have_to_be_hashed()
     {
