@@ -76,6 +76,11 @@ internal sealed class TransactionPrefetch(BlockOverlay overlay)
             _consumed += accounts.FetchAccount(one.Debit.Place) + accounts.FetchAccount(one.Credit.Place);
         }
 
+        foreach (ref readonly var one in fetched)
+        {
+            _consumed += accounts.FetchName(one.Debit.Place) + accounts.FetchName(one.Credit.Place);
+        }
+
         foreach (ref var one in fetched)
         {
             one.Debit.Place = Find(transactions, one.Debit);

@@ -9,7 +9,7 @@ namespace Synod.Runtime;
 internal sealed partial class PendingBlock(BlockDraft draft, IReadOnlyList<TakenCommands> taken)
 {
     // The fewest leaves that are worth handing to another thread.
-    private const int LeavesAtOnce = 1_024;
+    private const int LeavesAtOnce = 512;
 
     private readonly List<Executed> _executed = [];
 

@@ -170,6 +170,9 @@ internal sealed partial class AccountOverlay
     /// <param name="place">Its number in the order of opening.</param>
     public int FetchAccount(int place) => accounts.FetchNumber(place);
 
+    /// <inheritdoc cref="AccountBook.FetchName"/>
+    public int FetchName(int place) => accounts.FetchName(place);
+
     /// <summary>Prefetches the account's slots in the tables of this block and the previous one.</summary>
     /// <param name="place">Its number in the order of opening.</param>
     public int FetchNumber(int place) => _rows.Fetch(HashOf(place)) + (_before?._rows.Fetch(HashOf(place)) ?? 0);

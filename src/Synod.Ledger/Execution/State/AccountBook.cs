@@ -74,6 +74,9 @@ internal sealed class AccountBook : IReadOnlyList<Account>
     /// <summary>Prefetches the account at a place, if there is one: see <see cref="RowHashes.Fetch"/>.</summary>
     public int FetchNumber(int place) => (uint)place < (uint)Count ? PageOf(place).Fetch(place % AccountPage.Size) : 0;
 
+    /// <summary>Prefetches the name of the account at a place, if there is one. Its row should have been prefetched.</summary>
+    public int FetchName(int place) => (uint)place < (uint)Count ? NameAt(place).Length : 0;
+
     /// <summary>Finds an account.</summary>
     public bool TryGet(AccountId id, [NotNullWhen(true)] out Account? account)
     {
