@@ -15,7 +15,7 @@ public class SeededBugTests
     [InlineData("demoted-silo-accuses")]
     [InlineData("follower-takes-a-block-early")]
     [InlineData("witness-counts-twice")]
-    [InlineData("due-grant-drawn-in-a-backlog")]
+    [InlineData("ended-reservation-replaced")]
     [InlineData("revocation-skipped")]
     [InlineData("equal-texts-both-win")]
     [InlineData("cursor-compares-only-sizes")]
