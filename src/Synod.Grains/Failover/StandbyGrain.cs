@@ -16,6 +16,10 @@ internal interface IStandbyGrain : IGrainWithStringKey
     /// <summary>The same for consecutive blocks. Version 1.6 lacks it.</summary>
     [Alias("hear-all")]
     Task<bool> HearAllAsync(ulong first, [Immutable] ReadOnlyMemory<byte>[] blocks);
+
+    /// <summary>The same, but faster: Orleans serializes the memories in an array byte by byte. Version 1.7 lacks it.</summary>
+    [Alias("hear-arrays")]
+    Task<bool> HearArraysAsync(ulong first, [Immutable] byte[][] blocks);
 }
 
 /// <summary>Passes the leader's blocks to the shard's standby. <see cref="ComputedDirectory"/> places it on the standby's silo.</summary>
@@ -28,6 +32,8 @@ internal sealed class StandbyGrain(SiloShards silo) : Grain, IStandbyGrain
 
     public Task<bool> HearAllAsync(ulong first, ReadOnlyMemory<byte>[] blocks) =>
         Task.FromResult(silo.Hear(ShardGrain.ParseKey(this.GetPrimaryKeyString()), first, blocks));
+
+    public Task<bool> HearArraysAsync(ulong first, byte[][] blocks) => HearAllAsync(first, [.. blocks]);
 }
 
 /// <summary>
@@ -58,6 +64,7 @@ internal sealed class StandbyFeed(IGrainFactory grains, ShardLocations places, L
     private const int MaxUnderWay = 4;
     private const int MaxSmallUnderWay = 32;
     private const int SmallBytes = 8 << 10;
+    private const int FormatOfVersion18 = 9;
     private const long Never = long.MinValue;
 
     // A standby that needs no pushes gets another one after this time, since its acceptor may have fallen out.
@@ -90,15 +97,25 @@ internal sealed class StandbyFeed(IGrainFactory grains, ShardLocations places, L
         }
     }
 
+    private Task<bool> SendAsync(ulong first, ReadOnlyMemory<byte>[] blocks)
+    {
+        if (blocks.Length == 1 || !silos.AllScale)
+        {
+            return Standby.HearAsync(first + (ulong)blocks.Length - 1, blocks[^1]);
+        }
+
+        return silos.IsAnyKnownOlder(FormatOfVersion18)
+            ? Standby.HearAllAsync(first, blocks)
+            : Standby.HearArraysAsync(first, Array.ConvertAll(blocks, block => block.ToArray()));
+    }
+
     private async Task TellAsync(ulong first, ReadOnlyMemory<byte>[] blocks)
     {
         try
         {
             if (Interlocked.Increment(ref _underWay) <= (blocks is [{ Length: <= SmallBytes }] ? MaxSmallUnderWay : MaxUnderWay))
             {
-                var declined = silos.AllScale
-                    ? await Standby.HearAllAsync(first, blocks)
-                    : await Standby.HearAsync(first + (ulong)blocks.Length - 1, blocks[^1]);
+                var declined = await SendAsync(first, blocks);
                 Volatile.Write(ref _declinedAt, declined ? ClusterPorts.SiloTime.GetTimestamp() : Never);
             }
         }
