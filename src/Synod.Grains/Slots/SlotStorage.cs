@@ -31,20 +31,24 @@ internal sealed class SlotStorage(ClusterPorts ports) : ILifecycleParticipant<IS
 [GenerateSerializer, Alias("synod.SlotVotes")]
 public sealed class SlotVotes
 {
+    [NonSerialized]
     private byte[]? _encoded;
+
+    [NonSerialized]
+    private SlotState? _decoded;
 
     /// <summary>The slot record (docs/reference/formats.md, "Slot record"); null before the first write.</summary>
     [Id(0)]
     public byte[]? Record
     {
         get => _encoded ??= Decoded is null ? null : SlotRecord.Encode(Decoded);
-        set => (_encoded, Decoded) = (value, null);
+        set => (_encoded, _decoded) = (value, null);
     }
 
     /// <summary>The state that is to be written. It is encoded only for a storage that asks for the <see cref="Record"/>.</summary>
-    internal SlotState? Decoded { get; private set; }
+    internal SlotState? Decoded => _decoded;
 
-    internal static SlotVotes Of(SlotState state) => new() { Decoded = state };
+    internal static SlotVotes Of(SlotState state) => new() { _decoded = state };
 }
 
 /// <summary>Stores <see cref="SlotVotes"/> as the bare slot record, so that either runtime can open the other's store.</summary>

@@ -1,5 +1,4 @@
 using Synod.Ledger;
-using Synod.Runtime;
 
 namespace Synod.Simulation;
 
