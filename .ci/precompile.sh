@@ -8,7 +8,11 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 read -r _ version runtimes < <(dotnet --list-runtimes | grep '^Microsoft.NETCore.App 10\.' | tail -n 1 | tr -d '[]')
 cache=artifacts/precompiled/$version package=microsoft.netcore.app.crossgen2.linux-x64
 crossgen=$cache/$package/$version/tools/crossgen2
-[ -x "$crossgen" ] || dotnet package download "$package@$version" --output "$cache"
+[ -x "$crossgen" ] || dotnet package download "$package@$version" --output "$cache" || true
+if ! "$crossgen" --version; then
+  echo "$package $version is missing or does not run here. The same tests run without it, but take longer."
+  exit
+fi
 
 ours=$(basename -a src/*/ | paste -sd '|')
 others='Orleans.@(Core*|Runtime|Serialization)|Npgsql|Azure.@(Core|Data.Tables)|System.CommandLine|Microsoft.Data.Sqlite'
