@@ -13,7 +13,7 @@ internal sealed class Crowd(FaultyCluster cluster) : IDisposable
     private static readonly LedgerName Market = LedgerName.Parse("market");
     private static readonly AccountId Bank = Payments.Accounts[0].Id;
     private static readonly AccountId Seller = Payments.Accounts[1].Id;
-    private static readonly AccountId[] Payers = [.. Enumerable.Range(1, 6).Select(number => AccountId.Parse($"payer-{number}"))];
+    private static readonly AccountId[] Payers = [.. Enumerable.Range(1, 12).Select(number => AccountId.Parse($"payer-{number}"))];
 
     private readonly PeriodicTimer _pace = new(Rest);
     private Task _paying = Task.CompletedTask;
@@ -51,6 +51,7 @@ internal sealed class Crowd(FaultyCluster cluster) : IDisposable
         {
             _bursts++;
             _machine = Random.Shared.GetItems(cluster.SoundUrls, 1)[0];
+            Assert.All(await Task.WhenAll(Payers.Select(payer => TryPayAsync($"{payer}-{_bursts}", Bank, payer))), Assert.NotNull);
             await Task.WhenAll(Payers.Select(SpendTwiceAsync));
             var seller = await cluster.CallAsync(client => client.ReadAccountAsync(Market, Seller));
             Assert.Equal(_bursts * Payers.Length, (int)seller.CreditsPosted.Value);
@@ -59,7 +60,6 @@ internal sealed class Crowd(FaultyCluster cluster) : IDisposable
 
     private async Task SpendTwiceAsync(AccountId payer)
     {
-        Assert.NotNull(await TryPayAsync($"{payer}-{_bursts}", Bank, payer));
         var paid = await Task.WhenAll("aab".Select(name => TryPayAsync($"{payer}-{_bursts}-{name}", payer, Seller)));
         Assert.Single(paid.OfType<TransactionDetails>().DistinctBy(payment => payment.Id));
     }
