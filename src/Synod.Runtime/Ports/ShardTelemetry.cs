@@ -87,19 +87,17 @@ internal static class ShardMetrics
     private static readonly Histogram<double> Votes = Meter.CreateHistogram(
         "synod.vote.duration", "s", "How long an acceptor took to answer, its write included.", tags: null, Seconds);
 
-    private static long Gathered;
-
-    // It is observed, so that its series exists before the first group.
-    static ShardMetrics() => Meter.CreateObservableCounter(
-        "synod.payments.gathered", () => Interlocked.Read(ref Gathered), "{payment}",
-        "Single payments that shared their steps with others, in ledgers of several shards.");
+    private static readonly Counter<long> Gathered = Meter.CreateCounter<long>(
+        "synod.payments.gathered", "{payment}", "Single payments that shared their steps with others, in ledgers of several shards.");
 
     /// <summary>Counts the payments of a group, unless it has only one.</summary>
-    public static void CountGroup(int payments) => Interlocked.Add(ref Gathered, payments > 1 ? payments : 0);
+    public static void CountGroup(int payments) => Gathered.Add(payments > 1 ? payments : 0);
 
     /// <summary>Counts a block that was decided.</summary>
     public static void CountBlock(int commands, TimeSpan took)
     {
+        // A counter has no series before its first measurement.
+        Gathered.Add(0);
         Sizes.Record(commands);
         Decisions.Record(took.TotalSeconds);
     }
