@@ -9,7 +9,7 @@ public static class SiloProtocol
     /// Silos with different numbers refuse to work beside each other (docs/internals/orleans.md, "Mixed versions"). <b>Raise it with a
     /// change that a silo of the last release would not understand:</b>
     /// <list type="bullet">
-    /// <item>silos call a new method of each other's grains, or one with other parameters, whatever the other's mark says;</item>
+    /// <item>silos call a new method of each other's grains, or one with other parameters, unless the other's mark offers it;</item>
     /// <item>a field of a serialized type, or of a <see cref="ShardQuestion"/>, is removed, moved, or changes its meaning;</item>
     /// <item>a shard's silo is found in another way (<see cref="ShardLocations"/>).</item>
     /// </list>
