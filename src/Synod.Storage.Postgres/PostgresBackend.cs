@@ -16,6 +16,7 @@ public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
     // Guarded by _lock.
     private readonly List<GuardedDatabase> _databases = [];
     private ReservedConnections? _reserved;
+    private CommitNotes? _notes;
 
     /// <summary>The value of <c>--store-failover</c>, which is stored in each database; null keeps the stored one.</summary>
     public bool? LosslessFailover { get; init; }
@@ -48,7 +49,7 @@ public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
     public void RememberCommits(string? directory) => _memory ??= new CommitMemory(directory, All);
 
     /// <inheritdoc/>
-    public ITableService Connect(string connection) => new PostgresService(Open(connection), All);
+    public ITableService Connect(string connection) => new PostgresService(Open(connection));
 
     /// <inheritdoc/>
     public IIndexBlobs ConnectIndex(string connection) => new PostgresIndexBlobs(Open(connection));
@@ -130,7 +131,7 @@ public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
         }
     }
 
-    private GuardedDatabase Open(string connection)
+    internal GuardedDatabase Open(string connection)
     {
         var url = Parse(connection);
         lock (_lock)
@@ -148,7 +149,8 @@ public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
                 return open;
             }
 
-            _databases.Add(new GuardedDatabase(url, PoolOf(url), LosslessFailover, ReadsClosed, _memory?.Recall(url.ToString())));
+            _notes ??= new CommitNotes(All);
+            _databases.Add(new GuardedDatabase(url, PoolOf(url), _notes, LosslessFailover, ReadsClosed, _memory?.Recall(url.ToString())));
             return _databases[^1];
         }
     }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Globalization;
 
 namespace Synod.Storage.Postgres;
 
@@ -16,13 +17,6 @@ internal sealed class CrossCheck
 
     private readonly ConcurrentDictionary<(GuardedDatabase, GuardedDatabase), long> _checkedAt = [];
 
-    /// <summary>Checks a database against the notes of all others that answer at once.</summary>
-    /// <exception cref="RequestException">The subject has failed.</exception>
-    public static Task CheckAsync(GuardedDatabase subject, GuardedDatabase[] all) => Task.WhenAll(
-        from keeper in all
-        where keeper.WasAsked && keeper.Address != subject.Address
-        select CompareAsync(subject, keeper, all, Timeouts.SpareAccount));
-
     /// <summary>Checks the pairs that are due, and renews their notes.</summary>
     public Task RunAsync(GuardedDatabase[] all)
     {
@@ -38,30 +32,41 @@ internal sealed class CrossCheck
             select TryRenewAsync(subject, keeper, all));
     }
 
-    // Returns the names of the subject's acceptors if it has all noted commits, and otherwise null.
-    private static async Task<string?> CompareAsync(
-        GuardedDatabase subject, GuardedDatabase keeper, GuardedDatabase[] all, TimeSpan patience)
+    /// <summary>Reads the notes that a database keeps of the others. It skips garbled ones.</summary>
+    /// <exception cref="RequestException">The keeper has failed.</exception>
+    public static async Task<CommitNote[]> ReadAsync(GuardedDatabase keeper)
+    {
+        var read = $"""
+            select name, part, split_part(words, ' ', 1), version, split_part(words, ' ', 2)
+            from {keeper.Schema}.item, btrim(fields, '"') words where kind = '{Kind}'
+            """;
+        return [.. (await keeper.ReadUnguardedAsync(new(read))).Select(Parse).OfType<CommitNote>()];
+
+        CommitNote? Parse(object[] row) => row is [string address, string part, string id, long number, string held]
+            && long.TryParse(part, CultureInfo.InvariantCulture, out var born) && Guid.TryParse(id, out var writer)
+            ? new(keeper.Address, new(address, born, new(writer, number)), held)
+            : null;
+    }
+
+    /// <summary>Returns the names of the subject's acceptors if it has all noted commits. Otherwise closes it, and returns null.</summary>
+    /// <exception cref="RequestException">The subject has failed.</exception>
+    public static async Task<string?> CompareAsync(GuardedDatabase subject, IEnumerable<CommitNote> notes, GuardedDatabase[] all)
     {
         var identify = $"""
             select ({WriterRow.Born(subject.Schema)}), coalesce(string_agg(name, ',' order by name), '')
             from {subject.Schema}.item where kind = '{SharedTables.StoreTable}' and name like 'acceptor-%'
             """;
-        var read = $"""
-            select name, split_part(words, ' ', 1), version, split_part(words, ' ', 2)
-            from {keeper.Schema}.item, btrim(fields, '"') words where kind = '{Kind}' and part = $1::text
-            """;
-        if (await subject.RunAsideAsync(new(identify)) is not [[long born, string acceptors]]
-            || await keeper.TryReadUnguardedAsync(new(read, born), patience) is not { } notes)
+        if (await subject.RunAsideAsync(new(identify)) is not [[long born, string acceptors]])
         {
             return null;
         }
 
-        foreach (var note in notes)
+        foreach (var (keeper, (address, _, (writer, number)), held) in notes.Where(note => note.Noted.Born == born))
         {
-            if (note is [string address, string id, long number, string held] && Applies(address, held) && Guid.TryParse(id, out var writer)
+            if (Applies(address, held)
                 && await subject.RunAsideAsync(new("select " + WriterRow.Lacks(subject.Schema, "$1", "$2"), writer, number)) is [[true]])
             {
-                subject.LacksCommitNotedIn ??= keeper.Address;
+                subject.LacksCommitNotedIn ??= keeper;
                 return null;
             }
         }
@@ -77,7 +82,7 @@ internal sealed class CrossCheck
     {
         try
         {
-            if (await CompareAsync(subject, keeper, all, Timeouts.Database) is { } acceptors)
+            if (await CompareAsync(subject, await ReadAsync(keeper), all) is { } acceptors)
             {
                 var (address, born, commit) = subject.LastCommit!;
                 var write = $"insert into {keeper.Schema}.item values ('{Kind}', $1::text, $2, $3, now(), $4) "

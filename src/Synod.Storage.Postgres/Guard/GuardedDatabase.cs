@@ -14,6 +14,7 @@ internal sealed class GuardedDatabase : IAsyncDisposable
     private readonly ConnectionPool _pool;
     private readonly WriterRow _row;
     private readonly VoteGroups _groups;
+    private readonly CommitNotes _notes;
     private readonly FailoverAdvice? _advice;
     private readonly string _schemaName;
     private readonly bool _readsClosed;
@@ -24,14 +25,18 @@ internal sealed class GuardedDatabase : IAsyncDisposable
     private readonly SemaphoreSlim _turns = new(7);
     private long _usedAt;
     private volatile string? _loss;
-    private volatile bool _isChecked;
+
+    // The notes that it was last compared with; null until its first check.
+    private volatile CommitNote[]? _compared;
+    private volatile Task _comparing = Task.CompletedTask;
 
     /// <param name="isLossless">See <see cref="VoteGroups"/>.</param>
     /// <param name="readsClosed">True for an audit or a backup, whose reads the guard only comments on.</param>
     /// <param name="remembered">See <see cref="WriterRow"/>; null for a command, whose commits no later process looks for.</param>
-    public GuardedDatabase(PostgresUrl url, ConnectionPool pool, bool? isLossless, bool readsClosed, RememberedCommit[]? remembered)
+    public GuardedDatabase(
+        PostgresUrl url, ConnectionPool pool, CommitNotes notes, bool? isLossless, bool readsClosed, RememberedCommit[]? remembered)
     {
-        (Url, _pool, _readsClosed, _isRemembered) = (url, pool, readsClosed, remembered is not null);
+        (Url, _pool, _notes, _readsClosed, _isRemembered) = (url, pool, notes, readsClosed, remembered is not null);
         (Address, _schemaName) = (url.ToString(), url.Schema ?? PostgresUrl.DefaultSchema);
         Schema = PostgresSchema.Quote(_schemaName);
         _row = new WriterRow(Schema, Guid.NewGuid(), remembered ?? []);
@@ -76,6 +81,9 @@ internal sealed class GuardedDatabase : IAsyncDisposable
 
     private RequestException? Setback => LacksCommitNotedIn is { } keeper ? Verdicts.ExplainNoteIn(keeper) : null;
 
+    // Another database has answered since the check. The two must not form a majority before this one is compared with its notes.
+    private bool HasNewNotes => _compared is { } compared && compared != _notes.Known && LacksCommitNotedIn is null;
+
     private bool IsUsed =>
         _groups.Known > 0 && LacksCommitNotedIn is null && Stopwatch.GetElapsedTime(Volatile.Read(ref _usedAt)) < UnusedAfter;
 
@@ -94,43 +102,39 @@ internal sealed class GuardedDatabase : IAsyncDisposable
     public Task<bool> CastAsync(CastVote vote, CancellationToken cancellationToken)
     {
         HasVoted = true;
-        return ReportAsync(Setback is { } setback ? Task.FromException<bool>(setback) : _groups.CommitAsync(vote, cancellationToken));
+        return ReportAsync(HasNewNotes || LacksCommitNotedIn is not null
+            ? CompareAndCastAsync(vote, cancellationToken)
+            : _groups.CommitAsync(vote, cancellationToken));
     }
 
     /// <summary>Returns the rows of all statements.</summary>
-    public Task<List<object[]>> ReadAsync(Statement[] statements, CancellationToken cancellationToken) => ReportAsync(
-        _readsClosed ? ReadAnywayAsync(statements, cancellationToken) : RunAsync(statements, Timeouts.Database, cancellationToken));
+    public Task<List<object[]>> ReadAsync(Statement[] statements, CancellationToken cancellationToken) => ReportAsync(_readsClosed
+        ? ReadAnywayAsync(statements, cancellationToken)
+        : RunAsync(statements, Timeouts.Database, isAside: false, cancellationToken));
 
     /// <summary>Returns the rows of all statements, once they are durable.</summary>
     public Task<List<object[]>> WriteAsync(Statement[] statements, TimeSpan patience, CancellationToken cancellationToken) =>
-        ReportAsync(RunAsync(statements, patience, cancellationToken));
+        ReportAsync(RunAsync(statements, patience, isAside: false, cancellationToken));
 
     /// <summary>Runs a statement of the guard itself, which does not count as a use of the database.</summary>
     /// <exception cref="RequestException">It has failed.</exception>
-    public Task<List<object[]>> RunAsideAsync(Statement statement) => RunAsync([statement], Timeouts.Database, CancellationToken.None);
+    public Task<List<object[]>> RunAsideAsync(Statement statement) =>
+        RunAsync([statement], Timeouts.Database, isAside: true, CancellationToken.None);
 
-    /// <summary>Reads rows that are true in a closed database too. Returns null after a failure.</summary>
-    public async Task<List<object[]>?> TryReadUnguardedAsync(Statement statement, TimeSpan patience)
-    {
-        try
-        {
-            return await _pool.SendAsync(Timeouts.Database, statement).WaitAsync(patience);
-        }
-        catch (Exception error) when (error is RequestException or TimeoutException)
-        {
-            return null;
-        }
-    }
+    /// <summary>Reads rows that are true in a closed database too.</summary>
+    /// <exception cref="RequestException">It has failed.</exception>
+    public Task<List<object[]>> ReadUnguardedAsync(Statement statement) => _pool.SendAsync(Timeouts.Database, statement);
 
     /// <inheritdoc cref="ITableService.CheckCommitsAsync"/>
-    public async Task CheckCommitsAsync(GuardedDatabase[] all)
+    public Task CheckCommitsAsync(TimeSpan patience)
     {
-        _isChecked = _isChecked || _readsClosed || await ReportAsync(CheckAsync());
+        return _compared is not null || _readsClosed ? Task.CompletedTask : ReportAsync(CheckAsync());
 
         async Task<bool> CheckAsync()
         {
-            await CrossCheck.CheckAsync(this, all);
-            return Setback is { } setback ? throw setback : true;
+            await _notes.CollectAsync(this, patience);
+            await CompareAsync();
+            return true;
         }
     }
 
@@ -188,8 +192,38 @@ internal sealed class GuardedDatabase : IAsyncDisposable
         }
     }
 
-    private async Task<List<object[]>> RunAsync(Statement[] statements, TimeSpan patience, CancellationToken cancellationToken)
+    private async Task CompareAsync()
     {
+        var compared = await _notes.CompareAsync(this);
+        _compared = Setback is { } setback ? throw setback : compared;
+    }
+
+    private async Task CompareNewNotesAsync(CancellationToken cancellationToken)
+    {
+        while (HasNewNotes)
+        {
+            // Requests share a comparison, so it must not run on the scheduler of one grain.
+            var comparing = _comparing is { IsCompleted: false } running
+                ? running
+                : _comparing = Task.Run(CompareAsync, CancellationToken.None);
+            await comparing.WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<bool> CompareAndCastAsync(CastVote vote, CancellationToken cancellationToken)
+    {
+        await CompareNewNotesAsync(cancellationToken).ConfigureAwait(false);
+        return Setback is { } setback ? throw setback : await _groups.CommitAsync(vote, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task<List<object[]>> RunAsync(
+        Statement[] statements, TimeSpan patience, bool isAside, CancellationToken cancellationToken)
+    {
+        if (HasNewNotes && !isAside)
+        {
+            await CompareNewNotesAsync(cancellationToken).ConfigureAwait(false);
+        }
+
         if (Setback is { } setback)
         {
             throw setback;

@@ -1,8 +1,7 @@
 namespace Synod.Storage.Postgres;
 
 /// <summary>One schema as a service of tables. It holds one store, so its keys need no service id.</summary>
-/// <param name="all">Returns the databases of this process.</param>
-internal sealed class PostgresService(GuardedDatabase database, Func<GuardedDatabase[]> all) : ITableService, IVoteTable
+internal sealed class PostgresService(GuardedDatabase database) : ITableService, IVoteTable
 {
     public string Address => database.Address;
 
@@ -25,7 +24,7 @@ internal sealed class PostgresService(GuardedDatabase database, Func<GuardedData
     // The guard refuses a copy.
     public bool IsOriginal(string recordedName) => true;
 
-    public Task CheckCommitsAsync() => database.CheckCommitsAsync(all());
+    public Task CheckCommitsAsync() => database.CheckCommitsAsync(Timeouts.SpareAccount);
 
     public async ValueTask CreateIfMissingAsync(CancellationToken cancellationToken) =>
         await database.CreateIfMissingAsync(cancellationToken);

@@ -1,3 +1,4 @@
+using Npgsql;
 using Synod.Consensus;
 using Synod.Runtime;
 using Synod.Storage.Contract;
@@ -98,6 +99,51 @@ public sealed class CommitMemoryTests(SharedPostgres postgres) : IDisposable
         await Assert.ThrowsAsync<StoreException>(() => service.Votes.HasVotesAsync(default).AsTask());
     }
 
+    [TheoryIf(Has.Postgres)]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public async Task A_database_is_compared_with_a_later_one_before_its_next_request_and_does_not_stop_it(bool isSetBack, bool isVote)
+    {
+        var other = postgres.Server.NewUrl();
+        await ServeAsync(null, _url, other);
+        await postgres.Server.SqlAsync($"delete from {Schema}.writer where {isSetBack}");
+        await using var backend = new PostgresBackend();
+        var (first, late) = (backend.Connect(_url), backend.Connect(other));
+        await first.CheckCommitsAsync();
+
+        await postgres.Server.SqlAsync($"alter table {Schema}.item rename to away");
+        await late.CheckCommitsAsync();
+        await late.VoteAsync();
+        await Assert.ThrowsAsync<StoreException>(AskAsync);
+        await postgres.Server.SqlAsync($"alter table {Schema}.away rename to item");
+
+        var failure = await Record.ExceptionAsync(AskAsync);
+        Assert.Equal(isSetBack, failure is not null);
+        Assert.Equal(first.LostCommits, failure?.Message);
+
+        Task AskAsync() => isVote ? first.VoteAsync() : first.Votes.HasVotesAsync(default).AsTask();
+    }
+
+    [FactIf(Has.Postgres)]
+    public async Task A_check_waits_for_a_second_of_three_databases_but_not_for_the_third()
+    {
+        string[] urls = [_url, postgres.Server.NewUrl(), postgres.Server.NewUrl()];
+        await ServeAsync(null, urls);
+        await postgres.Server.SqlAsync($"truncate {Schema}.writer");
+        await using var backend = new PostgresBackend();
+        await Task.WhenAll(urls.Select(url => backend.Connect(url).Votes.HasVotesAsync(default).AsTask()));
+        await using var slow = await LockNotesAsync(urls[1]);
+        await using var silent = await LockNotesAsync(urls[2]);
+
+        var check = backend.Open(_url).CheckCommitsAsync(patience: TimeSpan.Zero);
+        await Eventually.TrueAsync(async () => await postgres.Server.SqlAsync("select count(*) from pg_locks where not granted") == "2");
+        await slow.CloseAsync();
+
+        Assert.Contains("it was set back", (await Assert.ThrowsAsync<StoreException>(() => check)).Message, StringComparison.Ordinal);
+        await backend.Open(urls[1]).CheckCommitsAsync(patience: TimeSpan.Zero);
+    }
+
     [FactIf(Has.Postgres)]
     public async Task A_copy_needs_the_commits_of_its_original_unless_it_has_an_acceptor_of_its_own()
     {
@@ -112,6 +158,15 @@ public sealed class CommitMemoryTests(SharedPostgres postgres) : IDisposable
 
         Assert.All(await ServeAsync(null, copy, other), Assert.Null);
         Assert.All(await ServeAsync(null, _url, other), Assert.Null);
+    }
+
+    private async Task<NpgsqlConnection> LockNotesAsync(string url)
+    {
+        var connection = new NpgsqlConnection(postgres.Server.Connection);
+        await connection.OpenAsync();
+        await using var command = new NpgsqlCommand($"begin; lock {PostgresUrl.Parse(url).Schema}.item", connection);
+        await command.ExecuteNonQueryAsync();
+        return connection;
     }
 
     private Task<string> SaveAsync() => postgres.Server.SqlAsync($"create table {Schema}.saved as table {Schema}.writer");
