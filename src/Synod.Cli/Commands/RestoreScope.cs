@@ -60,7 +60,8 @@ internal sealed class RestoreScope
         {
             throw new CliException(
                 ExitCode.Refused,
-                "The backup was read from a standby or a closed database, which may lack commits, so --replace needs --after-loss. "
+                "The backup was read from a standby, a closed database or perhaps a former primary, which may lack commits, "
+                + "so --replace needs --after-loss. "
                 + "If nothing is lost, first repeat the backup from the primary, or after 'synod store confirm'.");
         }
 

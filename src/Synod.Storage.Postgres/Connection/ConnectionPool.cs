@@ -20,6 +20,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
     private long _renewedAt = Stopwatch.GetTimestamp();
 
     private volatile Primary? _found;
+    private volatile Connections? _withoutSuccessor;
 
     /// <param name="given">The application's connections to this database; null to make some.</param>
     public ConnectionPool(PostgresUrl url, ReservedConnections? given)
@@ -41,6 +42,22 @@ internal sealed class ConnectionPool : IAsyncDisposable
     {
         var primary = await FindAsync().ConfigureAwait(false);
         return primary.Dispute is { } dispute ? throw new RequestException(FailureKind.Lasting, dispute) : primary;
+    }
+
+    /// <summary>Why the primary may be a former one; null if it is not. A host that has passed is not asked again.</summary>
+    /// <exception cref="RequestException">The primary has failed.</exception>
+    public async Task<string?> FindDoubtAsync()
+    {
+        var host = (await FindAsync().ConfigureAwait(false)).Host;
+        if (_own.Length > 1 && host != _withoutSuccessor
+            && await PrimarySearch.FindSuccessorAsync(host, _own, _schema).ConfigureAwait(false) is { } successor)
+        {
+            return $"it may lack commits: no service writes to its primary, and {successor} is silent or has a later timeline. "
+                + "If no failover has replaced that primary, repeat this with only its host in the URL.";
+        }
+
+        _withoutSuccessor = host;
+        return null;
     }
 
     /// <summary>Drops the connections, which keep their server and their settings. The next request searches the primary again.</summary>

@@ -30,6 +30,37 @@ internal static class PrimarySearch
         return new Primary(chosen.Host, chosen.Timeline == highest.Timeline ? null : Describe(chosen, highest));
     }
 
+    /// <summary>Returns a host that may have taken over from a primary; null if there is none.</summary>
+    /// <remarks>A silent host may be a standby or a successor. Only a service that commits on the primary tells them apart.</remarks>
+    /// <exception cref="RequestException">The primary has failed.</exception>
+    public static async Task<string?> FindSuccessorAsync(Connections primary, IEnumerable<HostConnections> hosts, string schema)
+    {
+        var ifIdle = new Statement($"""
+            select timeline from "{schema}".guard
+            where not exists (select from "{schema}".writer where written > greatest(pg_postmaster_start_time(), now() - interval '5 s'))
+            """);
+        if (await primary.SendAsync(Timeouts.Database, ifIdle).ConfigureAwait(false) is not [[string timeline]])
+        {
+            return null;
+        }
+
+        var ifLater = new Statement($"select 1 from \"{schema}\".guard where timeline > $1", timeline);
+        var suspects = await Task.WhenAll(hosts.Where(host => host != primary).Select(SuspectAsync)).ConfigureAwait(false);
+        return suspects.OfType<string>().FirstOrDefault();
+
+        async Task<string?> SuspectAsync(HostConnections host)
+        {
+            try
+            {
+                return await host.SendAsync(Timeouts.Database, ifLater).ConfigureAwait(false) is [] ? null : host.Name;
+            }
+            catch (RequestException error)
+            {
+                return error.Kind == FailureKind.NoSchema ? null : host.Name;
+            }
+        }
+    }
+
     private static string Describe(Answer accepted, Answer higher) =>
         $"it has two primaries. Synod has accepted {accepted.Host.Name} on timeline {accepted.Timeline}, "
         + $"but {higher.Host.Name} was promoted to timeline {higher.Timeline}. Stop the one that should not be primary.";

@@ -256,8 +256,17 @@ internal sealed class GuardedDatabase : IAsyncDisposable
         var rows = await SendAsync(() => [.. _row.Guard("verdict_1"), .. statements], Timeouts.IndexTransfer, cancellationToken)
             .ConfigureAwait(false);
         var verdict = (string)rows[1][0];
-        _loss ??= Verdicts.LossIn(verdict);
-        return verdict == "version" ? throw Verdicts.Explain(verdict) : rows[2..];
+        if (verdict == "version")
+        {
+            throw Verdicts.Explain(verdict);
+        }
+
+        if (_loss is null && (Verdicts.LossIn(verdict) ?? await _pool.FindDoubtAsync().ConfigureAwait(false)) is { } loss)
+        {
+            _loss = loss;
+        }
+
+        return rows[2..];
     }
 
     // The statements are made after the wait, so that they name the current row.

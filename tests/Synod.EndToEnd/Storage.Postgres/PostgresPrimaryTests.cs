@@ -85,6 +85,38 @@ public sealed class PostgresPrimaryTests : IAsyncLifetime
         }
     }
 
+    [TheoryIf(Has.Postgres)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_backup_doubts_a_former_primary_whose_successor_is_down_or_in_recovery(bool isInRecovery)
+    {
+        await using (var backend = new PostgresBackend { LosslessFailover = true })
+        {
+            await backend.Connect(Both).VoteAsync();
+            await SwitchOverAsync();
+            await backend.Connect(Both).UntilVotedAsync();
+        }
+
+        await _second.StopAsync();
+        await _second.WriteAsync("data/standby.signal", "");
+        await Task.WhenAll(_first.StartAsync(), isInRecovery ? _second.StartAsync() : Task.CompletedTask);
+
+        Assert.Matches($"may lack commits.*{_second.Port}.*--after-loss", await WarningOfBackupAsync(Both));
+    }
+
+    [FactIf(Has.Postgres)]
+    public async Task A_backup_trusts_a_primary_if_all_named_hosts_answer_or_a_service_writes_to_it()
+    {
+        Assert.Null(await WarningOfBackupAsync(Both));
+        await _second.StopAsync();
+        Assert.Null(await WarningOfBackupAsync(_first.Url));
+
+        // This beat stays recent on a slow machine.
+        await _first.SqlAsync("insert into synod.writer values (gen_random_uuid(), 1, '00000001', 'infinity')");
+
+        Assert.Null(await WarningOfBackupAsync(Both));
+    }
+
     [FactIf(Has.Postgres)]
     public async Task A_wrongly_promoted_standby_gets_no_vote_and_stops_backups_and_confirmations()
     {
@@ -131,6 +163,13 @@ public sealed class PostgresPrimaryTests : IAsyncLifetime
 
         await lossless.Connect(Both).VoteAsync();
         await Eventually.TrueAsync(() => undecided.Connect(Both).Warning is null);
+    }
+
+    private static async Task<string?> WarningOfBackupAsync(string url)
+    {
+        await using var backup = new PostgresBackend { ReadsClosed = true };
+        await backup.Connect(url).Votes.HasVotesAsync(default);
+        return backup.Connect(url).Warning;
     }
 
     private async Task SwitchOverAsync()
