@@ -118,6 +118,31 @@ public sealed class PostgresPrimaryTests : IAsyncLifetime
     }
 
     [FactIf(Has.Postgres)]
+    public async Task A_data_source_neither_reads_nor_votes_at_a_former_primary_that_needs_a_standby()
+    {
+        var connection = PostgresUrl.Parse(Both).Settings.ConnectionString;
+        await using (var before = new PostgresBackend { LosslessFailover = true })
+        {
+            await before.Connect(Both).VoteAsync();
+            await SwitchOverAsync();
+            await before.Connect(Both).UntilVotedAsync();
+        }
+
+        await _first.StartAsync("synchronous_standby_names=*");
+        await using var source = NpgsqlDataSource.Create(connection);
+        await using var backend = new PostgresBackend { DataSource = source };
+        var service = backend.Connect(connection);
+
+        var (read, vote) = (service.Votes.HasVotesAsync(default).AsTask(), service.UntilVotedAsync());
+        await Eventually.TrueAsync(async () => await _first.SqlAsync("select 1 from pg_stat_activity where wait_event = 'SyncRep'") == "1");
+        Assert.False(vote.IsCompleted);
+        await _first.CrashAsync();
+
+        await Assert.ThrowsAsync<StoreException>(() => read);
+        await vote;
+    }
+
+    [FactIf(Has.Postgres)]
     public async Task A_wrongly_promoted_standby_gets_no_vote_and_stops_backups_and_confirmations()
     {
         var url = _second.Url.Replace("/books", $",127.0.0.1:{_first.Port}/books");
