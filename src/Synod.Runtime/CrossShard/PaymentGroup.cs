@@ -44,6 +44,12 @@ internal sealed class PaymentGroup(WaitingPayment[] payments, SharedClaim claim,
         }
     }
 
+    // CommandSender resends only whole calls. A shard may take part of a call into a block, and then drain, or find the rest expired.
+    private static bool MustRunAlone(CommandResult result) => result is CommandResult.Failed
+    {
+        Why: UnavailableException { Reason: UnavailableReason.TermOver or UnavailableReason.Draining or UnavailableReason.TooLate },
+    };
+
     private async Task EndAsync(int number, CommandResult result)
     {
         try
@@ -51,7 +57,7 @@ internal sealed class PaymentGroup(WaitingPayment[] payments, SharedClaim claim,
             if (claim.TryEnd(number, result) is { } released)
             {
                 await released;
-                payments[number].Result.TrySetResult(CommandSender.IsTermOver(result) ? null : result);
+                payments[number].Result.TrySetResult(MustRunAlone(result) ? null : result);
             }
         }
         catch (Exception e)

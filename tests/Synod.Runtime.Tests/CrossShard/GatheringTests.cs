@@ -237,6 +237,24 @@ public class GatheringTests
     }
 
     [Theory]
+    [InlineData(UnavailableReason.Draining, 1, 1)]
+    [InlineData(UnavailableReason.Draining, 1, 2)]
+    [InlineData(UnavailableReason.Draining, 2, 1)]
+    [InlineData(UnavailableReason.TooLate, 1, 2)]
+    public async Task Payments_that_a_shard_leaves_over_from_a_call_are_sent_again(UnavailableReason reason, int from, int to)
+    {
+        await using var bank = await StartGatheringAsync();
+        bank.Shards[1].AfterFirst = reason;
+
+        Assert.Equal(["new", "new", "new"], await PayAsync(bank, Move("a", from, to), Move("b", from, to), Move("c", from, to)));
+
+        bank.Shards[1].AfterFirst = null;
+        await bank.Time.AdvanceAsync(LateShards.Patience);
+        Assert.Empty(await bank.HoldsAsync());
+        Assert.Equal(["-3", "3"], await bank.BalancesAsync(On(from, 0), On(to, 1)));
+    }
+
+    [Theory]
     [InlineData(false, "1")]
     [InlineData(true, "2")]
     public async Task A_cancelled_payment_is_dropped_unless_its_group_has_started(bool hasStarted, string balance)

@@ -11,10 +11,13 @@ internal sealed class InterceptedShard(IShard inner) : IShard
     /// <summary>Called after a command was carried out, or was not.</summary>
     public Action<Command> After { get; set; } = _ => { };
 
-    /// <summary>While true, <see cref="KnownAmongAsync"/> fails.</summary>
+    /// <summary>If set, a call executes only its first command, and the others fail for this reason.</summary>
+    public UnavailableReason? AfterFirst { get; set; }
+
     /// <summary>The commands whose first answer is lost, so that they are sent again.</summary>
     public Func<Command, bool> IsResent { get; set; } = _ => false;
 
+    /// <summary>While true, <see cref="KnownAmongAsync"/> fails.</summary>
     public bool IsUnavailable { get; set; }
 
     /// <summary>Called before a question about holds is asked.</summary>
@@ -52,6 +55,12 @@ internal sealed class InterceptedShard(IShard inner) : IShard
         catch (OutcomeUnknownException e)
         {
             return [.. commands.Select(_ => new CommandResult.Failed(e))];
+        }
+
+        if (AfterFirst is { } reason && !validity.IsRider)
+        {
+            var first = await inner.SubmitAsync([commands[0]], validity, cancellationToken);
+            return [.. first, .. commands.Skip(1).Select(_ => new CommandResult.Failed(new UnavailableException(reason, "Not now.")))];
         }
 
         if (commands.Any(IsResent))
