@@ -50,6 +50,13 @@ public sealed partial class LeaderStandby(
     /// <exception cref="UnavailableException">A shard has a fault that needs an operator.</exception>
     public async Task<IReadOnlyList<KeyValuePair<ShardKey, ShardRecovery>>> OpenAsync(CancellationToken cancellationToken)
     {
+        if (_open is not null)
+        {
+            // The host repeats an opening that has failed.
+            shown.Close(new UnavailableException(UnavailableReason.Starting, "The server is starting."));
+            await CloseAsync();
+        }
+
         _open = await openAsync(cancellationToken);
         _processes ??= _open.Processes;
         _own = await _processes.EnterAsync(cancellationToken);

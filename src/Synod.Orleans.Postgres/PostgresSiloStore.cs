@@ -49,6 +49,9 @@ internal sealed class PostgresSiloStore(TablesStore store, PostgresBackend backe
     public override IGrainStorage? CreateLateSlotStorage(int acceptor, IServiceProvider services) =>
         Acceptors.VotesOf(acceptor) is { } votes ? new VotesAsGrainStorage(votes) : null;
 
+    internal override Task RunStartStepAsync(Func<Task> step, CancellationToken cancellationToken) =>
+        backend.StartAsync(step, cancellationToken);
+
     public override async ValueTask DisposeAsync()
     {
         await base.DisposeAsync();

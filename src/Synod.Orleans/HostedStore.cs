@@ -46,7 +46,8 @@ internal sealed class HostedStore : IAsyncDisposable
         try
         {
             var access = new AccessControl(new CryptographicEntropy(), TimeProvider.System) { OnKeys = store.RememberKeys };
-            await access.OpenAsync(keys, cancellationToken);
+            var readKeys = () => access.OpenAsync(keys, cancellationToken);
+            await (store is SiloStore plugged ? plugged.RunStartStepAsync(readKeys, cancellationToken) : readKeys());
             return (store, access);
         }
         catch

@@ -220,9 +220,11 @@ public sealed class SynodServer : IAsyncDisposable
     {
         _network = MemberPort.Listen(options, _app.Services.GetRequiredService<ILogger<MemberNetwork>>());
         using var stopping = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _app.Lifetime.ApplicationStopping);
-        var recovered = await _standby.OpenAsync(stopping.Token);
+        var open = () => _standby.OpenAsync(stopping.Token);
+        var recovered = await (_postgres?.StartAsync(open, stopping.Token) ?? open());
         await ReportAsync(_store!, recovered, watch.Elapsed);
-        await _standby.ServeAsync(stopping.Token);
+        var serve = () => _standby.ServeAsync(stopping.Token);
+        await (_postgres?.StartAsync(serve, stopping.Token) ?? serve());
         if (_network is not null)
         {
             await _output.WriteLineAsync($"Members connect to {_network.Address}");

@@ -34,7 +34,7 @@ internal sealed class ScratchStore(string parent) : SiloStore
 
     public override ICheckpointSigner Signer => _open.Signer;
 
-    protected override bool HasGauges => false;
+    protected internal override bool HasGauges => false;
 
     /// <summary>Deletes the directories that killed processes of this user have left. It leaves those that it cannot delete.</summary>
     public static void DeleteAbandoned(string parent)

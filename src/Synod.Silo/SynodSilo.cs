@@ -94,7 +94,7 @@ public sealed class SynodSilo : IAsyncDisposable
             store = kind.Store;
             await (store.IsNew ? output.WriteLineAsync(Store.CreationNotice) : Task.CompletedTask);
             host.Access.OnKeys = store.RememberKeys;
-            await host.OpenAccessAsync(store.Keys!, store.Signer, cancellationToken);
+            await store.RunStartStepAsync(() => host.OpenAccessAsync(store.Keys!, store.Signer, cancellationToken), cancellationToken);
             var orleans = BuildSilo(options, kind, host.Access, host.Certificate);
             if (ownsProcess && !options.IsAlone)
             {

@@ -65,9 +65,10 @@ public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
     public string? DefaultIndex(IReadOnlyList<string> connections) => connections.Distinct().ToArray() is [var only] ? only : null;
 
     /// <inheritdoc/>
+    /// <remarks>A host runs the later steps of its start in the same way. Each waits for a minute from its first failure.</remarks>
     public async Task<T> StartAsync<T>(Func<Task<T>> open, CancellationToken cancellationToken)
     {
-        var (start, said) = (Stopwatch.GetTimestamp(), "");
+        var (failedAt, said) = (default(long?), "");
         while (true)
         {
             var attempt = Stopwatch.GetTimestamp();
@@ -75,9 +76,14 @@ public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
             {
                 return await open();
             }
-            catch (TableStoreException error) when (
-                Stopwatch.GetElapsedTime(start) < Timeouts.DatabaseStart && All().Any(database => database.LastOutage >= attempt))
+            catch (Exception error) when (IsOutage(error, attempt))
             {
+                failedAt ??= Stopwatch.GetTimestamp();
+                if (Stopwatch.GetElapsedTime(failedAt.Value) >= Timeouts.DatabaseStart)
+                {
+                    throw;
+                }
+
                 if (error.Message != said)
                 {
                     said = error.Message;
@@ -88,6 +94,15 @@ public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
             await Task.Delay(StartRetry, cancellationToken);
         }
     }
+
+    /// <inheritdoc cref="StartAsync{T}"/>
+    public Task StartAsync(Func<Task> open, CancellationToken cancellationToken) => StartAsync<bool>(
+        async () =>
+        {
+            await open();
+            return true;
+        },
+        cancellationToken);
 
     /// <summary>Opens a database that is closed, on the operator's word that it has all commits.</summary>
     /// <returns>False if it was open already.</returns>
@@ -122,6 +137,16 @@ public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
 
     private static bool HaveSameLogin(PostgresUrl one, PostgresUrl other) =>
         one.Servers == other.Servers && one.Settings.Username == other.Settings.Username;
+
+    private bool IsOutage(Exception error, long attempt) => error switch
+    {
+        TableStoreException => All().Any(database => database.LastOutage >= attempt),
+
+        // An open store may still fail just after an outage: its shards back off, and a request can time out in the guard's pause.
+        (StoreException and not CorruptRecordException) or UnavailableException { Reason: UnavailableReason.NoQuorum } =>
+            All().Any(database => database.LastOutage != 0),
+        _ => false,
+    };
 
     private GuardedDatabase[] All()
     {
