@@ -11,7 +11,10 @@ previous_release=9646d94907b807de5c6b2beda395f2312cd1b697
 declare -A batch_sizes=([packages]=16 [processes]=6 [postgres]=6 [service]=12 [orleans]=16 [simulation]=16 [storage]=16)
 
 # The parts that any lane may take, those with the longest batches first.
-queued=(packages console processes postgres service orleans simulation clients storage bugs counts)
+queued=(packages console processes postgres clients service orleans simulation storage bugs counts)
+
+# Those without deadlines, which can live on the processor time that the drills leave.
+patient=(simulation packages storage service)
 
 read_options() {
   local usage='Usage: .ci/run [--long [--minutes MINUTES] | --soak MINUTES] [--no-build] [PART | CLASS]...'
@@ -40,7 +43,7 @@ classes() {
     sed -nE 's/^    (Synod[A-Za-z0-9_.+]*)\.[A-Za-z0-9_]+([(<].*)?$/\1/p' | sort -u |
     awk -v part="$1" -v project="$2" -v filter="$3" -v store="${4:-}" -v packing="${packing:-}" '{
       name = project "-" substr($0, 7) (store ? "-" store : "")
-      own = /\.DrillTests\+OnEightSilos/ ? "large" : /\.DrillTests\+/ ? "drills" : $0 ~ "[.](" packing ")$" ? "packages" : part
+      own = /\.DrillTests\+/ ? "drills" : $0 ~ "[.](" packing ")$" ? "packages" : part
       if (/\.RebuildTests$/) own = "rebuild"
       print own, name, "run_classes", project, filter, store
     } END { exit !NR }' || refuse "The tests of $2 cannot be listed."
@@ -79,7 +82,7 @@ soak_units() {
   echo 'counts clients run_node clients'
   echo 'bugs bugs run_program Simulation --bug all'
   echo 'seeds properties run_class Core.Tests Tier!=None'
-  for store in nodes azurite postgres; do echo "drills drill-$store run_program Drill --on $store --minutes $(share_of 4)"; done
+  for store in nodes azurite postgres; do echo "drills drill-$store run_program Drill --on $store --minutes $(share_of 6)"; done
   simulations=$(dotnet "$(dll_of Simulation)" --list | tr -d '[]"' | tr , '\n') || refuse 'The simulations cannot be listed.'
   while read -r flags; do
     echo "seeds seeds${flags// /} run_program Simulation --quiet --minutes $(share_of $(($(wc -l <<<"$simulations") * 5 / 4))) $flags"
@@ -205,6 +208,12 @@ run_lane() {
   done
 }
 
+# A drill's clients never rest, so a drill that waits for processors also costs more. It needs root, as its priority does.
+run_drills() (
+  renice -n -10 -p "$BASHPID" >/dev/null
+  run_lane "$(batches_of drills)"
+)
+
 # select_units UNITS: those of the wanted parts and classes. The checks for Windows run only on request.
 select_units() {
   local name
@@ -240,14 +249,15 @@ run_units() {
   # With job control each lane has a process group, and its programs do not inherit an ignored SIGINT.
   trap 'for lane in $(jobs -pr); do kill -- "-$lane"; done; echo "Interrupted. The same command resumes."; exit 130' INT TERM HUP
   set -m
-  # Three lanes keep two processors busy. Drills and seeds each have their own, which then helps with the queue.
-  for lane in drills seeds none; do run_lane "$(batches_of $lane)" "$queue" & done
+  # Three lanes keep two processors busy. Two of them start after the drills.
+  run_lane "$(batches_of seeds)" "$(batches_of "${patient[@]}")" "$queue" &
+  { run_drills; run_lane "$queue" & run_lane "$queue"; wait; } &
   set +m
   wait
   trap - INT TERM HUP
 
   # These need all processors.
-  run_lane "$(batches_of large rebuild culture wine)"
+  run_lane "$(batches_of rebuild culture wine)"
 
   states=$(with_states <<<"$units")
   passed=$(awk '$1 != "left" { n += $3 } END { print n + 0 }' <<<"$states")

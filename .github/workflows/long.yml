@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        parts: [drills simulation packages, processes storage service, postgres orleans clients console, large rebuild culture wine]
+        parts: [drills simulation packages, processes storage service, postgres orleans clients console, rebuild culture wine]
     runs-on: ubuntu-latest
     container:
       image: node:22-bookworm

@@ -9,7 +9,7 @@ namespace Synod.Drill;
 /// </summary>
 internal sealed class Crowd(FaultyCluster cluster) : IDisposable
 {
-    private static readonly TimeSpan Rest = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan Rest = TimeSpan.FromSeconds(30);
     private static readonly LedgerName Market = LedgerName.Parse("market");
     private static readonly AccountId Bank = Payments.Accounts[0].Id;
     private static readonly AccountId Seller = Payments.Accounts[1].Id;

@@ -31,7 +31,7 @@ internal sealed class FaultDrill : IAsyncDisposable
         (_injector, _resources) = (new(plan, _cluster), new(_cluster, log));
         (_keys, _timed, _payments) = (new(_cluster), new(_cluster), new(_cluster));
         (_cards, _crowd) = (new(_cluster), new(_cluster));
-        _busy = Record("busy", shards: plan.Size > 6 ? 16 : 4, clients: 3, TimeSpan.FromMilliseconds(500));
+        _busy = Record("busy", shards: plan.Size > 6 ? 16 : 4, clients: 3, TimeSpan.FromSeconds(1));
         _tenant = Record("tenant", shards: 1, clients: 2, TimeSpan.FromMilliseconds(250));
     }
 

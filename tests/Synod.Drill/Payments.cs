@@ -11,7 +11,9 @@ namespace Synod.Drill;
 /// </summary>
 internal sealed class Payments(FaultyCluster cluster) : IAsyncDisposable
 {
+    // A leak of one activation for each block shows only at the first pace. The second saves processor time.
     private const int PaceMilliseconds = 200;
+    private const int AppPaceMilliseconds = 1_000;
 
     private static readonly LedgerName Shop = LedgerName.Parse("shop");
     private static readonly AccountId Bank = AccountId.Parse("bank");
@@ -34,7 +36,7 @@ internal sealed class Payments(FaultyCluster cluster) : IAsyncDisposable
     {
         await cluster.CallAsync(client => client.CreateLedgerAsync(Shop));
         await cluster.CallAsync(client => client.OpenAccountsAsync(Shop, Accounts));
-        var start = ServerProcess.Program("Synod.ClientApp.dll", [cluster.Machines.Gateways, $"{Shop}", "-", $"{PaceMilliseconds}"]);
+        var start = ServerProcess.Program("Synod.ClientApp.dll", [cluster.Machines.Gateways, $"{Shop}", "-", $"{AppPaceMilliseconds}"]);
         start.Environment["SYNOD_API_KEY"] = cluster.ApiKey;
         _app = ServerProcess.Start(start, Hear, "Paid ");
         _paying = PayAsync();
