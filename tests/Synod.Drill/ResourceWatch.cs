@@ -66,6 +66,10 @@ internal sealed class ResourceWatch
     private static bool IsBug(string line) =>
         line.StartsWith("Unhandled exception.", StringComparison.Ordinal) || line.Contains(" crit: Synod", StringComparison.Ordinal);
 
+    // The index grows with the payments, and caches a handle for each segment, up to a limit that LimitsTests checks.
+    // A second handle is a leak, and so is one of a deleted segment.
+    private static bool IsIndexSegment(string target) => Path.GetFileName(Path.GetDirectoryName(target)) == "index" && File.Exists(target);
+
     private async Task<List<(string Machine, string Resource, int Count)>> MeasureAsync()
     {
         var uses = new List<(string, string, int)>();
@@ -78,7 +82,7 @@ internal sealed class ResourceWatch
                 .ToLookup(target => target.StartsWith("socket:", StringComparison.Ordinal));
             uses.Add((machine.Name, "activations", activations));
             uses.Add((machine.Name, "connections", open[true].Count()));
-            uses.Add((machine.Name, "open files", open[false].Count()));
+            uses.Add((machine.Name, "open files", open[false].Count() - open[false].Distinct().Count(IsIndexSegment)));
         }
 
         _log.Note(string.Join(' ', uses));
