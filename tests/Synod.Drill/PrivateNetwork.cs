@@ -9,9 +9,11 @@ namespace Synod.Drill;
 /// </summary>
 internal static partial class PrivateNetwork
 {
+    /// <summary>The address at which every machine reaches the drill.</summary>
+    public const string Router = "127.0.0.254";
+
     // The variable has the namespace in which the command was started.
     private const string HostVariable = "DRILL_HOST_NETWORK";
-    private const string Router = "127.0.0.254";
 
     // After this, loopback addresses are routed like any others.
     private const string RouteLoopback =

@@ -21,7 +21,7 @@ internal sealed class TimedWork(FaultyCluster cluster) : IAsyncDisposable
     {
         if (_receiver is null)
         {
-            _ = ReceiveAsync(_receiver = await WebhookReceiver.StartAsync());
+            _ = ReceiveAsync(_receiver = await WebhookReceiver.StartAsync(PrivateNetwork.Router));
         }
 
         await cluster.CallAsync(client => client.CreateWebhookAsync(ledger, new NewWebhook("drill", _receiver.Url)));

@@ -28,11 +28,11 @@ internal sealed class WebhookReceiver : IAsyncDisposable
     /// <summary>The subject whose events get 500 every time; null for none.</summary>
     public string? RefusedSubject { get; set; }
 
-    public static async Task<WebhookReceiver> StartAsync()
+    public static async Task<WebhookReceiver> StartAsync(string address = "127.0.0.1")
     {
         // Not a port of the system's choice, which an outgoing connection could take while the receiver is stopped.
         var receiver = new WebhookReceiver();
-        await receiver.ListenAsync("http://127.0.0.1:" + Ports.Free());
+        await receiver.ListenAsync($"http://{address}:{Ports.Free()}");
         return receiver;
     }
 
