@@ -101,7 +101,11 @@ public sealed class MemberJournal(string directory) : IMemberJournal
             return;
         }
 
-        File.WriteAllBytes(PathOf(name + ".new"), content);
+        using (var file = File.OpenHandle(PathOf(name + ".new"), FileMode.Create, FileAccess.Write))
+        {
+            DurableFile.Write(file, content, 0);
+        }
+
         DurableFile.Publish(PathOf(name + ".new"), PathOf(name));
     });
 

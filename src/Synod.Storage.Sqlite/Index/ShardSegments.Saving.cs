@@ -62,6 +62,12 @@ internal sealed partial class ShardSegments
                 return new SnapshotFile(height, name.Epoch, name.Sequence, length);
             });
         }
+        catch (ArgumentOutOfRangeException error) when (error.ParamName == "value")
+        {
+            // This is how a stream reports that its file has reached the limit of its size (EFBIG).
+            file.Discard();
+            throw _directory.Failed(name, error);
+        }
         catch
         {
             file.Discard();

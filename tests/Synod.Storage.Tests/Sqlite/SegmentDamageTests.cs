@@ -180,8 +180,10 @@ public sealed class SegmentDamageTests : IAsyncLifetime
         }
     }
 
-    [Fact]
-    public async Task A_snapshot_whose_writing_fails_leaves_the_one_before_and_no_file()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_snapshot_whose_writing_fails_leaves_the_one_before_and_no_file(bool isAtSizeLimit)
     {
         await using var index = Open(new SegmentOptions());
         await AppendAsync(index, 1, 2);
@@ -192,9 +194,12 @@ public sealed class SegmentDamageTests : IAsyncLifetime
         Assert.Equal(files, Files);
         Assert.Equal(new byte[] { 1 }, await index.ReadSnapshotAsync(Sample.Shard, default));
 
-        static void Fail(Stream destination)
+        void Fail(Stream destination)
         {
             destination.Write(new byte[200_000]);
+
+            // The exception of a FileStream at EFBIG.
+            ArgumentOutOfRangeException.ThrowIfEqual(isAtSizeLimit, true, "value");
             throw new IOException("the disk is full");
         }
     }
