@@ -75,6 +75,9 @@ internal sealed class TenantCluster : IAsyncDisposable
     {
         await StartSiloAsync(1);
         await Eventually.TrueAsync(() => Counter.Requests.Any(request => IsDeletedAlarmOf(Lapsing, request)));
+
+        // The lapse is the first block for two hours, so the silo notes its time. That request must not fall into the next count.
+        await Eventually.TrueAsync(() => Counter.Requests.Any(IsWrittenSweepNote));
         await UntilAsleepAsync(_first);
     }
 
@@ -142,6 +145,9 @@ internal sealed class TenantCluster : IAsyncDisposable
     private static bool IsDeletedAlarmOf(LedgerName ledger, TableRequest request) =>
         request.Text.StartsWith("DELETE", StringComparison.Ordinal)
         && request.Text.Contains($"_alarm_1',RowKey='{ledger}_", StringComparison.Ordinal);
+
+    private static bool IsWrittenSweepNote(TableRequest request) =>
+        request.Text.StartsWith("PUT", StringComparison.Ordinal) && request.Text.Contains("RowKey='sweep'", StringComparison.Ordinal);
 
     private static async Task RunAsync(string line)
     {
