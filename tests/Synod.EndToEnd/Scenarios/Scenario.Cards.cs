@@ -50,7 +50,7 @@ public partial class Scenario
         await bank.SubmitAsync($"[{Raise("my:b", 999)}, {Raise("my:c", 5, "my:b")}]").Is(201);
         await bank.SubmitAsync(Raise("my:b", 999)).Is(200, "resolution.replacedBy=my:c");
         await bank.SubmitAsync($"[{Raise("my:d", 7)}]").Is(207, "results.0.problem.replacedBy=my:b");
-        await bank.GetAsync("accounts/my:bob").Is(200, "creditsPending=5");
+        await bank.GetAsync("accounts/my:bob?consistency=strong").Is(200, "creditsPending=5");
     });
 
     [ContractFact]
