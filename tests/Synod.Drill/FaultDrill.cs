@@ -39,7 +39,7 @@ internal sealed class FaultDrill : IAsyncDisposable
     {
         await _cluster.StartAsync();
         await _cluster.SuperviseAsync(StartClientsAsync(), "the ledgers");
-        await WorkAsync();
+        await WorkAsync([]);
         await _resources.StartAsync();
         Report("warm-up");
         _resources.CheckLogs(faults: 1);
@@ -137,7 +137,7 @@ internal sealed class FaultDrill : IAsyncDisposable
     private async Task HoldAsync(Strike strike)
     {
         var (held, isTotal) = (Stopwatch.StartNew(), strike.Faults.Any(fault => fault.IsTotal));
-        await (isTotal ? Task.CompletedTask : WorkAsync());
+        await (isTotal ? Task.CompletedTask : WorkAsync(strike.Faults));
         while (held.Elapsed.TotalSeconds < strike.Seconds)
         {
             await PauseAsync(seconds: 1);
@@ -156,15 +156,17 @@ internal sealed class FaultDrill : IAsyncDisposable
         }
     }
 
-    private async Task WorkAsync()
+    private async Task WorkAsync(Fault[] faults)
     {
-        var (tenant, keys) = (WakeAndSleepAsync(), _keys.RotateAsync());
+        // A ledger stays awake while its leader's clock differs from its own time.
+        var mustSleep = !_plan.IsNodes && faults.All(fault => fault.Kind != FaultKind.Clock);
+        var (tenant, keys) = (WakeAndSleepAsync(mustSleep), _keys.RotateAsync());
         await _cluster.SuperviseAsync(_busy.MoreAsync(AnswersUnderFault), "responses of the busy ledger");
         await _cluster.SuperviseAsync(tenant, "the tenant to wake and fall asleep");
         await _cluster.SuperviseAsync(keys, "a key to be replaced");
     }
 
-    private async Task WakeAndSleepAsync()
+    private async Task WakeAndSleepAsync(bool mustSleep)
     {
         _tenant.Start();
         await _tenant.MoreAsync(AnswersUnderFault);
@@ -172,7 +174,7 @@ internal sealed class FaultDrill : IAsyncDisposable
 
         // The status asks every silo and account, so it is read rarely.
         using var pace = new PeriodicTimer(TimeSpan.FromSeconds(2));
-        while (!_plan.IsNodes && await pace.WaitForNextTickAsync())
+        while (mustSleep && await pace.WaitForNextTickAsync())
         {
             if (await _cluster.TryAsync(client => client.ReadStatusAsync()) is { Sleep.Asleep: > 0 } status
                 && status.Shards.All(shard => shard.Ledger != _tenant.Ledger))
