@@ -32,7 +32,7 @@ namespace Synod.Grains;
 [Reentrant]
 internal sealed partial class ShardGrain(
     ClusterPorts ports, SiloShards silo, SiloFencing fencing, ShardLocations places, ShardOptions options, BackgroundTasks background,
-    ILoggerFactory logs, LocalShards? local = null)
+    IGrainFactory grains, ILoggerFactory logs, LocalShards? local = null)
     : Grain, IShardGrain, IShardActivation, IDisposable
 {
     private readonly ILogger<ShardGrain> _log = logs.CreateLogger<ShardGrain>();
@@ -180,9 +180,10 @@ internal sealed partial class ShardGrain(
 
     private AcceptorView Acceptors(ShardKey key)
     {
-        var feed = new StandbyFeed(GrainFactory, places, ServiceProvider.GetRequiredService<LedgerSilos>(), key);
+        var feed = new StandbyFeed(grains, places, ServiceProvider.GetRequiredService<LedgerSilos>(), key);
         return new AcceptorView(ports.Acceptors, (number, _) => Open(number) is { } one ? new FeedingAcceptor(one, feed) : null);
 
+        // After a change of acceptors any thread may call this, and Grain.GrainFactory throws outside an activation.
         IAcceptor? Open(int number)
         {
             if (ports.Acceptors.VotesOf(number) is not { } votes)
@@ -191,7 +192,7 @@ internal sealed partial class ShardGrain(
             }
 
             return ports.SlotStorageOf(number) is not null
-                ? new GrainAcceptor(GrainFactory, key, number, votes)
+                ? new GrainAcceptor(grains, key, number, votes)
                 : new StoredAcceptor(key, votes);
         }
     }
@@ -199,7 +200,7 @@ internal sealed partial class ShardGrain(
     // For a ledger that was created or ended a moment ago. Leadership is confirmed first, since a deposed leader may not know of that.
     private async Task<LedgerInfo> AskLedgerAsync(LedgerName ledger, CancellationToken cancellationToken)
     {
-        IShard directory = new GrainShard(GrainFactory, places, ShardKey.Directory, options, _log);
+        IShard directory = new GrainShard(grains, places, ShardKey.Directory, options, _log);
         await directory.ConfirmAsync(cancellationToken);
         return await directory.FindListedAsync(ledger, cancellationToken) ?? throw new LedgerNotFoundException(ledger.Value);
     }
@@ -209,7 +210,7 @@ internal sealed partial class ShardGrain(
     [
         .. Enumerable.Range(0, shards).Select(number => number == shard.Key.Number
             ? (IShard)shard
-            : new GrainShard(GrainFactory, places, new ShardKey(shard.Key.Ledger, number), options, _log) { Local = local }),
+            : new GrainShard(grains, places, new ShardKey(shard.Key.Ledger, number), options, _log) { Local = local }),
     ];
 
     private async Task EndAfterSleepAsync(ShardSleep sleep)
