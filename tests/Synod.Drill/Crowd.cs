@@ -39,7 +39,8 @@ internal sealed class Crowd(FaultyCluster cluster) : IDisposable
 
     /// <summary>How many payments the running processes have gathered.</summary>
     public async Task<int> CountGatheredAsync() =>
-        (await Task.WhenAll(cluster.Sound.Select(machine => cluster.ReadMetricAsync(machine, "synod_payments_gathered_total")))).Sum() ?? 0;
+        (await Task.WhenAll(cluster.Sound.Select(cluster.ReadMetricsAsync)))
+        .SelectMany(metrics => metrics["synod_payments_gathered_total"]).Sum(FaultyCluster.ValueOf);
 
     public override string ToString() => $"No cent was spent twice in {_bursts} bursts of payments.";
 

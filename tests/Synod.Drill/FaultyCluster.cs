@@ -119,13 +119,14 @@ internal sealed class FaultyCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>The sum of a metric's samples; null if it has none. A sample is NAME{LABELS} VALUE [TIME].</summary>
-    public async Task<int?> ReadMetricAsync(ClusterMachine machine, string name)
+    /// <summary>The samples of each metric, by its name. A sample is NAME{LABELS} VALUE [TIME].</summary>
+    public async Task<ILookup<string, string>> ReadMetricsAsync(ClusterMachine machine)
     {
         var metrics = await Eventually.ReadAsync(() => TryGetAsync(machine, "/metrics"), text => text is not null);
-        var samples = metrics!.Split('\n').Where(line => line.Split('{', ' ')[0] == name).ToArray();
-        return samples is [] ? null : samples.Sum(line => int.Parse(line.Split('}')[^1].Split(' ')[1], CultureInfo.InvariantCulture));
+        return metrics!.Split('\n').ToLookup(line => line.Split('{', ' ')[0]);
     }
+
+    public static int ValueOf(string sample) => int.Parse(sample.Split('}')[^1].Split(' ')[1], CultureInfo.InvariantCulture);
 
     /// <summary>Keeps the machines running until some work has ended.</summary>
     public Task SuperviseAsync(Task work, string what)

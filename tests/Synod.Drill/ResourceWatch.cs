@@ -70,13 +70,20 @@ internal sealed class ResourceWatch
     // A second handle is a leak, and so is one of a deleted segment.
     private static bool IsIndexSegment(string target) => Path.GetFileName(Path.GetDirectoryName(target)) == "index" && File.Exists(target);
 
+    private static string DescribeGrains(string sample) => $"{FaultyCluster.ValueOf(sample)} {sample.Split("type=\"")[^1].Split('"')[0]}";
+
+    private static bool IsOurs(string grains) => !grains.Contains(" sys.", StringComparison.Ordinal);
+
     private async Task<List<(string Machine, string Resource, int Count)>> MeasureAsync()
     {
         var uses = new List<(string, string, int)>();
         foreach (var machine in _cluster.Sound.Where(machine => machine.Program is null))
         {
-            var activations = await _cluster.ReadMetricAsync(machine, "orleans_catalog_activations")
-                ?? throw new InvalidOperationException("The metrics have no count of activations.");
+            string[] types = [.. (await _cluster.ReadMetricsAsync(machine))["orleans_catalog_activations"]];
+            var activations = types is []
+                ? throw new InvalidOperationException("The metrics have no count of activations.")
+                : types.Sum(FaultyCluster.ValueOf);
+            _log.Note($"Grains of {machine.Name}: {string.Join(", ", types.Select(DescribeGrains).Where(IsOurs))}");
             var open = new DirectoryInfo($"/proc/{machine.Process.Id}/fd").GetFileSystemInfos().Select(file => file.LinkTarget ?? "")
                 .Where(target => !target.EndsWith(".dll", StringComparison.Ordinal) && !target.EndsWith(".pdb", StringComparison.Ordinal))
                 .ToLookup(target => target.StartsWith("socket:", StringComparison.Ordinal));
