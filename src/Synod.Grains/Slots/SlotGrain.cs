@@ -30,10 +30,13 @@ internal interface ISlotGrain : IGrainWithStringKey
 /// </remarks>
 [GrainType(GrainTypes.Slot)]
 [GrainDirectory(ComputedDirectory.Name)]
-internal sealed class SlotGrain : Grain, ISlotGrain
+internal sealed class SlotGrain : Grain, ISlotGrain, IDisposable
 {
+    private static readonly TimeSpan WaitForVote = TimeSpan.FromSeconds(5);
+
     private readonly Slot _slot;
     private readonly StoredAcceptor _acceptor;
+    private ITimer? _end;
 
     public SlotGrain(ClusterPorts ports)
     {
@@ -51,6 +54,7 @@ internal sealed class SlotGrain : Grain, ISlotGrain
             throw new ArgumentException($"This is slot {_slot}, not {request.Slot}.", nameof(request));
         }
 
+        _end?.Dispose();
         SlotAnswer? answer = null;
         try
         {
@@ -59,13 +63,22 @@ internal sealed class SlotGrain : Grain, ISlotGrain
         }
         finally
         {
-            // Only a promise is likely to be followed by another call. Orleans would keep an idle grain for 15 minutes.
-            if (answer is not Promise)
+            // Orleans would keep an idle grain for 15 minutes. Only a promise is followed by another call, unless the shard moves first.
+            if (answer is Promise)
+            {
+                _end = ClusterPorts.SiloTime.CreateTimer(_ => EndWithoutVote(), null, WaitForVote, Timeout.InfiniteTimeSpan);
+            }
+            else
             {
                 DeactivateOnIdle();
             }
         }
     }
+
+    public void Dispose() => _end?.Dispose();
+
+    private void EndWithoutVote() =>
+        GrainContext.Deactivate(new DeactivationReason(DeactivationReasonCode.ApplicationRequested, "No vote followed its promise."));
 }
 
 /// <summary>The key of a slot grain: one slot of one acceptor of one shard.</summary>

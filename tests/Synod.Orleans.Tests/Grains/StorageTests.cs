@@ -1,3 +1,5 @@
+using Microsoft.Extensions.DependencyInjection;
+using Synod.Consensus;
 using Synod.Runtime;
 
 namespace Synod.Grains.Tests;
@@ -43,6 +45,22 @@ public class StorageTests
 
         async Task<int> CountSlotGrainsAsync() =>
             (await cluster.Client.GetGrain<IManagementGrain>(0).GetActiveGrains(GrainType.Create(GrainTypes.Slot))).Count;
+    }
+
+    [Fact]
+    public async Task A_promise_without_a_vote_leaves_no_grain_behind_and_still_holds()
+    {
+        await using var disks = new Disks();
+        await using var cluster = await LedgerCluster.StartAsync(disks);
+        var grains = cluster.Silos[0].ServiceProvider.GetRequiredService<IGrainFactory>();
+        var key = new SlotGrainKey(new ShardKey(LedgerCluster.Bank, 0), 1, new Slot(1));
+        var slot = grains.GetGrain<ISlotGrain>(key.ToString());
+
+        Assert.IsType<Promise>(await slot.AskAsync(new PrepareRequest(key.Slot, new Ballot(2, new ProposerId(1))), default));
+
+        await Eventually.TrueAsync(async () =>
+            !(await grains.GetGrain<IManagementGrain>(0).GetActiveGrains(GrainType.Create(GrainTypes.Slot))).Contains(slot.GetGrainId()));
+        Assert.IsNotType<Promise>(await slot.AskAsync(new PrepareRequest(key.Slot, new Ballot(1, new ProposerId(1))), default));
     }
 
     [Fact]
