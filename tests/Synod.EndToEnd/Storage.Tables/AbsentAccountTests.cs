@@ -84,6 +84,19 @@ public sealed class AbsentAccountTests : IDisposable
     }
 
     [Fact]
+    public async Task The_advice_on_a_lost_home_says_to_keep_the_new_one()
+    {
+        var places = (await OpenAsync()).Sets.Plan.Acceptors;
+        var accounts = new MemoryBackend([_second, _third, new MemoryAccount("d")]);
+        await SharedTables.MoveHomeAsync(accounts, ["b", "c"], "d", lost: 1, default);
+
+        var sets = (await SharedTables.OpenToChangeAsync(accounts, ["d", "b", "c"], null, default)).Sets;
+
+        Assert.StartsWith($"Keep '{sets.Describe(places[0])}'", sets.AdviceOn(places[0]), StringComparison.Ordinal);
+        Assert.Contains("delete the account", sets.AdviceOn(places[1]), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task One_account_keeps_its_format_until_it_gets_others()
     {
         var store = await OpenAsync(["a"]);
