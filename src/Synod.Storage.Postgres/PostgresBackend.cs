@@ -15,7 +15,7 @@ public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
 
     // Guarded by _lock.
     private readonly List<GuardedDatabase> _databases = [];
-    private ReservedConnections? _reserved;
+    private ReservedConnections[]? _reserved;
     private CommitNotes? _notes;
 
     /// <summary>The value of <c>--store-failover</c>, which is stored in each database; null keeps the stored one.</summary>
@@ -115,7 +115,7 @@ public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
     {
         await (_memory?.DisposeAsync() ?? default);
         await Task.WhenAll(All().Select(database => database.DisposeAsync().AsTask()));
-        _reserved?.Dispose();
+        Array.ForEach(_reserved ?? [], host => host.Dispose());
     }
 
     private static PostgresUrl Parse(string connection)
@@ -186,7 +186,7 @@ public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
         var isGiven = given is not null && HaveSameLogin(given, url) && given.Settings.Database == url.Settings.Database;
         try
         {
-            return new ConnectionPool(url, isGiven ? _reserved ??= new ReservedConnections(DataSource!) : null);
+            return new ConnectionPool(url, isGiven ? _reserved ??= ReservedConnections.ToEachHost(DataSource!, url) : null);
         }
         catch (Exception error) when (error is ArgumentException or NotSupportedException)
         {

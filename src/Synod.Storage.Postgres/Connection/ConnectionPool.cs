@@ -22,11 +22,11 @@ internal sealed class ConnectionPool : IAsyncDisposable
     private volatile Primary? _found;
     private volatile Connections? _withoutSuccessor;
 
-    /// <param name="given">The application's connections to this database; null to make some.</param>
-    public ConnectionPool(PostgresUrl url, ReservedConnections? given)
+    /// <param name="given">The application's connections to each host of this database; null to make some.</param>
+    public ConnectionPool(PostgresUrl url, ReservedConnections[]? given)
     {
         _own = given is null ? [.. url.Hosts.Select(host => new HostConnections(url, host))] : [];
-        _all = given is null ? [.. _own] : [given];
+        _all = given is null ? [.. _own] : [.. given];
         _schema = url.Schema ?? PostgresUrl.DefaultSchema;
     }
 
@@ -49,8 +49,8 @@ internal sealed class ConnectionPool : IAsyncDisposable
     public async Task<string?> FindDoubtAsync()
     {
         var host = (await FindAsync().ConfigureAwait(false)).Host;
-        if (_own.Length > 1 && host != _withoutSuccessor
-            && await PrimarySearch.FindSuccessorAsync(host, _own, _schema).ConfigureAwait(false) is { } successor)
+        if (_all.Length > 1 && host != _withoutSuccessor
+            && await PrimarySearch.FindSuccessorAsync(host, _all, _schema).ConfigureAwait(false) is { } successor)
         {
             return $"it may lack commits: no service writes to its primary, and {successor} is silent or has a later timeline. "
                 + "If no failover has replaced that primary, repeat this with only its host in the URL.";
@@ -95,7 +95,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         {
             return _found = _all is [var only]
                 ? new Primary(only)
-                : await PrimarySearch.RunAsync(_own.OrderBy(host => host != _found?.Host), _schema).ConfigureAwait(false);
+                : await PrimarySearch.RunAsync(_all.OrderBy(host => host != _found?.Host), _schema).ConfigureAwait(false);
         }
         catch (RequestException)
         {

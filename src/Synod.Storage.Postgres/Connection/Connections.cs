@@ -6,9 +6,12 @@ namespace Synod.Storage.Postgres;
 internal sealed record Statement(string Sql, params object[] Values);
 
 /// <summary>Sends requests to one address. Each is one round trip and one transaction, and leaves no state in its connection.</summary>
-internal abstract class Connections
+internal abstract class Connections(string name)
 {
     private volatile bool _isWarm;
+
+    /// <summary>The host and its port.</summary>
+    public string Name => name;
 
     /// <summary>Returns the rows of all statements, once they are committed.</summary>
     /// <exception cref="RequestException">The request has failed, or its outcome is unknown.</exception>

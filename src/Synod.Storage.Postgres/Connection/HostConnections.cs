@@ -3,11 +3,9 @@ using Npgsql;
 namespace Synod.Storage.Postgres;
 
 /// <summary>Synod's own connections to one host of a URL.</summary>
-internal sealed class HostConnections(PostgresUrl url, string host) : Connections, IAsyncDisposable
+internal sealed class HostConnections(PostgresUrl url, string host) : Connections(url.WithPort(host)), IAsyncDisposable
 {
     private readonly NpgsqlDataSource _source = Build(url, host);
-
-    public string Name { get; } = url.WithPort(host);
 
     public override void Drop() => _source.Clear();
 

@@ -10,7 +10,7 @@ internal static class PrimarySearch
 {
     /// <summary>Asks all hosts at once. Among equals the first wins.</summary>
     /// <exception cref="RequestException">No primary answers.</exception>
-    public static async Task<Primary> RunAsync(IEnumerable<HostConnections> hosts, string schema)
+    public static async Task<Primary> RunAsync(IEnumerable<Connections> hosts, string schema)
     {
         var answers = await Task.WhenAll(hosts.Select(host => AskAsync(host, schema))).ConfigureAwait(false);
         var primaries = answers.Where(one => one.Failure is null).OrderByDescending(one => one.Timeline).ToList();
@@ -33,7 +33,7 @@ internal static class PrimarySearch
     /// <summary>Returns a host that may have taken over from a primary; null if there is none.</summary>
     /// <remarks>A silent host may be a standby or a successor. Only a service that commits on the primary tells them apart.</remarks>
     /// <exception cref="RequestException">The primary has failed.</exception>
-    public static async Task<string?> FindSuccessorAsync(Connections primary, IEnumerable<HostConnections> hosts, string schema)
+    public static async Task<string?> FindSuccessorAsync(Connections primary, IEnumerable<Connections> hosts, string schema)
     {
         var ifIdle = new Statement($"""
             select timeline from "{schema}".guard
@@ -48,7 +48,7 @@ internal static class PrimarySearch
         var suspects = await Task.WhenAll(hosts.Where(host => host != primary).Select(SuspectAsync)).ConfigureAwait(false);
         return suspects.OfType<string>().FirstOrDefault();
 
-        async Task<string?> SuspectAsync(HostConnections host)
+        async Task<string?> SuspectAsync(Connections host)
         {
             try
             {
@@ -65,7 +65,7 @@ internal static class PrimarySearch
         $"it has two primaries. Synod has accepted {accepted.Host.Name} on timeline {accepted.Timeline}, "
         + $"but {higher.Host.Name} was promoted to timeline {higher.Timeline}. Stop the one that should not be primary.";
 
-    private static async Task<Answer> AskAsync(HostConnections host, string schema)
+    private static async Task<Answer> AskAsync(Connections host, string schema)
     {
         try
         {
@@ -90,5 +90,5 @@ internal static class PrimarySearch
     }
 
     // A primary without the schema has the timeline 0.
-    private sealed record Answer(HostConnections Host, uint Timeline = 0, bool IsAccepted = false, RequestException? Failure = null);
+    private sealed record Answer(Connections Host, uint Timeline = 0, bool IsAccepted = false, RequestException? Failure = null);
 }

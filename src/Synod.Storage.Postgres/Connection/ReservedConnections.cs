@@ -1,38 +1,45 @@
 using System.Data;
+using System.Reflection;
 using System.Transactions;
 using Npgsql;
 
 namespace Synod.Storage.Postgres;
 
-/// <summary>Connections of an application's data source. A few stay open, since the application may hold the rest while it pays.</summary>
-/// <remarks>The source may have callbacks for passwords and TLS, so its connection string cannot replace it.</remarks>
-internal sealed class ReservedConnections(NpgsqlDataSource source) : Connections, IDisposable
+/// <summary>An application's connections to one host. A few stay open, since the application may hold the rest while it pays.</summary>
+/// <remarks>Its data source may have callbacks for passwords and TLS, so its connection string cannot replace it.</remarks>
+internal sealed class ReservedConnections(NpgsqlDataSource source, string name) : Connections(name), IDisposable
 {
     private const int MaxOpening = 8;
 
-    private readonly NpgsqlDataSource _primary =
-        source is NpgsqlMultiHostDataSource hosts ? hosts.WithTargetSession(TargetSessionAttributes.Primary) : source;
-
     private readonly Lock _lock = new();
 
-    // Guarded by _lock. The held connections are idle or in use, and all lead to _server.
+    // Guarded by _lock. The held connections are idle or in use.
     private readonly HashSet<NpgsqlConnection> _held = [];
     private readonly Queue<NpgsqlConnection> _idle = [];
     private readonly List<TaskCompletionSource<NpgsqlConnection>> _waiting = [];
-    private (string? Host, int Port) _server;
     private int _opening;
-
-    // True from a request's timeout until a held connection returns.
-    private bool _areHeldStuck;
 
     // Three, or about a quarter of a small pool.
     private int _reserve = Math.Min(3, (new NpgsqlConnectionStringBuilder(source.ConnectionString).MaxPoolSize + 2) / 4);
 
+    /// <summary>Splits a data source by its hosts, since Npgsql would take the first primary, which may be a former one.</summary>
+    /// <remarks>Npgsql keeps a data source for each host, with the same callbacks, but only in internal properties.</remarks>
+    /// <exception cref="TableStoreException">There are several hosts, and the application's Npgsql lacks those properties.</exception>
+    public static ReservedConnections[] ToEachHost(NpgsqlDataSource source, PostgresUrl url)
+    {
+        var pools = Read(Read(source, "WrappedSource") ?? source, "Pools") as NpgsqlDataSource[] ?? [source];
+        return pools.Length == url.Hosts.Length
+            ? [.. pools.Zip(url.Hosts, (pool, host) => new ReservedConnections(pool, url.WithPort(host)))]
+            : throw new TableStoreException($"This version of Npgsql hides the hosts of the data source for '{url}'. Pass a URL instead.");
+
+        static object? Read(object owner, string property) =>
+            owner.GetType().GetProperty(property, BindingFlags.Instance | BindingFlags.NonPublic)?.GetValue(owner);
+    }
+
     public override void Drop()
     {
-        // The pool would otherwise hand out the same connections, and remember the hosts' old roles.
+        // The pool would otherwise hand out the same connections.
         source.Clear();
-        (source as NpgsqlMultiHostDataSource)?.ClearDatabaseStates();
         lock (_lock)
         {
             ReplaceAll();
@@ -76,7 +83,6 @@ internal sealed class ReservedConnections(NpgsqlDataSource source) : Connections
                 return;
             }
 
-            _areHeldStuck = false;
             if (connection.State != ConnectionState.Open)
             {
                 // The others have probably lost their server too.
@@ -104,7 +110,7 @@ internal sealed class ReservedConnections(NpgsqlDataSource source) : Connections
     {
         lock (_lock)
         {
-            _areHeldStuck |= _waiting.RemoveAll(one => one.Task == taking) > 0;
+            _waiting.RemoveAll(one => one.Task == taking);
         }
 
         return PostgresErrors.NoConnection();
@@ -135,7 +141,7 @@ internal sealed class ReservedConnections(NpgsqlDataSource source) : Connections
         {
             // The connection would join its caller's transaction, so that a vote would be answered before its commit.
             using var alone = new TransactionScope(TransactionScopeOption.Suppress, TransactionScopeAsyncFlowOption.Enabled);
-            Admit(await _primary.OpenConnectionAsync().ConfigureAwait(false));
+            Admit(await source.OpenConnectionAsync().ConfigureAwait(false));
         }
         catch (Exception error)
         {
@@ -148,20 +154,7 @@ internal sealed class ReservedConnections(NpgsqlDataSource source) : Connections
         lock (_lock)
         {
             _opening--;
-
-            // Requests to a host without power end only when TCP gives up, and must not keep the next primary out.
-            if (_areHeldStuck && _server != (connection.Host, connection.Port))
-            {
-                _held.Clear();
-            }
-
-            // Npgsql takes the first primary of a list, which may be a former one that has returned.
-            if (_held.Count == 0 || _server == (connection.Host, connection.Port))
-            {
-                _server = (connection.Host, connection.Port);
-                _held.Add(connection);
-            }
-
+            _held.Add(connection);
             Return(connection);
         }
     }

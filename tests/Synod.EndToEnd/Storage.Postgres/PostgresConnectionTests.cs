@@ -66,14 +66,21 @@ public sealed class PostgresConnectionTests(SharedPostgres postgres) : IAsyncLif
         var (server, socket) = (postgres.Server, $".s.PGSQL.{postgres.Server.Port}");
         File.CreateSymbolicLink(lost[socket], Path.Combine(server.Root, socket));
         await using var source = NpgsqlDataSource.Create($"{server.Connection};Pooling=true;MaxPoolSize=4;Host={lost.Root},{server.Root}");
-        using var connections = new ReservedConnections(source);
-        await connections.SendAsync(Timeouts.Database, new Statement("select 1"));
-        var hanging = connections.SendAsync(Timeouts.Database, new Statement("select pg_sleep('infinity')"));
+        var url = PostgresUrl.Parse(source.ConnectionString);
+        var hosts = ReservedConnections.ToEachHost(source, url);
+        using ReservedConnections first = hosts[0], second = hosts[1];
+        await using var pool = new ConnectionPool(url, hosts);
+        await pool.SendAsync(Timeouts.Database, new Statement("select 1"));
+        var hanging = pool.SendAsync(Timeouts.Database, new Statement("select pg_sleep('infinity')"));
         File.Delete(lost[socket]);
-        await Assert.ThrowsAsync<RequestException>(() => connections.SendAsync(TimeSpan.Zero, new Statement("select 1")));
 
-        await connections.SendAsync(Timeouts.Database, new Statement("select 1"));
+        await Eventually.TrueAsync(async () =>
+        {
+            pool.Renew(PostgresErrors.Explain(new TimeoutException()));
+            return (await pool.RequireUndisputedAsync()).Host == second;
+        });
 
+        await pool.SendAsync(Timeouts.Database, new Statement("select 1"));
         var end = "select pg_terminate_backend(pid) from pg_stat_activity where wait_event = 'PgSleep'";
         await Eventually.TrueAsync(async () => await server.SqlAsync(end) == "True");
         await Assert.ThrowsAsync<RequestException>(() => hanging);

@@ -58,6 +58,20 @@ public sealed class PostgresPrimaryTests : IAsyncLifetime
     }
 
     [FactIf(Has.Postgres)]
+    public async Task A_data_source_follows_a_switchover()
+    {
+        await using var source = NpgsqlDataSource.Create(PostgresUrl.Parse(Both).Settings);
+        await using var backend = new PostgresBackend { LosslessFailover = true, DataSource = source };
+        var service = backend.Connect(source.ConnectionString);
+        await service.VoteAsync();
+
+        await SwitchOverAsync();
+
+        await service.UntilVotedAsync();
+        Assert.Null(service.Warning);
+    }
+
+    [FactIf(Has.Postgres)]
     public async Task A_former_primary_gets_no_request_whether_it_is_silent_or_returns()
     {
         await using var backend = new PostgresBackend { LosslessFailover = true };
@@ -117,10 +131,11 @@ public sealed class PostgresPrimaryTests : IAsyncLifetime
         Assert.Null(await WarningOfBackupAsync(Both));
     }
 
-    [FactIf(Has.Postgres)]
-    public async Task A_data_source_neither_reads_nor_votes_at_a_former_primary_that_needs_a_standby()
+    [TheoryIf(Has.Postgres)]
+    [InlineData("", false)]
+    [InlineData("*", true)]
+    public async Task A_data_source_passes_over_a_former_primary_whether_or_not_that_commits_alone(string standbys, bool hasTarget)
     {
-        var connection = PostgresUrl.Parse(Both).Settings.ConnectionString;
         await using (var before = new PostgresBackend { LosslessFailover = true })
         {
             await before.Connect(Both).VoteAsync();
@@ -128,18 +143,16 @@ public sealed class PostgresPrimaryTests : IAsyncLifetime
             await before.Connect(Both).UntilVotedAsync();
         }
 
-        await _first.StartAsync("synchronous_standby_names=*");
-        await using var source = NpgsqlDataSource.Create(connection);
+        await _first.StartAsync($"synchronous_standby_names={standbys}");
+        var builder = new NpgsqlDataSourceBuilder($"Host=127.0.0.1:{_first.Port},127.0.0.1:{_second.Port};Username=synod;Database=books");
+        builder.UsePasswordProvider(_ => PostgresServer.Password, (_, _) => new(PostgresServer.Password));
+        await using var hosts = builder.BuildMultiHost();
+        var source = hasTarget ? hosts.WithTargetSession(TargetSessionAttributes.Primary) : hosts;
         await using var backend = new PostgresBackend { DataSource = source };
-        var service = backend.Connect(connection);
 
-        var (read, vote) = (service.Votes.HasVotesAsync(default).AsTask(), service.UntilVotedAsync());
-        await Eventually.TrueAsync(async () => await _first.SqlAsync("select 1 from pg_stat_activity where wait_event = 'SyncRep'") == "1");
-        Assert.False(vote.IsCompleted);
-        await _first.CrashAsync();
+        await backend.Connect(source.ConnectionString).VoteAsync();
 
-        await Assert.ThrowsAsync<StoreException>(() => read);
-        await vote;
+        Assert.Equal("1", await _first.SqlAsync("select count(*) from synod.vote"));
     }
 
     [FactIf(Has.Postgres)]
