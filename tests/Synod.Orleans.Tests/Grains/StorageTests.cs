@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Synod.Consensus;
+using Synod.Ledger;
 using Synod.Runtime;
 
 namespace Synod.Grains.Tests;
