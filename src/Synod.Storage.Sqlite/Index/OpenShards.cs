@@ -12,8 +12,6 @@ internal sealed class OpenShards(SqliteFile file, SegmentDirectory directory, bo
     // Guarded by _opening.
     private readonly HashSet<ShardKey> _deleted = [];
 
-    public IReadOnlyCollection<ShardSegments> Opened => [.. _opened.Values];
-
     /// <summary>The files of a shard; null if it is not open.</summary>
     public ShardSegments? Find(ShardKey shard) => _opened.GetValueOrDefault(shard);
 
@@ -34,6 +32,23 @@ internal sealed class OpenShards(SqliteFile file, SegmentDirectory directory, bo
             return _opened.TryGetValue(shard, out opened) ? opened
                 : _deleted.Contains(shard) ? throw UnavailableException.Deleted(shard.Ledger)
                 : _opened[shard] = await OpenAsync(shard, cancellationToken);
+        }
+        finally
+        {
+            _opening.Release();
+        }
+    }
+
+    /// <summary>Saves each shard that has unsaved blocks. None is closed meanwhile, since that would delete the files to save.</summary>
+    public async ValueTask SaveAllAsync(Func<ShardSegments, Task> save)
+    {
+        await _opening.WaitAsync();
+        try
+        {
+            foreach (var shard in _opened.Values.Where(opened => opened.HasUnsaved))
+            {
+                await save(shard);
+            }
         }
         finally
         {

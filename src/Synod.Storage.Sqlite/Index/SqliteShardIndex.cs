@@ -335,7 +335,7 @@ public sealed partial class SqliteShardIndex : IShardIndex, ILateCheckpoints, IA
             return;
         }
 
-        foreach (var segments in _shards.Opened.Where(opened => opened.HasUnsaved))
+        await _shards.SaveAllAsync(async segments =>
         {
             using var saving = await segments.BeginSaveAsync(CancellationToken.None);
             try
@@ -346,7 +346,7 @@ public sealed partial class SqliteShardIndex : IShardIndex, ILateCheckpoints, IA
             {
                 // A full disk, or another process has taken over. Unsaved blocks are appended again from the chain.
             }
-        }
+        });
 
         await _file.DisposeAsync();
         await _shards.DisposeAsync();

@@ -276,6 +276,33 @@ public sealed class SqliteShardIndexTests : IAsyncLifetime
         }
     }
 
+    [Fact]
+    public async Task Shards_that_are_closed_during_the_disposal_are_saved_whole()
+    {
+        ShardKey[] shards = [Shard, new(Shard.Ledger, Shard.Number + 1)];
+        var index = SqliteShardIndex.Open(Path, StoreId);
+        foreach (var shard in shards)
+        {
+            await index.AppendAsync(shard, Sample.Empty(1) with { Lines = [Sample.Line("cash", 0, 1, 0)] }, default);
+        }
+
+        Task? closing = null;
+        index.BeforeSave = () =>
+        {
+            index.BeforeSave = () => default;
+            closing = Task.WhenAll(shards.Select(shard => index.CloseAsync(shard, default).AsTask()));
+            return default;
+        };
+        await index.DisposeAsync();
+        await closing!;
+
+        await using var reopened = SqliteShardIndex.Open(Path, StoreId);
+        foreach (var shard in shards)
+        {
+            Assert.Single(await reopened.StatementAsync(shard, Sample.Ref("cash"), ulong.MaxValue, 10, default));
+        }
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(2)]
