@@ -158,6 +158,16 @@ internal sealed class CountedCluster : IAsyncDisposable
         });
         var createPorts = silo.Services.Last(service => service.ServiceType == typeof(ClusterPorts)).ImplementationFactory!;
         silo.Services.AddSingleton(services => (ClusterPorts)createPorts(new WithClock(services, _clock)));
+        silo.Services.AddSingleton(
+            services => services.GetRequiredService<ClusterPorts>().ToSiloPorts() with { SiloTime = new WithRealTimers(_clock) });
+    }
+
+    /// <summary>A silo's checks of its majority and its leaders then fall due by the test's steps, not by the machine's speed.</summary>
+    private sealed class WithRealTimers(TimeProvider clock) : TimeProvider
+    {
+        public override long TimestampFrequency => clock.TimestampFrequency;
+
+        public override long GetTimestamp() => clock.GetTimestamp();
     }
 
     /// <summary>Gives the clock only to the ledger. As a service, it would also stop the timers of Orleans.</summary>
