@@ -64,7 +64,8 @@ internal sealed class HomeAcceptors : TableAcceptors
 
     // The acceptor of a lost home has no address, so it is sought in the new home.
     public override string AdviceOn(AcceptorPlace retired) => retired.At.Length == 0 && Describe(retired) == _home.ToString()
-        ? $"Keep '{_home}', the store's home. If the acceptor was in a former home, delete that, and run {ForgetCommand(retired.Number)}."
+        ? $"Keep '{_home}', the store's home. If the acceptor was in another account that has none left, delete that, "
+            + $"and run {ForgetCommand(retired.Number)}."
         : $"Unless its account is the store's home or has another acceptor, delete the account, and run {ForgetCommand(retired.Number)}.";
 
     public override int KnownFormat => HasSeveralAccounts(Plan) ? _format.Seen : FormatAtOpening;
