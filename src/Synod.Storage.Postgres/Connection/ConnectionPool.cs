@@ -74,7 +74,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
             (_search, _renewedAt) = (null, Stopwatch.GetTimestamp());
             if (!cause.LacksConnections)
             {
-                Array.ForEach(_all, host => host.Drop());
+                Array.ForEach([.. _all.Except(cause.FullHosts)], host => host.Drop());
             }
         }
     }

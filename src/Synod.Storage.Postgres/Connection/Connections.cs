@@ -13,6 +13,9 @@ internal abstract class Connections(string name)
     /// <summary>The host and its port.</summary>
     public string Name => name;
 
+    /// <summary>How long a search for the primary waits for this host's first answer.</summary>
+    public virtual TimeSpan ProbeTimeout => Timeouts.Database;
+
     /// <summary>Returns the rows of all statements, once they are committed.</summary>
     /// <exception cref="RequestException">The request has failed, or its outcome is unknown.</exception>
     public async Task<List<object[]>> SendAsync(TimeSpan patience, params Statement[] statements)

@@ -28,6 +28,9 @@ internal sealed class RequestException(FailureKind kind, string message) : Excep
 
     /// <summary>True if the server or the pool has no connection left, so that others would take any that Synod closes.</summary>
     public bool LacksConnections { get; init; }
+
+    /// <summary>The hosts that have lacked connections in a failed search for the primary.</summary>
+    public IReadOnlyList<Connections> FullHosts { get; init; } = [];
 }
 
 /// <summary>Puts Npgsql's errors into words, with their remedies.</summary>

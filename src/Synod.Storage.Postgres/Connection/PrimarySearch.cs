@@ -18,7 +18,10 @@ internal static class PrimarySearch
         {
             throw new RequestException(
                 answers.Any(one => one.Failure!.Kind == FailureKind.Lasting) ? FailureKind.Lasting : FailureKind.Outage,
-                "no primary answers. " + string.Join(' ', answers.Select(one => $"{one.Host.Name}: {one.Failure!.Message}")));
+                "no primary answers. " + string.Join(' ', answers.Select(one => $"{one.Host.Name}: {one.Failure!.Message}")))
+            {
+                FullHosts = [.. answers.Where(one => one.Failure!.LacksConnections).Select(one => one.Host)],
+            };
         }
 
         var chosen = primaries.Find(one => one.IsAccepted) ?? highest;
@@ -69,7 +72,7 @@ internal static class PrimarySearch
     {
         try
         {
-            var role = await host.SendAsync(Timeouts.Database, new Statement("select pg_is_in_recovery()")).ConfigureAwait(false);
+            var role = await host.SendAsync(host.ProbeTimeout, new Statement("select pg_is_in_recovery()")).ConfigureAwait(false);
             if (role[0][0] is true)
             {
                 return new Answer(host, Failure: new RequestException(FailureKind.Outage, "it is a read-only standby."));

@@ -22,6 +22,9 @@ internal sealed class ReservedConnections(NpgsqlDataSource source, string name) 
     // Three, or about a quarter of a small pool.
     private int _reserve = Math.Min(3, (new NpgsqlConnectionStringBuilder(source.ConnectionString).MaxPoolSize + 2) / 4);
 
+    // A process must find a new primary within the guard's pause, whatever connect timeout the application has.
+    public override TimeSpan ProbeTimeout => Timeouts.Database / 2;
+
     /// <summary>Splits a data source by its hosts, since Npgsql would take the first primary, which may be a former one.</summary>
     /// <remarks>Npgsql keeps a data source for each host, with the same callbacks, but only in internal properties.</remarks>
     /// <exception cref="TableStoreException">There are several hosts, and the application's Npgsql lacks those properties.</exception>

@@ -116,6 +116,22 @@ public sealed class PostgresConnectionTests(SharedPostgres postgres) : IAsyncLif
     }
 
     [FactIf(Has.Postgres)]
+    public async Task A_failed_search_tells_a_full_pool_from_a_lost_host()
+    {
+        using var lost = new Scratch();
+        await using var source = NpgsqlDataSource.Create(
+            $"{postgres.Server.Connection};Pooling=true;MaxPoolSize=1;Timeout=1;Host={lost.Root},{postgres.Server.Root}");
+        await using var held = source.CreateConnection();
+        await Eventually.ReadAsync(() => Record.ExceptionAsync(held.OpenAsync), error => error is null);
+        var hosts = ReservedConnections.ToEachHost(source, PostgresUrl.Parse(source.ConnectionString));
+        using ReservedConnections gone = hosts[0], full = hosts[1];
+
+        var failure = await Assert.ThrowsAsync<RequestException>(() => PrimarySearch.RunAsync([gone, full], Schema));
+
+        Assert.Same(full, Assert.Single(failure.FullHosts));
+    }
+
+    [FactIf(Has.Postgres)]
     public async Task A_server_that_hides_its_timeline_is_refused_by_name()
     {
         var service = await postgres.ConnectAsync(_url);
