@@ -276,8 +276,10 @@ public sealed class SqliteShardIndexTests : IAsyncLifetime
         }
     }
 
-    [Fact]
-    public async Task Shards_that_are_closed_during_the_disposal_are_saved_whole()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task A_shard_that_is_closed_during_the_disposal_is_saved_whole(int closed)
     {
         ShardKey[] shards = [Shard, new(Shard.Ledger, Shard.Number + 1)];
         var index = SqliteShardIndex.Open(Path, StoreId);
@@ -290,7 +292,7 @@ public sealed class SqliteShardIndexTests : IAsyncLifetime
         index.BeforeSave = () =>
         {
             index.BeforeSave = () => default;
-            closing = Task.WhenAll(shards.Select(shard => index.CloseAsync(shard, default).AsTask()));
+            closing = index.CloseAsync(shards[closed], default).AsTask();
             return default;
         };
         await index.DisposeAsync();
