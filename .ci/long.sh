@@ -11,7 +11,7 @@ previous_release=9646d94907b807de5c6b2beda395f2312cd1b697
 declare -A batch_sizes=([packages]=16 [processes]=6 [postgres]=6 [service]=12 [orleans]=16 [simulation]=16 [storage]=16)
 
 # The parts that any lane may take, those with the longest batches first.
-queued=(packages console processes postgres clients service orleans simulation storage bugs counts)
+queued=(packages console processes orleans postgres clients service simulation storage bugs counts)
 
 # Those without deadlines, which can live on the processor time that the drills leave.
 patient=(simulation packages storage service)
@@ -230,7 +230,7 @@ describe_source() {
 }
 
 run_units() {
-  local lane list queue states
+  local lane list queue beside states
   export SYNOD_LONG_TESTS=1
   [ "$mode" = long ] || export SYNOD_SOAK_TESTS=1 PROPERTY_SEED=$RANDOM
   mkdir -p "artifacts/$mode"
@@ -243,14 +243,15 @@ run_units() {
   began=$(date +%s)
   echo "$(with_states <<<"$units" | grep -c ^done) of $(wc -l <<<"$units") units have already passed on this source."
   [ "$mode" = long ] || echo "PROPERTY_SEED=$PROPERTY_SEED"
-  queue=$(batches_of "${queued[@]}")
+  queue=$(batches_of "${queued[@]}") beside=$(batches_of "${patient[@]}")
   rm -rf "artifacts/$mode"/*.taken
 
   # With job control each lane has a process group, and its programs do not inherit an ignored SIGINT.
   trap 'for lane in $(jobs -pr); do kill -- "-$lane"; done; echo "Interrupted. The same command resumes."; exit 130' INT TERM HUP
   set -m
-  # Three lanes keep two processors busy. Two of them start after the drills.
-  run_lane "$(batches_of seeds)" "$(batches_of "${patient[@]}")" "$queue" &
+  # Three lanes keep two processors busy. Two of them start after the drills, which leave room for a fourth.
+  run_lane "$beside" &
+  run_lane "$(batches_of seeds)" "$beside" "$queue" &
   { run_drills; run_lane "$queue" & run_lane "$queue"; wait; } &
   set +m
   wait
