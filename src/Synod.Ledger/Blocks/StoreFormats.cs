@@ -10,7 +10,7 @@ public static class StoreFormats
     public const int First = 1;
 
     /// <summary>The newest format that this program reads.</summary>
-    public const int Newest = 9;
+    public const int Newest = 10;
 
     /// <summary>The lowest limit that an operator can set. Blocks raise a store up to this format without a check.</summary>
     public const int MinLimit = 5;

@@ -134,7 +134,7 @@ public sealed class StoreCreationTests : StoreDirectoryTest
     }
 
     [Theory]
-    [InlineData("{\"format\": 10, \"shape\": \"unknown\"}", "has format 10; this program reads formats 1 to 9")]
+    [InlineData("{\"format\": 11, \"shape\": \"unknown\"}", "has format 11; this program reads formats 1 to 10")]
     [InlineData("{\"format\": 1}", "is unreadable")]
     [InlineData("{\"format\": \"one\"}", "is unreadable")]
     [InlineData("[]", "is unreadable")]
