@@ -16,6 +16,9 @@ public sealed class SynodTestLedger : ILedgerHost, IAsyncDisposable, IDisposable
 {
     private readonly MemoryStore _store = new();
     private readonly LocalLedgers _ledgers;
+
+    // An application's container disposes of the ledgers that it is given, and those of a test must outlive the application.
+    private readonly StartingLedgers _lent = new();
     private readonly Task _opening;
     private bool _isDisposed;
 
@@ -42,6 +45,7 @@ public sealed class SynodTestLedger : ILedgerHost, IAsyncDisposable, IDisposable
             [.. _store.Acceptors.Select(StoredAcceptor.Over)], _store.Index, _store.Signer, new CryptographicEntropy(),
             time == TimeProvider.System ? time : new TrustedClock(time), _store.Origin);
         _ledgers = new LocalLedgers(ports, new ShardOptions { Strict = strict }, NullLoggerFactory.Instance);
+        _lent.Open(_ledgers);
 
         // On the thread pool: the loops must not capture the synchronization context of a test.
         _opening = Task.Run(() => _ledgers.StartAsync(CancellationToken.None));
@@ -51,7 +55,7 @@ public sealed class SynodTestLedger : ILedgerHost, IAsyncDisposable, IDisposable
     /// <summary>The client to give to the code under test. It can be called at once.</summary>
     public ISynodClient Client { get; }
 
-    ILedgerService ILedgerHost.Ledgers => _ledgers;
+    ILedgerService ILedgerHost.Ledgers => _lent;
 
     async ValueTask<ILedgerService> ILedgerHost.OpenedAsync(CancellationToken cancellationToken)
     {
