@@ -5,7 +5,7 @@ using System.Text.Json;
 namespace Synod.Client;
 
 /// <content>Events, and the webhooks that they are posted to.</content>
-public sealed partial class SynodClient
+public sealed partial class SynodClient : IEventPages
 {
     /// <summary>The cursor for starting with the next new event.</summary>
     public const string Now = "now";
@@ -40,6 +40,14 @@ public sealed partial class SynodClient
                 yield return happened;
             }
         }
+    }
+
+    async Task<EventSlice> IEventPages.ReadEventsAsync(
+        LedgerName ledger, string after, EventQuery query, CancellationToken cancellationToken)
+    {
+        await using var pages = WatchPagesAsync(ledger, after, query, false, cancellationToken).GetAsyncEnumerator(cancellationToken);
+        await pages.MoveNextAsync();
+        return pages.Current;
     }
 
     /// <summary>Streams pages of events, empty ones too.</summary>

@@ -11,6 +11,7 @@ internal sealed class LedgerHost : ILedgerHost, IAsyncDisposable, IDisposable
     private readonly SynodLedgerOptions _options;
     private readonly TimeProvider _time;
     private readonly ILoggerFactory _logs;
+    private readonly LedgerDeclarations _declarations;
     private readonly HttpWitnesses? _witnesses;
     private readonly StartingLedgers _ledgers = new();
     private readonly LeaderStandby _standby;
@@ -18,9 +19,9 @@ internal sealed class LedgerHost : ILedgerHost, IAsyncDisposable, IDisposable
     private readonly Lazy<Task> _opening;
     private bool _isDisposed;
 
-    public LedgerHost(IOptions<SynodLedgerOptions> options, TimeProvider time, ILoggerFactory logs)
+    public LedgerHost(IOptions<SynodLedgerOptions> options, TimeProvider time, ILoggerFactory logs, LedgerDeclarations declarations)
     {
-        (_options, _time, _logs) = (options.Value, LedgerClock.Over(time), logs);
+        (_options, _time, _logs, _declarations) = (options.Value, LedgerClock.Over(time), logs, declarations);
         _witnesses = HttpWitnesses.Open(_options.Witnesses, Warn);
 
         // Uses the system clock, not the application's: other processes and file times use the system clock too.
@@ -80,7 +81,7 @@ internal sealed class LedgerHost : ILedgerHost, IAsyncDisposable, IDisposable
         try
         {
             await _standby.OpenAsync(CancellationToken.None);
-            await _standby.ServeAsync(CancellationToken.None);
+            await _standby.ServeAsync(DeclareAsync, CancellationToken.None);
         }
         catch
         {
@@ -88,6 +89,9 @@ internal sealed class LedgerHost : ILedgerHost, IAsyncDisposable, IDisposable
             throw;
         }
     }
+
+    private Task DeclareAsync(ILedgerService ledgers) => _declarations.ApplyAsync(
+        new EmbeddedClient(new Opened(ledgers), _options.Client, _options.Gateway), waits: false, CancellationToken.None);
 
     private OpenLedgers OpenStore()
     {
@@ -106,4 +110,9 @@ internal sealed class LedgerHost : ILedgerHost, IAsyncDisposable, IDisposable
     }
 
     private void Warn(string warning) => _logs.CreateLogger<LedgerHost>().LogWarning("{Warning}", warning);
+
+    private sealed record Opened(ILedgerService Ledgers) : ILedgerHost
+    {
+        public ValueTask<ILedgerService> OpenedAsync(CancellationToken cancellationToken) => new(Ledgers);
+    }
 }

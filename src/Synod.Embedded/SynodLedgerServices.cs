@@ -78,6 +78,12 @@ public static class SynodLedgerServices
         {
             Memory = provider.GetRequiredService<MemoryBudget>(),
         });
+
+        // LedgerHost applies the declarations as it opens, which must not happen before the host has bound its addresses.
+        LedgerDeclarations.AddTo(services);
+        services.Replace(ServiceDescriptor.Singleton<AwaitDeclarations>(provider => provider.GetRequiredService<ILedgerHost>() is LedgerHost
+            ? _ => Task.CompletedTask
+            : LedgerDeclarations.ThroughClientOf(provider)));
         return services.AddHostedService<LedgerOpening>();
     }
 

@@ -69,10 +69,14 @@ public sealed partial class LeaderStandby(
 
     /// <summary>Asks the read replicas, starts serving the open ledgers, and watches the other processes from now on.</summary>
     /// <exception cref="UnavailableException">A read replica was promoted in this service's place, or a ledger does not answer.</exception>
-    public async Task ServeAsync(CancellationToken cancellationToken)
+    public Task ServeAsync(CancellationToken cancellationToken) => ServeAsync(_ => Task.CompletedTask, cancellationToken);
+
+    /// <summary>The same, with a step that may write to the ledgers before any request does.</summary>
+    internal async Task ServeAsync(Func<ILedgerService, Task> prepareAsync, CancellationToken cancellationToken)
     {
         await WatchFollowersAsync(cancellationToken);
-        shown.Open(_open!.Ledgers);
+        await prepareAsync(_open!.Ledgers);
+        shown.Open(_open.Ledgers);
         _looking = LookAlwaysAsync(_stop.Token);
     }
 

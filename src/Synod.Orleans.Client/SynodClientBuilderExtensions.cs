@@ -71,6 +71,7 @@ public static class SynodClientBuilderExtensions
 
         var connection = ApiConnection.Of(client);
         client.Services.AddSingleton<ISynodClient>(services => new SynodClient(connection.CreateClient(services), options));
+        LedgerDeclarations.AddLastTo(client.Services);
         return client.AddOutgoingGrainCallFilter(new OlderSilos());
     }
 

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Orleans.Configuration;
+using Synod.Client;
 using Synod.Grains;
 
 namespace Synod.Orleans;
@@ -15,9 +16,12 @@ internal static class ApiGrains
     }
 
     [GrainType("synod.api")]
-    private sealed class ApiGrain(GatewayPipeline gateway) : FrontGrain, IApiGrain
+    private sealed class ApiGrain(GatewayPipeline gateway, AwaitDeclarations? declarations = null) : FrontGrain, IApiGrain
     {
-        public Task<ApiReply> SendAsync(ApiCall call, CancellationToken cancellationToken) =>
-            gateway.SendAsync(call, isTrusted: false, cancellationToken);
+        public async Task<ApiReply> SendAsync(ApiCall call, CancellationToken cancellationToken)
+        {
+            await (declarations?.Invoke(cancellationToken) ?? Task.CompletedTask);
+            return await gateway.SendAsync(call, isTrusted: false, cancellationToken);
+        }
     }
 }

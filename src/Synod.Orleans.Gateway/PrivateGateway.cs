@@ -57,19 +57,35 @@ internal sealed class PrivateGateway : IDisposable
         silo.Services.TryAddSingleton<PrivateGateway>();
         silo.Services.TryAddSingleton(new MapSiloGateway(SiloRoutes.Map));
         silo.AddApiGrain(services => services.GetRequiredService<PrivateGateway>()._pipeline);
+        LedgerDeclarations.AddLastTo(silo.Services);
+        silo.Services.Replace(ServiceDescriptor.Singleton(DeclareOnce));
     }
 
     /// <summary>A client for the silo's own code. Without a key it may do everything, and with one only what that permits.</summary>
-    public static SynodClient CreateClient(IServiceProvider services, SynodClientOptions? options)
+    public static SynodClient CreateClient(IServiceProvider services, SynodClientOptions? options) =>
+        CreateClient(services, options, services.GetRequiredService<AwaitDeclarations>());
+
+    public void Dispose() => ((IDisposable)_app).Dispose();
+
+    // Grains take calls as soon as the silo has joined, before its host has started. So the first call may have to begin this.
+    private static AwaitDeclarations DeclareOnce(IServiceProvider services)
+    {
+        var client = CreateClient(services, options: null, _ => Task.CompletedTask);
+        var stop = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        var declarations = services.GetRequiredService<LedgerDeclarations>();
+        var applied = new Lazy<Task>(() => Task.Run(() => declarations.ApplyAsync(client, waits: true, stop)));
+        return cancellationToken => applied.Value.WaitAsync(cancellationToken);
+    }
+
+    private static SynodClient CreateClient(IServiceProvider services, SynodClientOptions? options, AwaitDeclarations declarations)
     {
         return new SynodClient(new ApiHandler(SendAsync).CreateClient(), options);
 
         async Task<ApiReply> SendAsync(ApiCall call, CancellationToken cancellationToken)
         {
             await services.GetRequiredService<SiloReadiness>().Joined.WaitAsync(cancellationToken);
+            await declarations(cancellationToken);
             return await services.GetRequiredService<GatewayPipeline>().SendAsync(call, options?.ApiKey is null, cancellationToken);
         }
     }
-
-    public void Dispose() => ((IDisposable)_app).Dispose();
 }

@@ -22,6 +22,7 @@ public static class SynodSiloClientExtensions
         if (!silo.Services.Any(service => service.ServiceType == typeof(ClusterPorts)))
         {
             silo.Services.AddSingleton<ISynodClient>(services => new SynodClient(new ApiConnection().CreateClient(services), options));
+            LedgerDeclarations.AddLastTo(silo.Services);
             return silo;
         }
 

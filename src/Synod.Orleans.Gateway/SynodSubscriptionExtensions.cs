@@ -45,7 +45,7 @@ public static class SynodSubscriptionExtensions
 
         silo.Services.AddSingleton(subscription).AddHostedService<SubscriptionWaker>().TryAddSingleton(SubscriptionPace.Default);
         silo.Services.AddSingleton<IConfigurationValidator>(services => new Requirements(subscription, services));
-        silo.Services.AddHealthChecks().AddCheck($"synod-subscription:{subscription.Key}", subscription);
+        silo.Services.AddSingleton(subscription.Progress).AddHealthChecks().AddCheck(subscription.Progress.Name, subscription);
         return silo.Configure<GrainTypeOptions>(types => types.Classes.UnionWith([SubscriptionGrain.Class, WatchGrain.Class]));
     }
 

@@ -37,6 +37,7 @@ internal sealed class ClusterStore(bool slotGrains) : ConfigurationProvider, ICo
     {
         var connection = ApiConnection.Of(client);
         client.Services.TryAddSingleton<ISynodClient>(services => new SynodClient(connection.CreateClient(services)));
+        LedgerDeclarations.AddLastTo(client.Services);
     }
 
     public IConfigurationProvider Build(IConfigurationBuilder builder) => this;

@@ -66,7 +66,8 @@ public sealed partial class ShopTests
         var chart = await _ledger.Client.ReadChartAsync(Books.Name);
         await _ledger.Client.SetChartAsync(Books.Name, [.. chart.Rules, new("equity") { Asset = Books.Euro }]);
 
-        await Books.CreateAsync(_ledger.Client);
+        await using var restarted = new Instance(_ledger, Database);
+        Assert.Equal("5.00", await restarted.ReadAsync("/wallets/1", "balance"));
         var profit = new Transfer(Books.Sales, AccountId.Parse("equity"), Books.Euro.ToAmount(25));
         await _ledger.Client.SubmitAsync(Books.Name, new(TransactionId.Parse("year-end"), profit));
 

@@ -11,25 +11,19 @@ public static class Books
     public static readonly AccountId Bank = AccountId.Parse("bank");
     public static readonly AccountId Sales = AccountId.Parse("sales");
 
+    public static readonly LedgerDeclaration Ledger = new(Name)
+    {
+        Chart =
+        [
+            new("bank") { Asset = Euro, NormalSide = NormalSide.Debit, Overdraft = Overdraft.Unlimited },
+            new("expenses:*") { Asset = Euro, NormalSide = NormalSide.Debit, Overdraft = Overdraft.Unlimited },
+            new("sales") { Asset = Euro, Overdraft = Overdraft.Unlimited },
+            new("wallets:*") { Asset = Euro },
+        ],
+    };
+
     public static AccountId WalletOf(int customer) => AccountId.Parse($"wallets:{customer}");
 
     public static decimal SalesOf(IEnumerable<Transfer> transfers) =>
         transfers.Sum(one => Euro.ToDecimal(one.Amount) * (one.Credit == Sales ? 1 : one.Debit == Sales ? -1 : 0));
-
-    public static async Task CreateAsync(ISynodClient ledger)
-    {
-        await ledger.CreateLedgerAsync(Name);
-
-        // Setting the chart replaces all rules, also those that staff have added.
-        if (await ledger.ReadChartAsync(Name) is { Revision: 0 })
-        {
-            await ledger.SetChartAsync(Name, revision: 0, rules:
-            [
-                new("bank") { Asset = Euro, NormalSide = NormalSide.Debit, Overdraft = Overdraft.Unlimited },
-                new("expenses:*") { Asset = Euro, NormalSide = NormalSide.Debit, Overdraft = Overdraft.Unlimited },
-                new("sales") { Asset = Euro, Overdraft = Overdraft.Unlimited },
-                new("wallets:*") { Asset = Euro },
-            ]);
-        }
-    }
 }

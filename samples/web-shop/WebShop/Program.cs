@@ -17,6 +17,7 @@ else
     builder.Logging.AddFilter("Synod.Runtime.FormatGate", Directory.Exists("./data") ? LogLevel.Warning : LogLevel.Error);
 }
 
+builder.Services.DeclareSynodLedger(Books.Ledger);
 builder.Services.AddDbContext<ShopDb>(db => db.UseSqlite(builder.Configuration.GetConnectionString("shop")));
 builder.Services.AddHostedService<Outbox>();
 builder.Services.AddSynodEvents<OrderEvents>(Books.Name);
@@ -50,7 +51,6 @@ app.MapOrders();
 await using (var scope = app.Services.CreateAsyncScope())
 {
     await scope.ServiceProvider.GetRequiredService<ShopDb>().CreateAsync();
-    await Books.CreateAsync(scope.ServiceProvider.GetRequiredService<ISynodClient>());
 }
 
 await app.RunAsync();

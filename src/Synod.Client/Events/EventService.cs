@@ -51,8 +51,8 @@ internal sealed partial class EventService(EventSubscription subscription, IServ
 
             // The delay grows while no event is handled between failures.
             (failures, failedAfter) = (handled == failedAfter ? failures + 1 : 1, handled);
-            await Task.Delay(_waits.DelayAfter(failures, TimeSpan.Zero, Random.Shared.NextDouble()), time, stoppingToken)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var delay = _waits.DelayAfter(failures, TimeSpan.Zero, Random.Shared.NextDouble());
+            await subscription.Progress.PauseAsync(delay, time, stoppingToken);
         }
     }
 
@@ -84,14 +84,19 @@ internal sealed partial class EventService(EventSubscription subscription, IServ
             subscription.ReportHealthy();
         }
 
-        var previous = position;
-        await foreach (var happened in client.WatchAsync(ledger, position, options.Prefix, options.Types, stop))
+        // Progress needs a cursor: "now" moves on, and no event is ever after it.
+        var (previous, start) = (position, position == SynodClient.Now && client is IEventPages pages
+            ? (await pages.ReadEventsAsync(ledger, position, subscription.Progress.Query, stop)).Next
+            : position);
+        subscription.Progress.Reach(start ?? SynodClient.Start);
+        await foreach (var happened in client.WatchAsync(ledger, start, options.Prefix, options.Types, stop))
         {
             stop.ThrowIfCancellationRequested();
             (_step, _unfinished) = (Step.Handling, happened with { PreviousCursor = previous });
             var isOvertaken = !await TryHandleAsync(_unfinished, position, stop);
             (_step, _unfinished, previous) = (Step.Watching, null, happened.Cursor);
             handled(happened.Id);
+            subscription.Progress.Reach(happened.Cursor);
             subscription.ReportHealthy();
             if (isOvertaken)
             {
@@ -148,6 +153,10 @@ internal sealed partial class EventService(EventSubscription subscription, IServ
             _ => (HealthStatus.Degraded, $"{handler} waits for the ledger '{ledger}'"),
         };
         subscription.Report(status, $"{problem}: {e.Message}", e);
+        if (status == HealthStatus.Unhealthy)
+        {
+            subscription.Progress.Fail(e);
+        }
 
         // Many applications create their ledger just after they have started.
         var level = e is SynodProblemException { Problem.Code: "ledger-not-found" } ? LogLevel.Information : LogLevel.Warning;

@@ -14,7 +14,10 @@ internal sealed class EventSubscription(Type handler, LedgerName ledger, SynodEv
     public SynodEventOptions Options => options;
 
     /// <summary>The name of its health check.</summary>
-    public string Name => $"synod-events:{ledger}:{handler}";
+    public string Name => Progress.Name;
+
+    public EventProgress Progress { get; } = new(
+        $"synod-events:{ledger}:{handler}", ledger, new() { Prefix = options.Prefix, Types = options.Types ?? [] }, isShared: false);
 
     public void Report(HealthStatus status, string problem, Exception cause) => _failure = new Failure(status, problem, cause);
 

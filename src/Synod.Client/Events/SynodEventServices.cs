@@ -43,7 +43,7 @@ public static class SynodEventServices
                 + "Register a handler only once for each ledger.");
         }
 
-        services.AddLogging().AddSingleton(subscription).TryAddScoped<THandler>();
+        services.AddLogging().AddSingleton(subscription).AddSingleton(subscription.Progress).TryAddScoped<THandler>();
         services.AddHealthChecks().AddCheck(subscription.Name, subscription, tags: options.HealthTags);
 
         // Not AddHostedService, which keeps one service of a type.

@@ -140,6 +140,15 @@ internal sealed partial class EmbeddedClient
         }
     }
 
+    async Task<EventSlice> IEventPages.ReadEventsAsync(
+        LedgerName ledger, string after, EventQuery query, CancellationToken cancellationToken)
+    {
+        var cursors = new ListCursor(ledger, "events");
+        var read = new ReadEvents(FilterOf(query), FirstEvent(cursors, after), SynodClient.MaxPage);
+        var page = await AskAsync(call => cursors.NameLossAsync(call.AskAsync(ledger, read)), cancellationToken);
+        return new EventSlice([.. Details.EventsOf(page, ledger, cursors)], cursors.Write(page.Next));
+    }
+
     private static TransactionFilter FilterOf(TransactionQuery query) => new()
     {
         Ids = query.Ids is { } ids ? new([.. ids]) : null,

@@ -12,7 +12,8 @@ namespace Synod.Embedded;
 /// <param name="host">The ledgers.</param>
 /// <param name="options">When to give up, and which keys to trust.</param>
 /// <param name="gateway">Where webhooks may be sent.</param>
-internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOptions options, GatewayOptions gateway) : ISynodClient
+internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOptions options, GatewayOptions gateway)
+    : ISynodClient, IEventPages
 {
     /// <summary>The memory for writes, which a host shares with its gateway.</summary>
     public MemoryBudget Memory { get; init; } = MemoryBudget.ForWrites(gateway.Memory, options.Clock);

@@ -19,6 +19,8 @@ internal sealed class Subscription(
 
     public SynodSubscriptionOptions Options => options;
 
+    public EventProgress Progress { get; } = new($"synod-subscription:{ledger}:{name}", ledger, options.Query, isShared: true);
+
     public SubscriptionStatus Status { get => _status; set => _status = value; }
 
     /// <summary>The cause of the status's problem, if this silo delivers; otherwise null.</summary>

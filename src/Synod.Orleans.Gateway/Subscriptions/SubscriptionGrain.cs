@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orleans.Placement;
+using Orleans.Runtime.Messaging;
 using Orleans.Storage;
 using Synod.Client;
 using Synod.Gateway;
@@ -62,6 +63,11 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
         _cursor = _position.State.Cursor ?? _subscription.Options.After;
+        if (_position.State.Cursor is { } saved)
+        {
+            _subscription.Progress.Reach(saved);
+        }
+
         return Task.CompletedTask;
     }
 
@@ -119,8 +125,8 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain
                 // The wait grows while nothing is delivered. Many applications create their ledger just after they have started.
                 var at = (_cursor, _delivery?.CallsLeft);
                 (failures, failedAt) = (at == failedAt && !IsMissingLedger(e) ? failures + 1 : 1, at);
-                await Task.Delay(_pace.Retries.DelayAfter(failures, TimeSpan.Zero, Random.Shared.NextDouble()), stop)
-                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+                var delay = _pace.Retries.DelayAfter(failures, TimeSpan.Zero, Random.Shared.NextDouble());
+                await _subscription.Progress.PauseAsync(delay, TimeProvider.System, stop);
             }
             catch (Exception) when (stop.IsCancellationRequested)
             {
@@ -153,6 +159,7 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain
         }
 
         (_cursor, _delivery) = (page.Next, null);
+        _subscription.Progress.Reach(_cursor);
         _status = new SubscriptionStatus(IsResting: mayRest && !_hasGrownDuringRead);
     }
 
@@ -190,6 +197,12 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain
                 ($"The events cannot be read: {e.Message}", false),
             _ => ($"It waits for the ledger: {e.Message}", true),
         };
+        var cause = e is SubscriberException { InnerException: { } thrown } ? thrown : e;
+        if (!isPassing && !IsLostCall(cause))
+        {
+            _subscription.Progress.Fail(cause);
+        }
+
         Failures.Add(1, new KeyValuePair<string, object?>("subscription", _subscription.Key));
         if (problem != _status.Problem)
         {
@@ -199,6 +212,10 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain
 
         _status = new SubscriptionStatus(IsResting: false, problem, isPassing);
     }
+
+    // Orleans loses calls when a silo ends. That is no fault of the application's grain.
+    private static bool IsLostCall(Exception e) =>
+        e is SiloUnavailableException or OrleansMessageRejectionException or ConnectionFailedException;
 
     private static bool IsMissingLedger(Exception e) => e is SynodProblemException { Problem.Code: "ledger-not-found" };
 

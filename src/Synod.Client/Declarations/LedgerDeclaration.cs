@@ -1,0 +1,23 @@
+namespace Synod.Client;
+
+/// <summary>A ledger that an application needs, with its chart of accounts.</summary>
+/// <param name="Name">Its name.</param>
+public sealed record LedgerDeclaration(LedgerName Name)
+{
+    /// <summary>How many shards it has, which cannot be changed.</summary>
+    public int Shards { get; init; } = 1;
+
+    /// <inheritdoc cref="CreateLedger.TimeZone"/>
+    public string TimeZone { get; init; } = LedgerCalendar.Utc;
+
+    /// <inheritdoc cref="CreateLedger.Together"/>
+    public int? Together { get; init; }
+
+    /// <summary>The rules of its chart, which are set if the ledger has never had a chart; null to leave the chart alone.</summary>
+    public IReadOnlyList<ChartRule>? Chart { get; init; }
+
+    /// <summary>The charts that earlier versions of the application declared. <see cref="Chart"/> replaces these too.</summary>
+    public IReadOnlyList<IReadOnlyList<ChartRule>> EarlierCharts { get; init; } = [];
+
+    internal CreateLedger Creation => new(Name, Shards) { TimeZone = TimeZone, Together = Together };
+}

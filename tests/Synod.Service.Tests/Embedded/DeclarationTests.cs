@@ -1,0 +1,166 @@
+using System.Net;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Synod.Client;
+using Synod.Gateway.Tests;
+using Synod.Ledger;
+using Synod.Testing;
+
+namespace Synod.Embedded.Tests;
+
+/// <summary>Applications that call <c>DeclareSynodLedger</c>.</summary>
+public sealed class DeclarationTests : IDisposable
+{
+    private static readonly Asset Euro = Asset.Parse("EUR/2");
+    private static readonly ChartRule Bank = new("bank") { Asset = Euro, NormalSide = NormalSide.Debit };
+    private static readonly ChartRule Wallets = new("wallets:*") { Asset = Euro, With = ["bank"] };
+    private static readonly ChartRule Fees = new("fees") { Asset = Euro };
+    private static readonly LedgerDeclaration Shop = new(LedgerName.Parse("shop")) { Chart = [Bank, Wallets] };
+
+    private readonly string _data = Directory.CreateTempSubdirectory("synod-").FullName;
+    private readonly SynodTestLedger _ledger = new();
+    private readonly LogSink _log = new();
+
+    private IEnumerable<string> Warnings => _log.Lines.Where(line => line.Level >= LogLevel.Warning).Select(line => line.Text);
+
+    public void Dispose()
+    {
+        _ledger.Dispose();
+        _log.Dispose();
+        Directory.Delete(_data, recursive: true);
+    }
+
+    [Fact]
+    public async Task Instances_that_start_at_once_set_the_chart_once()
+    {
+        var declared = Shop with { Shards = 4, TimeZone = "Europe/Berlin", Together = 1 };
+
+        await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(() => StartAsync(declared))));
+
+        var (ledger, chart) = (await _ledger.Client.ReadLedgerAsync(Shop.Name), await _ledger.Client.ReadChartAsync(Shop.Name));
+        Assert.Equal((4, "Europe/Berlin", 1), (ledger.Shards, ledger.TimeZone, ledger.Together));
+        Assert.Equal((1, true, 2), (chart.Revision, chart.Complete, chart.Rules.Count));
+        Assert.Empty(Warnings);
+    }
+
+    [Theory]
+    [InlineData("fees", "the rules for 'fees'")]
+    [InlineData("none", "the rules for 'bank', 'wallets:*'")]
+    [InlineData("order", "the order of the rules")]
+    public async Task A_chart_that_staff_have_changed_stays_and_the_log_says_how_it_differs(string change, string difference)
+    {
+        await StartAsync(Shop);
+        ChartRule[] rules = change switch { "fees" => [Bank, Wallets, Fees], "order" => [Wallets, Bank], _ => [] };
+        await _ledger.Client.SetChartAsync(Shop.Name, rules);
+
+        await StartAsync(Shop with { EarlierCharts = [[Bank]] });
+
+        Assert.Equal(2, (await _ledger.Client.ReadChartAsync(Shop.Name)).Revision);
+        Assert.StartsWith(
+            $"The chart of 'shop' (revision 2) differs from the declared one in {difference}, and stays", Assert.Single(Warnings),
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_new_version_replaces_its_earlier_chart_and_the_old_version_does_not_undo_that()
+    {
+        await StartAsync(Shop);
+
+        await StartAsync(Shop with { Chart = [Bank, Wallets, Fees], EarlierCharts = [[Bank], Shop.Chart!] });
+        Assert.Empty(Warnings);
+        await StartAsync(Shop);
+
+        var chart = await _ledger.Client.ReadChartAsync(Shop.Name);
+        Assert.Equal((2, "fees"), (chart.Revision, chart.Rules[^1].Accounts));
+    }
+
+    [Fact]
+    public async Task Other_shards_fail_the_start_and_a_deleted_ledger_does_not()
+    {
+        await StartAsync(new LedgerDeclaration(Shop.Name));
+
+        var refused = await Assert.ThrowsAsync<InvalidOperationException>(() => StartAsync(Shop with { Shards = 2 }));
+        Assert.Matches("^The ledger 'shop' cannot be set up as declared: .*ledger-conflict", refused.Message);
+        Assert.Equal(0, (await _ledger.Client.ReadChartAsync(Shop.Name)).Revision);
+
+        await _ledger.Client.DeleteLedgerAsync(Shop.Name);
+        await StartAsync(Shop);
+        Assert.Contains("The declared ledger 'shop' is deleted. Undelete it, or stop declaring it.", Warnings);
+    }
+
+    [Fact]
+    public async Task An_embedded_ledger_is_declared_as_it_opens_and_a_start_at_a_used_address_takes_nothing_over()
+    {
+        await using var first = await TestApplication.StartAsync(services => services.DeclareSynodLedger(Shop).AddSynodLedger(_data));
+        Assert.Equal(1, (await first.OverHttp.ReadChartAsync(Shop.Name)).Revision);
+
+        var other = new LedgerDeclaration(LedgerName.Parse("other"));
+        await Assert.ThrowsAsync<IOException>(
+            () => TestApplication.StartAsync(services => services.AddSynodLedger(_data).DeclareSynodLedger(other), first.Url));
+
+        Assert.True((await first.Ledger.CreateLedgerAsync(other.Name)).IsNew);
+    }
+
+    [Fact]
+    public async Task A_program_without_a_host_finds_its_ledger_at_the_first_call()
+    {
+        await using var services = new ServiceCollection().AddSynodLedger(_data).DeclareSynodLedger(Shop).BuildServiceProvider();
+
+        Assert.Equal(1, (await services.GetRequiredService<ISynodClient>().ReadChartAsync(Shop.Name)).Revision);
+    }
+
+    [Fact]
+    public async Task Over_HTTP_the_start_waits_for_the_service_and_says_so()
+    {
+        await using var service = await TestApplication.StartAsync(_data);
+        var options = new SynodClientOptions { Retry = Patient.Retry with { MaxAttempts = 1 } };
+
+        await StartAsync(services => services.DeclareSynodLedger(Shop).AddSynodClient(service.Url, options)
+            .AddHttpMessageHandler(() => new DownAtFirst()));
+
+        Assert.Equal(1, (await service.Ledger.ReadChartAsync(Shop.Name)).Revision);
+        Assert.StartsWith("The start waits for the declared ledger 'shop': ", Assert.Single(Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Wrong_declarations_are_refused_by_name()
+    {
+        var services = new ServiceCollection().DeclareSynodLedger(Shop);
+
+        Assert.Throws<InvalidOperationException>(() => services.DeclareSynodLedger(Shop with { Chart = null }));
+        AssertRefused("name is missing", Shop with { Name = default });
+        AssertRefused("shards", Shop with { Shards = 0 });
+        AssertRefused("Rule 'a*': ", Shop with { Chart = [new("a*")] });
+        AssertRefused("Rule 'b*': ", Shop with { EarlierCharts = [[new("b*")]] });
+        AssertRefused("of its 9000 rules fit", Shop with { Chart = [.. Enumerable.Range(0, 9_000).Select(n => new ChartRule($"a:{n}"))] });
+        var alone = await Assert.ThrowsAsync<InvalidOperationException>(() => StartAsync(others => others.DeclareSynodLedger(Shop)));
+        Assert.Contains("needs an ISynodClient", alone.Message, StringComparison.Ordinal);
+
+        void AssertRefused(string text, LedgerDeclaration ledger) => Assert.Contains(
+            text, Assert.Throws<ArgumentException>(() => services.DeclareSynodLedger(ledger)).Message, StringComparison.Ordinal);
+    }
+
+    private Task StartAsync(LedgerDeclaration ledger) =>
+        StartAsync(services => services.AddSynodLedger(_data).DeclareSynodLedger(ledger).AddSynodTestLedger(_ledger));
+
+    private async Task StartAsync(Action<IServiceCollection> add)
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Logging.AddProvider(_log);
+        add(builder.Services);
+        using var host = builder.Build();
+        await host.StartAsync();
+        await host.StopAsync();
+    }
+
+    private sealed class DownAtFirst : DelegatingHandler
+    {
+        private int _requests;
+
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            Interlocked.Increment(ref _requests) == 1
+                ? Task.FromResult(new HttpResponseMessage(HttpStatusCode.BadGateway))
+                : base.SendAsync(request, cancellationToken);
+    }
+}
