@@ -1,6 +1,6 @@
+using System.Globalization;
 using System.Numerics;
 using System.Text.Json;
-using CsvHelper;
 
 namespace Synod.Gateway;
 
@@ -129,18 +129,19 @@ internal sealed class CsvTable<T>(params (string Name, Action<CsvCells, T> Write
     public ReadOnlyMemory<byte> Write(IEnumerable<T> rows)
     {
         using var bytes = new MemoryStream();
-        using (var csv = CsvWriter.Create(bytes, leaveOpen: true))
+        using (var text = new StreamWriter(bytes, leaveOpen: true) { NewLine = "\r\n" })
         {
-            var cells = new CsvCells(csv);
-            csv.WriteHeader([.. columns.Select(column => column.Name)]);
+            var cells = new CsvCells(text);
+            text.WriteLine(string.Join(',', columns.Select(column => column.Name)));
             foreach (var row in rows)
             {
-                foreach (var (_, write) in columns)
+                for (var i = 0; i < columns.Length; i++)
                 {
-                    write(cells, row);
+                    text.Write(i == 0 ? "" : ",");
+                    columns[i].Write(cells, row);
                 }
 
-                csv.EndRecord();
+                text.WriteLine();
             }
         }
 
@@ -149,30 +150,25 @@ internal sealed class CsvTable<T>(params (string Name, Action<CsvCells, T> Write
 }
 
 /// <summary>
-/// The cells of a table. Text that a spreadsheet would take for a formula gets a <c>'</c> before it; numbers and days, which cannot be
-/// formulas, do not.
+/// The cells of a table (RFC 4180). Text that a spreadsheet would take for a formula gets a <c>'</c> before it; numbers and days, which
+/// cannot be formulas, do not.
 /// </summary>
-internal sealed class CsvCells(CsvWriter csv)
+internal sealed class CsvCells(TextWriter csv)
 {
     /// <summary>Writes text, maybe typed by a user.</summary>
     public void Text(string? text)
     {
-        if (text is ['=' or '+' or '-' or '@' or '\t' or '\r' or '\n', ..])
-        {
-            csv.WriteField("'" + text, CsvQuoting.Always);
-        }
-        else
-        {
-            csv.WriteField(text);
-        }
+        var prefix = text is ['=' or '+' or '-' or '@' or '\t' or '\r' or '\n', ..] ? "'" : "";
+        var needsQuotes = prefix.Length > 0 || text.AsSpan().ContainsAny(",\"\r\n");
+        csv.Write(needsQuotes ? $"\"{prefix}{text!.Replace("\"", "\"\"", StringComparison.Ordinal)}\"" : text);
     }
 
-    public void Number(long number) => csv.WriteField(number);
+    public void Number(long number) => csv.Write(number.ToString(CultureInfo.InvariantCulture));
 
     /// <summary>Writes an amount in major units, with all of its digits.</summary>
-    public void Amount(BigInteger minor, Asset asset) => csv.WriteField(asset.ToMajor(minor));
+    public void Amount(BigInteger minor, Asset asset) => csv.Write(asset.ToMajor(minor));
 
     /// <summary>Writes the day of a moment; an empty cell for null.</summary>
     public void Day(Timestamp? moment, LedgerCalendar calendar) =>
-        csv.WriteField(moment is { } time ? calendar.DayOf(time) : (DateOnly?)null);
+        csv.Write(moment is { } time ? calendar.DayOf(time).ToString("O", CultureInfo.InvariantCulture) : null);
 }

@@ -69,12 +69,14 @@ public class CsvTests
     [InlineData("\t=1", "\"'\t=1\"")]
     [InlineData("\r=1", "\"'\r=1\"")]
     [InlineData("\n=1", "\"'\n=1\"")]
-    [InlineData(null, "\"\"")]
+    [InlineData("a\r\nb", "\"a\r\nb\"")]
+    [InlineData("a,\"é\"", "\"a,\"\"é\"\"\"")]
+    [InlineData(null, "")]
     public void Text_in_any_column_is_guarded(string? text, string cell)
     {
-        var table = new CsvTable<string?>(("text", (cells, row) => cells.Text(row)));
+        var table = new CsvTable<string?>(("text", (cells, row) => cells.Text(row)), ("n", (cells, _) => cells.Number(-1)));
 
-        Assert.Equal($"text\r\n{cell}\r\n", Encoding.UTF8.GetString(table.Write([text]).Span));
+        Assert.Equal($"text,n\r\n{cell},-1\r\n", Encoding.UTF8.GetString(table.Write([text]).Span));
     }
 
     [Fact]
