@@ -101,8 +101,7 @@ public static class GatewayApplication
             FollowerEndpoints.MapSuccession(all);
             CallerEndpoints.Map(all);
             MapPages(all, app.Services);
-            all.MapGet($"/openapi/{GatewayDocument.Name}.json", GatewayDocument.WriteAsync)
-                .ExcludeFromDescription().WithMetadata(new ForEveryCaller()).LimitAnswers();
+            DocumentEndpoint.Map(all);
         }
 
         return all;

@@ -1,4 +1,3 @@
-using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -32,28 +31,12 @@ public static class GatewayServices
         services.TryAddSingleton(new AccessControl(entropy: null, TimeProvider.System));
         services.AddHostedService<WebhookService>();
         services.AddSingleton<GatewayMediator>();
-        if (!options.IsGuest)
-        {
-            AddDocument(services);
-        }
-
         return services;
     }
 
     /// <summary>Makes the gateway require keys as soon as any exist.  To be called before <see cref="AddSynodGateway"/>.</summary>
     public static IServiceCollection AddSynodAccess(this IServiceCollection services, AccessControl access) =>
         services.AddSingleton(access).AddHostedService<AccessRefresh>();
-
-    private static void AddDocument(IServiceCollection services)
-    {
-        // The document's schemas follow these options; the bodies themselves are written with GatewayJson.
-        services.ConfigureHttpJsonOptions(json =>
-        {
-            json.SerializerOptions.TypeInfoResolverChain.Insert(0, GatewayJson.Types);
-            json.SerializerOptions.NumberHandling = JsonNumberHandling.Strict;
-        });
-        services.AddOpenApi(GatewayDocument.Name, GatewayDocument.Configure);
-    }
 }
 
 /// <summary>Maps the routes of a silo whose gateway has services of its own.</summary>

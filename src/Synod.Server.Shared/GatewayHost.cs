@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.OpenApi;
 using Microsoft.Extensions.DependencyInjection;
 using Synod.Gateway;
 using Synod.Hosting;
@@ -119,7 +118,6 @@ internal sealed class GatewayHost
             PublicUrl = _publicUrl,
         });
         builder.Services.AddSingleton(ledgers).AddSingleton(backup);
-        builder.Services.Configure<OpenApiOptions>(GatewayDocument.Name, api => api.AddSchemaTransformer(ImportSchemas.DescribeAsync));
         var app = builder.Build();
         app.UseSynodFastPath();
         app.MapSynodGateway();

@@ -205,7 +205,7 @@ public class DeploymentTests
         var letThrough = Find(Repository.Read(".dockerignore"), @"^!(\S+)$");
         var read = Repository.Files.Where(f => Regex.IsMatch(f, @"^([\w.]+\.(props|targets)|global\.json|BannedSymbols\.txt)$"));
 
-        Assert.All(read.Append("src").Append("infra/entrypoint.sh"), name => Assert.Contains(name, letThrough));
+        Assert.All(read.Concat(["src", "docs/openapi.json", "infra/entrypoint.sh"]), name => Assert.Contains(name, letThrough));
         Assert.All(letThrough, name => Assert.True(Path.Exists(Path.Combine(Repository.Root, name)), name));
     }
 

@@ -83,6 +83,21 @@ public class StructureTests
                 p.Attribute("Include")!.Value));
     }
 
+    // An application gets these at our version, which may break its other libraries. Add one only if a library cannot do without it.
+    [Fact]
+    public void Libraries_bring_only_the_packages_that_they_need()
+    {
+        var brought = Projects.Where(f => f.StartsWith("src/", StringComparison.Ordinal)).Select(f => XDocument.Parse(Repository.Read(f)))
+            .Where(project => project.Root!.Attribute("Sdk")!.Value != "Microsoft.NET.Sdk.Web")
+            .Where(project => !project.Descendants("IsPackable").Any() && !project.Descendants("PackAsTool").Any())
+            .SelectMany(project => project.Descendants("PackageReference"), (_, package) => package.Attribute("Include")!.Value)
+            .Where(name => !Regex.IsMatch(name, @"^(System|Azure|Microsoft\.(Extensions|Orleans))\."));
+
+        Assert.Equal(
+            ["Aspire.Hosting", "BouncyCastle.Cryptography", "MediatR", "Microsoft.Data.Sqlite", "Nerdbank.MessagePack", "Npgsql"],
+            brought.Distinct().Order(StringComparer.Ordinal));
+    }
+
     [Fact]
     public void Every_project_has_its_tests()
     {

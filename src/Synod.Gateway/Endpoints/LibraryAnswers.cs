@@ -5,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Synod.Gateway;
 
-/// <summary>Answers that a library writes, such as the OpenAPI document and the metrics.</summary>
+/// <summary>Answers that a library writes, such as files and the metrics.</summary>
 internal static class LibraryAnswers
 {
     /// <summary>Holds the answers of these endpoints to the limits of all large answers.</summary>

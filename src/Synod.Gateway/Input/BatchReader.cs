@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Microsoft.OpenApi;
 
 namespace Synod.Gateway;
 
@@ -19,7 +18,7 @@ internal sealed class BatchReader(LedgerDates dates, GatewayOptions options)
             Kind((batch, ref json, errors) => ObjectInput.ReadReverse(ref json, errors, batch._dates, reverses: null, key: null)));
 
     private static readonly FieldType Items =
-        new(JsonSchemaType.Array, Rule) { Items = ItemFields, Range = (1, Client.SynodClient.MaxBatch) };
+        new(JsonKind.Array, Rule) { Items = ItemFields, Range = (1, Client.SynodClient.MaxBatch) };
 
     public static readonly FieldTable<Draft> Body = new FieldTable<Draft>("Several requests in one. By default they are independent.")
         .Add(new("items", Items, "The writes; at most 1,000 with atomic or preview.", IsRequired: true),

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Microsoft.OpenApi;
 
 namespace Synod.Gateway;
 
@@ -10,7 +9,7 @@ internal delegate T FieldSetter<T>(T value, ref Utf8JsonReader json, ref JsonFie
 internal sealed record FieldRow(string Name, FieldType Type, string? Description = null, bool IsRequired = false);
 
 /// <summary>The fields of an object in a request. Its reader and its OpenAPI schema both derive from the table.</summary>
-internal abstract record FieldTable(string? Description) : FieldType(JsonSchemaType.Object)
+internal abstract record FieldTable(string? Description) : FieldType(JsonKind.Object)
 {
     /// <summary>The fields, in the order in which their errors are reported.</summary>
     public FieldRow[] Rows { get; protected init; } = [];

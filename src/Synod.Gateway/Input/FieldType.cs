@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Microsoft.OpenApi;
 
 namespace Synod.Gateway;
 
@@ -9,8 +8,20 @@ internal delegate T FieldReader<out T>(ref Utf8JsonReader json, ref JsonFields f
 /// <summary>The parts of a request that some types of field depend on. A caller sets those that its table needs.</summary>
 internal readonly record struct BodyContext(LedgerDates? Dates = null, LedgerName Ledger = default, ListCursor? Cursors = null);
 
+/// <summary>The types of JSON Schema. A value may have several.</summary>
+[Flags]
+internal enum JsonKind
+{
+    Null = 1,
+    Boolean = 2,
+    Integer = 4,
+    String = 8,
+    Object = 16,
+    Array = 32,
+}
+
 /// <summary>Describes the values of a field for the OpenAPI document. The rule completes the error for a missing field.</summary>
-internal record FieldType(JsonSchemaType Json, string Rule = "")
+internal record FieldType(JsonKind Json, string Rule = "")
 {
     public string? Pattern { get; init; }
 
@@ -29,4 +40,4 @@ internal record FieldType(JsonSchemaType Json, string Rule = "")
 }
 
 /// <summary>A type of field with its reader.</summary>
-internal sealed record FieldType<T>(JsonSchemaType Json, string Rule, FieldReader<T> Read) : FieldType(Json, Rule);
+internal sealed record FieldType<T>(JsonKind Json, string Rule, FieldReader<T> Read) : FieldType(Json, Rule);

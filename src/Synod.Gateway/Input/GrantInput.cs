@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Microsoft.OpenApi;
 
 namespace Synod.Gateway;
 
@@ -10,7 +9,7 @@ internal static class GrantInput
 
     // Null stands for "now".
     private static readonly FieldType<Timestamp?> Expiry =
-        new(JsonSchemaType.String, ExpiryRule, ReadExpiry) { Format = Formats.LedgerTime };
+        new(JsonKind.String, ExpiryRule, ReadExpiry) { Format = Formats.LedgerTime };
 
     public static readonly FieldTable<ChangeGrant> Change = new FieldTable<ChangeGrant>("A new expiry for the grants of a transaction.")
         .Required("expiresAt", Expiry, (change, expiry) => change with { ExpiresAt = expiry ?? default, EndsNow = expiry is null },

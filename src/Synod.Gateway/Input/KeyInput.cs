@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Microsoft.OpenApi;
 
 namespace Synod.Gateway;
 
@@ -17,7 +16,7 @@ internal static class KeyInput
     private const string TimeRule = "A time must be written like 2026-01-31T12:00:00Z";
 
     private static readonly FieldType<ValueList<Permission>> May =
-        new(JsonSchemaType.Array, MayRule, ReadMay) { Items = FieldTypes.AnyText };
+        new(JsonKind.Array, MayRule, ReadMay) { Items = FieldTypes.AnyText };
 
     private static readonly FieldType<int?> Rate =
         FieldTypes.Whole(1, int.MaxValue, "A rate must be a whole number of transactions per second, at least 1");

@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json;
-using Microsoft.OpenApi;
 using Synod.Proofs;
 
 namespace Synod.Gateway;
@@ -12,7 +11,7 @@ internal static class LedgerInput
     private const string TrustRule = "A key history must be the text of a file of trusted keys";
     private const string MemberRule = "A member name must have 1 to 32 characters (a-z 0-9 -)";
 
-    private static readonly FieldType<MemberList?> Members = new(JsonSchemaType.String, ListRule, ReadMembers);
+    private static readonly FieldType<MemberList?> Members = new(JsonKind.String, ListRule, ReadMembers);
     private static readonly FieldType<string?> Zone = FieldTypes.Parsed<string?>(LedgerCalendar.TryFindName, FieldRules.TimeZone);
 
     public static readonly FieldTable<Draft> Creation = new FieldTable<Draft>("How to create a ledger.")

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Microsoft.OpenApi;
 
 namespace Synod.Gateway;
 
@@ -18,21 +17,21 @@ internal static class ObjectInput
         FieldTypes.Parsed<Reference>(Reference.TryParse, FieldRules.Reference) with { Range = (null, Reference.MaxBytes) };
 
     private static readonly FieldType<Amount?> OneAmount =
-        new(JsonSchemaType.String, FieldRules.Amount, (ref json, ref fields, field, _) => fields.Amount(ref json, field))
+        new(JsonKind.String, FieldRules.Amount, (ref json, ref fields, field, _) => fields.Amount(ref json, field))
         {
             Pattern = Patterns.Amount,
         };
 
     private static readonly FieldType<PendingTerms?> Pending =
-        new(JsonSchemaType.Object, "", (ref json, ref fields, field, body) => fields.Pending(ref json, field, body.Dates!))
+        new(JsonKind.Object, "", (ref json, ref fields, field, body) => fields.Pending(ref json, field, body.Dates!))
         {
             Model = typeof(PendingRefundRequestBody),
         };
 
     private static readonly FieldType<(Metadata Set, List<string> Remove)> Pairs =
-        new(JsonSchemaType.Object, "The metadata must be an object of the pairs to set, with null for a key to remove", ReadPairs)
+        new(JsonKind.Object, "The metadata must be an object of the pairs to set, with null for a key to remove", ReadPairs)
         {
-            Items = new(JsonSchemaType.String | JsonSchemaType.Null),
+            Items = new(JsonKind.String | JsonKind.Null),
         };
 
     public static readonly FieldTable<ChangeMetadata> Mark = new FieldTable<ChangeMetadata>("A change of a transaction's metadata.")
@@ -147,7 +146,7 @@ internal static class ObjectInput
     }
 
     private static FieldType<List<Amount>?> Amounts(string nothing) =>
-        new(JsonSchemaType.Array, FieldRules.Amounts, (ref json, ref fields, field, _) => ReadAmounts(ref json, ref fields, field, nothing))
+        new(JsonKind.Array, FieldRules.Amounts, (ref json, ref fields, field, _) => ReadAmounts(ref json, ref fields, field, nothing))
         {
             Items = OneAmount,
             Range = (1, Transfer.MaxPerTransaction),

@@ -1,6 +1,5 @@
 using System.Numerics;
 using System.Text.Json;
-using Microsoft.OpenApi;
 
 namespace Synod.Gateway;
 
@@ -14,7 +13,7 @@ internal static class WebhookInput
     private static readonly FieldType<string?> Prefix = FieldTypes.Text(
         text => text.Length == 0 || AccountId.TryParse(text, out _), "A prefix must be the beginning of an account id", Patterns.Prefix);
 
-    private static readonly FieldType<IReadOnlyList<ulong>?> Cursor = new(JsonSchemaType.String, After, (ref json, ref fields, at, body) =>
+    private static readonly FieldType<IReadOnlyList<ulong>?> Cursor = new(JsonKind.String, After, (ref json, ref fields, at, body) =>
         fields.Read<IReadOnlyList<ulong>>(ref json, at, (text, out positions) => TryParse(text, body.Cursors!, out positions), After));
 
     public static readonly FieldTable<Draft> Creation = new FieldTable<Draft>("A webhook to create.")

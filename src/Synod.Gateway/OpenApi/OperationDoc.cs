@@ -98,12 +98,11 @@ internal sealed record OperationDoc
     }
 }
 
-/// <summary>Puts a document on an endpoint.</summary>
+/// <summary>Puts a document on an endpoint. The endpoint gets no name, since the application may use the same one.</summary>
 internal static class OperationDocExtensions
 {
     public static RouteHandlerBuilder Document(this RouteHandlerBuilder builder, OperationDoc doc) => builder
         .WithMetadata(doc)
-        .WithName(doc.Id)
         .WithTags(doc.Tag)
         .WithSummary(doc.Summary)
         .WithDescription(doc.Description ?? "");

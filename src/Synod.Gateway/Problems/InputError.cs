@@ -1,6 +1,8 @@
+using System.ComponentModel;
+
 namespace Synod.Gateway;
 
-/// <summary>One thing that is wrong in a request.</summary>
-/// <param name="Path">Where: a JSON path from <c>$</c>, or <c>path.x</c>, <c>query.x</c>, <c>header.x</c>.</param>
-/// <param name="Message">The error, as one sentence for a person.</param>
-internal sealed record InputError(string Path, string Message);
+[Description("One thing that is wrong in a request.")]
+internal sealed record InputError(
+    [property: Description("Where: a JSON path from `$`, or `path.x`, `query.x`, `header.x`.")] string Path,
+    [property: Description("The error, as one sentence for a person.")] string Message);

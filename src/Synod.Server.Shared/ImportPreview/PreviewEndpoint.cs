@@ -29,7 +29,7 @@ public static class PreviewEndpoint
 
         RouteHandlerBuilder Map(PreviewKind kind, string id, string summary) => app
             .MapPost(kind.Route, (string ledger, GatewayCall call) => AnswerAsync(kind, ledger, call, places, turn))
-            .WithMetadata(parts)
+            .WithMetadata(parts, kind)
             .Document(new()
             {
                 Id = id,
@@ -37,11 +37,6 @@ public static class PreviewEndpoint
                 Summary = summary + ", and writes nothing",
                 Right = Right.Write,
                 Problems = [ProblemType.LedgerNotFound, ProblemType.RequestTimeout, ProblemType.TooLarge, ProblemType.UnsupportedMediaType],
-            })
-            .AddOpenApiOperationTransformer((operation, _, _) =>
-            {
-                operation.RequestBody = PreviewForm.Describe(kind.Options);
-                return Task.CompletedTask;
             });
     }
 

@@ -3,7 +3,6 @@ using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Net.Http.Headers;
-using Microsoft.OpenApi;
 using Synod.Gateway;
 using Synod.Import;
 
@@ -18,8 +17,8 @@ internal sealed record PreviewForm(Stream File, string? Mapping, SuggestAnswers 
 {
     public const string FilePart = "file";
     public const string MappingPart = "mapping";
+    public const string MediaType = "multipart/form-data";
 
-    private const string MediaType = "multipart/form-data";
     private const int MaxFileBytes = 16 << 20;
     private const int MaxMappingBytes = 256 << 10;
     private const int MaxAnswerBytes = 1 << 10;
@@ -33,25 +32,6 @@ internal sealed record PreviewForm(Stream File, string? Mapping, SuggestAnswers 
         + $"{MaxParts.ToString("N0", CultureInfo.InvariantCulture)} parts. "
         + $"An answer can have up to {MaxAnswerBytes >> 10} KiB, and a reconciliation option {MaxChoiceBytes >> 10} KiB. For larger files, "
         + "use `synod import`.");
-
-    /// <summary>The form for the OpenAPI document.</summary>
-    public static OpenApiRequestBody Describe(IReadOnlyList<AnswerOption> own)
-    {
-        static OpenApiSchema Text(string description, string? format = null) =>
-            new() { Type = JsonSchemaType.String, Description = description, Format = format };
-        OpenApiSchema Value(AnswerOption option) => Text($"{(own.Contains(option) ? "" : "Without a mapping: ")}{option.Description}.");
-
-        // Generated clients send the asset as one string, which can list several.
-        var parts = own.UnionBy(AnswerOption.All, option => option.Name).ToDictionary(option => option.Name, IOpenApiSchema (option) =>
-            option.Repeats && option != AnswerOption.Asset
-                ? new OpenApiSchema { Type = JsonSchemaType.Array, Items = Value(option) }
-                : Value(option));
-        parts[FilePart] = Text("The bank's file.", "binary");
-        parts[MappingPart] = Text("The mapping. If it is omitted, one is inferred from the file.");
-        var form = new OpenApiSchema { Type = JsonSchemaType.Object, Properties = parts, Required = new HashSet<string> { FilePart } };
-        var content = new Dictionary<string, OpenApiMediaType> { [MediaType] = new() { Schema = form } };
-        return new OpenApiRequestBody { Required = true, Content = content };
-    }
 
     /// <summary>Reads the form.</summary>
     /// <exception cref="ProblemException">It is not such a form, or too large.</exception>

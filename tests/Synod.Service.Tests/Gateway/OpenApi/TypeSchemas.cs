@@ -3,9 +3,10 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.OpenApi;
+using Synod.Ledger;
 using Synod.Proofs;
 
-namespace Synod.Gateway;
+namespace Synod.Gateway.Tests;
 
 /// <summary>The schemas of types that have converters. ASP.NET Core cannot see what a converter writes.</summary>
 internal static class TypeSchemas

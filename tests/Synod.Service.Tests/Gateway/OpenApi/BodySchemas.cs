@@ -6,7 +6,7 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.OpenApi;
 
-namespace Synod.Gateway;
+namespace Synod.Gateway.Tests;
 
 /// <summary>Derives the schemas of the bodies that have no model in the client from their types and attributes.</summary>
 internal static class BodySchemas

@@ -3,8 +3,10 @@ using System.Reflection;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.OpenApi;
 using Synod.Client;
+using Synod.Ledger;
+using Synod.Runtime;
 
-namespace Synod.Gateway;
+namespace Synod.Gateway.Tests;
 
 /// <summary>Derives the schemas of the client's models from their types and comments.</summary>
 internal static class ModelSchemas

@@ -1,9 +1,9 @@
 using System.Text.Json;
 using System.Xml.Linq;
 
-namespace Synod.Gateway;
+namespace Synod.Gateway.Tests;
 
-/// <summary>The XML documentation of the client's models, which the build embeds. It is read when the document is first made.</summary>
+/// <summary>The XML documentation of the client's models, which the build puts beside the tests.</summary>
 internal static class ModelComments
 {
     private static readonly Lazy<ILookup<string, string>> Summaries = new(() => Read("Synod.Client.xml")
@@ -16,12 +16,8 @@ internal static class ModelComments
     /// <summary>The summary of a property, in Markdown; null if it has none.</summary>
     public static string? Of(Type model, string property) => Summaries.Value[$"P:{model.FullName}.{property}"].FirstOrDefault();
 
-    private static IEnumerable<XElement> Read(string resource)
-    {
-        // A build without documentation files embeds none, and its document has no descriptions of models.
-        using var stream = typeof(ModelComments).Assembly.GetManifestResourceStream(resource);
-        return stream is null ? [] : XDocument.Load(stream, LoadOptions.PreserveWhitespace).Descendants("summary");
-    }
+    private static IEnumerable<XElement> Read(string file) =>
+        XDocument.Load(Path.Combine(AppContext.BaseDirectory, file), LoadOptions.PreserveWhitespace).Descendants("summary");
 
     private static string MarkdownOf(XElement summary) =>
         string.Join(' ', string.Concat(summary.Nodes().Select(TextOf)).Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries));

@@ -1,18 +1,47 @@
+using System.Text.Json.Serialization;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.OpenApi;
+using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.OpenApi;
+using Synod.Runtime;
+using Synod.Server.Shared;
 
-namespace Synod.Gateway;
+namespace Synod.Gateway.Tests;
 
-/// <summary>Configures the OpenAPI document (3.1). Transformers add the details that routes and types do not express.</summary>
+/// <summary>Generates docs/openapi.json from the routes. Transformers add the details that routes and types do not express.</summary>
 internal static class GatewayDocument
 {
-    public const string Name = "v1";
-
+    private const string Name = "v1";
     private const OpenApiSpecVersion SpecVersion = OpenApiSpecVersion.OpenApi3_1;
 
-    public static void Configure(OpenApiOptions options)
+    public static async Task<string> GenerateAsync()
+    {
+        await using var ledgers = new WatchedLedgers();
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseTestServer();
+        builder.Services.AddRouting().AddSingleton<ILedgerService>(ledgers).AddSynodGateway().AddOpenApi(Name, Configure);
+
+        // The document's schemas follow these options; the bodies themselves are written with GatewayJson.
+        builder.Services.ConfigureHttpJsonOptions(json =>
+        {
+            json.SerializerOptions.TypeInfoResolverChain.Insert(0, GatewayJson.Types);
+            json.SerializerOptions.NumberHandling = JsonNumberHandling.Strict;
+        });
+        await using var app = builder.Build();
+        app.MapSynodGateway();
+        app.MapImportPreview();
+        app.UseEndpoints(_ => { });
+        var document = await app.Services.GetRequiredKeyedService<IOpenApiDocumentProvider>(Name).GetOpenApiDocumentAsync();
+
+        // ASP.NET Core sorts the schemas by the host's culture.
+        var components = document.Components!;
+        components.Schemas = new SortedDictionary<string, IOpenApiSchema>(components.Schemas!, StringComparer.Ordinal);
+        return (await document.SerializeAsJsonAsync(SpecVersion)).ReplaceLineEndings("\n");
+    }
+
+    private static void Configure(OpenApiOptions options)
     {
         options.OpenApiVersion = SpecVersion;
         options.CreateSchemaReferenceId = type =>
@@ -23,17 +52,7 @@ internal static class GatewayDocument
         options.AddDocumentTransformer(DescribeAsync);
         options.AddOperationTransformer(OperationTransformer.DescribeAsync);
         options.AddSchemaTransformer(DescribeSchemaAsync);
-    }
-
-    /// <summary>Serves the document. ASP.NET's own route sorts the schemas by the host's culture, after all transformers.</summary>
-    public static async Task WriteAsync(HttpContext http)
-    {
-        var provider = http.RequestServices.GetRequiredKeyedService<IOpenApiDocumentProvider>(Name);
-        var document = await provider.GetOpenApiDocumentAsync(http.RequestAborted);
-        var components = document.Components!;
-        components.Schemas = new SortedDictionary<string, IOpenApiSchema>(components.Schemas!, StringComparer.Ordinal);
-        http.Response.ContentType = "application/json;charset=utf-8";
-        await http.Response.WriteAsync(await document.SerializeAsJsonAsync(SpecVersion, http.RequestAborted), http.RequestAborted);
+        options.AddSchemaTransformer(ImportSchemas.DescribeAsync);
     }
 
     private static Task DescribeAsync(

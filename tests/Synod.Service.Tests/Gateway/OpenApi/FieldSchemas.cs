@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
 
-namespace Synod.Gateway;
+namespace Synod.Gateway.Tests;
 
 /// <summary>Derives the schemas of request bodies from their field tables.</summary>
 internal sealed class FieldSchemas(OpenApiOperationTransformerContext context, CancellationToken cancellationToken)
@@ -12,14 +12,14 @@ internal sealed class FieldSchemas(OpenApiOperationTransformerContext context, C
     {
         FieldTable table => await OfTableAsync(table),
         { Model: { } model } => await context.GetOrCreateSchemaAsync(model, null, cancellationToken),
-        { Json: JsonSchemaType.Object } => new() { Type = type.Json, AdditionalProperties = await OfAsync(type.Items!) },
-        { Json: JsonSchemaType.Array, Range: var (min, max) } =>
-            new() { Type = type.Json, Items = await OfAsync(type.Items!), MinItems = (int?)min, MaxItems = (int?)max },
-        { Json: JsonSchemaType.Integer, Range: var (min, max) } =>
-            new() { Type = type.Json, Format = type.Format, Minimum = TextOf(min), Maximum = TextOf(max) },
+        { Json: JsonKind.Object } => new() { Type = TypeOf(type), AdditionalProperties = await OfAsync(type.Items!) },
+        { Json: JsonKind.Array, Range: var (min, max) } =>
+            new() { Type = TypeOf(type), Items = await OfAsync(type.Items!), MinItems = (int?)min, MaxItems = (int?)max },
+        { Json: JsonKind.Integer, Range: var (min, max) } =>
+            new() { Type = TypeOf(type), Format = type.Format, Minimum = TextOf(min), Maximum = TextOf(max) },
         _ => new()
         {
-            Type = type.Json,
+            Type = TypeOf(type),
             Pattern = type.Pattern,
             Format = type.Format ?? Formats.Of(type.Pattern),
             Enum = type.Words?.Select(word => (JsonNode)word).ToList(),
@@ -27,6 +27,8 @@ internal sealed class FieldSchemas(OpenApiOperationTransformerContext context, C
             MaxLength = (int?)type.Range.Max,
         },
     };
+
+    private static JsonSchemaType TypeOf(FieldType type) => Enum.Parse<JsonSchemaType>(type.Json.ToString());
 
     private static string? TextOf(long? number) => number?.ToString(CultureInfo.InvariantCulture);
 
@@ -48,7 +50,7 @@ internal sealed class FieldSchemas(OpenApiOperationTransformerContext context, C
 
         return new()
         {
-            Type = table.Json,
+            Type = TypeOf(table),
             Description = table.Description,
             Properties = members,
             Required = table.Rows.Where(row => row.IsRequired).Select(row => row.Name).ToHashSet(),

@@ -1,13 +1,33 @@
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
-using Synod.Gateway;
 using Synod.Import;
+using Synod.Server.Shared;
 
-namespace Synod.Server.Shared;
+namespace Synod.Gateway.Tests;
 
 /// <summary>Completes the OpenAPI schemas of the import's answers, which leave out nulls, and hold amounts and times as text.</summary>
 internal static class ImportSchemas
 {
+    /// <summary>The body of a preview with these options of its own.</summary>
+    public static OpenApiRequestBody FormOf(IReadOnlyList<AnswerOption> own)
+    {
+        static OpenApiSchema Text(string description, string? format = null) =>
+            new() { Type = JsonSchemaType.String, Description = description, Format = format };
+        OpenApiSchema Value(AnswerOption option) => Text($"{(own.Contains(option) ? "" : "Without a mapping: ")}{option.Description}.");
+
+        // Generated clients send the asset as one string, which can list several.
+        var parts = own.UnionBy(AnswerOption.All, option => option.Name).ToDictionary(option => option.Name, IOpenApiSchema (option) =>
+            option.Repeats && option != AnswerOption.Asset
+                ? new OpenApiSchema { Type = JsonSchemaType.Array, Items = Value(option) }
+                : Value(option));
+        parts[PreviewForm.FilePart] = Text("The bank's file.", "binary");
+        parts[PreviewForm.MappingPart] = Text("The mapping. If it is omitted, one is inferred from the file.");
+        var required = new HashSet<string> { PreviewForm.FilePart };
+        var form = new OpenApiSchema { Type = JsonSchemaType.Object, Properties = parts, Required = required };
+        var content = new Dictionary<string, OpenApiMediaType> { [PreviewForm.MediaType] = new() { Schema = form } };
+        return new OpenApiRequestBody { Required = true, Content = content };
+    }
+
     public static Task DescribeAsync(OpenApiSchema schema, OpenApiSchemaTransformerContext context, CancellationToken cancellationToken)
     {
         if (context.JsonTypeInfo.Type.Assembly == typeof(ImportPreview).Assembly)

@@ -1,6 +1,6 @@
 using Synod.Client;
 
-namespace Synod.Gateway;
+namespace Synod.Gateway.Tests;
 
 /// <summary>The names of the document's schemas. They become classes of generated clients, so they never change.</summary>
 internal static class SchemaNames

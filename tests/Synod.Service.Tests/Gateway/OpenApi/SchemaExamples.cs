@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Microsoft.OpenApi;
 
-namespace Synod.Gateway;
+namespace Synod.Gateway.Tests;
 
 /// <summary>The document's examples, by the names of their schemas.</summary>
 internal static class SchemaExamples

@@ -1,26 +1,22 @@
 using System.Text.Json.Nodes;
 
-namespace Synod.Server.Tests;
+namespace Synod.Gateway.Tests;
 
-/// <summary>Clients are generated from docs/openapi.json, and the scenarios are checked against it.</summary>
+/// <summary>The gateway embeds docs/openapi.json, clients are generated from it, and the scenarios are checked against it.</summary>
 public sealed class CommittedDocumentTests
 {
     [Fact]
-    public async Task The_committed_document_is_the_one_that_a_server_serves()
+    public async Task The_committed_document_describes_the_routes()
     {
-        using var scratch = new Scratch();
-        await using var server = await SynodServer.StartAsync(
-            new ServerOptions(scratch.Data, "http://127.0.0.1:0"), TextWriter.Null, CancellationToken.None);
-        using var http = new HttpClient { BaseAddress = new Uri(server.Addresses.Single()) };
-        var served = (await http.GetStringAsync("/openapi/v1.json")).ReplaceLineEndings("\n");
+        var generated = await GatewayDocument.GenerateAsync();
         var file = Path.Combine(Checkout.Root, "docs", "openapi.json");
         if (Environment.GetEnvironmentVariable("UPDATE_OPENAPI") == "1")
         {
-            await File.WriteAllTextAsync(file, served);
+            await File.WriteAllTextAsync(file, generated);
         }
 
         Assert.True(
-            served == await File.ReadAllTextAsync(file),
+            generated == await File.ReadAllTextAsync(file),
             "docs/openapi.json is outdated. Type: dotnet test tests/Synod.Service.Tests --filter CommittedDocument -e UPDATE_OPENAPI=1");
     }
 

@@ -2,8 +2,10 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
+using Synod.Ledger;
+using Synod.Server.Shared;
 
-namespace Synod.Gateway;
+namespace Synod.Gateway.Tests;
 
 /// <summary>Completes one operation of the OpenAPI document with its body, query, headers and problems.</summary>
 internal static class OperationTransformer
@@ -14,6 +16,7 @@ internal static class OperationTransformer
         OpenApiOperation operation, OpenApiOperationTransformerContext context, CancellationToken cancellationToken)
     {
         var doc = context.Description.ActionDescriptor.EndpointMetadata.OfType<OperationDoc>().Single();
+        operation.OperationId = doc.Id;
         operation.Description = doc.Description;
         operation.Security = doc.IsLocal ? [] : null;
         DescribeParameters(operation, doc);
@@ -22,6 +25,11 @@ internal static class OperationTransformer
             var schema = await new FieldSchemas(context, cancellationToken).OfAsync(body.Type());
             context.Document!.AddComponent<IOpenApiSchema>(body.Name, schema);
             operation.RequestBody = BodyOf(doc, new OpenApiSchemaReference(body.Name, context.Document));
+        }
+
+        if (context.Description.ActionDescriptor.EndpointMetadata.OfType<PreviewKind>().SingleOrDefault() is { } preview)
+        {
+            operation.RequestBody = ImportSchemas.FormOf(preview.Options);
         }
 
         if (doc.HasETag)

@@ -1,7 +1,7 @@
 using System.Net.Mime;
 using Microsoft.OpenApi;
 
-namespace Synod.Gateway;
+namespace Synod.Gateway.Tests;
 
 /// <summary>The headers of requests and answers in the OpenAPI document.</summary>
 internal static class HeaderDocs
