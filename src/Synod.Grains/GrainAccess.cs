@@ -47,13 +47,19 @@ internal sealed class GrainAccess(ClusterPorts ports, IOptions<DedicatedSiloOpti
 
     public Task Invoke(IIncomingGrainCallContext context)
     {
-        if (ports.Access?.Keys is not { } keys || !IsGuarded(context))
+        if (!IsGuarded(context))
         {
-            Charge(context);
             return context.Invoke();
         }
 
-        if (ProblemOf(context, keys, out var author) is { } problem)
+        // Also in a store without keys, a silo's call can have an author: a user of the application.
+        var sent = RequestContext.Get(SynodKey.ContextName) as string;
+        var author = AuthorId.None;
+        if (sent is not null && Own().All.Contains(sent))
+        {
+            author = AuthorId.TryParse(RequestContext.Get(AuthorName) as string, out var told) ? told : AuthorId.None;
+        }
+        else if (ports.Access?.Keys is { } keys && ProblemOf(context, keys, sent, out author) is { } problem)
         {
             throw new UnauthorizedAccessException(problem);
         }
@@ -77,17 +83,10 @@ internal sealed class GrainAccess(ClusterPorts ports, IOptions<DedicatedSiloOpti
         && (called.Assembly == typeof(GrainAccess).Assembly || called.Assembly == typeof(ILedgerGrain).Assembly
             || (called == typeof(IManagementGrain) && silo.Value.IsDedicated));
 
-    private string? ProblemOf(IIncomingGrainCallContext context, AccessKeys keys, out AuthorId author)
+    private string? ProblemOf(IIncomingGrainCallContext context, AccessKeys keys, string? sent, out AuthorId author)
     {
         var called = context.InterfaceMethod.DeclaringType;
-        var sent = RequestContext.Get(SynodKey.ContextName) as string;
         author = AuthorId.None;
-        if (sent is not null && Own().All.Contains(sent))
-        {
-            author = AuthorId.TryParse(RequestContext.Get(AuthorName) as string, out var told) ? told : AuthorId.None;
-            return null;
-        }
-
         if (called?.Assembly == typeof(GrainAccess).Assembly)
         {
             return "Only silos call this grain.";
