@@ -1,3 +1,4 @@
+using System.Security.Claims;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
@@ -27,15 +28,44 @@ public static class GatewayApplication
             return MapOnOwnServices(app);
         }
 
-        return app.Services.GetService<MapSiloGateway>()?.Invoke(app) ?? throw new InvalidOperationException(
+        return app.Services.GetService<MapSiloGateway>()?.Invoke(app, callerOf: null) ?? throw new InvalidOperationException(
             "MapSynodGateway needs a ledger in this application. In an Orleans silo, call silo.AddSynodLedger().AddSynodClient(), "
             + "in that order. For an embedded ledger, call services.AddSynodLedger().");
     }
 
     /// <summary>
+    /// Maps the API and the console in an Orleans silo, with the application's signed-in users as callers. API keys still work, the health
+    /// checks stay public, and other anonymous requests are refused even if the store has no keys.
+    /// </summary>
+    /// <remarks>
+    /// It governs only these routes: until the store has a key, client apps and other silos have full access. A request with a cookie must
+    /// come from the application's own origin. See docs/guides/orleans.md, "Let your users in".
+    /// </remarks>
+    /// <param name="callerOf">
+    /// Gets <see cref="HttpContext.User"/> for each request of a signed-in user who meets the application's fallback policy, if there is
+    /// one. It returns null to refuse the user.
+    /// </param>
+    /// <exception cref="InvalidOperationException">The ledger is embedded, or the application has none.</exception>
+    /// <returns>A builder for these endpoints. They need no <c>RequireAuthorization()</c>, which would turn away API keys.</returns>
+    public static IEndpointConventionBuilder MapSynodGateway(this WebApplication app, Func<ClaimsPrincipal, SynodCaller?> callerOf)
+    {
+        ArgumentNullException.ThrowIfNull(app);
+        ArgumentNullException.ThrowIfNull(callerOf);
+        if (app.Services.GetService<GatewayMediator>() is not null)
+        {
+            throw new InvalidOperationException(
+                "Only an Orleans silo takes the application's users as callers: an embedded ledger has no access control, and would not "
+                + "enforce their permissions. Call MapSynodGateway().RequireAuthorization(policy), which admits a user to everything.");
+        }
+
+        return app.Services.GetService<MapSiloGateway>()?.Invoke(app, callerOf) ?? throw new InvalidOperationException(
+            "MapSynodGateway needs a ledger in this application. Call silo.AddSynodLedger().AddSynodClient(), in that order.");
+    }
+
+    /// <summary>
     /// Answers single transactions ahead of routing, which saves processor time. These requests bypass all later middleware and the
     /// conventions of endpoints, such as <c>RequireAuthorization()</c>: so it is only for a host whose access control is the gateway's own.
-    /// To be called before <see cref="MapSynodGateway"/>.
+    /// To be called before <see cref="MapSynodGateway(WebApplication)"/>.
     /// </summary>
     internal static void UseSynodFastPath(this WebApplication app) => app.UseMiddleware<FastPath>(GatewayParts.From(app.Services));
 

@@ -1,3 +1,4 @@
+using System.Security.Claims;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -9,7 +10,7 @@ public static class GatewayServices
 {
     /// <summary>
     /// Adds the gateway. The host also registers an <see cref="ILedgerService"/>, and calls
-    /// <see cref="GatewayApplication.MapSynodGateway"/> on its application.
+    /// <see cref="GatewayApplication.MapSynodGateway(WebApplication)"/> on its application.
     /// </summary>
     /// <param name="services">The host's services.</param>
     /// <param name="options">The limits; null for those of docs/reference/api/README.md.</param>
@@ -40,4 +41,4 @@ public static class GatewayServices
 }
 
 /// <summary>Maps the routes of a silo whose gateway has services of its own.</summary>
-internal delegate IEndpointConventionBuilder MapSiloGateway(WebApplication app);
+internal delegate IEndpointConventionBuilder MapSiloGateway(WebApplication app, Func<ClaimsPrincipal, SynodCaller?>? callerOf);

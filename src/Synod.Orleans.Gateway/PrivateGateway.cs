@@ -44,7 +44,7 @@ internal sealed class PrivateGateway : IDisposable
         // Not as a guest, which leaves access control to its host.
         builder.Services.AddRouting().AddSingleton(logs).AddSingleton(memory).AddSingleton<ILedgerService>(ledgers)
             .AddSingleton(new LastBackup(() => ports.BackupNote))
-            .AddSynodGateway((options ?? new GatewayOptions()) with { IsGuest = false });
+            .AddSynodGateway((options ?? new GatewayOptions()) with { IsGuest = false, IsInOwnSilo = true });
         _app = builder.Build();
         _pipeline.Attach(_app);
         _app.MapSynodGateway();

@@ -1,3 +1,4 @@
+using System.Security.Claims;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
@@ -23,28 +24,64 @@ internal static class SiloRoutes
         "/health/live", "/health/ready", "/health/voting", "/health/whole", "/health/timeline", "/health/key-changes",
     ];
 
-    public static IEndpointConventionBuilder Map(WebApplication app)
+    /// <param name="callerOf">Makes callers of the application's users; null if only keys count.</param>
+    public static IEndpointConventionBuilder Map(WebApplication app, Func<ClaimsPrincipal, SynodCaller?>? callerOf)
     {
         // Lazy, since the store opens when the host starts.
         var gateway = new Lazy<GatewayPipeline>(app.Services.GetRequiredService<GatewayPipeline>);
+        var login = callerOf is null ? null : new ApplicationLogin(callerOf);
         var all = app.MapGroup("").ExcludeFromDescription();
         foreach (var path in ApiPaths)
         {
             // The order lets a route of the application win.
-            all.Map(path + "/{**rest}", http => gateway.Value.ForwardAsync(http, PathString.Empty)).WithOrder(1);
+            var route = all.Map(path + "/{**rest}", http => ForwardAsync(http, PathString.Empty)).WithOrder(1);
+            if (login is not null && path is ("/health/live" or "/health/ready"))
+            {
+                route.AllowAnonymous();
+            }
         }
 
-        // The console's page names its files relative to its address, which therefore ends with a slash.
-        all.Map(Home + "/{**rest}", http => http.Request.Path == Home
-            ? TypedResults.Redirect($".{Home}/").ExecuteAsync(http)
-            : gateway.Value.ForwardAsync(http, Home));
-        app.Lifetime.ApplicationStarted.Register(() => WarnIfOpen(app));
+        all.Map(Home + "/{**rest}", http => ForwardAsync(http, Home));
+        foreach (var page in ConsoleFiles.Pages)
+        {
+            all.Map(Home + page, ShowPageAsync);
+        }
+
+        if (login is not null)
+        {
+            ((IEndpointConventionBuilder)all).Finally(ApplicationLogin.ReplaceFallbackPolicy);
+        }
+
+        app.Lifetime.ApplicationStarted.Register(() => WarnIfOpen(app, hasLogin: login is not null));
         return all;
+
+        async Task ShowPageAsync(HttpContext http)
+        {
+            // The console's page names its files relative to its address, which therefore ends with a slash.
+            if (http.Request.Path == Home)
+            {
+                await TypedResults.Redirect($".{Home}/").ExecuteAsync(http);
+            }
+            else if (login is null || !await ApplicationLogin.TryChallengeAsync(http))
+            {
+                await ForwardAsync(http, Home);
+            }
+        }
+
+        async Task ForwardAsync(HttpContext http, PathString prefix)
+        {
+            if (login is not null)
+            {
+                http.Features.Set(await login.IdentifyAsync(http));
+            }
+
+            await gateway.Value.ForwardAsync(http, prefix);
+        }
     }
 
-    private static void WarnIfOpen(WebApplication app)
+    private static void WarnIfOpen(WebApplication app, bool hasLogin)
     {
-        if (app.Services.GetRequiredService<ClusterPorts>().Access is { } access && OpenDoor.Danger(access, app.Urls) is { } danger)
+        if (app.Services.GetRequiredService<ClusterPorts>().Access is { } keys && OpenDoor.Danger(keys, app.Urls, hasLogin) is { } danger)
         {
             app.Services.GetRequiredService<ILogger<PrivateGateway>>().LogWarning("{Warning}", danger);
         }

@@ -97,8 +97,8 @@ public sealed record KeyImportDetails(int Imported, int Known, IReadOnlyList<str
 public sealed record AuthorDetails(string? Author, string? Name);
 
 /// <summary>The caller, as the service knows it.</summary>
-/// <param name="Kind"><c>key</c>, <c>token</c>, or <c>anyone</c> if the service has no keys.</param>
-/// <param name="Name">The name of the key, or the subject of the token; null for anyone.</param>
+/// <param name="Kind"><c>user</c> is a user of the application that hosts the silo, and <c>anyone</c> means no keys.</param>
+/// <param name="Name">The name of the key, or the subject of the token or user; null for anyone.</param>
 /// <param name="May">The permissions.</param>
 public sealed record CallerDetails(string Kind, string? Name, IReadOnlyList<string> May);
 

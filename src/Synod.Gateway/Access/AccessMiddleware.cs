@@ -5,16 +5,23 @@ using Microsoft.Extensions.Configuration;
 namespace Synod.Gateway;
 
 /// <summary>
-/// Requires a key or a token once the service has a key or a provider, and enforces its permissions. Only the health checks are exempt.
-/// Each endpoint declares the right that it needs in its metadata; one that declares none needs the highest.
+/// Requires a key, a token or a signed-in user once the service has a key, a provider or a <see cref="HostLogin"/>, and enforces the
+/// caller's permissions. Only the health checks and the console's files are exempt. Each endpoint declares the right that it needs in its
+/// metadata; one that declares none needs the highest.
 /// </summary>
 internal sealed class AccessMiddleware(
     RequestDelegate next, AccessControl access, RequestRates rates, GatewayOptions options, IConfiguration configuration,
-    ILedgerService ledgers, ITokenVerifier? tokens = null)
+    ILedgerService ledgers, TimeProvider time, ITokenVerifier? tokens = null)
 {
     private const string Scheme = "Bearer ";
 
-    private readonly WebPageGuard _pages = new(configuration, options.PublicUrl);
+    private static readonly Problem NotSignedIn = new(
+        ProblemType.Unauthorized, "Sign in to the application, or send an API key as 'Authorization: Bearer KEY'.");
+
+    private static readonly Problem NoPermission = new(
+        ProblemType.Forbidden, "You are signed in, but the application gives you no permission for its ledgers.");
+
+    private readonly WebPageGuard _pages = new(configuration, options);
 
     public Task InvokeAsync(HttpContext httpContext)
     {
@@ -38,27 +45,34 @@ internal sealed class AccessMiddleware(
                 ProblemType.Starting, "The service has not loaded its API keys yet. Try again in a moment."));
         }
 
-        if (access.Keys is null)
+        var login = httpContext.Features.Get<HostLogin>();
+        if (access.Keys is null && login is null)
         {
             return _pages.Refusal(httpContext.Request, doc?.Writes == true || !IsRead(httpContext.Request)) is { } foreign
                 ? Refuse(httpContext, foreign)
                 : AnswerAsync(httpContext, doc, Caller.Anyone, AuthorId.None);
         }
 
+        // A key that is sent decides alone: a revoked one must not act with the permissions of the browser's user.
         var sent = SentBy(httpContext);
+        if (login is { IsSignedIn: true } && !IsKey(sent))
+        {
+            return AnswerUserAsync(httpContext, doc, login, hasBearer: sent is not null);
+        }
 
         // An operator needs the status and the metrics during an outage, so these use the keys that were last read.
         if ((!access.IsClosed || httpContext.Request.Path.Value is "/v1/status" or "/metrics") && FindKey(sent) is { } key)
         {
             return HasExpired(key) ? Refuse(httpContext, NotAdmitted(key))
-                : doc?.Waits == true ? AnswerWhileValidAsync(httpContext, doc, key)
+                : doc?.Waits == true
+                    ? AnswerUntilAsync(httpContext, () => AnswerAsync(httpContext, doc, key), () => NotAdmitted(key), access.Watch(key))
                 : AnswerAsync(httpContext, doc, key);
         }
 
         // A token has parts between dots, and a key has none.
         return tokens is not null && sent?.Contains('.', StringComparison.Ordinal) == true
             ? VerifyAsync(httpContext, doc, tokens, sent)
-            : Refuse(httpContext, NotAdmitted());
+            : Refuse(httpContext, login is not null && sent is null ? NotSignedIn : NotAdmitted());
     }
 
     /// <summary>The key or token of a request; null if it has none.</summary>
@@ -86,7 +100,29 @@ internal sealed class AccessMiddleware(
             : new Permission(right, ledger, null);
     }
 
+    // A stream would otherwise outlive its caller's key or login.
+    private static async Task AnswerUntilAsync(HttpContext httpContext, Func<Task> answer, Func<Problem> why, CancellationToken end)
+    {
+        var aborted = httpContext.RequestAborted;
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(aborted, end);
+        httpContext.RequestAborted = either.Token;
+        try
+        {
+            await answer();
+        }
+        catch (OperationCanceledException) when (end.IsCancellationRequested)
+        {
+            throw new ProblemException(why());
+        }
+        finally
+        {
+            httpContext.RequestAborted = aborted;
+        }
+    }
+
     private AccessKey? FindKey(string? sent) => sent is null ? null : access.Keys?.Find(sent);
+
+    private bool IsKey(string? sent) => sent?.StartsWith(AccessKey.Prefix, StringComparison.Ordinal) == true || FindKey(sent) is not null;
 
     private bool HasExpired(AccessKey key) => access.FindExpiry(key) is not null;
 
@@ -98,24 +134,23 @@ internal sealed class AccessMiddleware(
             ? "The API key is missing or not valid. Send it as 'Authorization: Bearer KEY'."
             : "The API key or token is missing or not valid. Send it as 'Authorization: Bearer KEY-OR-TOKEN'.");
 
-    // A stream would otherwise outlive the revocation or expiry of its key.
-    private async Task AnswerWhileValidAsync(HttpContext httpContext, OperationDoc doc, AccessKey key)
+    private async Task AnswerUserAsync(HttpContext httpContext, OperationDoc? doc, HostLogin login, bool hasBearer)
     {
-        var (aborted, revoked) = (httpContext.RequestAborted, access.Watch(key));
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(aborted, revoked);
-        httpContext.RequestAborted = either.Token;
-        try
+        var foreign = _pages.RefusalOfUser(httpContext.Request, hasBearer);
+        if (foreign is not null || login.User is not { } user)
         {
-            await AnswerAsync(httpContext, doc, key);
+            await Refuse(httpContext, foreign ?? NoPermission);
+            return;
         }
-        catch (OperationCanceledException) when (revoked.IsCancellationRequested)
-        {
-            throw new ProblemException(NotAdmitted(key));
-        }
-        finally
-        {
-            httpContext.RequestAborted = aborted;
-        }
+
+        // A shared cache keeps no response to a request with a key, but may keep one to a request with a cookie (RFC 9111, section 3.5).
+        httpContext.Response.Headers.CacheControl = "no-store";
+
+        // The application checks a login only when a request begins, so the reader of a stream has to connect again.
+        using var life = doc?.Waits == true ? new CancellationTokenSource(options.UserStreamLife, time) : null;
+        await (life is null ? AdmitAsync() : AnswerUntilAsync(httpContext, AdmitAsync, () => NotSignedIn, life.Token));
+
+        Task AdmitAsync() => AnswerAsync(httpContext, doc, user, login.Author);
     }
 
     private Task AnswerAsync(HttpContext httpContext, OperationDoc? doc, AccessKey key)

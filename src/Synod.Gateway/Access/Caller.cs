@@ -2,26 +2,38 @@ using Microsoft.AspNetCore.Http;
 
 namespace Synod.Gateway;
 
+/// <summary>How a caller was identified.</summary>
+internal enum CallerKind
+{
+    Key,
+    Token,
+
+    /// <summary>By the login of the application that hosts the silo.</summary>
+    User,
+}
+
 /// <summary>The caller of a request, with permissions.</summary>
-/// <param name="name">The name of the key, or the subject of the token.</param>
+/// <param name="name">The name of the key, or the subject of the token or user.</param>
 /// <param name="may">The permissions.</param>
-/// <param name="hasToken">True if the caller sent a token.</param>
-internal sealed class Caller(string name, ValueList<Permission> may, bool hasToken = false)
+/// <param name="kind">How the caller was identified.</param>
+internal sealed class Caller(string name, ValueList<Permission> may, CallerKind kind = CallerKind.Key)
 {
     /// <summary>The caller of a service without keys, who may do everything.</summary>
     public static Caller Anyone { get; } = new("anyone", new ValueList<Permission>([new Permission(Right.Administer, null, null)]));
 
-    /// <summary>The name of the key, or the subject of the token.</summary>
+    /// <summary>The name of the key, or the subject of the token or user.</summary>
     public string Name => name;
 
     /// <summary>The permissions.</summary>
     public IReadOnlyList<Permission> Permissions => may;
 
-    /// <summary>True if the caller sent a token.</summary>
-    public bool HasToken => hasToken;
+    /// <summary>How the caller was identified.</summary>
+    public CallerKind Kind => kind;
 
     /// <summary>The <see cref="AccessKey.Rate"/> of the key.</summary>
     public int? Rate { get; private init; }
+
+    private string Noun => kind switch { CallerKind.Token => "token of", CallerKind.User => "user", _ => "key" };
 
     /// <summary>The caller who has sent a key.</summary>
     public static Caller Of(AccessKey key) => new(key.Name, key.May) { Rate = key.Rate };
@@ -31,7 +43,7 @@ internal sealed class Caller(string name, ValueList<Permission> may, bool hasTok
 
     /// <summary>The id under which limits count the caller: without keys, its IP address. No key has a name like another id.</summary>
     public string IdIn(HttpContext httpContext) =>
-        this == Anyone ? httpContext.Connection.RemoteIpAddress?.ToString() ?? "" : hasToken ? "token of " + name : name;
+        this == Anyone ? httpContext.Connection.RemoteIpAddress?.ToString() ?? "" : kind == CallerKind.Key ? name : $"{Noun} {name}";
 
     /// <summary>True if the caller has a right for all accounts of a ledger; of all ledgers, if none is named.</summary>
     public bool May(Right right, LedgerName? ledger) => may.Any(permission => permission.Covers(right, ledger));
@@ -57,7 +69,7 @@ internal sealed class Caller(string name, ValueList<Permission> may, bool hasTok
     {
         var narrower = permission.Ledger is null ? may.FirstOrDefault(one => one.Covers(permission.Right, one.Ledger)) : null;
         var scope = narrower is null ? "" : $" for all ledgers: {narrower} is for one ledger";
-        return new(ProblemType.Forbidden, $"The {(hasToken ? "token of" : "key")} '{name}' lacks the permission {permission}{scope}.");
+        return new(ProblemType.Forbidden, $"The {Noun} '{name}' lacks the permission {permission}{scope}.");
     }
 
     /// <summary>Requires a right.</summary>

@@ -5,13 +5,20 @@ public static class OpenDoor
 {
     /// <summary>A warning if the service has no keys and other nodes can reach it; otherwise null.</summary>
     public static string? Warning(AccessControl access, IEnumerable<string> addresses) =>
-        Danger(access, addresses) is { } danger ? "Warning: " + danger : null;
+        Danger(access, addresses, hasLogin: false) is { } danger ? "Warning: " + danger : null;
 
     /// <summary>The warning; null for none.</summary>
-    internal static string? Danger(AccessControl access, IEnumerable<string> addresses)
+    /// <param name="hasLogin">True if the application's login guards these addresses.</param>
+    internal static string? Danger(AccessControl access, IEnumerable<string> addresses, bool hasLogin)
     {
         ArgumentNullException.ThrowIfNull(access);
         ArgumentNullException.ThrowIfNull(addresses);
+        if (access.Keys is null && hasLogin)
+        {
+            return "The store has no API key, so client apps and other silos have full access. The application's login guards only this "
+                + "host's HTTP routes. Create a key in the console, or run 'synod key create' (docs/operate/access.md).";
+        }
+
         return access.Keys is null && addresses.FirstOrDefault(IsReachable) is { } address
             ? $"Authentication is off: anyone who can reach {address} has full access. Run 'synod key create' (docs/operate/access.md)."
             : null;

@@ -7,16 +7,16 @@ using Microsoft.Extensions.Configuration;
 namespace Synod.Gateway;
 
 /// <summary>
-/// Protects a service without keys from pages of other web sites. A browser sends any request that a page asks for, and without keys the
-/// service cannot identify its callers.
+/// Protects a service without keys, and an application's signed-in users, from pages of other web sites. A browser sends any request that
+/// a page asks for, and adds its cookies.
 /// </summary>
-internal sealed class WebPageGuard(IConfiguration configuration, string? publicUrl)
+internal sealed class WebPageGuard(IConfiguration configuration, GatewayOptions options)
 {
     // No site can have a name in these domains: RFC 6761, RFC 6762, RFC 8375, ICANN's .internal, and that of services in Kubernetes.
     private static readonly string[] PrivateDomains = [".localhost", ".local", ".home.arpa", ".internal", ".svc"];
 
     private readonly HashSet<string> _names = new(
-        $"{configuration[WebHostDefaults.ServerUrlsKey]};{publicUrl}".Split(';').Select(HostOf).OfType<string>(),
+        $"{configuration[WebHostDefaults.ServerUrlsKey]};{options.PublicUrl}".Split(';').Select(HostOf).OfType<string>(),
         StringComparer.OrdinalIgnoreCase);
 
     // If AllowedHosts is set, the web server has already refused all other host names.
@@ -32,13 +32,27 @@ internal sealed class WebPageGuard(IConfiguration configuration, string? publicU
         : !IsOwnName(request) ? new Problem(
             ProblemType.OtherSite,
             $"The host name '{request.Host.Host}' is not allowed: a service without API keys guards against DNS rebinding. "
-            + "Add it to --urls, --public-url or the environment variable AllowedHosts, or create a key (synod key create).")
+            + (options.IsInOwnSilo
+                ? "Name it in the application's setting AllowedHosts, where * does not count, "
+                : "Add it to --urls, --public-url or the environment variable AllowedHosts, ")
+            + "or create a key (synod key create).")
         : null;
+
+    /// <summary>Says why a signed-in user's request is refused. Reads count too, since a CORS policy may let the page see them.</summary>
+    /// <param name="hasBearer">True if it has a bearer token. That exempts it only if it has no credential that a browser adds.</param>
+    public Problem? RefusalOfUser(HttpRequest request, bool hasBearer)
+    {
+        var hasOnlyBearer = hasBearer && request.Headers.Cookie.Count == 0 && request.HttpContext.Connection.ClientCertificate is null;
+        return hasOnlyBearer || !IsFromOtherSite(request) ? null : new Problem(
+            ProblemType.OtherSite,
+            "This request came from a page of another origin, which cannot use your login. "
+            + "Send it from this application's own pages, or with an API key, or with a token and no cookies.");
+    }
 
     // Browsers send Sec-Fetch-Site, but over plain http only to localhost. Otherwise a write at least has an Origin header.
     private bool IsFromOtherSite(HttpRequest request) =>
         request.Headers["Sec-Fetch-Site"] is { Count: > 0 } site ? site != "same-origin" && site != "none"
-        : request.Headers.Origin is { Count: > 0 } origin && origin != publicUrl
+        : request.Headers.Origin is { Count: > 0 } origin && origin != options.PublicUrl
             && !origin.ToString().EndsWith("://" + request.Host.Value, StringComparison.OrdinalIgnoreCase);
 
     // A site can resolve its name to any address (DNS rebinding). Its pages then share the service's origin, and can read all answers.

@@ -34,8 +34,8 @@ internal static class CallerEndpoints
         var caller = http.Features.Get<Caller>() ?? Caller.Anyone;
         string[] may = [.. caller.Permissions.Select(permission => permission.ToString())];
         http.Response.Headers.CacheControl = "no-store";
-        return Answers.Json(
-            caller == Caller.Anyone ? new("anyone", null, may) : new CallerDetails(caller.HasToken ? "token" : "key", caller.Name, may));
+        var kind = caller.Kind switch { CallerKind.Token => "token", CallerKind.User => "user", _ => "key" };
+        return Answers.Json(caller == Caller.Anyone ? new("anyone", null, may) : new CallerDetails(kind, caller.Name, may));
     }
 
     private static IResult ReadProvider(HttpContext http, GatewayOptions options)

@@ -5,6 +5,7 @@ using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Synod.Gateway;
 
@@ -13,6 +14,7 @@ public static class ConsoleFiles
 {
     private const string Page = "console/index.html";
     private const string ServerTag = "<meta name=\"synod-server\" content=\"";
+    private const string LacksTag = "<meta name=\"synod-lacks\" content=\"";
     private const int BrotliQuality = 9;
     private const int BrotliWindow = 18;
 
@@ -30,6 +32,9 @@ public static class ConsoleFiles
         [".svg"] = "image/svg+xml",
     };
 
+    /// <summary>The routes of the console's pages.</summary>
+    internal static IReadOnlyList<string> Pages { get; } = ["/", "/status", "/keys", "/ledgers/{**page}"];
+
     /// <summary>Serves the console at <c>/</c>, and at the other addresses of its pages.</summary>
     /// <param name="routes">The application.</param>
     /// <param name="issuer">The provider at which people sign in: the only other host that the page may ask. Null for none.</param>
@@ -39,10 +44,11 @@ public static class ConsoleFiles
         var policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; "
             + $"connect-src 'self'{(issuer is null ? "" : $" {issuer.Scheme}://{issuer.Authority}")}; "
             + "form-action 'none'; base-uri 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
+        var lacks = routes.ServiceProvider.GetService<GatewayOptions>()?.IsInOwnSilo == true ? "previews" : "";
         var files = typeof(ConsoleFiles).Assembly.GetManifestResourceNames().ToDictionary(
-            resource => resource, resource => new Lazy<ConsoleFile>(() => Load(resource, server)));
+            resource => resource, resource => new Lazy<ConsoleFile>(() => Load(resource, server, lacks)));
         var group = routes.MapGroup("").WithMetadata(Open).ExcludeFromDescription();
-        foreach (var address in (string[])["/", "/status", "/keys", "/ledgers/{**page}"])
+        foreach (var address in Pages)
         {
             group.MapGet(address, http => SendAsync(http, PageAt(http.Request.Path, files[Page].Value), policy));
         }
@@ -67,13 +73,14 @@ public static class ConsoleFiles
         return page with { Bytes = Encoding.UTF8.GetBytes(text), Brotli = null };
     }
 
-    private static ConsoleFile Load(string resource, string? server)
+    private static ConsoleFile Load(string resource, string? server, string lacks)
     {
         using var reader = new StreamReader(typeof(ConsoleFiles).Assembly.GetManifestResourceStream(resource)!);
         var text = reader.ReadToEnd();
         if (resource == Page)
         {
             text = text.Replace(ServerTag, ServerTag + WebUtility.HtmlEncode(server), StringComparison.Ordinal)
+                .Replace(LacksTag, LacksTag + lacks, StringComparison.Ordinal)
                 .Replace("./console/", $"./console/build/{Build}/console/", StringComparison.Ordinal);
         }
 

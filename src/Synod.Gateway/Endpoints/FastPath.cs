@@ -23,7 +23,7 @@ internal sealed class FastPath(
     private const string BeforeLedger = "/v1/ledgers/";
     private const string AfterLedger = "/transactions";
 
-    private readonly WebPageGuard _pages = new(configuration, parts.Options.PublicUrl);
+    private readonly WebPageGuard _pages = new(configuration, parts.Options);
     private readonly int _maxBytes = Math.Min(parts.Options.MaxBodyBytes, BodyLimits.SmallBody);
 
     // Replaces the endpoint that routing would set: traces and logs need its route, and answers need its GatewayParts.

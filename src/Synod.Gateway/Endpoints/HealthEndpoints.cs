@@ -68,7 +68,8 @@ internal static class HealthEndpoints
     private static IResult Answer(UnavailableException? unavailable, ILedgerService ledgers, AccessControl access, HttpContext http)
     {
         // Reasons and warnings may name ledgers and files, and this endpoint is open to all.
-        var mayKnowWhy = access is { IsWaiting: false, Keys: null } || http.Features.Get<Caller>()?.May(Right.Read, null) == true;
+        var isOpen = access is { IsWaiting: false, Keys: null } && http.Features.Get<HostLogin>() is null;
+        var mayKnowWhy = isOpen || http.Features.Get<Caller>()?.May(Right.Read, null) == true;
         if (unavailable is not null)
         {
             var problem = Outcomes.StateOf(unavailable);
@@ -109,7 +110,8 @@ internal static class StatusEndpoints
         var noted = http.RequestServices.GetService<LastBackup>()?.ReadAsync(time, http.RequestAborted);
         var status = await ledgers.StatusAsync(http.RequestAborted);
         var tokens = http.RequestServices.GetService<ITokenVerifier>()?.Trouble;
-        var danger = OpenDoor.Danger(access, server.Features.Get<IServerAddressesFeature>()?.Addresses ?? []);
+        var danger = OpenDoor.Danger(
+            access, server.Features.Get<IServerAddressesFeature>()?.Addresses ?? [], hasLogin: http.Features.Get<HostLogin>() is not null);
         var (backup, unread) = noted is null ? default : await noted;
         var readers = http.RequestServices.GetRequiredService<ReaderPermits>().Warning;
         string?[] warnings = [danger, access.Trouble, tokens, readers, .. status.Warnings, unread];

@@ -68,7 +68,8 @@ internal static class TileEndpoints
                     ProblemType.NotFound, "An entry of this bundle has more than 65,535 bytes. Read its block instead.");
             case { } bytes:
                 // Entries have no metadata, so no erasure changes them.
-                call.Http.Response.Headers.CacheControl = "max-age=31536000, immutable";
+                var scope = call.Caller.Kind == CallerKind.User ? "private, " : "";
+                call.Http.Response.Headers.CacheControl = scope + "max-age=31536000, immutable";
                 return new WholeAnswer(bytes, Binary);
         }
     }

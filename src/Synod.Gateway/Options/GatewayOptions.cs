@@ -61,6 +61,12 @@ public sealed record GatewayOptions
     /// <summary>Scheme, host and port at which callers reach the process; null to take them from each request.</summary>
     internal string? PublicUrl { get; init; }
 
+    /// <summary>True in an application's own silo, which has no command-line options and no previews of bank files.</summary>
+    internal bool IsInOwnSilo { get; init; }
+
+    /// <summary>How long a signed-in user's stream of events stays open. It is longer than any other wait.</summary>
+    internal TimeSpan UserStreamLife { get; init; } = TimeSpan.FromMinutes(5);
+
     /// <summary>The most memory of the process's heap: its own limit, or that of its container or machine.</summary>
     internal long Memory { get; init; } = MemoryBudget.Heap;
 

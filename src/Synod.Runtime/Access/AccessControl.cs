@@ -19,6 +19,8 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
     public const string ClosedMessage = "This process cannot read the key log now; its own log says why. If the key log is lost for good, "
         + "'synod key create NAME --may administer --start-over', with --data or --store, replaces all keys with a new one.";
 
+    private const string AuthorsPurpose = "authors";
+
     private static readonly TimeSpan UntilOpen = TimeSpan.FromSeconds(1);
 
     // Held from a read of the store until its keys are in use. A slow read would otherwise bring back a key that was revoked meanwhile.
@@ -173,16 +175,21 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
     public void KnowAuthorsBy(ICheckpointSigner signer)
     {
         ArgumentNullException.ThrowIfNull(signer);
-        _secret = signer.SecretFor("authors");
+        _secret = signer.SecretFor(AuthorsPurpose);
     }
 
     /// <summary>
     /// The author id of a token's subject. It is derived from the subject, which is not stored, and a secret of the service. Without the
     /// secret, neither id nor subject can be computed from the other.
     /// </summary>
-    public AuthorId AuthorOf(string subject) => _secret is null
-        ? AuthorId.None
-        : AuthorId.Of(HMACSHA256.HashData(_secret, Encoding.UTF8.GetBytes(subject)));
+    public AuthorId AuthorOf(string subject) => _secret is null ? AuthorId.None : Derive(_secret, subject);
+
+    /// <summary>The same id, by the key that a signer uses now.</summary>
+    public static AuthorId AuthorOfUser(ICheckpointSigner signer, string subject)
+    {
+        ArgumentNullException.ThrowIfNull(signer);
+        return Derive(signer.SecretFor(AuthorsPurpose), subject);
+    }
 
     /// <summary>Reads a store's keys as a starting process would, but without a write.</summary>
     /// <exception cref="StoreException">They cannot be read.</exception>
@@ -197,6 +204,9 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
     /// <summary>Reloads the keys, and returns them.</summary>
     internal Task<AccessKeys> ReadAsync(CancellationToken cancellationToken) =>
         InTurnAsync(() => LoadAsync(_store ?? throw HasNone(), cancellationToken), cancellationToken);
+
+    private static AuthorId Derive(byte[] secret, string subject) =>
+        AuthorId.Of(HMACSHA256.HashData(secret, Encoding.UTF8.GetBytes(subject)));
 
     private static InvalidOperationException HasNone() => new("This service does not store API keys.");
 

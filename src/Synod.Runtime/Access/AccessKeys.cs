@@ -165,7 +165,9 @@ public sealed record AccessKey(string Name, AuthorId Author, string Hash, Timest
     /// <summary>The name of the key that a service may have from its first start on.</summary>
     public const string FirstName = "first";
 
-    private const string Prefix = "synod_";
+    /// <summary>The start of every secret that Synod makes.</summary>
+    public const string Prefix = "synod_";
+
     private const int SecretSize = 32;
 
     /// <summary>How many items a second it may submit to one process; null for that process's default.</summary>

@@ -136,7 +136,7 @@ internal sealed class TokenVerifier : BackgroundService, ITokenVerifier
         }
 
         return may.Count > 0
-            ? (new Caller(subject, new ValueList<Permission>(may), hasToken: true), null)
+            ? (new Caller(subject, new ValueList<Permission>(may), CallerKind.Token), null)
             : (null, new Problem(
                 ProblemType.Forbidden, $"The token of '{subject}' has no permission for this service in its claim '{_options.Claim}'."));
     }

@@ -29,7 +29,10 @@ public sealed class SiloRoutesTests : IDisposable
         app.MapFallback(() => Theirs);
         await StartAsync(app);
         await Bank.OpenAsync(app.Services.GetRequiredService<IGrainFactory>());
-        Assert.Equal(HttpStatusCode.Forbidden, await StatusAsync("/v1/ledgers", host: "other.example"));
+        using var foreign = new HttpRequestMessage(HttpMethod.Get, "/v1/ledgers") { Headers = { Host = "other.example" } };
+        using var refused = await _http.SendAsync(foreign);
+        Assert.Equal(HttpStatusCode.Forbidden, refused.StatusCode);
+        Assert.Contains("setting AllowedHosts", await refused.Content.ReadAsStringAsync(), StringComparison.Ordinal);
 
         var created = await CliRun.Of(["key", "create", "ops", "--may", "administer", "--data", _scratch.Data]);
         while (await StatusAsync("/v1/caller") == HttpStatusCode.OK)
@@ -115,10 +118,9 @@ public sealed class SiloRoutesTests : IDisposable
         _http.BaseAddress = new Uri(app.Urls.Single());
     }
 
-    private async Task<HttpStatusCode> StatusAsync(string path, string? host = null)
+    private async Task<HttpStatusCode> StatusAsync(string path)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, path) { Headers = { Host = host } };
-        using var response = await _http.SendAsync(request);
+        using var response = await _http.GetAsync(path);
         return response.StatusCode;
     }
 }

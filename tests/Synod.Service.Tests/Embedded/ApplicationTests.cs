@@ -148,6 +148,18 @@ public sealed class ApplicationTests : IDisposable
         Assert.Equal(HttpStatusCode.Unauthorized, response.StatusCode);
     }
 
+    [Fact]
+    public async Task The_users_of_the_application_are_refused_as_callers_since_nothing_would_enforce_their_permissions()
+    {
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.Services.AddSynodLedger(_data);
+        await using var app = builder.Build();
+
+        var refusal = Assert.Throws<InvalidOperationException>(() => app.MapSynodGateway(_ => null));
+
+        Assert.Contains("an embedded ledger has no access control", refusal.Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData(" ")]

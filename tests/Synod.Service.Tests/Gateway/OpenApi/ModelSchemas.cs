@@ -92,7 +92,7 @@ internal static class ModelSchemas
         member.Enum = (model, name) switch
         {
             ("KeyLogChange", "change") => ["created", "revoked", "forgotten"],
-            ("Caller", "kind") => ["key", "token", "anyone"],
+            ("Caller", "kind") => ["key", "token", "anyone", "user"],
             ("Event", "specversion") => ["1.0"],
             ("FailedEvent", "status") => ["failing", "dead"],
             ("Resolution", "kind") => ["posted", "voided", "expired"],

@@ -86,7 +86,7 @@ public sealed partial class DocumentTests : IAsyncLifetime
     [InlineData("Account", "status", true, "string open frozen closed")]
     [InlineData("Balance", "opening", false, "null string signed-amount " + Patterns.Sum)]
     [InlineData("Block", "timestamp", true, "string date-time")]
-    [InlineData("Caller", "kind", true, "string key token anyone")]
+    [InlineData("Caller", "kind", true, "string key token anyone user")]
     [InlineData("Erasure", "followers", false, "null array")]
     [InlineData("Event", "subject", true, "string " + Patterns.Id)]
     [InlineData("Resolution", "kind", true, "string posted voided expired")]
