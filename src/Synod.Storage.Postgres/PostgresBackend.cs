@@ -126,8 +126,10 @@ public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
                 ? PostgresUrl.Parse(connection)
                 : throw new FormatException("With a store on PostgreSQL, every connection must be a postgres:// URL, or have Host=.");
 
-            // The warning of a cancelled commit would not reach its request.
-            return url.Settings.Multiplexing ? throw new FormatException("Turn Multiplexing off.") : url;
+            // The warning of a cancelled commit would not reach its request. Npgsql 11 has no property for this setting.
+            return url.Settings.TryGetValue("Multiplexing", out var isOn) && isOn is true
+                ? throw new FormatException("Turn Multiplexing off.")
+                : url;
         }
         catch (FormatException error)
         {

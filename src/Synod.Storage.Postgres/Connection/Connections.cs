@@ -91,11 +91,28 @@ internal abstract class Connections(string name)
         {
             while (await reader.ReadAsync().ConfigureAwait(false))
             {
-                rows.Add(new object[reader.FieldCount]);
-                reader.GetValues(rows[^1]);
+                rows.Add(RowOf(reader));
             }
         }
         while (await reader.NextResultAsync().ConfigureAwait(false));
         return rows;
+    }
+
+    // The application's plugins and settings choose Npgsql's default types for times and arrays.
+    private static object[] RowOf(NpgsqlDataReader reader)
+    {
+        const uint Timestamptz = 1184, BooleanArray = 1000;
+        var row = new object[reader.FieldCount];
+        for (var column = 0; column < row.Length; column++)
+        {
+            row[column] = reader.IsDBNull(column) ? DBNull.Value : reader.GetDataTypeOID(column) switch
+            {
+                Timestamptz => reader.GetFieldValue<DateTime>(column),
+                BooleanArray => reader.GetFieldValue<bool[]>(column),
+                _ => reader.GetValue(column),
+            };
+        }
+
+        return row;
     }
 }

@@ -51,6 +51,8 @@ internal static class PostgresErrors
         AuthenticationException or CryptographicException =>
             new(FailureKind.Lasting, $"TLS failed: {Sentence(error.Message)} Check sslmode, sslrootcert and the host's name."),
         NpgsqlException when Says(error, "pool has been exhausted") => NoConnection(),
+        InvalidCastException => new(FailureKind.Lasting,
+            $"the data source cannot convert a value: {Sentence(error.Message)} Call EnableArrays on a slim one, or pass a URL instead."),
         { InnerException: { } inner } => Explain(inner),
         NpgsqlException when Says(error, "password") => new(FailureKind.Lasting, $"it asks for a password. {Password}"),
         NpgsqlException when Says(error, "SSL") => new(FailureKind.Lasting, $"{Sentence(error.Message)} Check sslmode."),

@@ -109,6 +109,34 @@ public sealed class PostgresBackendTests(SharedPostgres postgres) : IAsyncLifeti
     }
 
     [FactIf(Has.Postgres)]
+    public async Task The_types_that_an_application_chooses_for_its_arrays_do_not_matter()
+    {
+        await using var source = NpgsqlDataSource.Create(postgres.Server.Connection + ";Array Nullability Mode=Always");
+        await using var backend = new PostgresBackend { DataSource = source };
+        var service = backend.Connect($"{postgres.Server.Connection};Schema={Schema}");
+        await service.Votes.CreateIfMissingAsync(default);
+
+        Assert.True((await VoteAsync(service, 1)).Written);
+    }
+
+    [FactIf(Has.Postgres)]
+    public async Task A_slim_data_source_without_arrays_is_refused_by_name()
+    {
+        var socket = $"{postgres.Server.Connection};Schema={Schema}";
+        await postgres.ConnectAsync(socket);
+        await using var source = new NpgsqlSlimDataSourceBuilder(postgres.Server.Connection).Build();
+        await using var backend = new PostgresBackend { DataSource = source };
+
+        var refusal = await Assert.ThrowsAsync<StoreException>(() => VoteAsync(backend.Connect(socket), 1));
+
+        Assert.Contains("Call EnableArrays on a slim one", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_backend_calls_no_property_that_Npgsql_11_has_removed() =>
+        Assert.Equal(-1, File.ReadAllBytes(typeof(PostgresBackend).Assembly.Location).AsSpan().IndexOf("et_Multiplexing\0"u8));
+
+    [FactIf(Has.Postgres)]
     public async Task A_lost_table_is_not_created_again()
     {
         var service = await postgres.ConnectAsync(_url);
