@@ -51,7 +51,7 @@ public abstract class Store : IAsyncDisposable
     public virtual IReadOnlyList<string> PassingWarnings => [];
 
     /// <summary>Warnings about the index and lost commits. The monitor reads them every few seconds, and logs new ones.</summary>
-    public virtual IReadOnlyList<string> IndexWarnings => (Index as ISharedIndex)?.Warnings ?? [];
+    public virtual IReadOnlyList<string> IndexWarnings => Index.Warnings;
 
     /// <summary>The note of the last backup; null for a store that keeps none.</summary>
     public virtual IBackupNote? BackupNote => null;

@@ -20,12 +20,13 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs, LargeMemtables
     private readonly ReaderWriterLockSlim _lock = new();
     private readonly SemaphoreSlim _writing = new(1, 1);
     private readonly FactCheck _newFacts = new(key, isInBlobs);
-    private readonly TermRecords _terms = new(key);
     private bool _closed;
     private bool _isLarge;
 
     /// <summary>The last committed block.</summary>
     public ulong Height { get => Volatile.Read(ref field); protected set => Volatile.Write(ref field, value); }
+
+    protected TermRecords Terms { get; } = new(key);
 
     // The subclass sets these four in its constructor. Later it may replace them as the writer, under the write lock.
     protected FactTree Facts { get; set; } = null!;
@@ -54,24 +55,20 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs, LargeMemtables
     /// <summary>The indexes of the keys that the filters do not rule out. Reads no file.</summary>
     public List<int> MayKnow(OrderedKeys keys) => Read(() => Facts.MayKnow(keys.Keys));
 
-    /// <summary>The newest entries that have a search term: see <see cref="IShardIndex.FindEntriesAsync"/>.</summary>
-    public FoundEntries FindEntries(SearchTerm term, ulong before, int limit)
+    /// <summary>The newest entries in a range that have a search term.</summary>
+    public FoundEntries FindEntries(SearchTerm term, ulong from, ulong before, int limit)
     {
-        var from = Math.Min(before, Read(() => TermsFrom) ?? before);
+        // A change of metadata can give terms to an entry before those that have them. Results there would be incomplete.
+        var termsFrom = Math.Min(before, Read(() => TermsFrom) ?? before);
         var found = new List<ulong>();
 
         // One part after the other, so that a block can be appended in between.
-        for (var end = before; end > from && found.Count < limit;)
+        foreach (var (key, start, end) in Terms.PartsOf(term, Math.Max(from, termsFrom), before).TakeWhile(_ => found.Count < limit))
         {
-            var part = TermRecords.PartOf(end - 1);
-            var key = _terms.KeyOf(term, part);
-            found.AddRange(Read(() => Facts.FindNewest(key, TermRecords.StartOf(part), end, limit - found.Count)));
-            end = TermRecords.StartOf(part);
+            found.AddRange(Read(() => Facts.FindNewest(key, start, end, limit - found.Count)));
         }
 
-        // A change of metadata can give terms to an entry before `from`. Results there would be incomplete, so they are dropped.
-        found.RemoveAll(entry => entry < from);
-        return new FoundEntries(found, from);
+        return new FoundEntries(found, termsFrom);
     }
 
     /// <summary>The lines of an account for entries before a position, newest first.</summary>
@@ -123,7 +120,8 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs, LargeMemtables
     public void Append(IndexedBlock block)
     {
         MakeRoom(block);
-        var facts = _terms.Add(_newFacts.Check(Facts, Items.Of(block.Transactions), block.LookUp as LookUp), block.Terms);
+        var ofIds = _newFacts.Check(Facts, Items.Of(block.Transactions), block.LookUp as LookUp, block.IsUntrusted);
+        var facts = Terms.Add(ofIds, block.Terms);
         Facts.Stage(facts);
         Past.Stage(block.Corrections);
         Lines.Stage(Items.Of(block.Lines));
@@ -193,7 +191,7 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs, LargeMemtables
     }
 
     protected FactRecord[] RecordsOf(IEnumerable<TermFact> terms) => [.. terms.Select(fact =>
-        FactRecord.Of(_terms.KeyOf(fact.Term, TermRecords.PartOf(fact.Index)), TransactionFactKind.Created, fact.Index))];
+        FactRecord.Of(Terms.KeyOf(fact.Term, TermRecords.PartOf(fact.Index)), TransactionFactKind.Created, fact.Index))];
 
     protected T Read<T>(Func<T> read)
     {

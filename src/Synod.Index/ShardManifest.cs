@@ -11,7 +11,7 @@ namespace Synod.Index;
 /// except those of hashes (<see cref="HashFiles"/>). Only the newest epoch may save manifests.
 /// </remarks>
 /// <param name="Height">The last block that is in the files.</param>
-/// <param name="Runs">The runs of facts: epoch, sequence, records.</param>
+/// <param name="Runs">The runs of facts.</param>
 /// <param name="Lines">The files of lines: epoch, and the committed length in bytes.</param>
 /// <param name="Hashes">The files of hashes: epoch, level, and the number of committed hashes.</param>
 /// <param name="Heads">The file of heads: epoch, sequence, bytes; null if there are no lines.</param>
@@ -19,7 +19,7 @@ namespace Synod.Index;
 /// <param name="TermsFrom">The runs have the search terms of the entries from this position on; null if they have none.</param>
 internal sealed record ShardManifest(
     ulong Height,
-    IReadOnlyList<(uint Epoch, uint Sequence, long Records)> Runs,
+    IReadOnlyList<SavedRun> Runs,
     IReadOnlyList<(uint Epoch, long Length)> Lines,
     IReadOnlyList<(uint Epoch, uint Level, long Count)> Hashes,
     (uint Epoch, uint Sequence, long Length)? Heads,
@@ -34,7 +34,7 @@ internal sealed record ShardManifest(
     /// <summary>The names of the files.</summary>
     public IEnumerable<SegmentName> Files(long shard)
     {
-        var runs = Runs.Select(run => new SegmentName(SegmentKind.Run, shard, run.Epoch, run.Sequence));
+        var runs = Runs.Select(run => run.Name(shard));
         var lines = Lines.Select(part => LineFiles.Name(shard, part.Epoch));
         var hashes = Hashes.Select(part => HashFiles.Name(shard, part.Epoch, part.Level));
         var corrections = Corrections.Select(run => new SegmentName(SegmentKind.Corrections, shard, run.Epoch, run.Sequence));
@@ -51,7 +51,7 @@ internal sealed record ShardManifest(
         using (var writer = new BinaryWriter(bytes))
         {
             writer.Write(Height);
-            WriteParts(writer, [.. Runs]);
+            WriteParts(writer, [.. Runs.Select(run => (run.Epoch, run.Sequence, run.Records))]);
             WriteParts(writer, [.. Lines.Select(part => (part.Epoch, 0U, part.Length))]);
             WriteParts(writer, [.. Hashes]);
             WriteParts(writer, Heads is { } heads ? [heads] : []);
@@ -61,6 +61,11 @@ internal sealed record ShardManifest(
             {
                 writer.Write(from);
                 WriteParts(writer, Corrections);
+                foreach (var run in Runs)
+                {
+                    writer.Write(run.Positions.First);
+                    writer.Write(run.Positions.Last);
+                }
             }
 
             writer.Write(0U);
@@ -83,7 +88,7 @@ internal sealed record ShardManifest(
         using var reader = new BinaryReader(new MemoryStream(content, 0, content.Length - Checksum.Bytes));
         var manifest = new ShardManifest(
             reader.ReadUInt64(),
-            ReadParts(reader),
+            [.. ReadParts(reader).Select(part => new SavedRun(part.Epoch, part.Sequence, part.Length))],
             [.. ReadParts(reader).Select(part => (part.Epoch, part.Length))],
             ReadParts(reader),
             ReadParts(reader) is [var heads] ? heads : null,
@@ -95,13 +100,15 @@ internal sealed record ShardManifest(
             Snapshot = snapshot is [var (epoch, sequence, length)] ? new SnapshotFile(height, epoch, sequence, length) : null,
         };
 
-        // The manifests of older programs end early: here if they stored no search terms, or after that field if they stored no
-        // corrections.
-        return reader.BaseStream.Position == reader.BaseStream.Length ? manifest : manifest with
+        // The manifests of older programs end before one of these fields. Such programs ignore the fields that they do not know.
+        return manifest with
         {
-            TermsFrom = reader.ReadUInt64(),
-            Corrections = reader.BaseStream.Position < reader.BaseStream.Length ? ReadParts(reader) : [],
+            TermsFrom = HasMore() ? reader.ReadUInt64() : null,
+            Corrections = HasMore() ? ReadParts(reader) : [],
+            Runs = [.. manifest.Runs.Select(run => HasMore() ? run with { Positions = (reader.ReadUInt64(), reader.ReadUInt64()) } : run)],
         };
+
+        bool HasMore() => reader.BaseStream.Position < reader.BaseStream.Length;
     }
 
     /// <summary>The seed of the checksum, so that the manifest of another shard or index does not match.</summary>

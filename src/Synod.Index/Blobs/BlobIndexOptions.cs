@@ -22,9 +22,6 @@ public sealed record BlobIndexOptions(string StoreId, ReadOnlyMemory<byte> Secre
     /// <summary>The size of a blob: a multiple of a page, and of 4 KiB. It is a part of the format.</summary>
     internal int PieceBytes { get; init; } = 1 << 20;
 
-    /// <summary>Opening a shard waits for filters up to this size. Larger ones load in the background.</summary>
-    internal long SmallFilterBytes { get; init; } = 1 << 20;
-
     /// <summary>The lines grow by at least this many bytes between two files of all totals.</summary>
     internal long LinesPerTotals { get; init; } = 64 << 20;
 

@@ -7,11 +7,6 @@ internal sealed partial class BlobShard
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan PollsAfterBlock = TimeSpan.FromHours(1);
 
-    private readonly Lock _filtering = new();
-
-    // Guarded by _filtering.
-    private Task _filters = Task.CompletedTask;
-
     // Timestamps: of the opening or the newest append, and of the last poll.
     private long _activeAt;
     private long _polledAt;
@@ -25,8 +20,6 @@ internal sealed partial class BlobShard
     public bool IsPollDue => !_hasPolled || (_options.Time.GetElapsedTime(Volatile.Read(ref _polledAt)) >= PollPeriod
         && (_damage is not null || _options.Time.GetElapsedTime(Volatile.Read(ref _activeAt)) < PollsAfterBlock));
 
-    private bool LacksFilters => Array.Exists(Facts.Published, run => run.Filter is null);
-
     /// <summary>Adopts the newest manifest if it can be read, and loads missing filters in the background.</summary>
     public async Task PollAsync()
     {
@@ -36,7 +29,7 @@ internal sealed partial class BlobShard
         {
             await RefreshAsync();
             _hasPolled = true;
-            _ = LoadFiltersBehindAsync();
+            BeginLoadingFilters();
         }
         catch (StoreException e)
         {
@@ -71,7 +64,7 @@ internal sealed partial class BlobShard
                 (_version, _deferred) = (version, default);
                 AbandonJob();
                 await DeleteUploadsAsync();
-                _ = LoadFiltersBehindAsync();
+                BeginLoadingFilters();
                 return;
             }
             catch (Exception e) when (e is MissingBlobException or CorruptRecordException)
@@ -91,9 +84,8 @@ internal sealed partial class BlobShard
         var start = falls || next.Height > Height ? OpenAsync(next) : Task.FromResult<Start?>(null);
         try
         {
-            await Task.WhenAll(start, Task.WhenAll(
-                runs.New.Where(run => FilterBytesOf(run.Entry.Records) <= _options.SmallFilterBytes)
-                    .Select(async run => (run.Run.Filter, run.Run.Fences) = await DownloadFilterAsync(run.Entry))));
+            var small = runs.New.Where(run => Budget.IsSmall(run.Entry.Records));
+            await Task.WhenAll(start, Task.WhenAll(small.Select(run => LoadFilterAsync(run.Run, run.Entry))));
             using var writing = await BeginWriteAsync(CancellationToken.None);
 
             // Blocks may have been appended during the download.
@@ -215,50 +207,6 @@ internal sealed partial class BlobShard
             journal.Dispose();
             throw;
         }
-    }
-
-    private async Task LoadFiltersBehindAsync()
-    {
-        try
-        {
-            if (LacksFilters)
-            {
-                await LoadFiltersAsync();
-            }
-        }
-        catch (Exception e) when (e is StoreException or MissingBlobException or ObjectDisposedException)
-        {
-            // The runs are searched meanwhile. The next poll tries again, and so does the next batch.
-        }
-    }
-
-    private Task LoadFiltersAsync()
-    {
-        lock (_filtering)
-        {
-            return _filters = _filters.IsCompleted ? _options.RunAsync(LoadAllAsync) : _filters;
-        }
-
-        async Task LoadAllAsync()
-        {
-            while (Read(() => _manifest.Facts.Zip(Facts.Published).FirstOrDefault(one => one.Second.Filter is null))
-                is ({ } entry, var run))
-            {
-                (BloomFilter? filter, run.Fences) = await DownloadFilterAsync(entry);
-                Write(() => (run.Filter, filter) = Facts.Published.Contains(run) ? (filter, null) : (run.Filter, filter));
-                filter?.Dispose();
-            }
-        }
-    }
-
-    private async Task<(BloomFilter Filter, ulong[] Fences)> DownloadFilterAsync(PublishedRun run)
-    {
-        var (at, fencesAt) = (RunPage.RecordPages(run.Records) * RunPage.Bytes, RunPage.FileBytes(run.Records));
-        var end = await _blobs.DownloadAsync(new Extent(run.File, at, run.File.Length - at), run.Seed, at);
-        var bytes = new byte[run.File.Length - fencesAt];
-        var fences = new ulong[end.Read(bytes, fencesAt) / sizeof(ulong)];
-        LittleEndian.Copy(bytes, fences);
-        return (RunFile.ReadFilter(end, run.Records), fences);
     }
 
     private CorruptRecordException NoteDamage(CorruptRecordException damage)

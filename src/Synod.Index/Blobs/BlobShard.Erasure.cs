@@ -113,7 +113,7 @@ internal sealed partial class BlobShard
         {
             var file = new PatchedFile(run.File);
             var erasure = new RunErasure(new RunFile(file, run.Records, null), file);
-            foreach (var record in erased.Where(record => run.MayHave(record.Key)))
+            foreach (var record in erased.Where(run.MayHave))
             {
                 erasure.Erase(record);
             }

@@ -71,7 +71,8 @@ internal sealed partial class BlobShard
 
         var (facts, corrections) = (DueFacts(), RunMerge.Due(Past.Published));
         var records = facts.Length > 0 ? facts.Sum(run => run.Records) : corrections.Sum(run => run.Records);
-        Func<Job, Task<JobResult>>? work = facts.Length > 0 ? job => MergeAsync(job, facts, RunMerge.Begin)
+        Func<Job, Task<JobResult>>? work =
+            facts.Length > 0 ? job => MergeAsync(job, facts, (due, file) => RunMerge.Begin(due, file, Budget))
             : corrections.Length > 0 ? job => MergeAsync(job, corrections, CorrectionRun.BeginMerge)
             : DueTotals();
         var isLarge = records == 0 || records > _options.Segments.TableRecords;

@@ -184,6 +184,7 @@ internal sealed partial class BlobShard
         _uploads.Clear();
         string[] garbage = [.. listed.Except(next.Folders).Where(folder => folder != _job?.Folder), .. next.Replaced];
         BeginJob();
+        BeginLoadingFilters();
         try
         {
             await _blobs.DeleteAsync(garbage.SelectMany(name => PiecesIn(name, before)));

@@ -5,11 +5,8 @@ namespace Synod.Index;
 /// <content>Reads. One that misses a page throws, and is repeated once the page is there: no lock is held while it is fetched.</content>
 internal sealed partial class BlobShard
 {
-    // The pages of this many keys stay in memory together.
+    // The pages of this many searches, each for one key in one run, stay in memory together.
     private const int KeysAtOnce = 128;
-
-    // More ids than these wait for filters that are still loading, since searching the runs for each would take longer.
-    private const int FewIds = 16;
 
     // The totals of more accounts than these are found by a scan.
     private const int FewAccounts = 32;
@@ -55,24 +52,30 @@ internal sealed partial class BlobShard
     public async Task<(TransactionId Id, FoundFacts Facts)[]> FindAsync(
         OrderedKeys keys, List<int> asked, CancellationToken cancellationToken)
     {
-        if (asked.Count > FewIds && LacksFilters)
-        {
-            await RepeatAsync(async () =>
-            {
-                await WaitAsync(LoadFiltersAsync());
-                return true;
-            });
-        }
-
         var found = new List<(TransactionId, FoundFacts)>(asked.Count);
         foreach (var some in asked.Chunk(KeysAtOnce))
         {
             var sought = Array.ConvertAll(some, at => keys.Keys[at]);
-            var known = await ReadAsync(() => Read(() => Find(sought)), cancellationToken);
+            var known = await FindAsync(sought, cancellationToken);
             found.AddRange(some.Select((at, i) => (keys.Ids[keys.Places[at]], known[i])));
         }
 
         return [.. found];
+    }
+
+    /// <summary>As <see cref="ShardContents.FindEntries"/>. It fetches the pages of more parts together, the further it gets.</summary>
+    public async Task<FoundEntries> FindEntriesAsync(
+        SearchTerm term, ulong from, ulong before, int limit, CancellationToken cancellationToken)
+    {
+        var found = new List<ulong>();
+        for (var searches = 1; before > from && found.Count < limit; searches = Math.Min(2 * searches, KeysAtOnce))
+        {
+            var start = Read(() => StartOfSearches(term, from, before, searches));
+            found.AddRange(await ReadAsync(() => FindTogether(term, start, before, limit - found.Count), cancellationToken));
+            before = start;
+        }
+
+        return new FoundEntries(found, From: 0);
     }
 
     /// <inheritdoc cref="IShardIndex.StatementAsync"/>
@@ -216,20 +219,78 @@ internal sealed partial class BlobShard
         return losses == Volatile.Read(ref _losses) ? answer : throw Incomplete();
     }
 
-    private FoundFacts[] Find(IdKey[] keys)
+    // Each key needs a page of each cold run, so those take turns. A merge meanwhile makes a new run, which is then searched too.
+    private async Task<FoundFacts[]> FindAsync(IdKey[] keys, CancellationToken cancellationToken)
     {
-        var (known, misses) = (new FoundFacts[keys.Length], new PageMisses());
-        Facts.FindLocal(keys, known);
-        foreach (var run in Facts.Published)
+        var (known, searched) = (new FoundFacts[keys.Length], new HashSet<RunFile>());
+        while (!await ReadAsync(() => Read(SearchSome), cancellationToken))
         {
-            foreach (var at in Enumerable.Range(0, keys.Length).Where(at => run.MayHave(keys[at])))
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+
+        return known;
+
+        bool SearchSome()
+        {
+            var (left, coldAtOnce) = (Array.FindAll(Facts.Published, run => !searched.Contains(run)), KeysAtOnce / keys.Length);
+            var some = Array.FindAll(left, run => !run.IsCold || coldAtOnce-- > 0);
+            var misses = new PageMisses();
+            Array.ForEach(some, run => Find(run, keys, known, misses));
+            misses.ThrowIfAny();
+            searched.UnionWith(some);
+            if (some.Length < left.Length)
             {
-                misses.Try(() => run.Find(keys.AsSpan(at, 1), known.AsSpan(at, 1)));
+                return false;
+            }
+
+            Facts.FindLocal(keys, known);
+            return true;
+        }
+    }
+
+    // After a miss, each key is searched by itself, so that their pages are fetched side by side.
+    private static void Find(RunFile run, IdKey[] keys, FoundFacts[] known, PageMisses misses)
+    {
+        if (misses.Try(() => run.Find(keys, known)))
+        {
+            return;
+        }
+
+        foreach (var at in Enumerable.Range(0, keys.Length))
+        {
+            misses.Try(() => run.Find(keys.AsSpan(at, 1), known.AsSpan(at, 1)));
+        }
+    }
+
+    // The position down to which a term needs about this many searches of runs.
+    private ulong StartOfSearches(SearchTerm term, ulong from, ulong before, int searches)
+    {
+        foreach (var (_, start, end) in Terms.PartsOf(term, from, before))
+        {
+            searches -= Math.Max(1, Facts.RunsWith(start, end).Count());
+            if (searches <= 0)
+            {
+                return start;
+            }
+        }
+
+        return from;
+    }
+
+    private IReadOnlyList<ulong> FindTogether(SearchTerm term, ulong from, ulong before, int limit)
+    {
+        var (misses, found) = (new PageMisses(), default(FoundEntries));
+        if (!misses.Try(() => found = FindEntries(term, from, before, limit)))
+        {
+            foreach (var (key, start, end) in Terms.PartsOf(term, from, before))
+            {
+                var last = FactRecord.Of(key, TransactionFactKind.Created, end);
+                Read(() => Facts.RunsWith(start, end).Select(run => misses.Try(() => run.FindNewest(last, limit, []))).ToArray());
             }
         }
 
         misses.ThrowIfAny();
-        return known;
+        return found!.Entries;
     }
 
     private async Task<TotalsScan> ScanAsync(ulong before)

@@ -78,9 +78,6 @@ internal sealed partial class BlobShard : ShardContents
         }
     }
 
-    /// <summary>The memory that the filters of its published runs take.</summary>
-    public long FilterBytes => _manifest.Facts.Sum(run => FilterBytesOf(run.Records));
-
     /// <summary>Appends the next block, and reads no blob for that. A block that it has already is only compared.</summary>
     /// <exception cref="StoreException">The disk failed, or the index lacks earlier blocks.</exception>
     /// <exception cref="CorruptRecordException">The index is that of another chain.</exception>
@@ -145,8 +142,6 @@ internal sealed partial class BlobShard : ShardContents
         _rows.CountStaged(block);
         _journals[^1].CountStaged();
     }
-
-    private static long FilterBytesOf(long records) => RunPage.FilterPages(records) * RunPage.Bytes;
 
     private static FactTree NewFacts(ShardFiles files) => new(files, () => new SegmentName(SegmentKind.Run, 0, 0, 0), []);
 

@@ -24,14 +24,9 @@ public sealed partial class BlobShardIndex
                     + "It grows until the blobs can be written."
                 : null,
             _shards.Values.Any(held => held.LacksBlocks) ? "Blobs of the index have vanished. It is being rebuilt from the chain." : null,
-            FilterBytes > GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2
-                ? "The index's filters take more than half of the memory. Give this process more memory, or add silos."
-                : null,
         }.OfType<string>(),
         .. _shards.Values.Select(held => held.Damage).OfType<string>().Order(StringComparer.Ordinal).Take(10),
     ];
-
-    private long FilterBytes => _shards.Values.Sum(held => held.FilterBytes);
 
     /// <summary>Checks that the blobs can be read. The first request may also need a token, which takes longer than a page may.</summary>
     /// <exception cref="StoreException">They cannot.</exception>

@@ -135,7 +135,12 @@ public sealed partial class BlobShardIndex : ISharedIndex, IAsyncDisposable
     /// <inheritdoc/>
     public ValueTask<FoundEntries> FindEntriesAsync(
         ShardKey shard, SearchTerm term, ulong before, int limit, CancellationToken cancellationToken) =>
-        RunAsync(shard, held => held.ReadAsync(() => held.FindEntries(term, before, limit), cancellationToken), cancellationToken);
+        FindEntriesAsync(shard, term, 0, before, limit, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<FoundEntries> FindEntriesAsync(
+        ShardKey shard, SearchTerm term, ulong from, ulong before, int limit, CancellationToken cancellationToken) =>
+        RunAsync(shard, held => held.FindEntriesAsync(term, from, before, limit, cancellationToken), cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask EraseTermsAsync(ShardKey shard, IReadOnlyList<TermFact> terms, CancellationToken cancellationToken)

@@ -14,7 +14,7 @@ internal sealed class Journal(PagedFile file) : IDisposable
     private const int CorrectionsAt = FactsAt + sizeof(int);
     private const int HeaderBytes = CorrectionsAt + sizeof(int);
 
-    // Each read of a full page opens a file of the cache, and the record of a small block has some dozens of bytes.
+    // Each read of a full page is a system call, and the record of a small block has some dozens of bytes.
     private const int ReadAheadBytes = 32 << 10;
 
     private long _end;

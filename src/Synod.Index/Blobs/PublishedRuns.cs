@@ -38,7 +38,7 @@ internal sealed class PublishedRuns
             if (held.GetValueOrDefault(entry.Seed).Second is RunFile erased)
             {
                 // An erasure has replaced pieces. The filter stays, and the cached pages go with the old run.
-                _takeOvers.Add(() => (run.Filter, run.Fences, erased.Filter) = (erased.Filter, erased.Fences, null));
+                _takeOvers.Add(() => erased.HandOverTo(run));
             }
             else
             {

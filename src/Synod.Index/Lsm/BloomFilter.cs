@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
@@ -32,11 +33,14 @@ internal sealed class BloomFilter : IDisposable
 
     private readonly CacheLines _lines;
     private readonly uint _blocks;
+    private Action? _freed;
 
     /// <summary>An empty filter.</summary>
     /// <param name="keys">How many keys will be added.</param>
-    public BloomFilter(long keys)
+    /// <param name="freed">Is called once, when the filter is disposed of.</param>
+    public BloomFilter(long keys, Action? freed = null)
     {
+        _freed = freed;
         Capacity = keys;
         _blocks = (uint)Blocks(keys);
         _lines = new CacheLines((int)_blocks);
@@ -51,14 +55,50 @@ internal sealed class BloomFilter : IDisposable
     /// <summary>The number of blocks in a filter for this many keys.</summary>
     public static long Blocks(long keys) => Math.Clamp(((keys * BitsPerKey) + (BlockBytes * 8) - 1) / (BlockBytes * 8), 1, MaxBlocks);
 
+    /// <summary>The size of a filter for this many keys.</summary>
+    public static long BytesFor(long keys) => Blocks(keys) * BlockBytes;
+
+    /// <summary>
+    /// The number of a key's block. The high bits of a key choose its block, and the low ones the bits in it. Sorted keys, such as those of
+    /// a run, therefore access the filter from its beginning to its end.
+    /// </summary>
+    public static long BlockOf(in IdKey key, long blocks) => (long)(((key.High >> 32) * (ulong)blocks) >> 32);
+
+    /// <summary>Adds a key to its block as a run stores it.</summary>
+    public static void Add(Span<byte> block, in IdKey key)
+    {
+        for (var (at, choices) = (0, key.Low); at < BlockBytes; at += sizeof(ulong), choices >>= BitsPerChoice)
+        {
+            BinaryPrimitives.WriteUInt64LittleEndian(block[at..], BinaryPrimitives.ReadUInt64LittleEndian(block[at..]) | Choice(choices));
+        }
+    }
+
+    /// <summary>False if a key was never added to its block, as a run stores it.</summary>
+    public static bool MayHave(ReadOnlySpan<byte> block, in IdKey key)
+    {
+        for (var (at, choices) = (0, key.Low); at < BlockBytes; at += sizeof(ulong), choices >>= BitsPerChoice)
+        {
+            if ((BinaryPrimitives.ReadUInt64LittleEndian(block[at..]) & Choice(choices)) == 0)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
     public void Clear() => Words.Clear();
 
     /// <summary>Frees the memory. The filter must not be in use.</summary>
-    public void Dispose() => _lines.Dispose();
+    public void Dispose()
+    {
+        _lines.Dispose();
+        Interlocked.Exchange(ref _freed, null)?.Invoke();
+    }
 
     public void Add(IdKey key)
     {
-        var block = _lines.Words.Slice(BlockOf(key), BlockWords);
+        var block = _lines.Words.Slice(FirstWordOf(key), BlockWords);
         if (Avx2.IsSupported)
         {
             ref var words = ref block[0];
@@ -116,7 +156,7 @@ internal sealed class BloomFilter : IDisposable
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private bool MayHave(ReadOnlySpan<ulong> words, in IdKey key)
     {
-        var block = words.Slice(BlockOf(key), BlockWords);
+        var block = words.Slice(FirstWordOf(key), BlockWords);
         if (Avx2.IsSupported)
         {
             // The first half of the words rules out nearly all unknown keys.
@@ -142,9 +182,7 @@ internal sealed class BloomFilter : IDisposable
         Vector256<ulong>.One,
         Avx2.ShiftRightLogicalVariable(Vector256.Create(choices), Shifts) & Vector256.Create((1UL << BitsPerChoice) - 1));
 
-    // The high bits of a key choose its block, and the low ones the bits in it. Sorted keys, such as those of a run, therefore
-    // access the filter from its beginning to its end.
-    private int BlockOf(in IdKey key) => (int)(((key.High >> 32) * _blocks) >> 32) * BlockWords;
+    private int FirstWordOf(in IdKey key) => (int)BlockOf(key, _blocks) * BlockWords;
 
     // The shift uses only the six lowest bits.
     private static ulong Choice(ulong choices) => 1UL << (int)choices;

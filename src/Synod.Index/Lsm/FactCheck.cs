@@ -12,20 +12,25 @@ internal sealed class FactCheck(SipKey key, bool isInBlobs = false)
     /// <summary>The block's facts, sorted, and valid until the next call.</summary>
     /// <param name="tree">The stored facts.</param>
     /// <param name="lookUp">The lookup of the block's transactions, if there was one that found nothing.</param>
+    /// <param name="isUntrusted">See <see cref="IndexedBlock.IsUntrusted"/>. Otherwise the leader's lookup has checked cold runs.</param>
     /// <exception cref="FormatException">They contradict the stored facts.</exception>
     /// <exception cref="ArgumentOutOfRangeException">A position is too high.</exception>
-    public ReadOnlyMemory<FactRecord> Check(FactTree tree, ReadOnlySpan<TransactionFact> facts, LookUp? lookUp)
+    public ReadOnlyMemory<FactRecord> Check(FactTree tree, ReadOnlySpan<TransactionFact> facts, LookUp? lookUp, bool isUntrusted)
     {
         var lookedUp = lookUp?.TakeKeys(facts);
         using var keys = lookedUp ?? KeysOf(facts);
         var records = Take(facts, keys);
 
+        // Asked first, since a filter may be loaded at any time. The creation of a transaction may be in a run that is left out.
+        var isPartial = isInBlobs || (!isUntrusted && tree.HasColdRuns);
+
         // Almost all transactions of a block are new, and the filters show that without reading a file.
         var unknownAt = lookedUp is null ? null : lookUp!.UnknownAt(tree);
-        var asked = tree.MayKnow(keys.Keys, unknownAt, isLocalOnly: true).ConvertAll(at => keys.Keys[at]).ToArray();
+        var reach = isUntrusted ? RunReach.Local : RunReach.LocalFilters;
+        var asked = tree.MayKnow(keys.Keys, unknownAt, reach).ConvertAll(at => keys.Keys[at]).ToArray();
         var known = new FoundFacts[asked.Length];
         tree.FindLocal(asked, known);
-        Check(records.Span, asked, known);
+        Check(records.Span, asked, known, isPartial);
         return records;
     }
 
@@ -73,7 +78,7 @@ internal sealed class FactCheck(SipKey key, bool isInBlobs = false)
     }
 
     // A transaction's facts are adjacent. Its creation, which the others require, comes first.
-    private void Check(ReadOnlySpan<FactRecord> records, ReadOnlySpan<IdKey> asked, ReadOnlySpan<FoundFacts> known)
+    private static void Check(ReadOnlySpan<FactRecord> records, ReadOnlySpan<IdKey> asked, ReadOnlySpan<FoundFacts> known, bool isPartial)
     {
         var next = 0;
         var (last, creation) = (default(IdKey), default(ulong?));
@@ -96,7 +101,7 @@ internal sealed class FactCheck(SipKey key, bool isInBlobs = false)
                     ? throw new FormatException($"Entry {record.Position} makes a transaction that entry {made} has made already.")
                     : record.Position;
             }
-            else if (record.Kind != TransactionFactKind.Aborted && (creation is null ? !isInBlobs : creation > record.Position))
+            else if (record.Kind != TransactionFactKind.Aborted && (creation is null ? !isPartial : creation > record.Position))
             {
                 throw new FormatException($"Entry {record.Position} speaks of a transaction that is not in the index.");
             }

@@ -15,10 +15,14 @@ internal sealed class FactTree(IndexFiles directory, Func<SegmentName> names, IE
     private readonly NewestFacts _newest = new();
 
     /// <summary>The runs on disk.</summary>
-    public MergingRuns<RunFile> Runs { get; } = new(directory, names, runs, RunMerge.Begin);
+    public MergingRuns<RunFile> Runs { get; } =
+        new(directory, names, runs, (due, file) => RunMerge.Begin(due, file, directory.Options.Filters));
 
     /// <summary>The runs in blobs. Their owner merges and closes them.</summary>
     public RunFile[] Published { get; set; } = [];
+
+    /// <summary>True if a run on disk is cold.</summary>
+    public bool HasColdRuns => Runs.Exists(static run => run.IsCold);
 
     /// <summary>True if the facts in memory should be written as a run before more are added.</summary>
     /// <param name="more">How many are about to be added.</param>
@@ -33,9 +37,9 @@ internal sealed class FactTree(IndexFiles directory, Func<SegmentName> names, IE
     /// <summary>The transactions that may have facts, according to the filters. Reads no file. Other threads may read meanwhile.</summary>
     /// <param name="keys">Their keys, in order.</param>
     /// <param name="unknownAt"><see cref="RunsWritten"/> at an earlier lookup that found none of them; null if there was none.</param>
-    /// <param name="isLocalOnly">True to leave out the published runs.</param>
+    /// <param name="reach">The runs to ask.</param>
     /// <returns>Their indexes among the keys.</returns>
-    public List<int> MayKnow(ReadOnlySpan<IdKey> keys, long? unknownAt = null, bool isLocalOnly = false)
+    public List<int> MayKnow(ReadOnlySpan<IdKey> keys, long? unknownAt = null, RunReach reach = RunReach.All)
     {
         var found = new List<int>();
         Span<bool> marks = stackalloc bool[AskedAtOnce];
@@ -52,11 +56,14 @@ internal sealed class FactTree(IndexFiles directory, Func<SegmentName> names, IE
             {
                 foreach (var run in Runs)
                 {
-                    run.MayHave(asked, marks);
+                    if (reach != RunReach.LocalFilters || !run.IsCold)
+                    {
+                        run.MayHave(asked, marks);
+                    }
                 }
             }
 
-            foreach (var run in isLocalOnly ? [] : Published)
+            foreach (var run in reach == RunReach.All ? Published : [])
             {
                 run.MayHave(asked, marks);
             }
@@ -87,8 +94,11 @@ internal sealed class FactTree(IndexFiles directory, Func<SegmentName> names, IE
         }
     }
 
+    /// <summary>The runs that may have records with positions in a range.</summary>
+    public IEnumerable<RunFile> RunsWith(ulong from, ulong before) => Runs.Concat(Published).Where(run => run.Overlaps(from, before));
+
     /// <summary>The newest positions that a key has, each once, newest first. Other threads may read meanwhile.</summary>
-    /// <param name="from">The key has no position before this one.</param>
+    /// <param name="from">Only positions from this one on.</param>
     /// <param name="before">Only positions before this one.</param>
     /// <param name="limit">The maximum number of positions.</param>
     public IEnumerable<ulong> FindNewest(IdKey key, ulong from, ulong before, int limit)
@@ -96,13 +106,13 @@ internal sealed class FactTree(IndexFiles directory, Func<SegmentName> names, IE
         var end = FactRecord.Of(key, TransactionFactKind.Created, before);
         var found = new List<ulong>();
         _newest.FindNewest(end, limit, found);
-        foreach (var run in Runs.Concat(Published).Where(run => run.Positions.First < before && run.Positions.Last >= from))
+        foreach (var run in RunsWith(from, before))
         {
             run.FindNewest(end, limit, found);
         }
 
         found.Sort((one, other) => other.CompareTo(one));
-        return found.Distinct().Take(limit);
+        return found.Distinct().TakeWhile(position => position >= from).Take(limit);
     }
 
     /// <summary>Stages facts, replacing any staged before. Other threads may read meanwhile.</summary>
@@ -123,7 +133,7 @@ internal sealed class FactTree(IndexFiles directory, Func<SegmentName> names, IE
             return null;
         }
 
-        using var writer = new RunWriter(directory.Create(names()), _newest.Count);
+        using var writer = new RunWriter(directory.Create(names()), _newest.Count, directory.Options.Filters);
         writer.Add(_newest.InOrder());
         return writer.Finish();
     }
@@ -142,4 +152,17 @@ internal sealed class FactTree(IndexFiles directory, Func<SegmentName> names, IE
         await Runs.DisposeAsync();
         _newest.Dispose();
     }
+}
+
+/// <summary>The runs that a lookup asks.</summary>
+internal enum RunReach
+{
+    /// <summary>The runs that are not published, and whose filters are in memory.</summary>
+    LocalFilters,
+
+    /// <summary>The runs that are not published.</summary>
+    Local,
+
+    /// <summary>All runs.</summary>
+    All,
 }

@@ -57,6 +57,9 @@ internal sealed class MergingRuns<TRun>(
     /// <inheritdoc/>
     public TRun this[int index] => _runs[index];
 
+    /// <summary>True if a run passes a test. Allocates nothing.</summary>
+    public bool Exists(Predicate<TRun> passes) => _runs.Exists(passes);
+
     /// <summary>Adds a run.</summary>
     public void Add(TRun run)
     {

@@ -40,6 +40,11 @@ internal sealed class NewestFacts : IDisposable
     /// <summary>Adds the facts of a transaction.</summary>
     public void Find(IdKey key, ref FoundFacts known)
     {
+        if (!_filter.MayHave(key))
+        {
+            return;
+        }
+
         for (var list = 0; list < _starts.Count; list++)
         {
             var facts = ListAt(list);

@@ -1,8 +1,16 @@
+using System.Runtime.CompilerServices;
+
 namespace Synod.Index;
 
-/// <summary>A sorted run of facts: an immutable file. Only its filter is in memory.</summary>
+/// <summary>A sorted run of facts: an immutable file. At most its filter is in memory.</summary>
 internal sealed class RunFile(IndexFile file, long records, BloomFilter? filter) : IRun
 {
+    private readonly Lock _lock = new();
+
+    // Both are written under _lock.
+    private volatile BloomFilter? _filter = filter;
+    private bool _isDisposed;
+
     /// <inheritdoc/>
     public SegmentName Name => file.Name;
 
@@ -12,8 +20,14 @@ internal sealed class RunFile(IndexFile file, long records, BloomFilter? filter)
     /// <inheritdoc/>
     public long Records => records;
 
-    /// <summary>The filter. It is null while it is being loaded from blobs, and the run may then have any key.</summary>
-    public BloomFilter? Filter { get; set; } = filter;
+    /// <summary>The filter; null while the run is cold.</summary>
+    public BloomFilter? Filter => _filter;
+
+    /// <summary>True while its filter is not in memory. It may be loaded at any time, and then stays.</summary>
+    public bool IsCold => _filter is null;
+
+    /// <summary>Why the filter could not be loaded in the background; null if that has not failed.</summary>
+    public string? FilterFailure { get; set; }
 
     /// <summary>
     /// The high half of the first key in each group of pages; empty if the run has none, or they are not loaded yet. A frequent search term
@@ -24,66 +38,124 @@ internal sealed class RunFile(IndexFile file, long records, BloomFilter? filter)
     /// <summary>Bounds of the positions of its records.</summary>
     public (ulong First, ulong Last) Positions { get; init; } = (0, ulong.MaxValue);
 
-    /// <summary>Opens a run, and reads its filter.</summary>
+    /// <summary>Opens a run, and reads its filter if that is small.</summary>
     /// <exception cref="CorruptRecordException">The file is damaged or missing.</exception>
-    public static RunFile Open(IndexFiles directory, SegmentName name, long records)
+    public static RunFile Open(IndexFiles directory, long shard, SavedRun saved)
     {
-        var file = directory.OpenToRead(name, RunPage.FileBytes(records));
+        var file = directory.OpenToRead(saved.Name(shard), RunPage.FileBytes(saved.Records));
+        var run = new RunFile(file, saved.Records, null) { Positions = saved.Positions };
         try
         {
-            return new RunFile(file, records, ReadFilter(file, records));
+            if (directory.Options.Filters.IsSmall(saved.Records))
+            {
+                run.TryLoadFilter(directory.Options.Filters);
+            }
+
+            return run;
         }
         catch
         {
-            file.Dispose();
+            run.Dispose();
             throw;
         }
     }
 
-    /// <summary>Reads the filter of a run.</summary>
-    /// <exception cref="CorruptRecordException">A page is damaged.</exception>
-    public static BloomFilter ReadFilter(IndexFile file, long records)
+    /// <summary>Reads the filter from the disk, if the budget has room for it. Other threads may use the run meanwhile.</summary>
+    /// <exception cref="StoreException">A page is damaged, or cannot be read.</exception>
+    public void TryLoadFilter(FilterBudget budget)
     {
-        var filter = new BloomFilter(records);
-        var page = new byte[RunPage.Bytes];
-        var at = RunPage.RecordPages(records);
-        for (var words = filter.Words; words.Length > 0; at++)
+        if (budget.TryCreate(records) is not { } loaded)
         {
-            Read(file, at, page);
-            var count = Math.Min(words.Length, RunPage.FilterBytes / sizeof(ulong));
-            LittleEndian.Copy(page, words[..count]);
-            words = words[count..];
+            return;
         }
 
-        return filter;
+        try
+        {
+            ReadFilter(file, 0, RunPage.FilterPages(records), loaded);
+        }
+        catch
+        {
+            loaded.Dispose();
+            throw;
+        }
+
+        Keep(loaded);
     }
 
-    /// <summary>False if the run does not have the key. Reads no page.</summary>
-    public bool MayHave(IdKey key) => Filter?.MayHave(key) ?? true;
+    /// <summary>Fills a part of a filter from the stored one.</summary>
+    /// <param name="source">The run's file, or a copy of these pages.</param>
+    /// <param name="first">The first page, counted from the beginning of the filter.</param>
+    /// <param name="count">How many pages.</param>
+    /// <param name="loaded">The filter.</param>
+    /// <exception cref="CorruptRecordException">A page is damaged.</exception>
+    public void ReadFilter(IndexFile source, long first, long count, BloomFilter loaded)
+    {
+        const int PageWords = RunPage.FilterBytes / sizeof(ulong);
+        var page = new byte[RunPage.Bytes];
+        for (var number = first; number < first + count; number++)
+        {
+            Read(source, RunPage.RecordPages(records) + number, page);
+            var words = loaded.Words[((int)number * PageWords)..];
+            LittleEndian.Copy(page, words[..Math.Min(words.Length, PageWords)]);
+        }
+    }
 
-    /// <summary>Marks the keys that the run may have. Reads no page.</summary>
+    /// <summary>Takes a complete filter over. Other threads may use the run meanwhile.</summary>
+    public void Keep(BloomFilter loaded)
+    {
+        lock (_lock)
+        {
+            if (_isDisposed || _filter is not null)
+            {
+                loaded.Dispose();
+                return;
+            }
+
+            _filter = loaded;
+        }
+    }
+
+    /// <summary>Hands the filter and the fences to the run that an erasure has made of this one. No thread may read meanwhile.</summary>
+    public void HandOverTo(RunFile successor)
+    {
+        lock (_lock)
+        {
+            (successor._filter, successor.Fences, _filter) = (_filter, Fences, null);
+        }
+    }
+
+    /// <summary>Marks the keys that the run may have. Reads no page, so a cold run marks all.</summary>
     public void MayHave(ReadOnlySpan<IdKey> keys, Span<bool> marks)
     {
-        if (Filter is null)
+        if (_filter is { } loaded)
         {
-            marks[..keys.Length].Fill(true);
+            loaded.MayHave(keys, marks);
         }
         else
         {
-            Filter.MayHave(keys, marks);
+            marks[..keys.Length].Fill(true);
         }
     }
+
+    /// <summary>False if the run does not have a record. A cold run reads a page for that.</summary>
+    /// <exception cref="StoreException">The page is damaged, or cannot be read.</exception>
+    public bool MayHave(FactRecord record) => Overlaps(record.Position, record.Position + 1) && MayHave(record.Key);
+
+    /// <summary>False if the run has no record with a position in a range.</summary>
+    public bool Overlaps(ulong from, ulong before) => Positions.First < before && Positions.Last >= from;
 
     /// <summary>Adds the run's facts of transactions.</summary>
     /// <param name="keys">Their sorted keys, so that each page is read only once.</param>
     /// <param name="known">For each key, the facts found so far.</param>
     /// <exception cref="CorruptRecordException">A page is damaged.</exception>
+    [SkipLocalsInit]
     public void Find(ReadOnlySpan<IdKey> keys, Span<FoundFacts> known)
     {
+        var probe = new FilterProbe(this, stackalloc byte[RunPage.Bytes]);
         RunSearch? search = null;
         for (var i = 0; i < keys.Length; i++)
         {
-            if (MayHave(keys[i]))
+            if (probe.MayHave(keys[i]))
             {
                 search ??= new RunSearch(this);
                 search.Find(keys[i], ref known[i]);
@@ -109,7 +181,7 @@ internal sealed class RunFile(IndexFile file, long records, BloomFilter? filter)
     /// <exception cref="StoreException">The disk failed: the records may be there or not.</exception>
     public void Erase(IndexFiles directory, IEnumerable<FactRecord> erased)
     {
-        var found = erased.Where(record => MayHave(record.Key)).ToArray();
+        var found = erased.Where(MayHave).ToArray();
         if (found.Length == 0)
         {
             return;
@@ -121,7 +193,7 @@ internal sealed class RunFile(IndexFile file, long records, BloomFilter? filter)
         written.Flush();
     }
 
-    /// <summary>Reads pages of records.</summary>
+    /// <summary>Reads pages.</summary>
     /// <param name="first">The number of the first page.</param>
     /// <param name="pages">Whole pages.</param>
     /// <exception cref="CorruptRecordException">A page is damaged.</exception>
@@ -133,8 +205,15 @@ internal sealed class RunFile(IndexFile file, long records, BloomFilter? filter)
     public void Dispose()
     {
         file.Dispose();
-        Filter?.Dispose();
+        lock (_lock)
+        {
+            _isDisposed = true;
+            _filter?.Dispose();
+        }
     }
+
+    [SkipLocalsInit]
+    private bool MayHave(IdKey key) => new FilterProbe(this, stackalloc byte[RunPage.Bytes]).MayHave(key);
 
     private static void Read(IndexFile file, long first, Span<byte> pages)
     {

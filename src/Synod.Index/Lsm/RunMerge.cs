@@ -23,10 +23,10 @@ internal sealed class RunMerge : IMerge<RunFile>
     private FactRecord[] _merged = [];
     private FactRecord[] _other = [];
 
-    private RunMerge(IReadOnlyList<RunFile> runs, IndexFile file)
+    private RunMerge(IReadOnlyList<RunFile> runs, IndexFile file, FilterBudget budget)
     {
         var records = runs.Sum(run => run.Records);
-        _writer = new RunWriter(file, records);
+        _writer = new RunWriter(file, records, budget);
         _cursors = [.. runs.Select(run => new RunCursor(run))];
         _parts = 1 + ((ulong)records / RecordsAtOnce);
     }
@@ -54,7 +54,8 @@ internal sealed class RunMerge : IMerge<RunFile>
     }
 
     /// <summary>Begins a merge into an empty file.</summary>
-    public static IMerge<RunFile> Begin(IReadOnlyList<RunFile> runs, IndexFile file) => new RunMerge(runs, file);
+    public static IMerge<RunFile> Begin(IReadOnlyList<RunFile> runs, IndexFile file, FilterBudget budget) =>
+        new RunMerge(runs, file, budget);
 
     /// <inheritdoc/>
     public RunFile? Step()

@@ -7,8 +7,13 @@ internal sealed class RunWriter : IDisposable
 
     private readonly IndexFile _file;
     private readonly long _records;
-    private readonly BloomFilter _filter;
     private readonly byte[] _buffer;
+
+    // A cold run on a disk has no filter in memory. One in blobs is written in order, and needs its filter until the end.
+    private readonly bool _isCold;
+    private readonly BloomFilter? _filter;
+    private readonly FilterPageWriter? _filterPages;
+
     private readonly List<ulong> _fences = [];
     private long _writtenPages;
     private int _bufferedPages;
@@ -19,18 +24,23 @@ internal sealed class RunWriter : IDisposable
 
     /// <param name="file">An empty file, which the run takes over.</param>
     /// <param name="records">How many records will be added; at least one.</param>
-    public RunWriter(IndexFile file, long records)
+    /// <param name="budget">The memory for its filter.</param>
+    public RunWriter(IndexFile file, long records, FilterBudget budget)
     {
         _file = file;
         _records = records;
-        _filter = new BloomFilter(records);
+        _filter = budget.TryCreate(records);
+        _isCold = _filter is null;
+        _filter ??= file.IsInBlobs ? new BloomFilter(records) : null;
+        _filterPages = _filter is null ? new FilterPageWriter(file, records) : null;
         _buffer = new byte[Math.Min(RunPage.FileBytes(records), MaxPages * RunPage.Bytes)];
     }
 
     /// <summary>Adds sorted records, which must come after all earlier ones.</summary>
     public void Add(ReadOnlySpan<FactRecord> records)
     {
-        _filter.Add(records);
+        _filter?.Add(records);
+        _filterPages?.Add(records);
         var (first, last) = _positions;
         foreach (ref readonly var record in records)
         {
@@ -76,7 +86,8 @@ internal sealed class RunWriter : IDisposable
             EndPage();
         }
 
-        for (var pages = 0; _filterWords < _filter.Words.Length; pages++)
+        _filterPages?.Finish();
+        for (var pages = 0; _filter is not null && _filterWords < _filter.Words.Length; pages++)
         {
             if (pages == MaxPages)
             {
@@ -98,16 +109,20 @@ internal sealed class RunWriter : IDisposable
         }
 
         _isFinished = true;
-        return new RunFile(_file, _records, _filter) { Positions = _positions, Fences = [.. _fences] };
+        return new RunFile(_file, _records, _isCold ? null : _filter) { Positions = _positions, Fences = [.. _fences] };
     }
 
-    /// <summary>Deletes the file of an unfinished run.</summary>
+    /// <summary>Deletes the file of an unfinished run, and frees a filter that the run has not taken over.</summary>
     public void Dispose()
     {
         if (!_isFinished)
         {
             _file.Discard();
-            _filter.Dispose();
+        }
+
+        if (!_isFinished || _isCold)
+        {
+            _filter?.Dispose();
         }
     }
 

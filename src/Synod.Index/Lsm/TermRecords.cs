@@ -23,8 +23,17 @@ internal sealed class TermRecords(SipKey key)
     /// <summary>The part of the tree that an entry belongs to: a search looks up one part at a time.</summary>
     public static ulong PartOf(ulong entry) => entry >> PartBits;
 
-    /// <summary>The position at which a part begins.</summary>
-    public static ulong StartOf(ulong part) => part << PartBits;
+    /// <summary>The parts of a range of positions, newest first, each with the key that a term has there.</summary>
+    public IEnumerable<(IdKey Key, ulong From, ulong Before)> PartsOf(SearchTerm term, ulong from, ulong before)
+    {
+        while (before > from)
+        {
+            var part = PartOf(before - 1);
+            var start = Math.Max(from, part << PartBits);
+            yield return (KeyOf(term, part), start, before);
+            before = start;
+        }
+    }
 
     /// <summary>The key of a term in a part of the tree.</summary>
     public IdKey KeyOf(SearchTerm term, ulong part)

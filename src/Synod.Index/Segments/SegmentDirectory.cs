@@ -197,6 +197,9 @@ internal sealed record SegmentOptions(int TableRecords = SegmentOptions.DefaultT
     /// <summary>The shards that may keep that many facts in memory.</summary>
     public LargeMemtables LargeMemtables { get; init; } = LargeMemtables.Shared;
 
+    /// <summary>The memory for the filters of runs.</summary>
+    public FilterBudget Filters { get; init; } = FilterBudget.Shared;
+
     /// <summary>The maximum number of open files. Each shard uses several.</summary>
     public int MaxOpenFiles { get; init; } = ProcessLimits.IndexFiles;
 

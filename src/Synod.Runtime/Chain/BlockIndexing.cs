@@ -51,6 +51,7 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
         var row = new BlockRow(header.Height, draft.BlockHash, draft.FirstIndex, draft.EntryCount, header.Timestamp, checkpoint);
         var block = IndexEntries.Of(row, draft, lookUp, (index as ISharedIndex)?.Erasures) with
         {
+            IsUntrusted = decisionOf is not null,
             IsCheckpointOptional = isOptional,
             IsCheckpointDeferred = isDeferred,
             SignLater = isDeferred ? SigningOf(header, draft.Signers.Newest!) : null,

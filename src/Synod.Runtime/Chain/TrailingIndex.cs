@@ -165,11 +165,16 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     }
 
     /// <inheritdoc/>
+    public ValueTask<FoundEntries> FindEntriesAsync(
+        ShardKey shard, SearchTerm term, ulong before, int limit, CancellationToken cancellationToken) =>
+        FindEntriesAsync(shard, term, 0, before, limit, cancellationToken);
+
+    /// <inheritdoc/>
     public async ValueTask<FoundEntries> FindEntriesAsync(
-        ShardKey shard, SearchTerm term, ulong before, int limit, CancellationToken cancellationToken)
+        ShardKey shard, SearchTerm term, ulong from, ulong before, int limit, CancellationToken cancellationToken)
     {
         await DrainAsync();
-        return await UseAsync(() => index.FindEntriesAsync(shard, term, before, limit, cancellationToken));
+        return await UseAsync(() => index.FindEntriesAsync(shard, term, from, before, limit, cancellationToken));
     }
 
     /// <inheritdoc/>

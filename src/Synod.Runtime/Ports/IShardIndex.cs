@@ -15,6 +15,9 @@ public interface IShardIndex
     /// <summary>The disk that it is on; null for none.</summary>
     DiskSpace? Disk => null;
 
+    /// <summary>The trouble with its work in the background, for operators.</summary>
+    IReadOnlyList<string> Warnings => [];
+
     /// <summary>True if a snapshot costs so much that a shard that stops should save one only after many new blocks.</summary>
     bool HasCostlySnapshots => false;
 
@@ -68,6 +71,14 @@ public interface IShardIndex
     ValueTask<FoundEntries> FindEntriesAsync(
         ShardKey shard, SearchTerm term, ulong before, int limit, CancellationToken cancellationToken) =>
         new(new FoundEntries([], before));
+
+    /// <summary>The same among the entries from position <paramref name="from"/> on. The work grows with the range.</summary>
+    async ValueTask<FoundEntries> FindEntriesAsync(
+        ShardKey shard, SearchTerm term, ulong from, ulong before, int limit, CancellationToken cancellationToken)
+    {
+        var found = await FindEntriesAsync(shard, term, before, limit, cancellationToken);
+        return found with { Entries = [.. found.Entries.TakeWhile(entry => entry >= from)] };
+    }
 
     /// <summary>Permanently erases search terms, so that the index's files no longer show that the entries had them.</summary>
     /// <exception cref="StoreException">Some may be left.</exception>
@@ -197,6 +208,9 @@ public sealed record IndexedBlock(
 
     /// <summary>The search terms of the block's transactions. Most transactions have none.</summary>
     public IReadOnlyList<TermFact> Terms { get; init; } = [];
+
+    /// <summary>True if another party has made the block. The index then checks its ids even where that takes reads of its disk.</summary>
+    public bool IsUntrusted { get; init; }
 
     /// <summary>True if the index may drop the block's checkpoint, provided that the next block's is optional too.</summary>
     public bool IsCheckpointOptional { get; init; }

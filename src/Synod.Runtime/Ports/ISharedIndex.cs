@@ -10,9 +10,6 @@ public interface ISharedIndex : IShardIndex
     /// <summary>A new process replays at most this many blocks after a crash, unless the shard has many accounts or ledgers.</summary>
     const int SnapshotEveryBlocks = 1_024;
 
-    /// <summary>The trouble with the home or the cache, for operators.</summary>
-    IReadOnlyList<string> Warnings { get; }
-
     /// <summary>For the index that a rebuild writes, the erasures that it has found; null for the index in use.</summary>
     RebuildErasures? Erasures { get; }
 

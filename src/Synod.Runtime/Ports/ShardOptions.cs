@@ -72,6 +72,9 @@ public sealed record ShardOptions
     /// <summary>How long a transaction id may be claimed for its home. After that the register of ids begins a new term.</summary>
     public TimeSpan ClaimTimeout { get; init; } = TimeSpan.FromMinutes(1);
 
+    /// <summary>A page of a search by metadata covers at most this many entries: 256 keys of the index.</summary>
+    internal ulong EntriesPerSearch { get; init; } = 1 << 26;
+
     /// <summary>On several shards, a payment joins a group if so many others of its author are in progress.</summary>
     internal int MaxLonePayments { get; init; } = 8;
 

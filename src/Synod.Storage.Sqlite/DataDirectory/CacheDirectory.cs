@@ -1,4 +1,5 @@
 using System.Globalization;
+using Microsoft.Win32.SafeHandles;
 using Synod.Hosting;
 
 namespace Synod.Storage.Sqlite;
@@ -13,6 +14,10 @@ internal sealed class CacheDirectory : IPageDisk
 
     private readonly string _path;
     private readonly FileStream _lock;
+
+    // Guarded by _opening: the files that were read last. Opening one costs more than the read, and every new id may need some.
+    private readonly (long Number, SafeFileHandle? File)[] _open = new (long, SafeFileHandle?)[ProcessLimits.IndexFiles];
+    private readonly Lock _opening = new();
 
     /// <summary>Makes a folder, and deletes those of processes that have ended.</summary>
     /// <exception cref="IOException">The directory cannot be used.</exception>
@@ -62,26 +67,48 @@ internal sealed class CacheDirectory : IPageDisk
 
     public void Read(long number, Span<byte> bytes, int offset)
     {
-        try
+        for (var done = 0; done < bytes.Length;)
         {
-            using var file = File.OpenHandle(PathOf(number), FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-            for (var done = 0; done < bytes.Length;)
+            try
             {
-                done += RandomAccess.Read(file, bytes[done..], offset + done) is > 0 and var read ? read : throw new EndOfStreamException();
+                var read = RandomAccess.Read(Open(number), bytes[done..], offset + done);
+                done += read > 0 ? read : throw new EndOfStreamException();
             }
-        }
-        catch (Exception error) when (NoteFile.IsOfTheDisk(error))
-        {
-            throw Failed(error);
+            catch (ObjectDisposedException)
+            {
+                // Another page has taken its place among the open ones.
+            }
+            catch (Exception error) when (NoteFile.IsOfTheDisk(error))
+            {
+                throw Failed(error);
+            }
         }
     }
 
-    public void Delete(long number) => TryDelete(() => File.Delete(PathOf(number)));
+    public void Delete(long number)
+    {
+        // Closed last, so that no reader opens it again.
+        TryDelete(() => File.Delete(PathOf(number)));
+        lock (_opening)
+        {
+            ref var open = ref _open[number % _open.Length];
+            if (open.Number == number)
+            {
+                open.File?.Dispose();
+                open = default;
+            }
+        }
+    }
 
     public void Dispose()
     {
-        _lock.Dispose();
-        Delete(_path);
+        lock (_opening)
+        {
+            Array.ForEach(_open, open => open.File?.Dispose());
+            Array.Clear(_open);
+            _lock.Dispose();
+            Delete(_path);
+        }
     }
 
     private static void Delete(string folder) => TryDelete(() => Directory.Delete(folder, recursive: true));
@@ -95,6 +122,22 @@ internal sealed class CacheDirectory : IPageDisk
         catch (Exception error) when (NoteFile.IsOfTheDisk(error))
         {
             // The next start tries again.
+        }
+    }
+
+    private SafeFileHandle Open(long number)
+    {
+        lock (_opening)
+        {
+            ref var open = ref _open[number % _open.Length];
+            if (open.File is null || open.Number != number)
+            {
+                var file = File.OpenHandle(PathOf(number), FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+                open.File?.Dispose();
+                open = (number, file);
+            }
+
+            return open.File;
         }
     }
 

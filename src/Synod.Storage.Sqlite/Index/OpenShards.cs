@@ -12,6 +12,9 @@ internal sealed class OpenShards(SqliteFile file, SegmentDirectory directory, bo
     // Guarded by _opening.
     private readonly HashSet<ShardKey> _deleted = [];
 
+    /// <summary>The files of all open shards.</summary>
+    public IEnumerable<ShardSegments> All => _opened.Values;
+
     /// <summary>The files of a shard; null if it is not open.</summary>
     public ShardSegments? Find(ShardKey shard) => _opened.GetValueOrDefault(shard);
 

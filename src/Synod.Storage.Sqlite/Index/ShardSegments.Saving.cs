@@ -107,18 +107,15 @@ internal sealed partial class ShardSegments
         Volatile.Write(ref _savedRuns, [.. Facts.Runs, .. Past.Runs]);
         return new ShardManifest(
             Height,
-            PartsOf(Facts.Runs),
+            [.. Facts.Runs.Select(SavedRun.Of)],
             [.. Lines.Files.Parts],
             [.. Hashes.Parts],
             _newHeads,
             snapshot ?? _snapshot,
             TermsFrom)
         {
-            Corrections = PartsOf(Past.Runs),
+            Corrections = [.. Past.Runs.Select(run => (run.Name.Epoch, run.Name.Sequence, run.Records))],
         };
-
-        static IReadOnlyList<(uint Epoch, uint Sequence, long Records)> PartsOf(IEnumerable<IRun> runs) =>
-            [.. runs.Select(run => (run.Name.Epoch, run.Name.Sequence, run.Records))];
     }
 
     /// <summary>

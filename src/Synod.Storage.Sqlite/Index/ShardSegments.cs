@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Synod.Ledger;
 
 namespace Synod.Storage.Sqlite;
@@ -6,7 +7,12 @@ namespace Synod.Storage.Sqlite;
 /// <remarks>Blocks can be appended while a save flushes its files.</remarks>
 internal sealed partial class ShardSegments : ShardContents
 {
+    // A cold filter's page may have to come from the disk, which serves many reads in the time of one.
+    private const int KeysPerThread = 512;
+    private const int MaxReadingThreads = 8;
+
     private readonly SegmentDirectory _directory;
+    private readonly FilterLoading _filters;
     private readonly uint _epoch;
     private readonly UnsavedRows _rows;
     private uint _sequence;
@@ -36,6 +42,8 @@ internal sealed partial class ShardSegments : ShardContents
         Facts = new FactTree(directory, () => NextName(SegmentKind.Run), runs);
         Past = new CorrectionTree(directory, () => NextName(SegmentKind.Corrections), corrections);
         TermsFrom = manifest.Height == 0 ? 0 : manifest.TermsFrom;
+        _filters = new FilterLoading(directory.Options.Filters);
+        _filters.Begin(Facts.Runs);
     }
 
     /// <summary>The shard's number in <c>index.db</c>.</summary>
@@ -46,6 +54,25 @@ internal sealed partial class ShardSegments : ShardContents
 
     /// <summary>The seed of the checksum of the shard's manifest.</summary>
     public ulong ManifestSeed => ShardManifest.Seed(_directory.Key, Shard);
+
+    /// <summary>The running merge of facts, and the loading of filters, for tests.</summary>
+    public Task Background => Task.WhenAll(_filters.Running, Facts.Runs.Merge ?? Task.CompletedTask);
+
+    /// <summary>The failures of its work in the background.</summary>
+    public IReadOnlyList<string> Warnings
+    {
+        get
+        {
+            try
+            {
+                return Read(() => Facts.Runs.Select(run => run.FilterFailure).OfType<string>().ToArray());
+            }
+            catch (ObjectDisposedException)
+            {
+                return [];
+            }
+        }
+    }
 
     /// <summary>Opens the files that a manifest names.</summary>
     /// <exception cref="CorruptRecordException">A file is missing or damaged.</exception>
@@ -60,7 +87,7 @@ internal sealed partial class ShardSegments : ShardContents
         {
             foreach (var run in manifest.Runs)
             {
-                runs.Add(RunFile.Open(directory, new SegmentName(SegmentKind.Run, shard, run.Epoch, run.Sequence), run.Records));
+                runs.Add(RunFile.Open(directory, shard, run));
             }
 
             foreach (var (of, sequence, records) in manifest.Corrections)
@@ -96,8 +123,7 @@ internal sealed partial class ShardSegments : ShardContents
     /// <exception cref="CorruptRecordException">A file is damaged.</exception>
     public Dictionary<TransactionId, TransactionPlace> Find(OrderedKeys keys, List<int> asked) => Read(() =>
     {
-        var known = new FoundFacts[asked.Count];
-        Facts.FindLocal(asked.ConvertAll(at => keys.Keys[at]).ToArray(), known);
+        var known = FindFacts([.. asked.Select(at => keys.Keys[at])]);
         var places = new Dictionary<TransactionId, TransactionPlace>();
         for (var i = 0; i < known.Length; i++)
         {
@@ -137,10 +163,44 @@ internal sealed partial class ShardSegments : ShardContents
     public void ForgetRows() => Write(_rows.Clear);
 
     /// <inheritdoc/>
+    public override async ValueTask DisposeAsync()
+    {
+        await base.DisposeAsync();
+        await _filters.Running;
+    }
+
+    /// <inheritdoc/>
     protected override void Stage(IndexedBlock block, ReadOnlySpan<FactRecord> facts) => UnsavedRows.Check(block);
 
     /// <inheritdoc/>
     protected override void CountStaged(IndexedBlock block) => _rows.Add(block);
+
+    // The caller holds the read lock for all threads.
+    private FoundFacts[] FindFacts(IdKey[] keys)
+    {
+        var known = new FoundFacts[keys.Length];
+        var threads = Facts.HasColdRuns ? Math.Min(keys.Length / KeysPerThread, MaxReadingThreads) : 1;
+        if (threads <= 1)
+        {
+            Facts.FindLocal(keys, known);
+            return known;
+        }
+
+        try
+        {
+            Parallel.For(0, threads, thread =>
+            {
+                var own = (thread * keys.Length / threads)..((thread + 1) * keys.Length / threads);
+                Facts.FindLocal(keys.AsSpan(own), known.AsSpan(own));
+            });
+        }
+        catch (AggregateException e)
+        {
+            ExceptionDispatchInfo.Throw(e.InnerExceptions[0]);
+        }
+
+        return known;
+    }
 
     /// <returns>The merge that has to end first; null if the records were erased.</returns>
     private async ValueTask<Task?> TryEraseAsync(FactRecord[] erased, CancellationToken cancellationToken)
@@ -172,6 +232,8 @@ internal sealed partial class ShardSegments : ShardContents
             Merge(Facts.Runs);
             Merge(Past.Runs);
         }
+
+        _filters.Begin(Facts.Runs);
     }
 
     private void Merge<TRun>(MergingRuns<TRun> runs)

@@ -68,6 +68,9 @@ public sealed partial class SqliteShardIndex : IShardIndex, ILateCheckpoints, IA
         }
     }
 
+    /// <inheritdoc/>
+    public IReadOnlyList<string> Warnings => [.. _shards.All.SelectMany(shard => shard.Warnings).Order(StringComparer.Ordinal).Take(10)];
+
     /// <summary>The files beside it.</summary>
     internal SegmentDirectory Segments { get; }
 
@@ -202,11 +205,16 @@ public sealed partial class SqliteShardIndex : IShardIndex, ILateCheckpoints, IA
     }
 
     /// <inheritdoc/>
+    public ValueTask<FoundEntries> FindEntriesAsync(
+        ShardKey shard, SearchTerm term, ulong before, int limit, CancellationToken cancellationToken) =>
+        FindEntriesAsync(shard, term, 0, before, limit, cancellationToken);
+
+    /// <inheritdoc/>
     public async ValueTask<FoundEntries> FindEntriesAsync(
-        ShardKey shard, SearchTerm term, ulong before, int limit, CancellationToken cancellationToken)
+        ShardKey shard, SearchTerm term, ulong from, ulong before, int limit, CancellationToken cancellationToken)
     {
         var segments = await SegmentsAsync(shard, cancellationToken);
-        return await Task.Run(() => Describe(() => segments.FindEntries(term, before, limit)), cancellationToken);
+        return await Task.Run(() => Describe(() => segments.FindEntries(term, from, before, limit)), cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -351,6 +359,9 @@ public sealed partial class SqliteShardIndex : IShardIndex, ILateCheckpoints, IA
         await _file.DisposeAsync();
         await _shards.DisposeAsync();
     }
+
+    /// <summary>Waits for the running merges and the loading of filters, for tests.</summary>
+    internal Task WhenIdleAsync() => Task.WhenAll(_shards.All.Select(shard => shard.Background));
 
     /// <summary>Closes an index that is not in use yet.</summary>
     internal void Close() => _file.Close();

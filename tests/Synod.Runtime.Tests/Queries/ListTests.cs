@@ -15,7 +15,7 @@ public class ListTests
     {
         var noLimit = TimeSpan.FromDays(1);
         var options = new ShardOptions { AcceptorTimeout = noLimit, SubmitTimeout = noLimit, HoldTimeout = noLimit };
-        await using var machine = new Machine { Options = options };
+        await using var machine = new Machine { Options = options with { EntriesPerSearch = 25 } };
         machine.Index.IsOlder = seed % 2 == 0;
         var server = await machine.StartAsync();
         await server.CreateLedgerAsync(Machine.Bank, shards, default);

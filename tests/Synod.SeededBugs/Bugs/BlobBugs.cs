@@ -24,14 +24,19 @@ internal static class BlobBugs
         Bug(
             "failed-read-taken-for-unknown", AcknowledgedOnce, "A retry during an outage is booked again.",
             new SourceEdit(
-                Shard, "var known = await ReadAsync(() => Read(() => Find(sought)), cancellationToken);",
+                Shard, "var known = await FindAsync(sought, cancellationToken);",
                 """
                 var known = new FoundFacts[sought.Length];
-                try { known = await ReadAsync(() => Read(() => Find(sought)), cancellationToken); } catch (StoreException) { }
+                try { known = await FindAsync(sought, cancellationToken); } catch (StoreException) { }
                 """)),
         Bug(
             "missing-filter-taken-for-empty", AcknowledgedOnce, "A retry is booked again while a filter is still loading.",
             new SourceEdit("Synod.Index.RunFile", "marks[..keys.Length].Fill(true);", "")),
+        Bug(
+            "failed-filter-page-taken-for-no", AcknowledgedOnce, "A retry is booked again if a cold filter's page cannot be read.",
+            new SourceEdit(
+                "Synod.Index.FilterProbe", "_run.ReadPages(RunPage.RecordPages(_run.Records) + number, _page);",
+                "try { _run.ReadPages(RunPage.RecordPages(_run.Records) + number, _page); } catch (System.Exception) { return false; }")),
         Bug(
             "manifest-adopted-without-its-hash", IndexFollowsTheChain, "The ids of a copied store are taken for known.",
             new SourceEdit(Shard, "row is not null && row.Hash != own.Hash", "false")),

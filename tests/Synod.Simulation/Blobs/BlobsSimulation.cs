@@ -6,7 +6,7 @@ namespace Synod.Simulation;
 
 /// <summary>
 /// One run of an index in blobs: two leaders and a standby append, publish and read one chain, through crashes, lost answers and outages.
-/// Pages and pieces are tiny, so that a short chain has many of them.
+/// Pages and pieces are tiny, so that a short chain has many of them. Most runs have little or no memory for filters.
 /// </summary>
 internal sealed partial class BlobsSimulation
 {
@@ -26,6 +26,7 @@ internal sealed partial class BlobsSimulation
     private readonly Holder[] _holders = new Holder[3];
     private readonly ulong _length;
     private readonly int _blocksPerSnapshot;
+    private readonly (long Bytes, long SmallBytes) _filters;
     private double _diskFailures;
     private int _starts;
     private int _answered;
@@ -44,10 +45,10 @@ internal sealed partial class BlobsSimulation
             CacheBytes = _random.Pick([8 << 10, 48 << 10, LargeCache]),
             PageBytes = 1024,
             PieceBytes = 4096,
-            SmallFilterBytes = _random.Pick([0, 1 << 20]),
             LinesPerTotals = 4096,
             Segments = new SegmentOptions(_random.Pick([16, 256])),
         };
+        _filters = _random.Pick<(long, long)>([(0, 0), (0, 0), (512, 0), (0, 1 << 20)]);
         _contents = new BlobChecker(_blobs, _options);
         (_length, _blocksPerSnapshot) = ((ulong)_random.Between(40, 140), _random.Pick([3, 8, 20]));
         _weather.Changed = name =>
@@ -102,7 +103,13 @@ internal sealed partial class BlobsSimulation
         SynchronizationContext.SetSynchronizationContext(process.Context);
         var scheduler = TaskScheduler.FromCurrentSynchronizationContext();
         SynchronizationContext.SetSynchronizationContext(before);
-        return _options with { Time = process.Time, Scheduler = scheduler, Entropy = new SimEntropy(_random.Fork()) };
+        return _options with
+        {
+            Time = process.Time,
+            Scheduler = scheduler,
+            Entropy = new SimEntropy(_random.Fork()),
+            Segments = _options.Segments with { Filters = new FilterBudget(_filters.Bytes, _filters.SmallBytes) },
+        };
     }
 
     private async Task FollowAsync(Holder holder, int number)

@@ -75,7 +75,7 @@ public sealed class FactTreeTests : IDisposable
     {
         var model = Enumerable.Range(0, records).ToDictionary(_ => Key(_random), i => (ulong)i);
         using var written = Run(model.Select(pair => FactRecord.Of(pair.Key, TransactionFactKind.Created, pair.Value)));
-        using var opened = RunFile.Open(_directory, written.Name, records);
+        using var opened = RunFile.Open(_directory, 1, SavedRun.Of(written));
         foreach (var run in new[] { written, opened })
         {
             var keys = model.Keys.Concat(Enumerable.Range(0, 1_000).Select(_ => Key(_random))).Order().ToArray();
@@ -176,7 +176,7 @@ public sealed class FactTreeTests : IDisposable
         var full = new SegmentDirectory(_scratch["index"], new SipKey(1, 2), new SegmentOptions(MaxFileBytes: 5_000), "Delete it.");
         var error = Assert.Throws<StoreException>(() =>
         {
-            using var writer = new RunWriter(full.Create(Name()), 1_000);
+            using var writer = new RunWriter(full.Create(Name()), 1_000, FilterBudget.Shared);
             foreach (var key in Enumerable.Range(0, 1_000).Select(_ => Key(_random)).Order())
             {
                 writer.Add([FactRecord.Of(key, TransactionFactKind.Created, 1)]);
@@ -211,7 +211,7 @@ public sealed class FactTreeTests : IDisposable
     private RunFile Run(IEnumerable<FactRecord> records)
     {
         var sorted = records.Order().ToArray();
-        using var writer = new RunWriter(_directory.Create(Name()), sorted.Length);
+        using var writer = new RunWriter(_directory.Create(Name()), sorted.Length, FilterBudget.Shared);
         writer.Add(sorted);
         return writer.Finish();
     }

@@ -20,7 +20,8 @@ internal interface IPageDisk : IDisposable
 
 /// <summary>
 /// The pages of all shards of a process on its disk. Published pages are evicted, the least recently used first. Unpublished pages have no
-/// other copy: they count towards the limit, and stay.
+/// other copy: they count towards the limit, and stay. Every new id needs a page of each cold filter, so those go last, unless they take
+/// more than three quarters of the limit.
 /// </summary>
 /// <param name="limit">The most bytes.</param>
 internal sealed class PageCache(IPageDisk disk, long limit)
@@ -29,8 +30,10 @@ internal sealed class PageCache(IPageDisk disk, long limit)
 
     private readonly Lock _lock = new();
 
-    // Guarded by _lock: the published pages, the next to be evicted first.
+    // Guarded by _lock: the published pages of cold filters and the other ones, the next to be evicted first.
+    private readonly LinkedList<CachedPage> _filters = [];
     private readonly LinkedList<CachedPage> _published = [];
+    private long _filterBytes;
     private long _bytes;
     private long _unpublishedBytes;
     private long _number;
@@ -40,6 +43,8 @@ internal sealed class PageCache(IPageDisk disk, long limit)
 
     /// <summary>The size of the unpublished pages.</summary>
     public long UnpublishedBytes => Volatile.Read(ref _unpublishedBytes);
+
+    private long MaxFilterBytes => limit / 4 * 3;
 
     /// <summary>Stores a page that a file does not have yet.</summary>
     /// <exception cref="StoreException">The disk is full, or failed.</exception>
@@ -74,16 +79,34 @@ internal sealed class PageCache(IPageDisk disk, long limit)
         }
     }
 
+    /// <summary>Notes that a published page belongs to a cold filter.</summary>
+    public void MarkFilter(CachedPage page)
+    {
+        lock (_lock)
+        {
+            if (page.Node?.List == _published)
+            {
+                _published.Remove(page.Node);
+                _filters.AddLast(page.Node);
+                _filterBytes += page.Size;
+            }
+        }
+    }
+
+    /// <summary>True if this many more bytes of filters would evict no other filter.</summary>
+    public bool HasRoomForFilter(int bytes) =>
+        Volatile.Read(ref _filterBytes) + bytes <= Math.Min(MaxFilterBytes, limit - UnpublishedBytes);
+
     /// <summary>Fills a buffer from a page; false if it is published and cannot be read, for example since it was just evicted.</summary>
     /// <exception cref="StoreException">An unpublished page cannot be read.</exception>
     public bool TryRead(CachedPage page, Span<byte> bytes, int offset)
     {
         lock (_lock)
         {
-            if (page.Node is { List: not null } node)
+            if (page.Node is { List: { } list } node)
             {
-                _published.Remove(node);
-                _published.AddLast(node);
+                list.Remove(node);
+                list.AddLast(node);
             }
         }
 
@@ -110,7 +133,8 @@ internal sealed class PageCache(IPageDisk disk, long limit)
             }
 
             MarkPublished(page);
-            _published.Remove(page.Node!);
+            _filterBytes -= page.Node!.List == _filters ? page.Size : 0;
+            page.Node.List!.Remove(page.Node);
             page.File.TryRemove(KeyValuePair.Create(page.Page, page));
             (page.IsGone, _bytes) = (true, _bytes - page.Size);
         }
@@ -155,7 +179,7 @@ internal sealed class PageCache(IPageDisk disk, long limit)
     {
         lock (_lock)
         {
-            return _published.First?.Value;
+            return (_filterBytes > MaxFilterBytes ? _filters.First : _published.First ?? _filters.First)?.Value;
         }
     }
 }

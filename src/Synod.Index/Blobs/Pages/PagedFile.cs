@@ -23,6 +23,7 @@ internal sealed class PagedFile(ShardBlobs blobs, PageCache cache, ulong seed) :
     private long _length;
 
     private long _publishedPages;
+    private long _filterPage = long.MaxValue;
     private Func<long, int, PageRange>? _locate;
     private bool _isDisposed;
 
@@ -167,6 +168,31 @@ internal sealed class PagedFile(ShardBlobs blobs, PageCache cache, ulong seed) :
     public Task<List<byte[]>> LoadRestOfPieceAsync(long page) =>
         FetchAsync(page, blobs.Options.PagesPerPiece - (int)(page % blobs.Options.PagesPerPiece));
 
+    /// <summary>Has the cache evict the pages from an offset on last, and fetches them as long as it has room for them.</summary>
+    /// <param name="offset">Where the filter of a published run begins.</param>
+    /// <exception cref="MissingBlobException">A piece is gone.</exception>
+    public async Task PrefetchFilterAsync(long offset)
+    {
+        Volatile.Write(ref _filterPage, offset / _pageBytes);
+        for (var page = _filterPage; page < blobs.PagesOf(Length) && !Volatile.Read(ref _isDisposed); page++)
+        {
+            if (_pages.TryGetValue(page, out var cached))
+            {
+                cache.MarkFilter(cached);
+            }
+            else if (cache.HasRoomForFilter(blobs.Options.PieceBytes))
+            {
+                var pages = await LoadRestOfPieceAsync(page);
+                foreach (var (at, bytes) in pages.Index())
+                {
+                    Keep(page + at, bytes);
+                }
+
+                page += pages.Count - 1;
+            }
+        }
+    }
+
     /// <summary>Puts a published page into the cache, if there is room.</summary>
     public void Keep(long page, byte[] bytes)
     {
@@ -177,6 +203,11 @@ internal sealed class PagedFile(ShardBlobs blobs, PageCache cache, ulong seed) :
                 if (!_isDisposed && !_pages.ContainsKey(page))
                 {
                     cache.Add(_pages, page, bytes, isPublished: true);
+                }
+
+                if (page >= Volatile.Read(ref _filterPage) && _pages.TryGetValue(page, out var cached))
+                {
+                    cache.MarkFilter(cached);
                 }
             }
             catch (StoreException)

@@ -31,6 +31,9 @@ internal sealed partial class ShardReads
     /// <summary>Which shard.</summary>
     public ShardKey Key { get; }
 
+    /// <inheritdoc cref="ShardOptions.EntriesPerSearch"/>
+    public required ulong EntriesPerSearch { get; init; }
+
     /// <summary>The sums of the shard's accounts.</summary>
     public AccountSums Sums { get; }
 

@@ -42,7 +42,8 @@ internal sealed partial class TransactionLists(ShardReads shard)
         ChainPlace last = default;
         var budget = BudgetFor(filter);
         long room = filter.Ids is null ? shard.PageRoom : PageSize.Max;
-        await foreach (var (place, creation) in OrderedCandidatesAsync(filter, after, size, limit + 1, cancellationToken))
+        var (candidates, isCut) = await OrderedCandidatesAsync(filter, after, size, limit + 1, cancellationToken);
+        await foreach (var (place, creation) in candidates)
         {
             var isSpent = lookedAt == mostLookedAt || budget is { IsSpent: true } || room <= 0;
             if (isSpent || found.Count + fitting.Count == limit)
@@ -70,7 +71,7 @@ internal sealed partial class TransactionLists(ShardReads shard)
         }
 
         await AddFittingAsync();
-        return PageOf(next: null);
+        return PageOf(isCut ? last : null);
 
         TransactionList PageOf(ChainPlace? next) => new(found, next) { Heights = new([seen.Height]) };
 
@@ -108,15 +109,48 @@ internal sealed partial class TransactionLists(ShardReads shard)
     }
 
     // Callers that name their transactions expect all of them on one page, however slow the store is.
-    private PageBudget? BudgetFor(TransactionFilter filter) =>
-        filter.Ids is null && filter.Reference == default && filter.OriginalReference == default ? shard.BeginPage() : null;
+    private static bool MayEndEarly(TransactionFilter filter) =>
+        filter.Ids is null && filter.Reference == default && filter.OriginalReference == default;
+
+    private PageBudget? BudgetFor(TransactionFilter filter) => MayEndEarly(filter) ? shard.BeginPage() : null;
 
     /// <summary>The candidates in the order of dates if the filter has a range of dates; otherwise in the order of recording.</summary>
-    private IAsyncEnumerable<(ChainPlace Place, ulong? Creation)> OrderedCandidatesAsync(
-        TransactionFilter filter, ChainPlace? after, ulong size, int expected, CancellationToken cancellationToken) =>
-        filter.Dates is { } dates
-            ? DatedCandidatesAsync(filter, dates, after, size, expected, cancellationToken)
-            : RecordedCandidatesAsync(filter, after, size, expected, cancellationToken);
+    /// <returns>The candidates, and whether the list goes on after the last of them.</returns>
+    private async ValueTask<(IAsyncEnumerable<(ChainPlace Place, ulong? Creation)> Candidates, bool IsCut)> OrderedCandidatesAsync(
+        TransactionFilter filter, ChainPlace? after, ulong size, int expected, CancellationToken cancellationToken)
+    {
+        if (filter.Dates is { } dates)
+        {
+            return (DatedCandidatesAsync(filter, dates, after, size, expected, cancellationToken), false);
+        }
+
+        var end = after is { } place ? Math.Min(size, await EndBeforeAsync(place, cancellationToken)) : size;
+        if (filter.PartOf is { } pending)
+        {
+            return (WithPlacesAsync(shard.CapturesAsync(pending, end, size, cancellationToken), expected, cancellationToken), false);
+        }
+
+        // The last candidate of a search that is cut is the entry at which it ends, whether that has the term or not.
+        var from = MayEndEarly(filter) && TermOf(filter) is not null ? end - Math.Min(end, shard.EntriesPerSearch) : 0;
+        var entries = CandidatesAsync(filter, from, end, size, cancellationToken);
+        entries = from > 0 ? EndAtAsync(entries, from) : entries;
+        return (WithPlacesAsync(entries, expected, cancellationToken), from > 0);
+    }
+
+    private static async IAsyncEnumerable<ulong> EndAtAsync(IAsyncEnumerable<ulong> entries, ulong last)
+    {
+        await foreach (var entry in entries)
+        {
+            if (entry <= last)
+            {
+                break;
+            }
+
+            yield return entry;
+        }
+
+        yield return last;
+    }
 
     /// <summary>The transaction that an entry created; null if it created none, or if that does not match the filter.</summary>
     private async ValueTask<TransactionEntry?> FitsAsync(
@@ -146,13 +180,9 @@ internal sealed partial class TransactionLists(ShardReads shard)
         return made;
     }
 
-    private async IAsyncEnumerable<(ChainPlace Place, ulong? Creation)> RecordedCandidatesAsync(
-        TransactionFilter filter, ChainPlace? after, ulong size, int expected, [EnumeratorCancellation] CancellationToken cancellationToken)
+    private async IAsyncEnumerable<(ChainPlace Place, ulong? Creation)> WithPlacesAsync(
+        IAsyncEnumerable<ulong> candidates, int expected, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var end = after is { } place ? Math.Min(size, await EndBeforeAsync(place, cancellationToken)) : size;
-        var candidates = filter.PartOf is { } pending
-            ? shard.CapturesAsync(pending, end, size, cancellationToken)
-            : CandidatesAsync(filter, end, size, cancellationToken);
         await foreach (var entry in shard.Blocks.ReadAheadAsync(candidates, entry => entry, expected, cancellationToken))
         {
             var block = await shard.Blocks.OfEntryAsync(entry, cancellationToken);
@@ -165,7 +195,7 @@ internal sealed partial class TransactionLists(ShardReads shard)
     /// Only a filter that has none of these reads all entries.
     /// </summary>
     private async IAsyncEnumerable<ulong> CandidatesAsync(
-        TransactionFilter filter, ulong before, ulong size, [EnumeratorCancellation] CancellationToken cancellationToken)
+        TransactionFilter filter, ulong from, ulong before, ulong size, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         if (await FewNamedAsync(filter, size, cancellationToken) is { } named)
         {
@@ -182,7 +212,7 @@ internal sealed partial class TransactionLists(ShardReads shard)
             FoundEntries entries;
             do
             {
-                entries = await shard.Index.FindEntriesAsync(shard.Key, term, before, PlacesAtOnce, cancellationToken);
+                entries = await shard.Index.FindEntriesAsync(shard.Key, term, from, before, PlacesAtOnce, cancellationToken);
                 foreach (var entry in entries.Entries)
                 {
                     before = entry;
