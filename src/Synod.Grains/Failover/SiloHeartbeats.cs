@@ -48,7 +48,7 @@ internal sealed partial class SiloHeartbeats
     /// <summary>Why a load balancer should avoid this silo; null if there is no reason.</summary>
     public UnavailableException? Unavailable => Read(rule => rule switch
     {
-        { Doubted: [var silent, ..] } => ShardLocations.NotReached(SiloAddress.FromParsableString(silent)),
+        { ToReportUnready: [var silent, ..] } => ShardLocations.NotReached(SiloAddress.FromParsableString(silent)),
         { IsDemoted: true, IsStandingBy: false, IsSlow: true } =>
             new(UnavailableReason.Starting, "The process is stalled most of the time."),
         _ => null,
@@ -166,8 +166,8 @@ internal sealed partial class SiloHeartbeats
 
         _places.Avoid(
             [.. _rule.Demoted.Select(one => SiloAddress.FromParsableString(one.Silo)), .. Announced()],
-            [.. _rule.Unreachable.Select(SiloAddress.FromParsableString)]);
-        foreach (var demotion in _rule.Demoted.Where(one => !_applied.Has(one.Silo) && one.Reason != Demotion.JustStarted))
+            [.. _rule.ToRefuseCallsFor.Select(SiloAddress.FromParsableString)]);
+        foreach (var demotion in _rule.Demoted.Where(one => !_applied.Has(one.Silo) && one.Cause is not DemotionCause.JustStarted))
         {
             LogDemoted(Describe(demotion), (_rule.Limit * _tick).TotalSeconds);
         }

@@ -21,7 +21,7 @@ public sealed partial class FailoverRule
     public bool IsOnRing => _neighbours.Length < _others.Length;
 
     /// <summary>True if a neighbour is silent, even a demoted one. It may be this silo that is cut off.</summary>
-    public bool MissesNeighbour => Neighbours.Any(peer => IsSilent(peer, limits: 1));
+    public bool MissesNeighbour => Neighbours.Any(peer => IsSilent(peer, Limit));
 
     private IEnumerable<Peer> Neighbours => _peers.Values.Where(peer => peer.IsNeighbour);
 
@@ -56,7 +56,7 @@ public sealed partial class FailoverRule
             return;
         }
 
-        var suspects = OtherLeaders.Count(one => !one.Value.IsNeighbour && !IsSilent(one.Value, limits: 1));
+        var suspects = OtherLeaders.Count(one => !one.Value.IsNeighbour && !IsSilent(one.Value, Limit));
         var due = overdue.Where(
             silo => !_peers.ContainsKey(silo) && _members.TryGetValue(silo, out var member) && !WasSuspectedRecently(member));
         foreach (var silo in due.OrderBy(silo => _members[silo].SuspectedAt).Take(MaxSuspects - suspects))
@@ -105,7 +105,7 @@ public sealed partial class FailoverRule
         (_rollCallAt, _sinceBeat) = (_ticks, 0);
         foreach (var peer in _others.Select(Watch))
         {
-            peer.IsAbsent = !IsHeard(peer);
+            peer.MissesRollCall = !IsHeard(peer);
         }
     }
 

@@ -26,9 +26,6 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
     private const int PaceTicks = 10;
     private const int FitNeighbours = 3;
     private const int TicksBetweenReturns = 3;
-    private const string SlowReason = "It was starved of CPU.";
-    private const string ClockReason = "Its clock was far from those of the others.";
-    private const string Accusation = "It did not answer ";
     private const double StrainFactor = 8;
     private const double Decay = 0.98;
 
@@ -69,17 +66,6 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
     /// <summary>True if this silo is demoted only because it has just started.</summary>
     public bool IsStandingBy => Demoted.Any(one => one.Silo == self && HasJustStarted(one));
 
-    /// <summary>The silos that lead and do not answer this one. An exchange in a full list waits four limits.</summary>
-    public string[] Silent => SilentFor(Patience);
-
-    /// <summary>Those, and busy neighbours after ten ticks or the limit. Clients had better go elsewhere until a demotion.</summary>
-    public string[] Doubted => IsFull && !IsDemoted
-        ? Silent
-        : [.. Silent.Union(LeadingNeighbours.Where(one => one.Value.Missed > Math.Max(Limit, 2 * MinLimit)).Select(one => one.Key))];
-
-    /// <summary>Those of <see cref="Silent"/> for which no call waits, since this silo cannot demote them.</summary>
-    public string[] Unreachable => IsDemoted ? Silent : [.. Silent.Where(silo => _peers[silo].Missed > Limits(4))];
-
     /// <summary>True if the last ten ticks took over twice their time.</summary>
     public bool IsSlow => Pace > 2;
 
@@ -96,9 +82,26 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
     /// <summary>True if an idle silo may leave out its ticks until the next heartbeat: all are well, and have answered.</summary>
     public bool MayDoze => !IsBeatDue && IsAllWell;
 
+    /// <summary>The silent leaders, and busy neighbours after ten ticks or the limit. Clients had better go elsewhere.</summary>
+    internal string[] ToReportUnready => IsFull && !IsDemoted
+        ? SilentLeaders
+        : [.. SilentLeaders.Union(LeadingNeighbours.Where(one => one.Value.Missed > Math.Max(Limit, 2 * MinLimit)).Select(one => one.Key))];
+
+    /// <summary>The silent leaders that this silo cannot demote.</summary>
+    internal string[] ToRefuseCallsFor => IsDemoted ? SilentLeaders : [.. SilentLeaders.Where(silo => _peers[silo].Missed > LongTimeout)];
+
+    // A roll call from before a silo's silence does not show which of the two is cut off.
+    private string[] ToDemote =>
+        IsOnRing ? [.. SilentLeaders.Where(silo => HasRollCall && _peers[silo].MissesRollCall)] : [.. SilentLeaders.Take(1)];
+
+    private string[] SilentLeaders => SilentFor(Patience);
+
     private int BeatPeriod => Limit / MinLimit;
 
-    private int Patience => IsFull && !IsDemoted ? 4 : 1;
+    private int LongTimeout => Limits(4);
+
+    // An exchange in a full list returns a silo with a fault, so it waits longer.
+    private int Patience => IsFull && !IsDemoted ? LongTimeout : Limit;
 
     // In ticks: the recent peak of this silo's lateness, or of its round trips to all neighbours.
     private double Strain => Math.Max(_lateness, _leastRoundTrip ??= Neighbours.Select(peer => peer.RoundTrip).DefaultIfEmpty().Min());
@@ -115,9 +118,6 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
     private bool IsFull => Demoted.Count(one => !HasJustStarted(one)) >= MaxDemoted;
 
     private bool HearsHalf => 2 * _peers.Values.Count(peer => !IsHeard(peer)) <= _others.Length + 1;
-
-    // A roll call from before a silo's silence does not show which of the two is cut off.
-    private string[] Accused => IsOnRing ? [.. Silent.Where(silo => HasRollCall && _peers[silo].IsAbsent)] : [.. Silent.Take(1)];
 
     private bool HasSuccessors => LeadingNeighbours.All(one => one.Value.IsSuccessor)
         || (IsOnRing && LeadingNeighbours.Count(one => one.Value.IsSuccessor) >= FitNeighbours);
@@ -227,9 +227,9 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
     {
         Count(others, sinceLast / tick, shards.IsIdle);
         var hasQuorum = shards.QuorumWait <= TimeSpan.Zero;
-        var longestTurn = Limits(IsFull || _ticks < ColdTicks ? 4 : 2) * tick;
+        var longestTurn = (IsFull || _ticks < ColdTicks ? LongTimeout : Limits(2)) * tick;
         var stuck = shards.Failure ?? (shards.LongestTurn > longestTurn ? "One of its shards was stuck in a block." : null);
-        var unfit = IsSlow ? SlowReason : HasWrongClock ? ClockReason : null;
+        var unfit = IsSlow ? Demotion.Slow : HasWrongClock ? Demotion.WrongClock : null;
         _isWell = (stuck ?? unfit) is null && shards.FollowsAll && shards.QuorumWait <= longestTurn && !shards.LacksMajority;
         _ticksCutOff = shards.LacksMajority && Neighbours.Any(peer => peer.CanTakeOver) ? _ticksCutOff + 1 : 0;
         if (_others.Length == 0 && Newest.Silos.Any(one => one.Silo == self && HasJustStarted(one)))
@@ -246,15 +246,15 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
         {
             // This silo is the one that is cut off.
         }
-        else if (Accused is [_, ..] accused && hasQuorum)
+        else if (ToDemote is [_, ..] accused && hasQuorum)
         {
             // An accuser without a quorum would fill the list with a sound silo, and keep shards that it cannot lead.
-            Demote(accused, $"{Accusation}{self}.", mayReturn: one => !_peers.TryGetValue(one.Silo, out var peer) || IsHeard(peer));
+            Demote(accused, $"{Demotion.Silent}{self}.", mayReturn: one => !_peers.TryGetValue(one.Silo, out var peer) || IsHeard(peer));
         }
         else if (_ticksCutOff >= CutOffAfter / tick && Neighbours.Any(peer => peer.IsSuccessor))
         {
             // One successor suffices, and many silos may step aside: those of a zone are cut off together, and can lead nothing.
-            Demote([self], "It did not reach a majority of the acceptors.", mayReturn: one => IsSuccessor(one) || IsOnlyUnfit(one));
+            Demote([self], Demotion.NoMajority, mayReturn: one => IsSuccessor(one) || IsOnlyUnfit(one));
         }
         else if ((stuck ?? unfit) is { } why && HasSuccessors && MayStepDown)
         {
@@ -264,16 +264,15 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
         }
 
         // One tick ahead, so that the roll call does not delay the accusation. Without a quorum, a second one would be in vain.
-        if (IsOnRing && !IsDemoted && OtherLeaders.Any(one => IsNearlySilent(one.Value) && (hasQuorum || !one.Value.IsAbsent)))
+        if (IsOnRing && !IsDemoted && OtherLeaders.Any(one => NeedsRollCall(one.Value) && (hasQuorum || !one.Value.MissesRollCall)))
         {
             CallRoll();
         }
     }
 
-    private static bool HasJustStarted(Demotion demotion) => demotion.Reason == Demotion.JustStarted;
+    private static bool HasJustStarted(Demotion demotion) => demotion.Cause is DemotionCause.JustStarted;
 
-    private static bool HasSteppedDown(Demotion demotion) =>
-        !HasJustStarted(demotion) && !demotion.Reason.StartsWith(Accusation, StringComparison.Ordinal);
+    private static bool HasSteppedDown(Demotion demotion) => demotion.Cause is not (DemotionCause.JustStarted or DemotionCause.Silent);
 
     private static double Peak(double peak, double sample) => Math.Max(peak, Math.Min(sample, MaxLimit / StrainFactor));
 
@@ -284,19 +283,19 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
 
     // Such a silo leads badly, which is better than one that cannot lead at all.
     private bool IsOnlyUnfit(Demotion demotion) =>
-        demotion.Reason is SlowReason or ClockReason && _peers.TryGetValue(demotion.Silo, out var peer) && IsHeard(peer);
+        demotion.Cause is DemotionCause.Slow or DemotionCause.WrongClock && _peers.TryGetValue(demotion.Silo, out var peer) && IsHeard(peer);
 
     private bool IsHeard(Peer peer) => peer is { HasAnswered: true, Failures: 0 } && peer.Missed <= BeatPeriod + 1;
 
-    private string[] SilentFor(int limits) =>
-        [.. OtherLeaders.Where(one => IsSilent(one.Value, limits)).Select(one => one.Key).Order(StringComparer.Ordinal)];
+    private string[] SilentFor(int timeout) =>
+        [.. OtherLeaders.Where(one => IsSilent(one.Value, timeout)).Select(one => one.Key).Order(StringComparer.Ordinal)];
 
-    private bool IsSilent(Peer peer, int limits) => peer.Failures >= 2 || peer.Missed > LimitOf(peer, limits);
+    private bool IsSilent(Peer peer, int timeout) => peer.Failures >= 2 || peer.Missed > TimeoutOf(peer, timeout);
 
-    private bool IsNearlySilent(Peer peer) => peer.Failures > 0 || peer.Missed >= LimitOf(peer, Patience);
+    private bool NeedsRollCall(Peer peer) => peer.Failures > 0 || peer.Missed >= TimeoutOf(peer, Patience);
 
     // A silo that has just joined, or is not known to be fit, is more likely busy than gone.
-    private int LimitOf(Peer peer, int limits) => Limits(_ticks - peer.Since < ColdTicks || !peer.CanTakeOver ? 4 : limits);
+    private int TimeoutOf(Peer peer, int usual) => _ticks - peer.Since < ColdTicks || !peer.CanTakeOver ? LongTimeout : usual;
 
     private void FindDemoted()
     {
@@ -340,7 +339,7 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
 
     private void Rest()
     {
-        var hearsLeaders = SilentFor(limits: 1).Length == 0;
+        var hearsLeaders = SilentFor(Limit).Length == 0;
         _ticksWell = _isWell && hearsLeaders ? _ticksWell + 1 : 0;
 
         // A start is no fault, so its rest ends even if the silo is not well. An unfit one is then demoted like any other.
@@ -349,7 +348,7 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
         // Many silos return in the order of the list. Of simultaneous lists only one would win, and the others would count as relapses.
         var turn = IsOnRing ? TicksBetweenReturns * Array.FindIndex(Demoted, one => one.Silo == self) : 0;
         var hasRested = _ticksWell >= _rest + turn;
-        var reachesAll = !IsOnRing || (HasRollCall && !OtherLeaders.Any(one => one.Value.IsAbsent));
+        var reachesAll = !IsOnRing || (HasRollCall && !OtherLeaders.Any(one => one.Value.MissesRollCall));
         if ((hasRested && reachesAll) || endsStandingBy)
         {
             Publish(Demoted.Where(one => one.Silo != self));
@@ -389,7 +388,7 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
         public bool IsNeighbour { get; set; }
 
         /// <summary>True if it was not heard when the last roll call began, and has not answered since.</summary>
-        public bool IsAbsent { get; set; }
+        public bool MissesRollCall { get; set; }
 
         public bool HasAnswered { get; init; }
 

@@ -12,11 +12,38 @@ public sealed record Heartbeat(Demotions List, bool CanTakeOver, DateTimeOffset 
 
 /// <summary>A silo that leads no shard for now.</summary>
 /// <param name="Silo">Its address.</param>
-/// <param name="Reason">Why, in sentences for an operator.</param>
+/// <param name="Reason">Why, in sentences for an operator. Silos of all versions derive the cause from it, so the texts are fixed.</param>
 public sealed record Demotion(string Silo, string Reason)
 {
     /// <summary>The reason of a silo that stands by before it leads. It is no fault.</summary>
     public const string JustStarted = "It has just started.";
+
+    internal const string Slow = "It was starved of CPU.";
+    internal const string WrongClock = "Its clock was far from those of the others.";
+    internal const string NoMajority = "It did not reach a majority of the acceptors.";
+
+    /// <summary>The start of an accusation. The accuser's address follows.</summary>
+    internal const string Silent = "It did not answer ";
+
+    internal DemotionCause Cause => Reason switch
+    {
+        JustStarted => DemotionCause.JustStarted,
+        Slow => DemotionCause.Slow,
+        WrongClock => DemotionCause.WrongClock,
+        NoMajority => DemotionCause.NoMajority,
+        _ => Reason.StartsWith(Silent, StringComparison.Ordinal) ? DemotionCause.Silent : DemotionCause.FailingShard,
+    };
+}
+
+/// <summary>Why a silo is demoted. Only <see cref="Silent"/> is another silo's accusation.</summary>
+internal enum DemotionCause
+{
+    JustStarted,
+    Silent,
+    Slow,
+    WrongClock,
+    NoMajority,
+    FailingShard,
 }
 
 /// <summary>A list of demoted silos. Every silo keeps the newest one that it has seen, in memory only.</summary>

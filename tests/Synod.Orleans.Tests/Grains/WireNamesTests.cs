@@ -18,6 +18,7 @@ public class WireNamesTests
         .. new[] { typeof(ShardQuestion), typeof(ILedgerGrain), typeof(SiloProtocol) }.SelectMany(type => type.Assembly.GetTypes())
             .Where(type => type.Namespace?.StartsWith("Synod", StringComparison.Ordinal) == true)
             .SelectMany(type => Query(type).Concat(Conversions(type)).Concat(Aliased(type)).Concat(GrainType(type))),
+        .. Reasons(),
     ];
 
     [Fact]
@@ -45,6 +46,12 @@ public class WireNamesTests
             added.Length == 0,
             $"Run: dotnet test tests/Synod.Orleans.Tests --filter WireNames -e UPDATE_WIRE_NAMES=1\n{string.Join('\n', added)}");
     }
+
+    // A demotion travels as its reason, from which each silo derives the cause.
+    private static IEnumerable<string> Reasons() =>
+        from constant in typeof(Demotion).GetFields(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic)
+        let reason = (string)constant.GetRawConstantValue()!
+        select $"demotion \"{reason}\" is {new Demotion("", reason).Cause}";
 
     // A line for each parameter, since one with a default may be appended.
     private static IEnumerable<string> Query(Type type)

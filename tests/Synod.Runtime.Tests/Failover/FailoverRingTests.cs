@@ -52,7 +52,7 @@ public class FailoverRingTests
 
         Pass(19);
         Assert.Equal(1, _rule.Newest.Version);
-        Assert.Empty(_rule.Doubted);
+        Assert.Empty(_rule.ToReportUnready);
 
         Pass(1);
         Assert.Equivalent(_silent, Demoted, strict: true);
@@ -66,7 +66,7 @@ public class FailoverRingTests
         Pass(50);
 
         Assert.Empty(Demoted);
-        Assert.Equivalent(_silent, _rule.Unreachable, strict: true);
+        Assert.Equivalent(_silent, _rule.ToRefuseCallsFor, strict: true);
     }
 
     [Fact]

@@ -87,10 +87,10 @@ public class FailoverRuleTests
         _rule.Tick(["b"], Sound, Tick);
         Pass(1, "bc");
         Pass(10, "b");
-        Assert.Empty(_rule.Doubted);
+        Assert.Empty(_rule.ToReportUnready);
 
         Pass(1, "b");
-        Assert.Equal(["c"], _rule.Doubted);
+        Assert.Equal(["c"], _rule.ToReportUnready);
 
         Pass(9, "b");
         Assert.Equal("", Demoted);
@@ -106,10 +106,10 @@ public class FailoverRuleTests
         Pass(1, "bc");
         _rule.Tick(["b", "c"], Sound, 3 * Tick);
         Pass(10, "b");
-        Assert.Empty(_rule.Doubted);
+        Assert.Empty(_rule.ToReportUnready);
 
         Pass(3, "b");
-        Assert.Equal(["c"], _rule.Doubted);
+        Assert.Equal(["c"], _rule.ToReportUnready);
         Assert.Equal("", Demoted);
     }
 
@@ -144,7 +144,7 @@ public class FailoverRuleTests
         Pass(3 * FailoverRule.MinRest, "b");
 
         Assert.Equal("a", Demoted);
-        Assert.Equal(["c"], _rule.Unreachable);
+        Assert.Equal(["c"], _rule.ToRefuseCallsFor);
     }
 
     [Fact]

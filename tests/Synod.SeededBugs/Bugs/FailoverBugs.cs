@@ -32,7 +32,7 @@ internal static class FailoverBugs
             new(Rule, "Math.Max(MinLimit, StrainFactor * Strain)", "Math.Max(MinLimit, 0 * Strain)")),
         Bug(
             "old-roll-call-counts", DemotesFew, "A silo that is cut off after a roll call demotes its neighbours.",
-            new(Rule, "HasRollCall && _peers[silo].IsAbsent", "HasRollCall"), SimulationKind.ManySilos),
+            new(Rule, "HasRollCall && _peers[silo].MissesRollCall", "HasRollCall"), SimulationKind.ManySilos),
         Bug(
             "return-without-roll-call", DoesNotFlap, "The demoted end of a cut link returns again and again.",
             new(Rule, "(hasRested && reachesAll)", "(hasRested && (reachesAll || IsOnRing))"), SimulationKind.ManySilos),

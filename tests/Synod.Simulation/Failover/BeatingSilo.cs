@@ -98,7 +98,8 @@ internal sealed class BeatingSilo
             Heartbeats++;
             if (LogsHeartbeats)
             {
-                _world.Log($"{Name} to {other}: {beat.List.Version} {beat.CanTakeOver} {Rule.Doubted.Length} {Rule.Unreachable.Length}");
+                var missed = $"{Rule.ToReportUnready.Length} {Rule.ToRefuseCallsFor.Length}";
+                _world.Log($"{Name} to {other}: {beat.List.Version} {beat.CanTakeOver} {missed}");
             }
 
             if (other.IsDown)
