@@ -28,7 +28,7 @@ internal sealed partial class SiloHeartbeats
 
     // All guarded by _lock.
     private readonly FailoverRule _rule;
-    private Demotions _applied;
+    private (long Revision, Demotion[] Demoted) _applied = (0, []);
     private (IReadOnlyList<SiloAddress> Active, string[] Others) _view = ([], []);
     private QuorumProbe? _quorum;
     private (Timestamp Time, long Ticks) _newestBlock;
@@ -41,7 +41,6 @@ internal sealed partial class SiloHeartbeats
         (_ports, _acceptorTimeout, _background) = (ports, options.AcceptorTimeout, background);
         _tick = ports.FailoverAfter / FailoverRule.MinLimit;
         _rule = new FailoverRule(silos.Here.ToParsableString(), _tick);
-        _applied = _rule.Newest;
         places.Called = Rouse;
     }
 
@@ -60,8 +59,8 @@ internal sealed partial class SiloHeartbeats
     /// <summary>The silence after which a silo is demoted now. It grows while this silo is starved.</summary>
     public TimeSpan Limit => Read(rule => rule.Limit) * _tick;
 
-    /// <summary>True if this silo has joined more than four others of 1.7 or later, and hears all its neighbours.</summary>
-    public bool IsSettledOnRing => Read(rule => rule is { IsOnRing: true, MissesNeighbour: false });
+    /// <summary>True if this silo is on the ring, hears all its neighbours, and is not left out.</summary>
+    public bool IsSettledOnRing => Read(rule => rule is { IsOnRing: true, MissesNeighbour: false, IsLeftOut: false });
 
     /// <summary>True while a heartbeat to a silo is in flight.</summary>
     public bool Awaits(SiloAddress silo) => _unanswered.Select(call => call.Value).Contains(silo.ToParsableString());
@@ -70,7 +69,8 @@ internal sealed partial class SiloHeartbeats
     public Heartbeat Answer(Heartbeat beat)
     {
         _ports.Clock.Note(beat.NewestBlock);
-        Change(rule => rule.Adopt(beat.List));
+        _shards.NoteHeartbeat();
+        Change(rule => rule.Adopt(beat));
         RouseIfNeeded();
         return Read(BeatOf);
     }
@@ -131,7 +131,7 @@ internal sealed partial class SiloHeartbeats
                 sinceLast -= dozed - _tick;
             }
 
-            _rule.IsBesideOlder = !_silos.AllScale;
+            (_rule.IsBesideOlder, _rule.AllLeaveOut) = (!_silos.AllScale, _silos.AllLeaveOut);
             _rule.Suspect(Array.ConvertAll(_places.TickCalls(), silo => silo.ToParsableString()));
 
             // Slots are grains only on tables, which all silos share.
@@ -148,7 +148,7 @@ internal sealed partial class SiloHeartbeats
         lock (_lock)
         {
             change(_rule);
-            if (!ReferenceEquals(_applied, _rule.Newest))
+            if (_applied.Revision != _rule.Revision)
             {
                 Apply(isBeatDue: false);
             }
@@ -159,7 +159,7 @@ internal sealed partial class SiloHeartbeats
     {
         // A new list is sent before any call that follows it.
         var beat = BeatOf(_rule);
-        foreach (var silo in _rule.Recipients(isBeatDue, isListNew: !ReferenceEquals(_applied, beat.List)))
+        foreach (var silo in _rule.Recipients(isBeatDue, isListNew: _applied.Revision != _rule.Revision))
         {
             _ = SendAsync(silo, beat, timeout: 4 * _rule.Limit * _tick);
         }
@@ -167,17 +167,18 @@ internal sealed partial class SiloHeartbeats
         _places.Avoid(
             [.. _rule.Demoted.Select(one => SiloAddress.FromParsableString(one.Silo)), .. Announced()],
             [.. _rule.ToRefuseCallsFor.Select(SiloAddress.FromParsableString)]);
-        foreach (var demotion in _rule.Demoted.Where(one => !_applied.Has(one.Silo) && one.Cause is not DemotionCause.JustStarted))
+        foreach (var demotion in _rule.Demoted.Except(_applied.Demoted).Where(one => one.Cause is not DemotionCause.JustStarted))
         {
             LogDemoted(Describe(demotion), (_rule.Limit * _tick).TotalSeconds);
         }
 
-        foreach (var demotion in _applied.Silos.Where(one => !beat.List.Has(one.Silo)))
+        var returned = _applied.Demoted.Select(one => one.Silo).Except(_rule.Demoted.Select(one => one.Silo));
+        foreach (var silo in returned.Where(silo => _silos.Active.Contains(SiloAddress.FromParsableString(silo))))
         {
-            LogReturned(demotion.Silo);
+            LogReturned(silo);
         }
 
-        _applied = beat.List;
+        _applied = (_rule.Revision, _rule.Demoted);
     }
 
     private async Task SendAsync(string silo, Heartbeat beat, TimeSpan timeout)
@@ -211,7 +212,8 @@ internal sealed partial class SiloHeartbeats
 
 [GenerateSerializer, Alias("synod.Heartbeat")]
 internal readonly record struct HeartbeatSurrogate(
-    long Version, string[] Silos, string[] Reasons, bool CanTakeOver, DateTimeOffset Clock, Timestamp NewestBlock);
+    long Version, string[] Silos, string[] Reasons, bool CanTakeOver, DateTimeOffset Clock, Timestamp NewestBlock,
+    string[]? OutageSilos, int[]? OutageNumbers, int[]? OutageStages);
 
 [RegisterConverter]
 internal sealed class HeartbeatConverter : IConverter<Heartbeat, HeartbeatSurrogate>
@@ -221,9 +223,16 @@ internal sealed class HeartbeatConverter : IConverter<Heartbeat, HeartbeatSurrog
         surrogate.CanTakeOver, surrogate.Clock)
     {
         NewestBlock = surrogate.NewestBlock,
+        Outages =
+        [
+            .. (surrogate.OutageSilos ?? []).Zip(surrogate.OutageNumbers ?? [], surrogate.OutageStages ?? [])
+                .Select(one => new SiloOutage(one.First, one.Second, (OutageStage)one.Third)),
+        ],
     };
 
     public HeartbeatSurrogate ConvertToSurrogate(in Heartbeat value) => new(
         value.List.Version, [.. value.List.Silos.Select(one => one.Silo)], [.. value.List.Silos.Select(one => one.Reason)],
-        value.CanTakeOver, value.Clock, value.NewestBlock);
+        value.CanTakeOver, value.Clock, value.NewestBlock,
+        [.. value.Outages.Select(one => one.Silo)], [.. value.Outages.Select(one => one.Number)],
+        [.. value.Outages.Select(one => (int)one.Stage)]);
 }

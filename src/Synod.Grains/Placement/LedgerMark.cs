@@ -19,6 +19,7 @@ internal sealed record LedgerMark(SiloVersion Version, string? Store, int Format
     private const string NewestFormatName = "synod.newest-format";
     private const string MaxFormatName = "synod.max-format";
     private const string ScalesName = "synod.scales";
+    private const string LeavesOutName = "synod.leaves-out";
 
     // Version 1.5 reads only this one. It gets the newest format that the silo allows, and so keeps to the silo's limit.
     private const string FormatName = "synod.format";
@@ -38,6 +39,9 @@ internal sealed record LedgerMark(SiloVersion Version, string? Store, int Format
     /// <summary>True if the silo offers the calls that keep a silo's work independent of the number of silos, as from 1.7 on.</summary>
     public bool Scales { get; init; }
 
+    /// <summary>True if the silo places no shard on one that is cut off from the acceptors, as from 1.9 on.</summary>
+    public bool LeavesOut { get; init; }
+
     /// <summary>The mark in a silo's manifest; null for a silo without the ledger.</summary>
     public static LedgerMark? Of(GrainManifest manifest)
     {
@@ -50,6 +54,7 @@ internal sealed record LedgerMark(SiloVersion Version, string? Store, int Format
             {
                 MaxFormat = NumberOf(told, MaxFormatName),
                 Scales = told.ContainsKey(ScalesName),
+                LeavesOut = told.ContainsKey(LeavesOutName),
             };
         }
 
@@ -79,6 +84,7 @@ internal sealed record LedgerMark(SiloVersion Version, string? Store, int Format
                 properties[ProgramName] = ProcessStatus.OwnVersion ?? "unknown";
                 properties[StoreName] = ports.Store;
                 properties[ScalesName] = bool.TrueString;
+                properties[LeavesOutName] = bool.TrueString;
                 properties[FormatName] = StoreFormats.Newest.ToString(CultureInfo.InvariantCulture);
                 if (options.MaxFormat is { } limit)
                 {

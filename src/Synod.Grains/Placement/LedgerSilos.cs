@@ -28,6 +28,9 @@ internal sealed class LedgerSilos(IClusterMembershipService members, IClusterMan
     /// <summary>True if each of the <see cref="Active"/> silos <see cref="LedgerMark.Scales"/>. It may change either way.</summary>
     public bool AllScale => Current.AllScale;
 
+    /// <summary>True if each of the <see cref="Active"/> silos <see cref="LedgerMark.LeavesOut"/>. It may change either way.</summary>
+    public bool AllLeaveOut => Current.AllLeaveOut;
+
     /// <summary>Why this silo cannot work beside one of the active silos, in words for an operator; null if no reason is known.</summary>
     public string? Objection => Current.Objection;
 
@@ -111,7 +114,7 @@ internal sealed class LedgerSilos(IClusterMembershipService members, IClusterMan
         var active = snapshot.Members.Values.Where(member => member.Status == SiloStatus.Active).Select(member => member.SiloAddress)
             .GroupBy(silo => silo.Endpoint, (_, generations) => generations.MaxBy(silo => silo.Generation)!);
         var (alike, knowsAll, objection) = (new List<SiloAddress>(), true, (string?)null);
-        var (lowestFormat, allScale) = (StoreFormats.Newest, true);
+        var (lowestFormat, allScale, allLeaveOut) = (StoreFormats.Newest, true, true);
         foreach (var silo in active)
         {
             if ((silo.Equals(Here) ? manifests.LocalGrainManifest : known.Silos.GetValueOrDefault(silo)) is not { } manifest)
@@ -127,16 +130,17 @@ internal sealed class LedgerSilos(IClusterMembershipService members, IClusterMan
                     alike.Add(silo);
                     lowestFormat = Math.Min(lowestFormat, mark.Format);
                     allScale &= mark.Scales;
+                    allLeaveOut &= mark.LeavesOut;
                 }
             }
         }
 
         SiloAddress[] seen = [.. alike.Union(seenBefore.Where(silo => snapshot.GetSiloStatus(silo) != SiloStatus.Dead))];
-        return new View(snapshot, known, alike, seen, knowsAll, lowestFormat, allScale, objection);
+        return new View(snapshot, known, alike, seen, knowsAll, lowestFormat, allScale, allLeaveOut, objection);
     }
 
     // Seen has the silos that are not dead, and were ever among Alike.
     private sealed record View(
         ClusterMembershipSnapshot Members, ClusterManifest Manifests, IReadOnlyList<SiloAddress> Alike, SiloAddress[] Seen, bool KnowsAll,
-        int LowestFormat, bool AllScale, string? Objection);
+        int LowestFormat, bool AllScale, bool AllLeaveOut, string? Objection);
 }

@@ -11,7 +11,7 @@ public static class SiloProtocol
     /// <list type="bullet">
     /// <item>silos call a new method of each other's grains, or one with other parameters, unless the other's mark offers it;</item>
     /// <item>a field of a serialized type, or of a <see cref="ShardQuestion"/>, is removed, moved, or changes its meaning;</item>
-    /// <item>a shard's silo is found in another way (<see cref="ShardLocations"/>).</item>
+    /// <item>a shard's silo is found in another way (<see cref="ShardLocations"/>), unless the marks of all silos offer that way.</item>
     /// </list>
     /// A field that is added at the end of a surrogate, and may be missing, needs no new number. Nor does a new question, or a value with a
     /// default at the end of one: an older silo refuses the questions and values that it does not know (<see cref="QuestionCodec"/>).

@@ -12,7 +12,9 @@ public sealed partial class FailoverRule
     private string[] _others = [];
     private string[] _neighbours = [];
     private long? _rollCallAt;
-    private Demotions? _authored;
+
+    // The revision of this silo's own last change.
+    private long? _authored;
 
     /// <summary>True while a silo before 1.7 is active. That one expects all silos to watch each other.</summary>
     public bool IsBesideOlder { get; set; }
@@ -30,12 +32,12 @@ public sealed partial class FailoverRule
 
     private bool HasRollCall => _ticks - _rollCallAt <= AskPeriod;
 
-    /// <summary>The silos that get a heartbeat now. A list goes from its author to all, and from the others to their neighbours.</summary>
+    /// <summary>The silos that get a heartbeat now. A change goes from its author to all, and from the others to neighbours.</summary>
     /// <param name="isBeatDue">True after a tick with <see cref="IsBeatDue"/>.</param>
-    /// <param name="isListNew">True if this silo has not sent <see cref="Newest"/> yet.</param>
+    /// <param name="isListNew">True if this silo has not sent its <see cref="Revision"/> yet.</param>
     public IReadOnlyList<string> Recipients(bool isBeatDue, bool isListNew)
     {
-        if (isListNew && ReferenceEquals(_authored, Newest))
+        if (isListNew && _authored == Revision)
         {
             return _others;
         }
@@ -66,6 +68,8 @@ public sealed partial class FailoverRule
         }
     }
 
+    private bool IsActive(string silo) => silo == self || _members.ContainsKey(silo);
+
     private bool WasSuspectedRecently(Member member) => member.SuspectedAt is { } at && _ticks - at < AskPeriod;
 
     private Peer Watch(string silo) => _peers.GetValueOrDefault(silo) ?? (_peers[silo] = new Peer { Since = _members[silo].Since });
@@ -82,6 +86,7 @@ public sealed partial class FailoverRule
         {
             _members.Remove(gone);
             _peers.Remove(gone);
+            _outages.Remove(gone);
         }
 
         // A silo that the last roll call did not ask must not count as having answered it.

@@ -32,9 +32,6 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
     private static readonly TimeSpan RestAfterStart = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan MaxRestAfterStart = TimeSpan.FromSeconds(10);
 
-    // Longer than another silo needs to notice the same outage and to say so, and than this one needs to notice its end.
-    private static readonly TimeSpan CutOffAfter = TimeSpan.FromSeconds(20);
-
     // The watched silos.
     private readonly Dictionary<string, Peer> _peers = new(StringComparer.Ordinal);
     private readonly Queue<double> _gaps = [];
@@ -47,13 +44,16 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
     private int _rest = MinRest;
     private int _ticksWell;
 
-    // The ticks in a row in which this silo has lacked a majority of the acceptors while a neighbour had one.
+    // The ticks in a row in which this silo has lacked a majority of the acceptors while a neighbour had one, beside an older silo.
     private int _ticksCutOff;
+
+    // The active silos of the newest list that are not left out. None if they are more than half, as after the loss of others.
+    private Demotion[] _listed = [];
 
     /// <summary>The newest list that this silo has made or seen.</summary>
     public Demotions Newest { get; private set; } = new(0, []);
 
-    /// <summary>The active silos of that list. None if they are more than half, as after the loss of others.</summary>
+    /// <summary>The active silos that lead no shard: those of that list, and those that are left out.</summary>
     public Demotion[] Demoted { get; private set; } = [];
 
     /// <summary>The silos that have called <see cref="StandBy"/>, and that no tick has seen as active. They must not lead either.</summary>
@@ -77,10 +77,13 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
 
     /// <summary>True while this silo may soon accuse another one, or return. Both need a majority of the acceptors.</summary>
     public bool NeedsQuorumProbe =>
-        IsDemoted || OtherLeaders.Any(one => one.Value.Failures > 0 || one.Value.Missed > BeatPeriod + 1);
+        IsResting || OtherLeaders.Any(one => one.Value.Failures > 0 || one.Value.Missed > BeatPeriod + 1);
 
     /// <summary>True if an idle silo may leave out its ticks until the next heartbeat: all are well, and have answered.</summary>
     public bool MayDoze => !IsBeatDue && IsAllWell;
+
+    /// <summary>Grows with each change of the list or of an outage. The host then sends heartbeats at once.</summary>
+    internal long Revision { get; private set; }
 
     /// <summary>The silent leaders, and busy neighbours after ten ticks or the limit. Clients had better go elsewhere.</summary>
     internal string[] ToReportUnready => IsFull && !IsDemoted
@@ -115,15 +118,19 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
     private int MaxDemoted => (_others.Length + 1) / 2;
 
     // A silo that has just started gives its place to one with a fault.
-    private bool IsFull => Demoted.Count(one => !HasJustStarted(one)) >= MaxDemoted;
+    private bool IsFull => _listed.Count(one => !HasJustStarted(one)) >= MaxDemoted;
+
+    private bool IsListed => _listed.Any(one => one.Silo == self);
+
+    private bool IsResting => IsListed || IsLeftOut;
 
     private bool HearsHalf => 2 * _peers.Values.Count(peer => !IsHeard(peer)) <= _others.Length + 1;
 
-    private bool HasSuccessors => LeadingNeighbours.All(one => one.Value.IsSuccessor)
+    private bool HasSuccessors => (LeadingNeighbours.All(one => one.Value.IsSuccessor) && Neighbours.Any(peer => peer.IsSuccessor))
         || (IsOnRing && LeadingNeighbours.Count(one => one.Value.IsSuccessor) >= FitNeighbours);
 
     // One shard that fails on every silo must not demote half of a large cluster.
-    private bool MayStepDown => !IsOnRing || Demoted.Count(HasSteppedDown) < Math.Max(2, (_others.Length + 1) / 10);
+    private bool MayStepDown => !IsOnRing || _listed.Count(HasSteppedDown) < Math.Max(2, (_others.Length + 1) / 10);
 
     private bool HasJustReturned => _returnedAt is { } at && _ticks - at < _rest;
 
@@ -134,7 +141,7 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
     private bool HasWrongClock => _others.Length > 1 && Neighbours.All(peer => peer.Skew > ShardClock.Tolerance);
 
     private IEnumerable<KeyValuePair<string, Peer>> OtherLeaders =>
-        Newest.Silos.Count == 0 ? _peers : _peers.ExceptBy(Demoted.Select(one => one.Silo), peer => peer.Key);
+        Demoted.Length == 0 ? _peers : _peers.ExceptBy(Demoted.Select(one => one.Silo), peer => peer.Key);
 
     private IEnumerable<KeyValuePair<string, Peer>> LeadingNeighbours => OtherLeaders.Where(one => one.Value.IsNeighbour);
 
@@ -142,7 +149,10 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
     /// <param name="now">Its time of day.</param>
     /// <remarks>A demoted silo seems well for a moment between leading a shard and following it, so it must be well for longer.</remarks>
     public Heartbeat Beat(DateTimeOffset now) =>
-        new(Newest, _isWell && !IsStarved && (!IsDemoted || IsStandingBy || _ticksWell >= 4 * MinLimit), now);
+        new(Newest, _isWell && !IsStarved && (!IsDemoted || IsStandingBy || _ticksWell >= 4 * MinLimit), now)
+        {
+            Outages = [.. OutagesToSend],
+        };
 
     /// <summary>Notes the answer to a heartbeat.</summary>
     /// <param name="silo">The silo that has answered.</param>
@@ -168,7 +178,7 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
             _peers.Remove(silo);
         }
 
-        Adopt(answer.List);
+        Adopt(answer);
     }
 
     /// <summary>Notes that a heartbeat has failed, as it does at once on a refused connection. One failure counts in each tick.</summary>
@@ -193,8 +203,7 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
 
         if (list.Has(self) && !Newest.Has(self))
         {
-            var hasRelapsed = _ticks - _returnedAt < 3 * MinRest;
-            (_ticksWell, _rest) = (0, hasRelapsed ? Math.Min(2 * _rest, MaxRest) : MinRest);
+            BeginRest();
         }
         else if (!list.Has(self) && Newest.Silos.Any(one => one.Silo == self && !HasJustStarted(one)))
         {
@@ -204,7 +213,7 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
         // The wait for a turn to return begins anew.
         _ticksWell = IsOnRing ? Math.Min(_ticksWell, _rest) : _ticksWell;
         Newest = list;
-        FindDemoted();
+        NoteChange();
     }
 
     /// <summary>Demotes this silo for a short rest, before its first tick. It does nothing if the list is full.</summary>
@@ -231,14 +240,15 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
         var stuck = shards.Failure ?? (shards.LongestTurn > longestTurn ? "One of its shards was stuck in a block." : null);
         var unfit = IsSlow ? Demotion.Slow : HasWrongClock ? Demotion.WrongClock : null;
         _isWell = (stuck ?? unfit) is null && shards.FollowsAll && shards.QuorumWait <= longestTurn && !shards.LacksMajority;
-        _ticksCutOff = shards.LacksMajority && Neighbours.Any(peer => peer.CanTakeOver) ? _ticksCutOff + 1 : 0;
+        _ticksCutOff = shards.LacksMajority && !AllLeaveOut && Neighbours.Any(peer => peer.CanTakeOver) ? _ticksCutOff + 1 : 0;
+        TickOutages(shards.LacksMajority);
         if (_others.Length == 0 && Newest.Silos.Any(one => one.Silo == self && HasJustStarted(one)))
         {
             // A silo that is left alone leads. Its entry would count again when the next one joins, and take that one's place.
             Publish(Newest.Silos.Where(one => one.Silo != self));
         }
 
-        if (IsDemoted)
+        if (IsResting)
         {
             Rest();
         }
@@ -256,6 +266,11 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
             // One successor suffices, and many silos may step aside: those of a zone are cut off together, and can lead nothing.
             Demote([self], Demotion.NoMajority, mayReturn: one => IsSuccessor(one) || IsOnlyUnfit(one));
         }
+        else if (!AllLeaveOut && _listed.Length < MaxDemoted && LeftOut.Where(silo => !Newest.Has(silo)).ToArray() is [_, ..] cutOff)
+        {
+            // An older silo has joined since they were left out, and they may never learn of it.
+            Demote(cutOff, Demotion.NoMajority, mayReturn: _ => false);
+        }
         else if ((stuck ?? unfit) is { } why && HasSuccessors && MayStepDown)
         {
             // A shard may fail on every silo. So a silo that has just returned does not hand it back at once.
@@ -267,6 +282,16 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
         if (IsOnRing && !IsDemoted && OtherLeaders.Any(one => NeedsRollCall(one.Value) && (hasQuorum || !one.Value.MissesRollCall)))
         {
             CallRoll();
+        }
+    }
+
+    /// <summary>Takes the list and the outages of another silo's heartbeat, as far as they are newer.</summary>
+    internal void Adopt(Heartbeat beat)
+    {
+        Adopt(beat.List);
+        foreach (var outage in beat.Outages)
+        {
+            Adopt(outage);
         }
     }
 
@@ -297,10 +322,18 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
     // A silo that has just joined, or is not known to be fit, is more likely busy than gone.
     private int TimeoutOf(Peer peer, int usual) => _ticks - peer.Since < ColdTicks || !peer.CanTakeOver ? LongTimeout : usual;
 
+    private void NoteChange()
+    {
+        Revision++;
+        FindDemoted();
+    }
+
     private void FindDemoted()
     {
-        Demotion[] active = [.. Newest.Silos.Where(one => one.Silo == self || _members.ContainsKey(one.Silo))];
-        Demoted = active.Length <= MaxDemoted ? active : [];
+        var leftOut = AllLeaveOut ? LeftOut : [];
+        Demotion[] active = [.. Newest.Silos.Where(one => IsActive(one.Silo) && !leftOut.Contains(one.Silo))];
+        _listed = active.Length <= MaxDemoted ? active : [];
+        Demoted = AddLeftOut(leftOut);
     }
 
     private void Count(IReadOnlyCollection<string> others, double gap, bool isIdle)
@@ -337,21 +370,28 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
         }
     }
 
+    private void BeginRest()
+    {
+        var hasRelapsed = _ticks - _returnedAt < 3 * MinRest;
+        (_ticksWell, _rest) = (0, hasRelapsed ? Math.Min(2 * _rest, MaxRest) : MinRest);
+    }
+
     private void Rest()
     {
         var hearsLeaders = SilentFor(Limit).Length == 0;
         _ticksWell = _isWell && hearsLeaders ? _ticksWell + 1 : 0;
 
         // A start is no fault, so its rest ends even if the silo is not well. An unfit one is then demoted like any other.
-        var endsStandingBy = IsStandingBy && (!hearsLeaders || _ticks >= MaxRestAfterStart / tick);
+        var endsStandingBy = _listed.Any(one => one.Silo == self && HasJustStarted(one))
+            && (!hearsLeaders || _ticks >= MaxRestAfterStart / tick);
 
         // Many silos return in the order of the list. Of simultaneous lists only one would win, and the others would count as relapses.
-        var turn = IsOnRing ? TicksBetweenReturns * Array.FindIndex(Demoted, one => one.Silo == self) : 0;
+        var turn = IsOnRing ? TicksBetweenReturns * Math.Max(0, Array.FindIndex(Demoted, one => one.Silo == self)) : 0;
         var hasRested = _ticksWell >= _rest + turn;
         var reachesAll = !IsOnRing || (HasRollCall && !OtherLeaders.Any(one => one.Value.MissesRollCall));
         if ((hasRested && reachesAll) || endsStandingBy)
         {
-            Publish(Demoted.Where(one => one.Silo != self));
+            Return();
         }
         else if (hasRested)
         {
@@ -359,24 +399,37 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
         }
     }
 
+    private void Return()
+    {
+        if (IsLeftOut)
+        {
+            EndOutage();
+        }
+
+        if (Newest.Has(self))
+        {
+            Publish(_listed.Where(one => one.Silo != self));
+        }
+    }
+
     // A full list takes a silo only in exchange for another one.
     private void Demote(string[] silos, string reason, Func<Demotion, bool> mayReturn)
     {
         Invariant.Require(!Demoted.Any(one => silos.Contains(one.Silo) && one.Silo != self), "A demoted silo is not accused again.");
-        if (Demoted.Length < MaxDemoted)
+        if (_listed.Length < MaxDemoted)
         {
-            Publish([.. Demoted, .. silos.Take(MaxDemoted - Demoted.Length).Select(silo => new Demotion(silo, reason))]);
+            Publish([.. _listed, .. silos.Take(MaxDemoted - _listed.Length).Select(silo => new Demotion(silo, reason))]);
         }
-        else if (Demoted.OrderByDescending(HasJustStarted).FirstOrDefault(mayReturn) is { } returning)
+        else if (_listed.OrderByDescending(HasJustStarted).FirstOrDefault(mayReturn) is { } returning)
         {
-            Publish([.. Demoted.Except([returning]), new(silos[0], reason)]);
+            Publish([.. _listed.Except([returning]), new(silos[0], reason)]);
         }
     }
 
     private void Publish(IEnumerable<Demotion> silos)
     {
-        _authored = new Demotions(Newest.Version + 1, [.. silos.OrderBy(one => one.Silo, StringComparer.Ordinal)]);
-        Adopt(_authored);
+        Adopt(new Demotions(Newest.Version + 1, [.. silos.OrderBy(one => one.Silo, StringComparer.Ordinal)]));
+        _authored = Revision;
     }
 
     /// <summary>A watched silo, by its last answer and the ticks since.</summary>

@@ -8,6 +8,30 @@ public sealed record Heartbeat(Demotions List, bool CanTakeOver, DateTimeOffset 
 {
     /// <summary>The sender's <see cref="ProcessClock.NewestBlock"/>. The receiver may hold only shards that have long been quiet.</summary>
     public Timestamp NewestBlock { get; init; }
+
+    /// <summary>The outages that last, and those that have just ended, as far as the sender knows.</summary>
+    internal IReadOnlyList<SiloOutage> Outages { get; init; } = [];
+}
+
+/// <summary>A period in which a silo lacks a majority of the acceptors. Every silo keeps the newest one of each, in memory only.</summary>
+/// <param name="Silo">Its address.</param>
+/// <param name="Number">One more than that of the silo's previous outage.</param>
+internal readonly record struct SiloOutage(string Silo, int Number, OutageStage Stage)
+{
+    public bool IsNewerThan(SiloOutage other) => Number != other.Number ? Number > other.Number : Stage > other.Stage;
+}
+
+/// <summary>The stages of a <see cref="SiloOutage"/>, in their order. The numbers travel between silos.</summary>
+internal enum OutageStage
+{
+    /// <summary>The silo has said that it lacks a majority.</summary>
+    Reported = 0,
+
+    /// <summary>Another silo has had a majority meanwhile, and has taken this one out of the placement.</summary>
+    LeftOut = 1,
+
+    /// <summary>The silo has said that it leads again.</summary>
+    Ended = 2,
 }
 
 /// <summary>A silo that leads no shard for now.</summary>

@@ -12,12 +12,16 @@ internal sealed partial class SiloShards
 
     private readonly AcceptorCheck _majority;
     private volatile bool _lacksMajority;
+    private volatile bool _hasHeardOthers;
 
     // All used only by the periodic check. The time of the layout's last change is null once the leaders were confirmed after it.
     private (Task Done, long At)? _majorityRead;
     private object? _layout;
     private long? _movedAt;
     private Task _confirming = Task.CompletedTask;
+
+    /// <summary>Notes a heartbeat. A silo that cannot read the membership table has no other sign of a silo that has joined.</summary>
+    public void NoteHeartbeat() => _hasHeardOthers = true;
 
     private static async Task<bool> TryConfirmAsync(Shard shard)
     {
@@ -82,8 +86,11 @@ internal sealed partial class SiloShards
 
     private async Task ReadMajorityAsync()
     {
+        var hasOthers = _hasHeardOthers || _cluster.HasOthers;
+        _hasHeardOthers = false;
+
         // The directory's standby polls the acceptors anyway, so in a sound cluster only the directory's leader asks.
-        var mustAsk = _cluster.HasOthers && FindFollowed(ShardKey.Directory)?.Standby.HasJustCaughtUp != true;
+        var mustAsk = (hasOthers || _lacksMajority) && FindFollowed(ShardKey.Directory)?.Standby.HasJustCaughtUp != true;
         _lacksMajority = mustAsk && await _majority.FindProblemAsync(CancellationToken.None) is not null;
     }
 }

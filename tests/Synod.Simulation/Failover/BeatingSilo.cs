@@ -12,13 +12,16 @@ internal sealed class BeatingSilo
     private readonly IReadOnlyList<BeatingSilo> _all;
     private readonly SimProcess _process;
     private Demotions _sent;
+    private long _revision;
     private TimeSpan _lastTick;
+    private Dictionary<string, BeatingSilo>? _others;
+    private bool _hasOldMembers;
 
     public BeatingSilo(World world, string name, IReadOnlyList<BeatingSilo> all)
     {
         (_world, _random, _all, _process) = (world, world.Random.Fork(), all, new SimProcess(world, name, 1));
-        Rule = new FailoverRule(name, Tick);
-        _sent = Rule.Newest;
+        Rule = new FailoverRule(name, Tick) { AllLeaveOut = true };
+        (_sent, _lastTick) = (Rule.Newest, world.Now);
         world.Schedule(Tick * _random.Fraction(), _process, OnTick);
     }
 
@@ -40,6 +43,9 @@ internal sealed class BeatingSilo
     /// <summary>Since when it reaches no acceptor; null while it does.</summary>
     public TimeSpan? VotesCutAt { get; set; }
 
+    /// <summary>True while its periodic read gets no majority. It cannot read the membership table either.</summary>
+    public bool LacksMajority { get; set; }
+
     public TimeSpan ClockError { get; set; }
 
     /// <summary>By how many ticks each of its steps is late at most.</summary>
@@ -57,9 +63,12 @@ internal sealed class BeatingSilo
 
     private DateTimeOffset Clock => DateTimeOffset.UnixEpoch + _world.Now + ClockError;
 
-    private Dictionary<string, BeatingSilo> Others => field ??= _all.Where(silo => silo != this).ToDictionary(silo => silo.Name);
+    private Dictionary<string, BeatingSilo> Others => _others ??= _all.Where(silo => silo != this).ToDictionary(silo => silo.Name);
 
     public void StandStill(TimeSpan time) => _process.PausedUntil = _world.Now + time;
+
+    /// <summary>Has it read the membership table at its next tick with a majority.</summary>
+    public void NoteNewMembers() => _hasOldMembers = true;
 
     public override string ToString() => Name;
 
@@ -69,12 +78,18 @@ internal sealed class BeatingSilo
     {
         if (!IsDown)
         {
+            if (_hasOldMembers && !LacksMajority)
+            {
+                (_others, _hasOldMembers) = (null, false);
+            }
+
             // A demoted silo leads nothing, so only its followers show a fault. A turn has several steps.
             var turn = Rule.IsDemoted ? default : (_world.Now - VotesCutAt) ?? 5 * Delay();
             var failure = HasFullDisk && !Rule.IsDemoted ? "The disk is full." : null;
             var health = new ShardsHealth(failure, turn, FollowsAll: !Rule.IsDemoted || (!HasFullDisk && VotesCutAt is null));
+            health = health with { QuorumWait = LacksMajority ? TimeSpan.FromMinutes(1) : default };
             Rule.Suspect([.. Overdue.Select(silo => silo.Name).Where(silo => !Rule.Newest.Has(silo))]);
-            Rule.Tick(Others.Keys, health with { IsIdle = IsIdle }, _world.Now - _lastTick);
+            Rule.Tick(Others.Keys, health with { IsIdle = IsIdle, LacksMajority = LacksMajority }, _world.Now - _lastTick);
             Returns += _sent.Has(Name) && !Rule.Newest.Has(Name) ? 1 : 0;
             Beat(Rule.IsBeatDue);
         }
@@ -85,8 +100,9 @@ internal sealed class BeatingSilo
 
     private void Beat(bool isDue)
     {
-        var isListNew = !ReferenceEquals(_sent, Rule.Newest);
-        if (isListNew)
+        var isListNew = _revision != Rule.Revision;
+        _revision = Rule.Revision;
+        if (!ReferenceEquals(_sent, Rule.Newest))
         {
             _sent = Rule.Newest;
             _world.Log($"{Name} has list {_sent.Version}: {string.Join(' ', _sent.Silos.Select(one => $"{one.Silo} ({one.Reason})"))}");
@@ -110,7 +126,7 @@ internal sealed class BeatingSilo
 
             other.Receive(this, () =>
             {
-                other.Rule.Adopt(beat.List);
+                other.Rule.Adopt(beat);
                 var answer = other.Rule.Beat(other.Clock);
                 Receive(other, () => Rule.Answered(other.Name, answer, _world.Now - start, Clock));
             });
@@ -122,7 +138,7 @@ internal sealed class BeatingSilo
         if (!IsDown && !DeafTo.Contains(from))
         {
             handle();
-            if (!ReferenceEquals(_sent, Rule.Newest))
+            if (_revision != Rule.Revision)
             {
                 Beat(isDue: false);
             }

@@ -20,7 +20,8 @@ internal sealed partial class FailoverSimulation
     {
         run.CountHeartbeats();
         Action longest = run._silos.Count <= 24 ? run.Recur : run.OneFault;
-        return [run.OneFault, run.OneFault, run.BreakLink, run.LoseThird, run.CutAfterRollCall, run.FailAll, run.Mix, run.Starve, longest];
+        Action lasting = run._silos.Count <= 24 ? run.LoseStore : run.OneFault;
+        return [run.OneFault, lasting, run.BreakLink, run.LoseThird, run.CutAfterRollCall, run.FailAll, run.Mix, run.Starve, longest];
     });
 
     // Long polls keep calls overdue, here to all other silos.

@@ -16,6 +16,9 @@ internal sealed partial class FailoverSimulation
     // The silos that a fault has touched. No other one may ever be demoted.
     private readonly HashSet<string> _touched = [];
 
+    // The largest size that the cluster has had.
+    private int _most;
+
     private FailoverSimulation(RunOptions options, int[] sizes)
     {
         _world = options.NewWorld();
@@ -34,7 +37,8 @@ internal sealed partial class FailoverSimulation
 
     /// <summary>Runs a seed on three or five silos.</summary>
     public static RunResult Run(RunOptions options) =>
-        Run(options, [3, 5], run => [run.OneFault, run.OneFault, run.OneFault, run.Starve, run.Stutter, run.Recur, run.ManyFaults]);
+        Run(options, [3, 5], run =>
+            [run.OneFault, run.OneFault, run.OneFault, run.Starve, run.Stutter, run.Recur, run.ManyFaults, run.LoseStore, run.LoseStore]);
 
     /// <summary>The hash of all heartbeats and lists under overlapping faults, to compare versions of the rule.</summary>
     public static string Trace(ulong seed, int silos, bool isBesideOlder)
@@ -78,7 +82,8 @@ internal sealed partial class FailoverSimulation
         }
     }
 
-    private static string ListOf(BeatingSilo silo) => string.Join(' ', silo.Rule.Demoted.Select(one => one.Silo));
+    private static string ListOf(BeatingSilo silo) =>
+        string.Join(' ', silo.Rule.Demoted.Select(one => one.Silo).Order(StringComparer.Ordinal));
 
     private void OneFault() => OneFault(_random.Pick(Enum.GetValues<Fault>()));
 
@@ -223,9 +228,10 @@ internal sealed partial class FailoverSimulation
                 throw _world.Failure!;
             }
 
+            _most = Math.Max(_most, _silos.Count);
             foreach (var list in _silos.Select(silo => silo.Rule.Newest.Silos))
             {
-                Require(2 * list.Count <= _silos.Count, Checkers.DemotesFew, "More than half of the silos are demoted.");
+                Require(2 * list.Count <= _most, Checkers.DemotesFew, "More than half of the silos are demoted.");
                 Require(list.All(one => _touched.Contains(one.Silo)), Checkers.DemotesFew, "A silo without a fault is demoted.");
             }
         }

@@ -11,11 +11,11 @@ internal sealed class ClusterView(SilosSimulation run, ClusterSilo self) : ISilo
     public static readonly TimeSpan Tick = TimeSpan.FromSeconds(0.5);
 
     private readonly SimRandom _random = run.World.Random.Fork();
-    private readonly FailoverRule _rule = new(self.Address, Tick);
+    private readonly FailoverRule _rule = new(self.Address, Tick) { AllLeaveOut = true };
     private readonly Dictionary<ShardKey, ClusterSilo[]> _rankings = [];
     private TaskCompletionSource _moved = new();
     private ClusterSilo[] _demoted = [];
-    private Demotions? _sent;
+    private long _sent = -1;
     private QuorumProbe? _quorum;
 
     public ClusterSilo[] Active { get; private set; } = [.. run.Members];
@@ -63,7 +63,8 @@ internal sealed class ClusterView(SilosSimulation run, ClusterSilo self) : ISilo
     {
         run.Members.RemoveAll(silo => silo.Name == self.Name);
         run.Members.Add(self);
-        HasJoined = true;
+        (HasJoined, Active, Layout) = (true, [.. run.Members], new());
+        _rankings.Clear();
         ReadMembers();
         OnTick(run.World.Now - Tick);
     }
@@ -75,9 +76,10 @@ internal sealed class ClusterView(SilosSimulation run, ClusterSilo self) : ISilo
     private ClusterSilo[] RankingOf(ShardKey shard) => _rankings.GetValueOrDefault(shard)
         ?? (_rankings[shard] = [.. Active.Prepend(self).DistinctBy(silo => silo.Name).OrderBy(silo => ScoreOf(silo, shard))]);
 
+    // The list is in the store.
     private void ReadMembers()
     {
-        if (!Active.SequenceEqual(run.Members))
+        if (run.HasMajority(self) && !Active.SequenceEqual(run.Members))
         {
             (Active, Layout) = ([.. run.Members], new());
             _rankings.Clear();
@@ -101,8 +103,8 @@ internal sealed class ClusterView(SilosSimulation run, ClusterSilo self) : ISilo
 
     private void Apply(bool isBeatDue)
     {
-        var recipients = _rule.Recipients(isBeatDue, isListNew: !ReferenceEquals(_sent, _rule.Newest));
-        _sent = _rule.Newest;
+        var recipients = _rule.Recipients(isBeatDue, isListNew: _sent != _rule.Revision);
+        _sent = _rule.Revision;
         foreach (var other in Active.Where(silo => recipients.Contains(silo.Address)))
         {
             SendBeat(other);
@@ -125,10 +127,11 @@ internal sealed class ClusterView(SilosSimulation run, ClusterSilo self) : ISilo
             return;
         }
 
-        var (list, start) = (_rule.Newest, run.World.Now);
+        var (beat, start) = (_rule.Beat(self.Process.Time.GetUtcNow()), run.World.Now);
         other.View.Receive(self, theirs =>
         {
-            theirs.Adopt(list);
+            other.Shards.NoteHeartbeat();
+            theirs.Adopt(beat);
             var answer = theirs.Beat(other.Process.Time.GetUtcNow());
             Receive(other, own => own.Answered(other.Address, answer, run.World.Now - start, self.Process.Time.GetUtcNow()));
         });
@@ -145,7 +148,7 @@ internal sealed class ClusterView(SilosSimulation run, ClusterSilo self) : ISilo
         run.World.Schedule(TimeSpan.FromMilliseconds(5 * _random.Fraction()), self.Process, () =>
         {
             change(_rule);
-            if (!ReferenceEquals(_sent, _rule.Newest))
+            if (_sent != _rule.Revision)
             {
                 Apply(isBeatDue: false);
             }

@@ -107,6 +107,8 @@ internal sealed partial class SilosSimulation
     public TimeSpan? FindCut(ClusterSilo silo, SlotDisk disk) =>
         _cuts.TryGetValue((silo.Name, disk.Acceptor), out var after) ? after : null;
 
+    public bool HasMajority(ClusterSilo silo) => Disks.Count(disk => FindCut(silo, disk) is null) > Disks.Length / 2;
+
     /// <summary>An acceptor has made a state of a slot durable.</summary>
     public void Voted(int acceptor, ShardKey shard, Slot slot, SlotState state)
     {
@@ -197,7 +199,7 @@ internal sealed partial class SilosSimulation
         World.Log($"the outage begins: {outage}");
         PayAll(_silos, seconds: 220);
         Pass(_random.Pick([1, 90, 90]));
-        ClusterSilo[] cut = outage == Outage.CutOffSilos ? Draw(_silos, _random.Between(1, _silos.Length / 2)) : _silos;
+        ClusterSilo[] cut = outage == Outage.CutOffSilos ? Draw(_silos, _random.Between(1, _silos.Length - 1)) : _silos;
         ClusterSilo[] sound = outage == Outage.OneAcceptor ? _silos : [.. _silos.Except(cut)];
         Cut(cut, acceptors: outage == Outage.OneAcceptor ? 1 : _random.Between(2, 3));
         if (sound.Length > 0)
@@ -210,6 +212,11 @@ internal sealed partial class SilosSimulation
         {
             Alarms.RequireExpired();
             PayAll(sound, seconds: null);
+        }
+
+        if (outage == Outage.CutOffSilos && _random.Chance(0.5))
+        {
+            ReplaceAll(sound);
         }
 
         CheckLastingTrouble();
@@ -226,6 +233,20 @@ internal sealed partial class SilosSimulation
 
             Pass(_random.Pick([0, 20, 90]));
         }
+    }
+
+    // The cut-off silos learn neither of the deaths nor of the successors.
+    private void ReplaceAll(ClusterSilo[] sound)
+    {
+        foreach (var silo in sound)
+        {
+            silo.Process.Crash();
+            World.Schedule(TimeSpan.FromSeconds(_random.Between(10, 30)), null, () => Members.Remove(silo));
+            _silos[Array.IndexOf(_silos, silo)] = Start($"{silo.Name}-next", new SiloDisk());
+        }
+
+        Pass(seconds: 90);
+        PayAll([.. _silos.Where(HasMajority)], seconds: null);
     }
 
     // A whole day would take millions of steps. So all silos stand still for most of each, and then find its periodic work due.
