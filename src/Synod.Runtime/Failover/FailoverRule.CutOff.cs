@@ -95,11 +95,10 @@ public sealed partial class FailoverRule
             EndOutage();
         }
 
-        // An outage of all silos moves no shard: the first silo to recover would have to open every ledger.
         var lasting = _outages.Values.Where(one => one.Outage.Stage is not OutageStage.Ended).ToArray();
         foreach (var (outage, at) in lasting)
         {
-            if (AllLeaveOut && outage.Stage is OutageStage.Reported && _ticks - Math.Max(at, _lackedAt) >= CutOffAfter / tick)
+            if (AllLeaveOut && outage.Stage is OutageStage.Reported && (HasLasted(at) || HoldsNeededPlace(outage.Silo)))
             {
                 Publish(outage with { Stage = OutageStage.LeftOut });
             }
@@ -111,6 +110,12 @@ public sealed partial class FailoverRule
             CallRoll();
         }
     }
+
+    // An outage of all silos moves no shard: the first silo to recover would have to open every ledger.
+    private bool HasLasted(long reportedAt) => _ticks - Math.Max(reportedAt, _lackedAt) >= CutOffAfter / tick;
+
+    // It would otherwise return in exchange for the silent silo. It leads nothing, so leaving it out early moves no shard.
+    private bool HoldsNeededPlace(string silo) => IsFull && Newest.Has(silo) && SilentFor(Limit).Length > 0;
 
     private void EndOutage()
     {

@@ -307,8 +307,8 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
     private bool IsSuccessor(Demotion demotion) => _peers.GetValueOrDefault(demotion.Silo) is { IsSuccessor: true };
 
     // Such a silo leads badly, which is better than one that cannot lead at all.
-    private bool IsOnlyUnfit(Demotion demotion) =>
-        demotion.Cause is DemotionCause.Slow or DemotionCause.WrongClock && _peers.TryGetValue(demotion.Silo, out var peer) && IsHeard(peer);
+    private bool IsOnlyUnfit(Demotion demotion) => demotion.Cause is DemotionCause.Slow or DemotionCause.WrongClock
+        && _peers.TryGetValue(demotion.Silo, out var peer) && IsHeard(peer);
 
     private bool IsHeard(Peer peer) => peer is { HasAnswered: true, Failures: 0 } && peer.Missed <= BeatPeriod + 1;
 

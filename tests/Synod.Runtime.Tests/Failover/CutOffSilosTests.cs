@@ -11,13 +11,15 @@ public class CutOffSilosTests
     private readonly Dictionary<char, Silo> _silos = [];
     private string _members = "";
 
-    [Fact]
-    public void A_cut_off_silo_stays_out_when_another_dies()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(UntilLeftOut)]
+    public void A_cut_off_silo_stays_out_when_another_dies(int ticksLater)
     {
         Start("abc");
         _silos['c'].Failure = "One of its shards was stuck in a block.";
         Cut("c");
-        Pass(UntilLeftOut);
+        Pass(ticksLater);
         Assert.Equal("c", DemotedAt('a'));
 
         _silos.Remove('b');

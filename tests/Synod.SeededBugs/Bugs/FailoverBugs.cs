@@ -32,7 +32,7 @@ internal static class FailoverBugs
             new(Rule, "Math.Max(MinLimit, StrainFactor * Strain)", "Math.Max(MinLimit, 0 * Strain)")),
         Bug(
             "first-to-recover-takes-all", DemotesFew, "After an outage of all silos, the first one with a majority opens every ledger.",
-            new(Rule, "Math.Max(at, _lackedAt)", "Math.Min(at, _lackedAt)")),
+            new(Rule, "Math.Max(reportedAt, _lackedAt)", "Math.Min(reportedAt, _lackedAt)")),
         Bug(
             "old-roll-call-counts", DemotesFew, "A silo that is cut off after a roll call demotes its neighbours.",
             new(Rule, "HasRollCall && _peers[silo].MissesRollCall", "HasRollCall"), SimulationKind.ManySilos),
