@@ -32,7 +32,7 @@ internal sealed partial class CrossShardBatch
         var byHome = RowsByHome(Step.Decide, Advance(group, rows.Except(later), AfterVotes));
         var decisions = Start(byHome, (home, own) => group.RunAsync(NumbersOf(own), async () =>
         {
-            await DecideAsync(home, own, group.Validity);
+            await DecideAsync(home, own, group.ValidityFor(NumbersOf(own)));
             Array.ForEach(own, row => Detach(group, row));
         }));
         await _ledger.Late.WaitAsync(decisions);

@@ -10,6 +10,9 @@ internal sealed class PaymentGroup(WaitingPayment[] payments, SharedClaim claim,
     /// <summary>Goes to the homes with the payments.</summary>
     public Validity Validity => validity;
 
+    /// <summary>The same for a call that decides these payments. One that is done then does not wait for a lost copy of the call.</summary>
+    public Validity ValidityFor(int[] numbers) => validity with { OnFinal = (index, result) => End(numbers[index], result) };
+
     /// <inheritdoc cref="SharedClaim.HasEnded"/>
     public bool HasEnded(int number) => claim.HasEnded(number);
 

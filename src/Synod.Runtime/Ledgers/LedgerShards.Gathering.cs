@@ -49,7 +49,7 @@ public sealed partial class LedgerShards
 
     private async Task SubmitToAsync(IShard shard, TransactionBatch payments, int[] numbers, PaymentGroup group)
     {
-        var results = await shard.SubmitAsync(payments.Select(numbers), group.Validity, CancellationToken.None);
+        var results = await shard.SubmitAsync(payments.Select(numbers), group.ValidityFor(numbers), CancellationToken.None);
         foreach (var (number, result) in numbers.Zip(results))
         {
             if (result is CommandResult.Refused refused)

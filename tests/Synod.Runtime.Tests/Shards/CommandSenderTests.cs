@@ -34,6 +34,22 @@ public class CommandSenderTests
         Assert.All(late, result => Assert.Equal(UnavailableReason.TooLate, ReasonOf(result)));
     }
 
+    [Fact]
+    public async Task A_final_result_is_handed_out_while_the_others_wait_for_the_lost_copy()
+    {
+        await using var bank = await StartAsync();
+        var link = new Link(bank, loses: 1);
+        var early = new List<(int Index, CommandResult Result, long At)>();
+        var validity = new Validity { OnFinal = (i, final) => early.Add((i, final, bank.Time.GetTimestamp())) };
+
+        var results = await PassAsync(bank, link.Sender.SubmitAsync([Uncovered, Covered], validity, default));
+
+        var (index, result, at) = Assert.Single(early);
+        Assert.Equal((1, results[1]), (index, result));
+        Assert.True(bank.Time.GetElapsedTime(at) > TimeSpan.FromSeconds(0.5));
+        Assert.All(link.Sent, sent => Assert.Null(sent.OnFinal));
+    }
+
     [Theory]
     [InlineData(UnavailableReason.Overloaded)]
     [InlineData(UnavailableReason.NoQuorum)]

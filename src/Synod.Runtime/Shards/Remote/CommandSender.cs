@@ -33,10 +33,18 @@ public sealed class CommandSender(
     public async ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
     {
-        var (results, lost) = await SendUntilAnsweredAsync(commands, validity, cancellationToken);
+        var (results, lost) = await SendUntilAnsweredAsync(commands, validity with { OnFinal = null }, cancellationToken);
         if (lost is null || validity.IsPreview || commands.Zip(results).All(pair => IsFinal(pair.First, pair.Second)))
         {
             return results;
+        }
+
+        for (var i = 0; validity.OnFinal is not null && i < results.Count; i++)
+        {
+            if (IsFinal(commands[i], results[i]))
+            {
+                validity.OnFinal(i, results[i]);
+            }
         }
 
         // The lost copy has the same term. If that is over, the copy cannot take effect any more.

@@ -28,6 +28,9 @@ public readonly record struct Validity(long Term, Timestamp? NotAfter = null)
     /// <summary>True if each command is the payment of another caller, whose response shows the transaction.</summary>
     internal bool IsGathered { get; init; }
 
+    /// <summary>Gets each final result and its index, if the call must wait for a lost copy. It stays in this process.</summary>
+    internal Action<int, CommandResult>? OnFinal { get; init; }
+
     /// <summary>True if the commands must be executed together, in one draft.</summary>
     internal bool IsIndivisible => IsAtomic || IsPreview;
 }
