@@ -70,6 +70,7 @@ internal static class HealthEndpoints
         // Reasons and warnings may name ledgers and files, and this endpoint is open to all.
         var isOpen = access is { IsWaiting: false, Keys: null } && http.Features.Get<HostLogin>() is null;
         var mayKnowWhy = isOpen || http.Features.Get<Caller>()?.May(Right.Read, null) == true;
+        unavailable ??= access.IsStale ? new UnavailableException(UnavailableReason.Starting, access.ClosedReason) : null;
         if (unavailable is not null)
         {
             var problem = Outcomes.StateOf(unavailable);

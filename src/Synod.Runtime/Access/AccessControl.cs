@@ -60,8 +60,10 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
     public bool IsWaiting => entropy is not null && _store is null;
 
     /// <summary>True while <see cref="Keys"/> must admit no caller: the key log is damaged, or the keys are over a minute old.</summary>
-    public bool IsClosed =>
-        (_usesLog && !_isSound) || (AreKeysOnMajority && time.GetElapsedTime(Volatile.Read(ref _readAt)) > Timeouts.KeyLog);
+    public bool IsClosed => (_usesLog && !_isSound) || AreKeysOld;
+
+    /// <summary>True while it <see cref="IsClosed"/> by an outage. Damage closes every process, and must not end their readiness.</summary>
+    public bool IsStale => _isSound && AreKeysOld;
 
     /// <summary>The message for a caller while <see cref="IsClosed"/> or <see cref="IsBehind"/>.</summary>
     public string ClosedReason => _usesLog
@@ -85,6 +87,8 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
 
     // A text in a store's home has no limit: the ledgers outlive the loss of that one account.
     private bool AreKeysOnMajority => _usesLog || (_store is DecidedKeys && _keys is { Keys.Count: > 0 });
+
+    private bool AreKeysOld => AreKeysOnMajority && time.GetElapsedTime(Volatile.Read(ref _readAt)) > Timeouts.KeyLog;
 
     /// <summary>Begins to use a store. A key log that cannot be read leaves it <see cref="IsClosed"/>.</summary>
     /// <exception cref="StoreException">The keys' text cannot be read.</exception>
@@ -123,7 +127,7 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
             var (before, usedLog) = (harm, _usesLog);
             try
             {
-                await SharedTimer.NextAsync(_store?.Patience ?? UntilOpen, clock, stop);
+                await SharedTimer.NextAsync(IsStale ? UntilOpen : _store?.Patience ?? UntilOpen, clock, stop);
                 await RefreshAsync(stop);
                 _trouble = harm = _ignored;
                 if (usedLog && !_usesLog && _keys is { Keys.Count: > 0 })

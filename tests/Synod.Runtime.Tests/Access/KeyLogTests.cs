@@ -225,7 +225,7 @@ public sealed class KeyLogTests
         await Simulated.AdvanceAsync(Timeouts.KeyLog - TimeSpan.FromSeconds(2));
         Assert.Equal((true, false, false), (access.IsBehind, access.IsClosed, watch.IsCancellationRequested));
         await Simulated.AdvanceAsync(TimeSpan.FromSeconds(4));
-        Assert.True(access.IsClosed && watch.IsCancellationRequested);
+        Assert.True(access.IsClosed && access.IsStale && watch.IsCancellationRequested);
         rig.Votes[0].BeforeRead = works;
         await Simulated.UntilAsync(() => !access.IsClosed);
 
@@ -252,6 +252,27 @@ public sealed class KeyLogTests
 
         await access.RefreshAsync(default);
         Assert.Equal((false, hasKey), (access.IsClosed, access.Admits(hash)));
+    }
+
+    [Fact]
+    public async Task Stale_keys_are_read_again_within_a_second_of_the_outage()
+    {
+        using var stop = new CancellationTokenSource();
+        var (rig, access) = (new Rig(), new AccessControl(new SeededEntropy(1), Simulated.Time));
+        var text = new ReplicatedValue(ReplicatedValue.Keys, rig.Acceptors, new SeededEntropy(2), Simulated.Time);
+        await access.OpenAsync(new DecidedKeys(text) { Patience = TimeSpan.FromSeconds(30) }, default);
+        await access.CreateAsync("shop", May, null, Passes, default);
+        var (works, refreshing) = (rig.Votes[0].BeforeRead, access.KeepRefreshingAsync(Simulated.Time, NullLogger.Instance, stop.Token));
+        rig.Votes[0].BeforeRead = rig.Votes[1].BeforeRead = () => throw new StoreException("Away.");
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(100));
+        Assert.True(access.IsStale);
+
+        rig.Votes[0].BeforeRead = works;
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(2));
+
+        Assert.False(access.IsStale);
+        stop.Cancel();
+        await refreshing;
     }
 
     [Fact]
