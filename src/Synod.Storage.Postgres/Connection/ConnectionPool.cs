@@ -33,6 +33,9 @@ internal sealed class ConnectionPool : IAsyncDisposable
     /// <summary>The <see cref="Primary.Dispute"/> of the last search.</summary>
     public string? Dispute => _found?.Dispute;
 
+    /// <summary>The <see cref="Connections.Refusal"/> of the primary.</summary>
+    public string? Refusal => _found?.Host.Refusal;
+
     /// <inheritdoc cref="Connections.SendAsync"/>
     public async Task<List<object[]>> SendAsync(TimeSpan patience, params Statement[] statements) =>
         await (await FindAsync().ConfigureAwait(false)).Host.SendAsync(patience, statements).ConfigureAwait(false);
@@ -60,7 +63,8 @@ internal sealed class ConnectionPool : IAsyncDisposable
         return null;
     }
 
-    /// <summary>Drops the connections, which keep their server and their settings. The next request searches the primary again.</summary>
+    /// <summary>Has the next request search the primary again.</summary>
+    /// <remarks>After a failure on a connection it drops them all, since each keeps its server and its settings.</remarks>
     public void Renew(RequestException cause)
     {
         lock (_lock)
@@ -74,7 +78,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
             (_search, _renewedAt) = (null, Stopwatch.GetTimestamp());
             if (!cause.LacksConnections)
             {
-                Array.ForEach([.. _all.Except(cause.FullHosts)], host => host.Drop());
+                Array.ForEach([.. _all.Except(cause.UnreachedHosts)], host => host.Drop());
             }
         }
     }

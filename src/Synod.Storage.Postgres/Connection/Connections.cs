@@ -14,7 +14,10 @@ internal abstract class Connections(string name)
     public string Name => name;
 
     /// <summary>How long a search for the primary waits for this host's first answer.</summary>
-    public virtual TimeSpan ProbeTimeout => Timeouts.Database;
+    public abstract TimeSpan ProbeTimeout { get; }
+
+    /// <summary>Why the host has refused the newest connection, if an operator must act; otherwise null.</summary>
+    public abstract string? Refusal { get; }
 
     /// <summary>Returns the rows of all statements, once they are committed.</summary>
     /// <exception cref="RequestException">The request has failed, or its outcome is unknown.</exception>
@@ -28,7 +31,11 @@ internal abstract class Connections(string name)
         }
         catch (TimeoutException) when (!taking.IsCompleted)
         {
-            throw Abandon(taking);
+            throw Abandon(taking).WithoutConnection();
+        }
+        catch (Exception error) when (taking.IsFaulted)
+        {
+            throw PostgresErrors.Explain(error).WithoutConnection();
         }
         catch (Exception error)
         {
@@ -48,7 +55,7 @@ internal abstract class Connections(string name)
     protected abstract void Return(NpgsqlConnection connection);
 
     /// <summary>Returns the failure of a request that got no connection in time.</summary>
-    protected virtual RequestException Abandon(Task<NpgsqlConnection> taking) => PostgresErrors.Explain(new TimeoutException());
+    protected abstract RequestException Abandon(Task<NpgsqlConnection> taking);
 
     // It has no token and no timeout: a cancelled wait for a synchronous replica reports a commit that the replica lacks.
     private async Task<List<object[]>> RunAsync(Task<NpgsqlConnection> taking, Statement[] statements)

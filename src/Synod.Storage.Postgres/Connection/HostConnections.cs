@@ -3,17 +3,19 @@ using Npgsql;
 namespace Synod.Storage.Postgres;
 
 /// <summary>Synod's own connections to one host of a URL.</summary>
-internal sealed class HostConnections(PostgresUrl url, string host) : Connections(url.WithPort(host)), IAsyncDisposable
+internal sealed class HostConnections(PostgresUrl url, string host)
+    : ReservedConnections(Build(url, host), url.WithPort(host), reserve: 0, maxKept: 8), IAsyncDisposable
 {
-    private readonly NpgsqlDataSource _source = Build(url, host);
+    // The connect timeout below ends the wait for a silent host.
+    public override TimeSpan ProbeTimeout => Timeouts.Database;
 
-    public override void Drop() => _source.Clear();
+    public ValueTask DisposeAsync()
+    {
+        Dispose();
+        return Source.DisposeAsync();
+    }
 
-    public ValueTask DisposeAsync() => _source.DisposeAsync();
-
-    protected override async Task<NpgsqlConnection> TakeAsync() => await _source.OpenConnectionAsync().ConfigureAwait(false);
-
-    protected override void Return(NpgsqlConnection connection) => connection.Dispose();
+    protected override RequestException Silence() => PostgresErrors.Explain(new TimeoutException());
 
     private static NpgsqlDataSource Build(PostgresUrl url, string host)
     {

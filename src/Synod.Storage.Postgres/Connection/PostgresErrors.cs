@@ -14,6 +14,9 @@ internal enum FailureKind
     /// <summary>The server is down or busy, so a start waits.</summary>
     Outage,
 
+    /// <summary>A promotion waits for other processes or for a confirmation, so a start waits without a limit.</summary>
+    Unproven,
+
     /// <summary>The schema does not exist.</summary>
     NoSchema,
 
@@ -26,11 +29,13 @@ internal sealed class RequestException(FailureKind kind, string message) : Excep
 {
     public FailureKind Kind => kind;
 
-    /// <summary>True if the server or the pool has no connection left, so that others would take any that Synod closes.</summary>
+    /// <summary>True if the request got no connection. That says nothing of the open ones, which Synod might not get back.</summary>
     public bool LacksConnections { get; init; }
 
     /// <summary>The hosts that have lacked connections in a failed search for the primary.</summary>
-    public IReadOnlyList<Connections> FullHosts { get; init; } = [];
+    public IReadOnlyList<Connections> UnreachedHosts { get; init; } = [];
+
+    public RequestException WithoutConnection() => new(Kind, Message) { LacksConnections = true };
 }
 
 /// <summary>Puts Npgsql's errors into words, with their remedies.</summary>
@@ -63,10 +68,7 @@ internal static class PostgresErrors
     public static bool IsOfPassword(RequestException error) => Says(error, Password);
 
     public static RequestException NoConnection() =>
-        new(FailureKind.Outage, "its connection pool gave no connection in time. Check the server, and the pool's Maximum Pool Size.")
-        {
-            LacksConnections = true,
-        };
+        new(FailureKind.Outage, "its connection pool gave no connection in time. Check the server, and the pool's Maximum Pool Size.");
 
     private static RequestException ExplainAnswer(PostgresException error)
     {
@@ -96,10 +98,7 @@ internal static class PostgresErrors
             LockNotAvailable => (FailureKind.Outage, "Check for VACUUM FULL, and for a synchronous replica that is away."),
             _ => (FailureKind.Outage, ""),
         };
-        return new RequestException(kind, $"{Sentence(error.MessageText)} {remedy}".TrimEnd())
-        {
-            LacksConnections = error.SqlState == TooManyConnections,
-        };
+        return new RequestException(kind, $"{Sentence(error.MessageText)} {remedy}".TrimEnd());
     }
 
     private static bool Says(Exception error, string word) => error.Message.Contains(word, StringComparison.Ordinal);

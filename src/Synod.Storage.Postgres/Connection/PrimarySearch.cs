@@ -20,7 +20,7 @@ internal static class PrimarySearch
                 answers.Any(one => one.Failure!.Kind == FailureKind.Lasting) ? FailureKind.Lasting : FailureKind.Outage,
                 "no primary answers. " + string.Join(' ', answers.Select(one => $"{one.Host.Name}: {one.Failure!.Message}")))
             {
-                FullHosts = [.. answers.Where(one => one.Failure!.LacksConnections).Select(one => one.Host)],
+                UnreachedHosts = [.. answers.Where(one => one.Failure!.LacksConnections).Select(one => one.Host)],
             };
         }
 

@@ -1,15 +1,21 @@
 using System.Data;
+using System.Diagnostics;
 using System.Reflection;
 using System.Transactions;
 using Npgsql;
 
 namespace Synod.Storage.Postgres;
 
-/// <summary>An application's connections to one host. A few stay open, since the application may hold the rest while it pays.</summary>
-/// <remarks>Its data source may have callbacks for passwords and TLS, so its connection string cannot replace it.</remarks>
-internal sealed class ReservedConnections(NpgsqlDataSource source, string name) : Connections(name), IDisposable
+/// <summary>Connections to one host that stay outside their data source's pool, and so outlast a failure to open another.</summary>
+/// <remarks>An application may hold the rest of its pool while it pays, and Npgsql empties a pool after some failures to connect.</remarks>
+/// <param name="reserve">How many are opened before a request needs them.</param>
+/// <param name="maxKept">How many stay open without a request.</param>
+internal class ReservedConnections(NpgsqlDataSource source, string name, int reserve, int maxKept) : Connections(name), IDisposable
 {
     private const int MaxOpening = 8;
+
+    // While other connections work, each request would otherwise cost the server a refused login.
+    private static readonly TimeSpan OpenAgainAfter = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
 
@@ -18,21 +24,35 @@ internal sealed class ReservedConnections(NpgsqlDataSource source, string name) 
     private readonly Queue<NpgsqlConnection> _idle = [];
     private readonly List<TaskCompletionSource<NpgsqlConnection>> _waiting = [];
     private int _opening;
+    private int _reserve = reserve;
+    private int _maxKept = maxKept;
+    private long _failedAt;
 
-    // Three, or about a quarter of a small pool.
-    private int _reserve = Math.Min(3, (new NpgsqlConnectionStringBuilder(source.ConnectionString).MaxPoolSize + 2) / 4);
+    // Written under _lock: why the last attempt to open one failed; null if it did not.
+    private volatile RequestException? _failure;
+
+    /// <inheritdoc/>
+    public override string? Refusal => _failure is { Kind: FailureKind.Lasting } failure ? failure.Message : null;
 
     // A process must find a new primary within the guard's pause, whatever connect timeout the application has.
     public override TimeSpan ProbeTimeout => Timeouts.Database / 2;
 
+    protected NpgsqlDataSource Source => source;
+
     /// <summary>Splits a data source by its hosts, since Npgsql would take the first primary, which may be a former one.</summary>
-    /// <remarks>Npgsql keeps a data source for each host, with the same callbacks, but only in internal properties.</remarks>
+    /// <remarks>
+    /// An application's data source may have callbacks for passwords and TLS, so its connection string cannot replace it. Npgsql keeps a
+    /// data source for each host, with the same callbacks, but only in internal properties.
+    /// </remarks>
     /// <exception cref="TableStoreException">There are several hosts, and the application's Npgsql lacks those properties.</exception>
     public static ReservedConnections[] ToEachHost(NpgsqlDataSource source, PostgresUrl url)
     {
         var pools = Read(Read(source, "WrappedSource") ?? source, "Pools") as NpgsqlDataSource[] ?? [source];
+
+        // Three, or about a quarter of a small pool.
+        var reserve = Math.Min(3, (url.Settings.MaxPoolSize + 2) / 4);
         return pools.Length == url.Hosts.Length
-            ? [.. pools.Zip(url.Hosts, (pool, host) => new ReservedConnections(pool, url.WithPort(host)))]
+            ? [.. pools.Zip(url.Hosts, (pool, host) => new ReservedConnections(pool, url.WithPort(host), reserve, reserve))]
             : throw new TableStoreException($"This version of Npgsql hides the hosts of the data source for '{url}'. Pass a URL instead.");
 
         static object? Read(object owner, string property) =>
@@ -53,7 +73,7 @@ internal sealed class ReservedConnections(NpgsqlDataSource source, string name) 
     {
         lock (_lock)
         {
-            _reserve = 0;
+            _reserve = _maxKept = 0;
             ReplaceAll();
         }
     }
@@ -63,7 +83,8 @@ internal sealed class ReservedConnections(NpgsqlDataSource source, string name) 
     {
         lock (_lock)
         {
-            var missing = _reserve - _held.Count - _opening;
+            // Only a new connection shows that a refusal has ended.
+            var missing = Math.Max(_reserve - _held.Count, Refusal is null ? 0 : 1) - _opening;
             if (_idle.TryDequeue(out var connection))
             {
                 Open(missing);
@@ -71,7 +92,7 @@ internal sealed class ReservedConnections(NpgsqlDataSource source, string name) 
             }
 
             _waiting.Add(new TaskCompletionSource<NpgsqlConnection>(TaskCreationOptions.RunContinuationsAsynchronously));
-            Open(Math.Max(missing, 1));
+            Open(Math.Max(missing, _held.Count == 0 ? 1 : _waiting.Count - _opening));
             return _waiting[^1].Task;
         }
     }
@@ -97,7 +118,7 @@ internal sealed class ReservedConnections(NpgsqlDataSource source, string name) 
                 _waiting.RemoveAt(0);
                 first.SetResult(connection);
             }
-            else if (_held.Count <= _reserve)
+            else if (_held.Count <= _maxKept)
             {
                 _idle.Enqueue(connection);
             }
@@ -116,8 +137,11 @@ internal sealed class ReservedConnections(NpgsqlDataSource source, string name) 
             _waiting.RemoveAll(one => one.Task == taking);
         }
 
-        return PostgresErrors.NoConnection();
+        return Silence();
     }
+
+    /// <summary>The failure of a request for which no attempt to connect has ended in time.</summary>
+    protected virtual RequestException Silence() => PostgresErrors.NoConnection();
 
     private void ReplaceAll()
     {
@@ -132,6 +156,11 @@ internal sealed class ReservedConnections(NpgsqlDataSource source, string name) 
 
     private void Open(int count)
     {
+        if (_held.Count > 0 && _failure is not null && Stopwatch.GetElapsedTime(_failedAt) < OpenAgainAfter)
+        {
+            return;
+        }
+
         for (; count > 0 && _opening < MaxOpening; count--, _opening++)
         {
             _ = Task.Run(OpenAsync);
@@ -157,6 +186,7 @@ internal sealed class ReservedConnections(NpgsqlDataSource source, string name) 
         lock (_lock)
         {
             _opening--;
+            _failure = null;
             _held.Add(connection);
             Return(connection);
         }
@@ -166,6 +196,8 @@ internal sealed class ReservedConnections(NpgsqlDataSource source, string name) 
     {
         lock (_lock)
         {
+            (_failure, _failedAt) = (PostgresErrors.Explain(error), Stopwatch.GetTimestamp());
+
             // The requests keep waiting while another connection can come.
             if (--_opening == 0 && _held.Count == 0)
             {

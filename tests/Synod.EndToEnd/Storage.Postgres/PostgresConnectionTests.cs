@@ -116,7 +116,7 @@ public sealed class PostgresConnectionTests(SharedPostgres postgres) : IAsyncLif
     }
 
     [FactIf(Has.Postgres)]
-    public async Task A_failed_search_tells_a_full_pool_from_a_lost_host()
+    public async Task A_failed_search_names_the_hosts_that_gave_no_connection()
     {
         using var lost = new Scratch();
         await using var source = NpgsqlDataSource.Create(
@@ -128,7 +128,7 @@ public sealed class PostgresConnectionTests(SharedPostgres postgres) : IAsyncLif
 
         var failure = await Assert.ThrowsAsync<RequestException>(() => PrimarySearch.RunAsync([gone, full], Schema));
 
-        Assert.Same(full, Assert.Single(failure.FullHosts));
+        Assert.Equal([gone, full], failure.UnreachedHosts);
     }
 
     [FactIf(Has.Postgres)]
