@@ -9,7 +9,7 @@ postgres:
   secret: ''
   # The keys of that secret which hold URLs: one, or one for each server.
   urlKeys: [url]
-  # The number of pods, which you can change at any time. Their volumes hold only the index, or its cache.
+  # The number of pods, which you can change at any time. Keep their volumes: by them, silos notice a restored database.
   silos: 3
 
 image:

@@ -73,6 +73,9 @@ public abstract class Store : IAsyncDisposable
     {
     }
 
+    /// <summary>Runs a later step of the process's start. A store whose opening waits out an outage repeats the step likewise.</summary>
+    public virtual Task RunStartStepAsync(Func<Task> run, CancellationToken cancellationToken) => run();
+
     /// <summary>Starts to monitor the disks and the backup. The caller disposes of the monitor.</summary>
     public StoreMonitor StartMonitor(WarningThresholds thresholds, ILoggerFactory logs) => _monitor = new StoreMonitor(
         () => DiskUsage.Measure(Index, AcceptorDirectories), BackupNote, thresholds, TimeProvider.System,

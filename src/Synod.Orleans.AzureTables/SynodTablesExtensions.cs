@@ -7,8 +7,8 @@ namespace Orleans.Hosting;
 public static class SynodTablesExtensions
 {
     /// <summary>
-    /// Keeps the votes in Azure tables, which silos on any number of machines share. <see cref="SynodSiloOptions.Data"/> is then the
-    /// directory of this silo's index.
+    /// Keeps the votes in Azure tables, which silos on any number of machines share. <see cref="SynodSiloOptions.Data"/> is then this
+    /// silo's own directory. Keep it across restarts: without it, the silo does not notice emptied tables.
     /// </summary>
     /// <param name="options">The ledger's options.</param>
     /// <param name="connection">A connection string, <c>UseDevelopmentStorage=true</c>, or the https address of a table service.</param>

@@ -64,8 +64,9 @@ public sealed class TablesSiloStore : ForwardingSiloStore
         ArgumentNullException.ThrowIfNull(options);
         try
         {
+            var backend = new AzureBackend { Start = new StartRetries(options.ReportWait) };
             return new TablesSiloStore(await TablesStore.OpenAsync(
-                new AzureBackend(), location.Connections, options.Acceptors, options.Origin, location.ServiceId, location.SigningKey,
+                backend, location.Connections, options.Acceptors, options.Origin, location.ServiceId, location.SigningKey,
                 id => options.Data ?? IndexDirectory.Scratch(id, $"-{siloPort}"), location.OwnsIndex,
                 new IndexSettings(location.IndexBlobs, location.IndexCacheMib), options.MaxFormat,
                 new CreationRules(options.Data, options.MustExist, location.RefusesSuccessor), cancellationToken));

@@ -31,7 +31,7 @@ public sealed class PostgresLocation(IReadOnlyList<string> connections, string s
     public int? IndexCacheMib { get; init; }
 
     /// <summary>
-    /// True declares that only synchronous replicas are ever promoted, so that running silos accept a failover by themselves. False
+    /// True declares that only synchronous replicas are ever promoted, so that silos accept a failover by themselves. False
     /// withdraws that, and null keeps what the database has stored. A false declaration can fork a ledger.
     /// </summary>
     public bool? LosslessFailover { get; init; }

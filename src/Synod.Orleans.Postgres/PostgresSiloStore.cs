@@ -16,7 +16,7 @@ internal sealed class PostgresSiloStore(TablesStore store, PostgresBackend backe
     public string IndexPath { get; } = store.IndexPath;
 
     public static async Task<PostgresSiloStore> OpenAsync(
-        PostgresLocation location, SynodSiloOptions options, int siloPort, Func<Uri, RemoteSigning>? vaults, Action<string>? onWait,
+        PostgresLocation location, SynodSiloOptions options, int siloPort, Func<Uri, RemoteSigning>? vaults,
         CancellationToken cancellationToken)
     {
         var backend = new PostgresBackend
@@ -24,7 +24,7 @@ internal sealed class PostgresSiloStore(TablesStore store, PostgresBackend backe
             DataSource = location.DataSource,
             LosslessFailover = location.LosslessFailover,
             Vaults = vaults,
-            OnWait = onWait,
+            Start = new StartRetries(options.ReportWait),
         };
         try
         {
@@ -48,9 +48,6 @@ internal sealed class PostgresSiloStore(TablesStore store, PostgresBackend backe
 
     public override IGrainStorage? CreateLateSlotStorage(int acceptor, IServiceProvider services) =>
         Acceptors.VotesOf(acceptor) is { } votes ? new VotesAsGrainStorage(votes) : null;
-
-    internal override Task RunStartStepAsync(Func<Task> step, CancellationToken cancellationToken) =>
-        backend.StartAsync(step, cancellationToken);
 
     public override async ValueTask DisposeAsync()
     {

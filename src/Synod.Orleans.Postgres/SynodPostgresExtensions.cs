@@ -10,7 +10,7 @@ public static class SynodPostgresExtensions
 {
     /// <summary>
     /// Keeps the votes and the index in a database that silos on any number of machines share. <see cref="SynodSiloOptions.Data"/> is then
-    /// the directory of this silo's cache.
+    /// this silo's own directory. Keep it across restarts: without it, the silo may not notice an emptied or restored database.
     /// </summary>
     /// <param name="connection">A <c>postgres://</c> URL, or a connection string of Npgsql.</param>
     /// <param name="signingKey">The PEM file of the signing key, the same key on all silos; made for a new store.</param>
@@ -31,7 +31,6 @@ public static class SynodPostgresExtensions
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(location);
         ArgumentException.ThrowIfNullOrWhiteSpace(location.SigningKey);
-        options.UseStore(
-            async (own, port, stop) => await PostgresSiloStore.OpenAsync(location, own, port, vaults: null, own.OnWait, stop));
+        options.UseStore(async (own, port, stop) => await PostgresSiloStore.OpenAsync(location, own, port, vaults: null, stop));
     }
 }

@@ -54,6 +54,10 @@ public abstract class ForwardingSiloStore(Store store) : SiloStore
     public override void RememberKeys() => store.RememberKeys();
 
     /// <inheritdoc/>
+    public override Task RunStartStepAsync(Func<Task> run, CancellationToken cancellationToken) =>
+        store.RunStartStepAsync(run, cancellationToken);
+
+    /// <inheritdoc/>
     public override ValueTask DisposeAsync()
     {
         GC.SuppressFinalize(this);

@@ -46,8 +46,7 @@ internal sealed class HostedStore : IAsyncDisposable
         try
         {
             var access = new AccessControl(new CryptographicEntropy(), TimeProvider.System) { OnKeys = store.RememberKeys };
-            var readKeys = () => access.OpenAsync(keys, cancellationToken);
-            await (store is SiloStore plugged ? plugged.RunStartStepAsync(readKeys, cancellationToken) : readKeys());
+            await store.RunStartStepAsync(() => access.OpenAsync(keys, cancellationToken), cancellationToken);
             return (store, access);
         }
         catch

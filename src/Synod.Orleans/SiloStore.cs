@@ -26,9 +26,6 @@ public abstract class SiloStore : Store
     public virtual void ListenToVotes(VoteListener listener)
     {
     }
-
-    /// <summary>Runs a step of the silo's start. A store whose opening waits out an outage repeats the step in the same way.</summary>
-    internal virtual Task RunStartStepAsync(Func<Task> step, CancellationToken cancellationToken) => step();
 }
 
 /// <summary>Opens the store of a silo, or creates it.</summary>

@@ -9,8 +9,9 @@ public sealed class SynodSiloOptions
     private SiloStoreOpener? _open;
 
     /// <summary>
-    /// The directory of the store, made if it is missing; null for <c>./data</c>. If the votes are elsewhere, it holds this silo's index,
-    /// and null is a scratch place.
+    /// The directory of the store, made if it is missing; null for <c>./data</c>. If the votes are elsewhere, it is this silo's own. It
+    /// holds the index, and the files by which the silo notices an emptied or restored store. Keep it across restarts. Without it, the
+    /// index is temporary and that protection is off.
     /// </summary>
     public string? Data { get; set; }
 
@@ -58,6 +59,9 @@ public sealed class SynodSiloOptions
     /// <summary>Keeps the votes in another kind of store. Packages call this, such as <c>UseAzureTables</c>; the last call wins.</summary>
     /// <param name="open">Opens the store, once, when the silo starts.</param>
     public void UseStore(SiloStoreOpener open) => _open = open ?? throw new ArgumentNullException(nameof(open));
+
+    /// <summary>Logs why the opening of the store waits. It is for a <see cref="SiloStoreOpener"/>.</summary>
+    public void ReportWait(string why) => OnWait?.Invoke(why);
 
     internal ShardOptions ToShardOptions() =>
         new() { DeletionGrace = DeletionGrace, SleepAfter = SleepAfter, MaxFormat = MaxFormat, Strict = Strict };

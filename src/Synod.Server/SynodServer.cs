@@ -21,8 +21,8 @@ public sealed class SynodServer : IAsyncDisposable
     private readonly TroubleGauge _troubles;
     private readonly TaskCompletionSource<string> _upgraded = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // Null for other stores. It outlasts the store, which a server closes to stand by.
-    private readonly PostgresBackend? _postgres;
+    // Null without --store. It outlasts the store, which a server closes to stand by.
+    private readonly ITableBackend? _backend;
 
     // Null until the addresses are bound.
     private Store? _store;
@@ -45,9 +45,10 @@ public sealed class SynodServer : IAsyncDisposable
         }
 
         _output = output;
-        _postgres = options.Stores.Any(PostgresUrl.IsOne)
-            ? new PostgresBackend { LosslessFailover = options.LosslessFailover, Vaults = KeyVaultKeys.Connect, OnWait = output.WriteLine }
-            : null;
+        var start = new StartRetries(output.WriteLine);
+        _backend = options.Stores.Any(PostgresUrl.IsOne)
+            ? new PostgresBackend { LosslessFailover = options.LosslessFailover, Vaults = KeyVaultKeys.Connect, Start = start }
+            : options.Stores.Count > 0 ? new AzureBackend { Start = start } : null;
         _standby = new LeaderStandby(
             stop => OpenStoreAsync(options, stop), _starting, TimeProvider.System,
             _app.Services.GetRequiredService<ILogger<LeaderStandby>>());
@@ -154,7 +155,7 @@ public sealed class SynodServer : IAsyncDisposable
         _gauges.Dispose();
         _troubles.Dispose();
         await _standby.DisposeAsync();
-        await (_postgres?.DisposeAsync() ?? default);
+        await ((_backend as IAsyncDisposable)?.DisposeAsync() ?? default);
         await (Interlocked.Exchange(ref _follower, null)?.DisposeAsync() ?? default);
         await (_network?.DisposeAsync() ?? default);
         _memberships?.Dispose();
@@ -178,16 +179,15 @@ public sealed class SynodServer : IAsyncDisposable
 
     private async Task<Store> OpenOrCreateAsync(ServerOptions options, CancellationToken cancellationToken)
     {
-        if (options.Stores.Count == 0)
+        if (_backend is null)
         {
             return DirectoryStore.Open(options.Data, options.Acceptors, options.Origin, options.Key, options.MustExist);
         }
 
         try
         {
-            ITableBackend backend = _postgres is null ? new AzureBackend() : _postgres;
             return await TablesStore.OpenAsync(
-                backend, options.Stores, options.Acceptors, options.Origin, options.ServiceId, options.Key!,
+                _backend, options.Stores, options.Acceptors, options.Origin, options.ServiceId, options.Key!,
                 id => options.Data ?? IndexDirectory.Scratch(id), ownsIndex: false,
                 new IndexSettings(options.IndexBlobs, options.IndexCacheMib), options.MaxFormat,
                 new CreationRules(options.Data, options.MustExist, RefusesSuccessor: true), cancellationToken);
@@ -221,10 +221,10 @@ public sealed class SynodServer : IAsyncDisposable
         _network = MemberPort.Listen(options, _app.Services.GetRequiredService<ILogger<MemberNetwork>>());
         using var stopping = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _app.Lifetime.ApplicationStopping);
         var open = () => _standby.OpenAsync(stopping.Token);
-        var recovered = await (_postgres?.StartAsync(open, stopping.Token) ?? open());
+        var recovered = await (_backend?.Start.RunAsync(open, stopping.Token) ?? open());
         await ReportAsync(_store!, recovered, watch.Elapsed);
         var serve = () => _standby.ServeAsync(stopping.Token);
-        await (_postgres?.StartAsync(serve, stopping.Token) ?? serve());
+        await (_backend?.Start.RunAsync(serve, stopping.Token) ?? serve());
         if (_network is not null)
         {
             await _output.WriteLineAsync($"Members connect to {_network.Address}");

@@ -19,13 +19,13 @@ internal sealed class NodeCluster(NodeSiloStore store) : IClusterKind
     public string NodeId => store.Machines.Description.Id;
 
     public static async Task<IClusterKind> OpenAsync(
-        NodeLocation machine, GatewayHost host, TextWriter output, CancellationToken cancellationToken)
+        NodeLocation machine, GatewayHost host, TextWriter output, Action<string> onWait, CancellationToken cancellationToken)
     {
         ThreadPool.GetMinThreads(out var workers, out var completions);
         ThreadPool.SetMinThreads(Math.Max(workers, MinThreadsOfMachine), completions);
         var waiting = new WaitingGateway(output);
         await using var server = await waiting.ListenAsync(host.Urls, host.Certificate);
-        return new NodeCluster(await NodeSiloStore.OpenAsync(machine, waiting.Report, cancellationToken));
+        return new NodeCluster(await NodeSiloStore.OpenAsync(machine, waiting.Report, onWait, cancellationToken));
     }
 
     public string Describe() =>

@@ -1,9 +1,10 @@
 using Synod.Orleans;
+using Synod.Storage.Tables;
 
 namespace Synod.Silo;
 
 /// <summary>Votes on the disks of several nodes, and an index on this one's.</summary>
-internal sealed class NodeSiloStore(NodeStore machines, Storage.Sqlite.SqliteShardIndex index) : SiloStore
+internal sealed class NodeSiloStore(NodeStore machines, Storage.Sqlite.SqliteShardIndex index, Action<string> onWait) : SiloStore
 {
     public NodeStore Machines => machines;
 
@@ -33,12 +34,13 @@ internal sealed class NodeSiloStore(NodeStore machines, Storage.Sqlite.SqliteSha
 
     /// <inheritdoc cref="NodeStore.OpenAsync"/>
     public static async Task<NodeSiloStore> OpenAsync(
-        NodeLocation location, Action<NodeWait> waiting, CancellationToken cancellationToken)
+        NodeLocation location, Action<NodeWait> waiting, Action<string> onWait, CancellationToken cancellationToken)
     {
-        var machines = await NodeStore.OpenAsync(location, waiting, cancellationToken);
+        var retries = new StartRetries(why => waiting(new NodeWait("The node has no API keys yet.", why))) { AssumesOutage = true };
+        var machines = await NodeStore.OpenAsync(location, waiting, cancellationToken, retries.RunAsync);
         try
         {
-            return new NodeSiloStore(machines, machines.OpenIndex()) { IsNew = machines.IsNew };
+            return new NodeSiloStore(machines, machines.OpenIndex(), onWait) { IsNew = machines.IsNew };
         }
         catch
         {
@@ -46,6 +48,9 @@ internal sealed class NodeSiloStore(NodeStore machines, Storage.Sqlite.SqliteSha
             throw;
         }
     }
+
+    public override Task RunStartStepAsync(Func<Task> run, CancellationToken cancellationToken) =>
+        new StartRetries(onWait) { AssumesOutage = true }.RunAsync(run, cancellationToken);
 
     public override void ListenToVotes(VoteListener listener) => machines.ListenToVotes(listener);
 

@@ -31,8 +31,9 @@ public sealed class SiloSettings
 
     private readonly Option<string?> _data = Make.Path(
         "--data", "DIR",
-        "This silo's own index directory, created if it is missing. Default: a temporary directory, since a lost index is rebuilt "
-        + "from the votes. With --machines it also holds votes, and defaults to ./data.");
+        "This process's own directory, created if it is missing. It holds the index, and the files by which the process notices an "
+        + "emptied or restored store. Keep it across restarts. Without it, the index is temporary and that protection is off. "
+        + "With --machines it also holds votes, and defaults to ./data.");
 
     private readonly Option<bool> _exclusiveIndex = Make.Flag(
         "--exclusive-index", "Lock the index directory, so that it can be on an NFS 4 share. A second silo waits for the lock.");

@@ -88,13 +88,8 @@ public sealed class SynodSilo : IAsyncDisposable
             RequireFree(SynodCluster.ListeningAddress(options), options.SiloPort);
             RequireFree(SynodCluster.ListeningAddress(options), options.GatewayPort);
             var host = new GatewayHost(options, options.Urls, output, options.HasGatewayTls);
-            var kind = machine is null
-                ? await TableCluster.OpenAsync(options, output, cancellationToken)
-                : await NodeCluster.OpenAsync(machine, host, output, cancellationToken);
+            var kind = await OpenStoreAsync(options, machine, host, output, cancellationToken);
             store = kind.Store;
-            await (store.IsNew ? output.WriteLineAsync(Store.CreationNotice) : Task.CompletedTask);
-            host.Access.OnKeys = store.RememberKeys;
-            await store.RunStartStepAsync(() => host.OpenAccessAsync(store.Keys!, store.Signer, cancellationToken), cancellationToken);
             var orleans = BuildSilo(options, kind, host.Access, host.Certificate);
             if (ownsProcess && !options.IsAlone)
             {
@@ -176,6 +171,28 @@ public sealed class SynodSilo : IAsyncDisposable
     }
 
     private static bool HasGatewayTls(SiloOptions options) => options.HasGatewayTls || options.Certificate is not null;
+
+    private static async Task<IClusterKind> OpenStoreAsync(
+        SiloOptions options, NodeLocation? machine, GatewayHost host, TextWriter output, CancellationToken cancellationToken)
+    {
+        await using var wait = new StoreWait(host, output);
+        var kind = machine is null
+            ? await TableCluster.OpenAsync(options, wait.Report, cancellationToken)
+            : await NodeCluster.OpenAsync(machine, host, output, wait.Report, cancellationToken);
+        var store = kind.Store;
+        try
+        {
+            await (store.IsNew ? output.WriteLineAsync(Store.CreationNotice) : Task.CompletedTask);
+            host.Access.OnKeys = store.RememberKeys;
+            await store.RunStartStepAsync(() => host.OpenAccessAsync(store.Keys!, store.Signer, cancellationToken), cancellationToken);
+            return kind;
+        }
+        catch
+        {
+            await store.DisposeAsync();
+            throw;
+        }
+    }
 
     // Before the gateway is built, since metrics and traces are collected from then on.
     private static async Task RehearseAsync(

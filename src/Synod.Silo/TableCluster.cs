@@ -17,7 +17,7 @@ internal sealed class TableCluster(SiloStore store, SharedTables tables, string 
 
     public string? NodeId => null;
 
-    public static async Task<IClusterKind> OpenAsync(SiloOptions options, TextWriter output, CancellationToken cancellationToken)
+    public static async Task<IClusterKind> OpenAsync(SiloOptions options, Action<string> onWait, CancellationToken cancellationToken)
     {
         var ledger = new SynodSiloOptions
         {
@@ -26,6 +26,7 @@ internal sealed class TableCluster(SiloStore store, SharedTables tables, string 
             Origin = options.Origin,
             MaxFormat = options.MaxFormat,
             MustExist = options.MustExist,
+            OnWait = onWait,
         };
         if (options.Stores.Any(PostgresUrl.IsOne))
         {
@@ -39,7 +40,7 @@ internal sealed class TableCluster(SiloStore store, SharedTables tables, string 
                     IndexBlobs = options.IndexBlobs,
                     IndexCacheMib = options.IndexCacheMib,
                 },
-                ledger, options.SiloPort, KeyVaultKeys.Connect, output.WriteLine, cancellationToken);
+                ledger, options.SiloPort, KeyVaultKeys.Connect, cancellationToken);
             return new TableCluster(databases, databases.Tables, databases.IndexPath, options);
         }
 

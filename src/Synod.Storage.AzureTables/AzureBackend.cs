@@ -10,11 +10,14 @@ public sealed class AzureBackend : ITableBackend
     public const string VotesTable = "SynodVotes";
 
     /// <inheritdoc/>
+    public StartRetries Start { get; init; } = new(onWait: null);
+
+    /// <inheritdoc/>
     public ITableService Connect(string connection)
     {
         try
         {
-            return new Account(TableServices.Connect(connection, new RepeatedWrites(), transport: null));
+            return new Account(TableServices.Connect(connection, new RepeatedWrites(), transport: null), Start);
         }
         catch (AzureTablesStoreException error)
         {
@@ -28,15 +31,15 @@ public sealed class AzureBackend : ITableBackend
     /// <inheritdoc/>
     public RemoteSigning ConnectVault(Uri key) => KeyVaultKeys.Connect(key);
 
-    private sealed class Account(TableServiceClient service) : ITableService
+    private sealed class Account(TableServiceClient service, StartRetries start) : ITableService
     {
         public string Address => service.Uri.AbsoluteUri.TrimEnd('/');
 
         public string Name => service.AccountName;
 
-        public IVoteTable Votes => field ??= new VoteTable(new AzureTable(service, VotesTable));
+        public IVoteTable Votes => field ??= new VoteTable(new AzureTable(service, VotesTable, start));
 
-        public IStoreTable Table(string name) => new AzureTable(service, name);
+        public IStoreTable Table(string name) => new AzureTable(service, name, start);
     }
 
     private sealed class VoteTable(AzureTable table) : IVoteTable

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Npgsql;
 using Synod.Hosting;
 using Synod.Index;
@@ -8,8 +7,6 @@ namespace Synod.Storage.Postgres;
 /// <summary>PostgreSQL databases. It remembers its commits for the guard, so a process keeps one for as long as it runs.</summary>
 public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
 {
-    private static readonly TimeSpan StartRetry = TimeSpan.FromSeconds(1);
-
     private readonly Lock _lock = new();
     private CommitMemory? _memory;
 
@@ -30,8 +27,11 @@ public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
     /// <summary>Returns the signer for a key in a vault; null if this program has no such client.</summary>
     public Func<Uri, RemoteSigning>? Vaults { get; init; }
 
-    /// <summary>Is told why a start waits.</summary>
-    public Action<string>? OnWait { get; init; }
+    /// <inheritdoc/>
+    public StartRetries Start { get; init; } = new(onWait: null);
+
+    /// <inheritdoc/>
+    public bool IsGuarded => true;
 
     /// <inheritdoc/>
     public bool AllowsHome => false;
@@ -43,7 +43,9 @@ public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
     public ServiceWords Words => new("database", "schema", "schema");
 
     /// <inheritdoc/>
-    public string? Warning => _memory?.Warning;
+    public IEnumerable<string> Warnings => All()
+        .SelectMany(database => new[] { _memory is { HasDirectory: true } ? database.RestartWarning : null, database.ConnectionWarning })
+        .Prepend(_memory?.Warning).OfType<string>().Distinct();
 
     /// <inheritdoc/>
     public void RememberCommits(string? directory) => _memory ??= new CommitMemory(directory, All);
@@ -64,46 +66,6 @@ public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
     /// <inheritdoc/>
     public string? DefaultIndex(IReadOnlyList<string> connections) => connections.Distinct().ToArray() is [var only] ? only : null;
 
-    /// <inheritdoc/>
-    /// <remarks>A host runs the later steps of its start in the same way. Each waits for a minute from its first failure.</remarks>
-    public async Task<T> StartAsync<T>(Func<Task<T>> open, CancellationToken cancellationToken)
-    {
-        var (failedAt, said) = (default(long?), "");
-        while (true)
-        {
-            var attempt = Stopwatch.GetTimestamp();
-            try
-            {
-                return await open();
-            }
-            catch (Exception error) when (IsOutage(error, attempt))
-            {
-                failedAt ??= Stopwatch.GetTimestamp();
-                if (Stopwatch.GetElapsedTime(failedAt.Value) >= Timeouts.DatabaseStart)
-                {
-                    throw;
-                }
-
-                if (error.Message != said)
-                {
-                    said = error.Message;
-                    OnWait?.Invoke("Waiting for the store. " + said);
-                }
-            }
-
-            await Task.Delay(StartRetry, cancellationToken);
-        }
-    }
-
-    /// <inheritdoc cref="StartAsync{T}"/>
-    public Task StartAsync(Func<Task> open, CancellationToken cancellationToken) => StartAsync<bool>(
-        async () =>
-        {
-            await open();
-            return true;
-        },
-        cancellationToken);
-
     /// <summary>Opens a database that is closed, on the operator's word that it has all commits.</summary>
     /// <returns>False if it was open already.</returns>
     /// <exception cref="StoreException">It does not answer, or a process has found that it lost commits.</exception>
@@ -115,6 +77,9 @@ public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
     {
         await (_memory?.DisposeAsync() ?? default);
         await Task.WhenAll(All().Select(database => database.DisposeAsync().AsTask()));
+
+        // Only now is each database's last commit known.
+        _memory?.Save();
         Array.ForEach(_reserved ?? [], host => host.Dispose());
     }
 
@@ -139,16 +104,6 @@ public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
 
     private static bool HaveSameLogin(PostgresUrl one, PostgresUrl other) =>
         one.Servers == other.Servers && one.Settings.Username == other.Settings.Username;
-
-    private bool IsOutage(Exception error, long attempt) => error switch
-    {
-        TableStoreException => All().Any(database => database.LastOutage >= attempt),
-
-        // An open store may still fail just after an outage: its shards back off, and a request can time out in the guard's pause.
-        (StoreException and not CorruptRecordException) or UnavailableException { Reason: UnavailableReason.NoQuorum } =>
-            All().Any(database => database.LastOutage != 0),
-        _ => false,
-    };
 
     private GuardedDatabase[] All()
     {
@@ -177,7 +132,7 @@ public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
             }
 
             _notes ??= new CommitNotes(All);
-            _databases.Add(new GuardedDatabase(url, PoolOf(url), _notes, LosslessFailover, ReadsClosed, _memory?.Recall(url.ToString())));
+            _databases.Add(new GuardedDatabase(url, PoolOf(url), _notes, LosslessFailover, ReadsClosed, _memory, Start));
             return _databases[^1];
         }
     }

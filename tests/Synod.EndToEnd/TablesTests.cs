@@ -64,7 +64,6 @@ public class TablesTests
     [InlineData("cannot be a service id", "--store", "TABLES", "--key", "signing.key", "--service-id", "my_books")]
     [InlineData("name=value", "--store", "nonsense", "--key", "signing.key")]
     [InlineData("not encrypted", "--store", "ADDRESS", "--key", "signing.key")]
-    [InlineData("cannot be reached", "--store", "TABLES", "--key", "signing.key")]
     public async Task A_server_that_cannot_use_its_tables_says_so_and_does_not_start(string words, params string[] options)
     {
         using var scratch = new Scratch();

@@ -42,7 +42,7 @@ public static class Timeouts
     /// <summary>One request to PostgreSQL. It ends before <see cref="Acceptor"/>, so that callers learn the cause.</summary>
     public static TimeSpan Database => Seconds(4);
 
-    /// <summary>How long a start waits for PostgreSQL.</summary>
+    /// <summary>How long each step of a start waits for a store that has an outage.</summary>
     public static TimeSpan DatabaseStart => Seconds(60);
 
     /// <summary>How long after its last read of the keys from a majority a process accepts them.</summary>

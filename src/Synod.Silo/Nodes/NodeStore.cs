@@ -98,12 +98,14 @@ public sealed class NodeStore : IStoreFormat, IAsyncDisposable
     /// <param name="location">The node.</param>
     /// <param name="waiting">Called each time that nodes are missing.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <param name="runStep">Runs a step that fails if the majority leaves again, and may repeat it; null to run it once.</param>
     /// <exception cref="MachineRefusedException">The nodes were not started alike, or the port cannot be used.</exception>
     /// <exception cref="StoreDirectoryException">The directory cannot be used.</exception>
     /// <exception cref="KeyFileException">The key cannot be used.</exception>
     /// <exception cref="StoreException">The disk fails.</exception>
     public static async Task<NodeStore> OpenAsync(
-        NodeLocation location, Action<NodeWait> waiting, CancellationToken cancellationToken)
+        NodeLocation location, Action<NodeWait> waiting, CancellationToken cancellationToken,
+        Func<Func<Task>, CancellationToken, Task>? runStep = null)
     {
         var store = await ListenAsync(location, null);
         try
@@ -111,7 +113,8 @@ public sealed class NodeStore : IStoreFormat, IAsyncDisposable
             await store._node.StartAsync(waiting, cancellationToken);
             store.Acceptors.QuietPollInterval = QuietPollInterval;
             await store._node.WaitForVotersAsync(waiting, cancellationToken);
-            await store.TakeOverKeysAsync(cancellationToken);
+            var takeOverKeys = () => store.TakeOverKeysAsync(cancellationToken);
+            await (runStep?.Invoke(takeOverKeys, cancellationToken) ?? takeOverKeys());
             store._rounds = Task.Run(() => store._node.RunAsync(store._stop.Token), CancellationToken.None);
             return store;
         }

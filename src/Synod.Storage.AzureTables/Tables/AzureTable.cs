@@ -10,7 +10,8 @@ namespace Synod.Storage.AzureTables;
 /// Failed requests are retried (<see cref="TableServices"/>), so a conditional write whose first answer was lost may conflict with itself.
 /// After such a conflict the row is read, and the write counts as done if the row has exactly the intended content.
 /// </remarks>
-internal sealed class AzureTable(TableServiceClient service, string name) : IStoreTable
+/// <param name="start">Is told of outages.</param>
+internal sealed class AzureTable(TableServiceClient service, string name, StartRetries? start = null) : IStoreTable
 {
     public static readonly string[] PartitionKeyOnly = [nameof(TableEntity.PartitionKey)];
 
@@ -178,6 +179,11 @@ internal sealed class AzureTable(TableServiceClient service, string name) : ISto
         catch (Exception error) when (TableErrors.IsOfService(error))
         {
             cancellationToken.ThrowIfCancellationRequested();
+            if (TableErrors.IsOutage(error))
+            {
+                start?.NoteOutage();
+            }
+
             throw TableErrors.Describe(Where, error);
         }
     }

@@ -26,6 +26,14 @@ internal static class TableErrors
         error is RequestFailedException or AggregateException or AuthenticationFailedException or IOException
             or HttpRequestException or SocketException or OperationCanceledException or System.Text.Json.JsonException;
 
+    /// <summary>True if the service is down or busy, and false if it has refused the request or the caller.</summary>
+    public static bool IsOutage(Exception error) => error switch
+    {
+        AggregateException { InnerExceptions: [.., var last] } => IsOutage(last),
+        RequestFailedException refusal => refusal.Status is 0 or 408 or 429 or 500 or 502 or 503 or 504,
+        _ => error is IOException or HttpRequestException or SocketException or OperationCanceledException,
+    };
+
     /// <summary>Converts an error of the service to the exception that the storage ports declare.</summary>
     public static StoreException Describe(string where, Exception error) => error switch
     {

@@ -10,6 +10,10 @@ internal sealed class CommitMemory : IAsyncDisposable
     // Far more than a store has databases. Those of earlier stores drop out.
     private const int MaxCommits = 64;
 
+    private const string NoDirectory = "This process has no --data (Data in .NET), so after its next start it may not notice that the "
+        + "database was restored and has lost commits. Give it a directory that outlasts it.";
+
+    private readonly Lock _lock = new();
     private readonly PeriodicTimer _rounds = new(TimeSpan.FromSeconds(1));
     private readonly CrossCheck _crossCheck = new();
     private readonly Func<GuardedDatabase[]> _databases;
@@ -23,15 +27,39 @@ internal sealed class CommitMemory : IAsyncDisposable
         _databases = databases;
         _file = directory is null ? null : new(directory, FileName);
         _atStart = [.. (_file?.AtStart ?? []).OfType<RememberedCommit>()];
+        Name = Environment.MachineName + (directory is null ? " without --data" : $" with --data {Path.GetFullPath(directory)}");
         _running = Task.Run(RunAsync);
     }
 
-    /// <inheritdoc cref="MemoryFile{T}.Warning"/>
-    public string? Warning => _file?.Warning;
+    /// <summary>Tells this process from others, for an operator.</summary>
+    public string Name { get; }
+
+    public bool HasDirectory => _file is not null;
+
+    /// <summary>Why the next start may not know this process's commits; null if it will.</summary>
+    public string? Warning => _file is null ? NoDirectory : _file.Warning;
 
     /// <summary>The commits to look for at an address. A schema that is new there must have those of its former addresses.</summary>
     public RememberedCommit[] Recall(string address) =>
         [.. _atStart.Where(one => one.Address == address || !_atStart.Any(own => own.Address == address && own.Born == one.Born))];
+
+    /// <summary>Writes the file. A database that is closed or away keeps its earlier entry.</summary>
+    public void Save()
+    {
+        lock (_lock)
+        {
+            var used = Array.FindAll(_databases(), database => database.HasCommitted);
+            var own = used.Where(database => database.LacksCommitNotedIn is null).Select(database => database.LastCommit)
+                .OfType<RememberedCommit>().ToArray();
+            var earlier = _atStart.Where(old => !own.Any(one => one.Born == old.Born))
+                .Select(old => used.Any(database => database.Address == old.Address) ? old with { IsLast = false } : old);
+            RememberedCommit[] all = [.. own.Concat(earlier).Take(MaxCommits)];
+            if (!all.SequenceEqual(_atStart))
+            {
+                _file?.Save(all);
+            }
+        }
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -57,17 +85,6 @@ internal sealed class CommitMemory : IAsyncDisposable
         {
             await checking;
             await new CrossCheck().RunAsync(_databases());
-        }
-    }
-
-    // A database that is closed or away keeps its earlier entry.
-    private void Save()
-    {
-        var own = _databases().Where(database => database.LacksCommitNotedIn is null).Select(database => database.LastCommit)
-            .OfType<RememberedCommit>().ToArray();
-        if (own.Length > 0)
-        {
-            _file?.Save([.. own.Concat(_atStart.Where(old => !own.Any(one => one.Born == old.Born))).Take(MaxCommits)]);
         }
     }
 }

@@ -61,7 +61,7 @@ internal sealed class CrossCheck
             return null;
         }
 
-        foreach (var (keeper, (address, _, (writer, number)), held) in notes.Where(note => note.Noted.Born == born))
+        foreach (var (keeper, (address, _, (writer, number), _), held) in notes.Where(note => note.Noted.Born == born))
         {
             if (Applies(address, held)
                 && await subject.RunAsideAsync(new("select " + WriterRow.Lacks(subject.Schema, "$1", "$2"), writer, number)) is [[true]])
@@ -84,7 +84,7 @@ internal sealed class CrossCheck
         {
             if (await CompareAsync(subject, await ReadAsync(keeper), all) is { } acceptors)
             {
-                var (address, born, commit) = subject.LastCommit!;
+                var (address, born, commit, _) = subject.LastCommit!;
                 var write = $"insert into {keeper.Schema}.item values ('{Kind}', $1::text, $2, $3, now(), $4) "
                     + "on conflict (kind, part, name) do update set version = $3, written = now(), fields = $4";
                 await keeper.RunAsideAsync(new(write, born, address, commit.Number, $"\"{commit.Writer} {acceptors}\""));

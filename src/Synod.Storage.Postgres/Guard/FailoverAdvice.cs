@@ -4,13 +4,10 @@ namespace Synod.Storage.Postgres;
 /// <param name="schema">The quoted name of the schema.</param>
 internal sealed class FailoverAdvice(ConnectionPool pool, string schema)
 {
-    private const int BeatsPerCheck = 10;
-
     // Unlike pg_stat_replication, the setting needs no privilege.
     private readonly Statement _check =
         new($"select 1 from {schema}.guard where not lossless and current_setting('synchronous_standby_names') <> ''");
 
-    private long _beats;
     private volatile bool _applies;
 
     public string? Warning => _applies
@@ -19,16 +16,7 @@ internal sealed class FailoverAdvice(ConnectionPool pool, string schema)
             + "Otherwise '--store-failover confirm' ends this warning."
         : null;
 
-    /// <summary>Follows each beat that has committed, and never delays the next.</summary>
-    public void OnBeat()
-    {
-        if (_beats++ % BeatsPerCheck == 0)
-        {
-            _ = CheckAsync();
-        }
-    }
-
-    private async Task CheckAsync()
+    public async Task CheckAsync()
     {
         try
         {

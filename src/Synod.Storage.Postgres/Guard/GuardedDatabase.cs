@@ -6,6 +6,8 @@ namespace Synod.Storage.Postgres;
 /// <remarks>Every failure is a <see cref="StoreException"/>.</remarks>
 internal sealed class GuardedDatabase : IAsyncDisposable
 {
+    private const int BeatsPerCheck = 10;
+
     private static readonly TimeSpan BeatPeriod = TimeSpan.FromSeconds(1);
 
     // Services poll their acceptors far more often, so the beats end only for a database that has left the plan.
@@ -16,6 +18,8 @@ internal sealed class GuardedDatabase : IAsyncDisposable
     private readonly VoteGroups _groups;
     private readonly CommitNotes _notes;
     private readonly FailoverAdvice? _advice;
+    private readonly RestartWatch? _restarts;
+    private readonly StartRetries _start;
     private readonly string _schemaName;
     private readonly bool _readsClosed;
     private readonly bool _isRemembered;
@@ -25,6 +29,7 @@ internal sealed class GuardedDatabase : IAsyncDisposable
     private readonly SemaphoreSlim _turns = new(7);
     private long _usedAt;
     private volatile string? _loss;
+    private volatile bool _hasEnded;
 
     // The notes that it was last compared with; null until its first check.
     private volatile CommitNote[]? _compared;
@@ -32,15 +37,23 @@ internal sealed class GuardedDatabase : IAsyncDisposable
 
     /// <param name="isLossless">See <see cref="VoteGroups"/>.</param>
     /// <param name="readsClosed">True for an audit or a backup, whose reads the guard only comments on.</param>
-    /// <param name="remembered">See <see cref="WriterRow"/>; null for a command, whose commits no later process looks for.</param>
+    /// <param name="memory">Null for a command, whose commits no later process looks for.</param>
+    /// <param name="start">Is told of outages.</param>
     public GuardedDatabase(
-        PostgresUrl url, ConnectionPool pool, CommitNotes notes, bool? isLossless, bool readsClosed, RememberedCommit[]? remembered)
+        PostgresUrl url, ConnectionPool pool, CommitNotes notes, bool? isLossless, bool readsClosed, CommitMemory? memory,
+        StartRetries start)
     {
-        (Url, _pool, _notes, _readsClosed, _isRemembered) = (url, pool, notes, readsClosed, remembered is not null);
+        (Url, _pool, _notes, _readsClosed, _isRemembered, _start) = (url, pool, notes, readsClosed, memory is not null, start);
         (Address, _schemaName) = (url.ToString(), url.Schema ?? PostgresUrl.DefaultSchema);
         Schema = PostgresSchema.Quote(_schemaName);
-        _row = new WriterRow(Schema, Guid.NewGuid(), remembered ?? []);
-        _groups = new VoteGroups(pool, Schema, _row, isLossless);
+        var remembered = memory?.Recall(Address) ?? [];
+        _row = new WriterRow(Schema, Guid.NewGuid(), remembered) { Address = Address };
+
+        // If this process is killed, the clean stop of its predecessor must no longer pass for the last one.
+        _groups = new VoteGroups(pool, Schema, _row, isLossless) { OnFirstCommit = memory is null ? null : memory.Save };
+        _restarts = memory is null ? null : new RestartWatch(
+            this, memory.Name,
+            born => remembered.Any(one => one.Born == born) || notes.Known.Any(one => one.Noted.Born == born && one.Keeper != Address));
         _advice = isLossless is null ? new FailoverAdvice(pool, Schema) : null;
 
         // The beats must not join the trace of the request that happened to come first.
@@ -55,11 +68,21 @@ internal sealed class GuardedDatabase : IAsyncDisposable
     /// <summary>The quoted name of the schema.</summary>
     public string Schema { get; }
 
-    /// <summary>When a request last found the server down or busy, as a timestamp of <see cref="Stopwatch"/>.</summary>
-    public long LastOutage { get; private set; }
+    /// <summary>An id of this process in the table <c>writer</c>.</summary>
+    public Guid Writer => _row.Known.Writer;
+
+    public bool HasCommitted => _groups.Known > 0;
 
     /// <summary>The newest commit of this process; null until it has made one in a schema that has a store.</summary>
-    public RememberedCommit? LastCommit => _groups.Born is not 0 and var born ? new(Address, born, _row.Known) : null;
+    public RememberedCommit? LastCommit
+    {
+        get
+        {
+            // Before the commit is read, which changes until then.
+            var isLast = _hasEnded;
+            return _groups.Born is not 0 and var born && HasCommitted ? new(Address, born, _row.Known, isLast) : null;
+        }
+    }
 
     /// <summary>True if the process uses it, and its last group has committed.</summary>
     public bool IsServing => IsUsed && _groups.Failure is null;
@@ -78,6 +101,14 @@ internal sealed class GuardedDatabase : IAsyncDisposable
 
     /// <inheritdoc cref="ITableService.LostCommits"/>
     public string? LostCommits => Setback is { } setback ? Describe(setback.Message) : null;
+
+    /// <inheritdoc cref="RestartWatch.Warning"/>
+    public string? RestartWarning => IsUsed && _restarts?.Warning is { } warning ? Describe(warning) : null;
+
+    /// <summary>Null unless the database serves only through connections that it would not grant again.</summary>
+    public string? ConnectionWarning => IsServing && _pool.Refusal is { } refusal
+        ? Describe($"it refuses new connections, and is out of reach once the open ones end: {refusal}")
+        : null;
 
     private RequestException? Setback => LacksCommitNotedIn is { } keeper ? Verdicts.ExplainNoteIn(keeper) : null;
 
@@ -134,6 +165,7 @@ internal sealed class GuardedDatabase : IAsyncDisposable
         {
             await _notes.CollectAsync(this, patience);
             await CompareAsync();
+            await (_restarts?.CheckAsync() ?? Task.CompletedTask);
             return true;
         }
     }
@@ -143,7 +175,7 @@ internal sealed class GuardedDatabase : IAsyncDisposable
         ? Task.CompletedTask
         : ReportAsync(SendAsync(() => [PostgresSchema.CreateIfMissing(_schemaName)], Timeouts.IndexTransfer, cancellationToken));
 
-    /// <summary>Accepts a new identity, and waits for the end of the pause.</summary>
+    /// <summary>Accepts a new identity, clears the <see cref="LossNotes"/>, and waits for the end of the pause.</summary>
     /// <returns>False if the database needed no confirmation.</returns>
     public async Task<bool> ConfirmAsync(CancellationToken cancellationToken)
     {
@@ -155,9 +187,17 @@ internal sealed class GuardedDatabase : IAsyncDisposable
             throw new StoreException(Describe($"its table '{table}' has no primary key. Finish loading the dump, or load it again."));
         }
 
-        var before = await ReportAsync(SendAsync(() => [confirm], Timeouts.Database, cancellationToken));
+        var before = (string)(await ReportAsync(SendAsync(() => [confirm], Timeouts.Database, cancellationToken)))[0][0];
+        var wasClosed = Verdicts.NeedsConfirmation(before);
+        if (wasClosed || Verdicts.LossIn(before) is null)
+        {
+            Statement[] clear = [WriterRow.Durable(Schema), LossNotes.Clear(Schema)];
+            wasClosed |= await ReportAsync(SendAsync(() => clear, Timeouts.Database, cancellationToken)) is [_, _, ..];
+        }
+
         await ReportAsync(_groups.CommitAsync(null, cancellationToken));
-        return Verdicts.NeedsConfirmation((string)before[0][0]);
+        await WriteAsync([RestartWatch.Vouch(Schema)], Timeouts.Database, cancellationToken);
+        return wasClosed;
     }
 
     public async ValueTask DisposeAsync()
@@ -169,6 +209,8 @@ internal sealed class GuardedDatabase : IAsyncDisposable
             await _groups.CloseAsync(_isRemembered).WaitAsync(Timeouts.SpareAccount).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
+        _groups.End();
+        _hasEnded = true;
         await _pool.DisposeAsync();
     }
 
@@ -187,7 +229,11 @@ internal sealed class GuardedDatabase : IAsyncDisposable
         }
         catch (RequestException error)
         {
-            LastOutage = error.Kind == FailureKind.Outage ? Stopwatch.GetTimestamp() : LastOutage;
+            if (error.Kind is FailureKind.Outage or FailureKind.Unproven)
+            {
+                _start.NoteOutage(hasLimit: error.Kind == FailureKind.Outage);
+            }
+
             throw new StoreException(Describe(error.Message));
         }
     }
@@ -253,7 +299,8 @@ internal sealed class GuardedDatabase : IAsyncDisposable
     private async Task<List<object[]>> ReadAnywayAsync(Statement[] statements, CancellationToken cancellationToken)
     {
         await _pool.RequireUndisputedAsync().ConfigureAwait(false);
-        var rows = await SendAsync(() => [.. _row.Guard("verdict_1"), .. statements], Timeouts.IndexTransfer, cancellationToken)
+        var isNoted = new Statement("select " + LossNotes.AreOpen(Schema));
+        var rows = await SendAsync(() => [.. _row.Guard("verdict_1"), isNoted, .. statements], Timeouts.IndexTransfer, cancellationToken)
             .ConfigureAwait(false);
         var verdict = (string)rows[1][0];
         if (verdict == "version")
@@ -261,12 +308,13 @@ internal sealed class GuardedDatabase : IAsyncDisposable
             throw Verdicts.Explain(verdict);
         }
 
-        if (_loss is null && (Verdicts.LossIn(verdict) ?? await _pool.FindDoubtAsync().ConfigureAwait(false)) is { } loss)
+        var known = Verdicts.LossIn(rows[2] is [true] ? Verdicts.Noted : verdict);
+        if (_loss is null && (known ?? await _pool.FindDoubtAsync().ConfigureAwait(false)) is { } loss)
         {
             _loss = loss;
         }
 
-        return rows[2..];
+        return rows[3..];
     }
 
     // The statements are made after the wait, so that they name the current row.
@@ -306,6 +354,7 @@ internal sealed class GuardedDatabase : IAsyncDisposable
 
     private async Task BeatAlwaysAsync()
     {
+        var committed = 0L;
         while (await _beats.WaitForNextTickAsync())
         {
             if (IsUsed)
@@ -313,9 +362,11 @@ internal sealed class GuardedDatabase : IAsyncDisposable
                 // The status shows a failure.
                 Task beat = _groups.CommitAsync(null, CancellationToken.None);
                 await beat.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                if (beat.IsCompletedSuccessfully)
+                if (beat.IsCompletedSuccessfully && committed++ % BeatsPerCheck == 0)
                 {
-                    _advice?.OnBeat();
+                    // They must not delay the next beat.
+                    _ = _advice?.CheckAsync();
+                    _ = _restarts?.CheckAsync();
                 }
             }
         }

@@ -46,6 +46,9 @@ public static class PostgresSchema
             and not exists (select from pg_index where indrelid = c.oid and indisprimary)
         """);
 
+    internal static Statement FindVotesAndItems(string quoted) =>
+        new($"select relname::text from pg_class where relnamespace = to_regnamespace('{quoted}') and relname in ('vote', 'item')");
+
     internal static string Quote(string name) => $"\"{name.Replace("\"", "\"\"")}\"";
 
     private static string Objects(string schema)

@@ -35,6 +35,7 @@ internal sealed class VoteGroups(ConnectionPool pool, string schema, WriterRow r
     private readonly Queue<Request> _waiting = [];
     private bool _isSending;
     private volatile bool _isClosed;
+    private bool _hasEnded;
 
     // Written only by the group under way.
     private int _yieldingGroups;
@@ -62,6 +63,9 @@ internal sealed class VoteGroups(ConnectionPool pool, string schema, WriterRow r
     /// <summary>The scheduler to whose queued work a group yields.</summary>
     public TaskScheduler Scheduler { get; init; } = TaskScheduler.Default;
 
+    /// <summary>Runs after the first group has committed, and before its callers learn that.</summary>
+    public Action? OnFirstCommit { get; init; }
+
     public void Unsettle() => Interlocked.Increment(ref _doubts);
 
     /// <summary>Commits a group with a vote, or with null any group.</summary>
@@ -88,6 +92,17 @@ internal sealed class VoteGroups(ConnectionPool pool, string schema, WriterRow r
         await pool.SendAsync(Timeouts.Database, row.Close(isRemembered)).ConfigureAwait(false);
     }
 
+    /// <summary>Fails all later groups, and one that is under way. The last acknowledged group then stays the last.</summary>
+    public void End()
+    {
+        lock (_lock)
+        {
+            _isClosed = _hasEnded = true;
+        }
+    }
+
+    private static RequestException Closed() => new(FailureKind.Lasting, "this process has closed it.");
+
     private Task<bool> Enqueue(CastVote? vote, bool isLast, CancellationToken cancellationToken)
     {
         Request request;
@@ -95,7 +110,7 @@ internal sealed class VoteGroups(ConnectionPool pool, string schema, WriterRow r
         {
             if (_isClosed)
             {
-                throw new RequestException(FailureKind.Lasting, "this process has closed it.");
+                throw Closed();
             }
 
             _isClosed = isLast;
@@ -207,7 +222,7 @@ internal sealed class VoteGroups(ConnectionPool pool, string schema, WriterRow r
         try
         {
             var written = await SendAsync(votes, isBeat).ConfigureAwait(false);
-            row.Acknowledge();
+            Acknowledge();
             (_failure, _settledDoubts) = (null, doubts);
             return written;
         }
@@ -221,10 +236,29 @@ internal sealed class VoteGroups(ConnectionPool pool, string schema, WriterRow r
         }
     }
 
+    private void Acknowledge()
+    {
+        var isFirst = Known == 0;
+        lock (_lock)
+        {
+            if (_hasEnded)
+            {
+                throw Closed();
+            }
+
+            row.Acknowledge();
+        }
+
+        if (isFirst)
+        {
+            OnFirstCommit?.Invoke();
+        }
+    }
+
     private async Task<bool[]> SendAsync(CastVote[] votes, bool isBeat)
     {
         // Other processes cannot mark the database while the commit that begins a pause waits for a standby, so that time must not count.
-        if (_failure is { Kind: FailureKind.Outage }
+        if (_failure is { Kind: FailureKind.Outage or FailureKind.Unproven }
             && await pool.SendAsync(Timeouts.Database, row.IsFirstAfterPause()).ConfigureAwait(false) is [_, [true]])
         {
             await Task.Delay(Pause).ConfigureAwait(false);
@@ -232,10 +266,9 @@ internal sealed class VoteGroups(ConnectionPool pool, string schema, WriterRow r
 
         while (true)
         {
-            // Not in the first group: there, a lost table of items would pass for a missing schema.
-            Statement[] born = _born == 0 && Known > 0 ? [new(WriterRow.Born(schema))] : [];
-            var rows = await pool.SendAsync(Timeouts.Database, [.. row.NextGroup(votes, isBeat, isLossless), .. born])
-                .ConfigureAwait(false);
+            Statement[] born = _born == 0 ? [new(WriterRow.Born(schema))] : [];
+            Statement[] group = [.. row.NextGroup(votes, isBeat, isLossless), .. born];
+            var rows = await (Known == 0 ? SendFirstAsync(group) : pool.SendAsync(Timeouts.Database, group)).ConfigureAwait(false);
             var answer = rows[1];
             if (answer[0] is Verdicts.Open)
             {
@@ -244,12 +277,40 @@ internal sealed class VoteGroups(ConnectionPool pool, string schema, WriterRow r
                 return (bool[])answer[1];
             }
 
-            if (answer[0] is not Verdicts.Paused || _isClosed)
-            {
-                throw Verdicts.Explain((string)answer[0]);
-            }
-
+            await AnswerRefusalAsync((string)answer[0]).ConfigureAwait(false);
             await Task.Delay(RetryAfter).ConfigureAwait(false);
+        }
+    }
+
+    // A first group reads the table of items, whose loss must not pass for a missing schema.
+    private async Task<List<object[]>> SendFirstAsync(Statement[] group)
+    {
+        try
+        {
+            return await pool.SendAsync(Timeouts.Database, group).ConfigureAwait(false);
+        }
+        catch (RequestException error) when (error.Kind == FailureKind.NoSchema)
+        {
+            var tables = await pool.SendAsync(Timeouts.Database, PostgresSchema.FindVotesAndItems(schema)).ConfigureAwait(false);
+            throw tables is [["vote"]] ? new RequestException(FailureKind.Lasting, error.Message) : error;
+        }
+    }
+
+    // Returns only if the group is worth sending again.
+    private async Task AnswerRefusalAsync(string verdict)
+    {
+        // A process that withdraws the policy must not use it, although the database still has it.
+        var request = _isClosed || (verdict == Verdicts.Promoted && isLossless == false) ? [] : row.After(verdict);
+        var rows = request is [] ? [] : await pool.SendAsync(Timeouts.Database, request).ConfigureAwait(false);
+        var refusal = verdict switch
+        {
+            Verdicts.Paused when !_isClosed => null,
+            Verdicts.Promoted when rows is not [] => ColdStart.Explain(rows),
+            _ => Verdicts.Explain(verdict),
+        };
+        if (refusal is not null)
+        {
+            throw refusal;
         }
     }
 

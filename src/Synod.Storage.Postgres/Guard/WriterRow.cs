@@ -7,7 +7,18 @@ internal sealed record Commit(Guid Writer, long Number);
 
 /// <summary>A commit, and the schema that acknowledged it.</summary>
 /// <param name="Born">When the schema got its store, in microseconds. A copy or a dump keeps it, and a rebuilt schema does not.</param>
-internal sealed record RememberedCommit(string Address, long Born, Commit Commit);
+/// <param name="IsLast">True if its process has stopped cleanly after it, and no later process of that directory has committed.</param>
+internal sealed record RememberedCommit(string Address, long Born, Commit Commit, bool IsLast = false)
+{
+    /// <summary>The SQL of a table <c>m</c> of commits, given the number of the first parameter with its <see cref="Columns"/>.</summary>
+    public static string Rows(int first) => $"unnest(${first}, ${first + 1}, ${first + 2}, ${first + 3}) m(born, writer, number, is_last)";
+
+    public static object[] Columns(RememberedCommit[] commits) =>
+    [
+        Array.ConvertAll(commits, one => one.Born), Array.ConvertAll(commits, one => one.Commit.Writer),
+        Array.ConvertAll(commits, one => one.Commit.Number), Array.ConvertAll(commits, one => one.IsLast),
+    ];
+}
 
 /// <summary>The statements with which a process keeps its row of <c>writer</c>. It sends nothing, and has one group at a time.</summary>
 /// <remarks>
@@ -38,6 +49,11 @@ internal sealed class WriterRow(string schema, Guid process, RememberedCommit[] 
     /// <summary>The last acknowledged group; its number is 0 for none. Any thread may read it.</summary>
     public Commit Known => _known;
 
+    /// <summary>The schema's address. A commit that was made at another one may be of the original of this copy.</summary>
+    public string Address { get; init; } = "";
+
+    private RememberedCommit[] MadeHere => Array.FindAll(remembered, one => one.Address == Address);
+
     /// <summary>A query for <see cref="RememberedCommit.Born"/>. It has no row while the schema has no store.</summary>
     public static string Born(string schema) => "select (extract(epoch from written) * 1000000)::bigint "
         + $"from {schema}.item where kind = '{SharedTables.StoreTable}' and part = '' and name = ''";
@@ -45,6 +61,9 @@ internal sealed class WriterRow(string schema, Guid process, RememberedCommit[] 
     /// <summary>The condition that a schema has lost a commit, given the SQL of its two parts.</summary>
     public static string Lacks(string schema, string writer, string number) => $"not exists (select from {schema}.writer w "
         + $"where w.id between {writer} and (left({writer}::text, 28) || 'ffffffff')::uuid and w.number >= {number})";
+
+    /// <summary>Makes its transaction durable. It has one row.</summary>
+    public static Statement Durable(string schema) => new($"select {schema}.durable_1()");
 
     /// <summary>Calls <c>verdict_1</c> or <c>require_1</c>, whose result is the second row. Any thread may call it.</summary>
     public Statement[] Guard(string function)
@@ -72,7 +91,7 @@ internal sealed class WriterRow(string schema, Guid process, RememberedCommit[] 
             _known.Writer, _known.Number, ++_sent, isLossless ?? (object)DBNull.Value, isBeat, All(one => one.Acceptor),
             All(one => one.Chain), All(one => one.Slot), All(one => one.Old), All(one => one.New), All(one => one.Record),
         ];
-        var cast = _known.Number == 0 && remembered.Length > 0 ? CastIfWhole(values) : new Statement(_cast, values);
+        var cast = _known.Number == 0 ? CastIfWhole(values) : new Statement(_cast, values);
         _isMoving = _groups == groupsPerId;
         if (!_isMoving)
         {
@@ -89,6 +108,24 @@ internal sealed class WriterRow(string schema, Guid process, RememberedCommit[] 
 
         T[] All<T>(Converter<CastVote, T> part) => Array.ConvertAll(votes, part);
     }
+
+    /// <summary>The request that follows a group with this verdict; empty for none.</summary>
+    public Statement[] After(string verdict) => verdict switch
+    {
+        // The process has found its commits on this timeline, so record_1 may let it accept the next before it has written here.
+        Verdicts.Paused when _known.Number > 0 =>
+        [
+            Durable(schema),
+            new($"""
+                update {schema}.writer set timeline = {schema}.timeline_1()
+                where id = $1 and timeline <> {schema}.timeline_1() and {schema}.verdict_1($1, $2, '{schema}.vote'::regclass) = 'paused'
+                """,
+                _known.Writer, _known.Number),
+        ],
+        Verdicts.Forgot => [Durable(schema), LossNotes.Leave(schema, MadeHere)],
+        Verdicts.Promoted when _known.Number == 0 => [Durable(schema), .. ColdStart.Prove(schema, MadeHere)],
+        _ => [],
+    };
 
     /// <summary>Notes that the last group has committed.</summary>
     public void Acknowledge()
@@ -125,15 +162,13 @@ internal sealed class WriterRow(string schema, Guid process, RememberedCommit[] 
     // With the wrong table of votes, cast_1 answers 'copied' and writes nothing: it neither marks nor accepts a promotion.
     private Statement CastIfWhole(object[] values) => new(
         $"""
-        select case when lacks and verdict = 'copied' then 'forgot' else verdict end, done, is_async
+        select case when verdict <> 'copied' then verdict when lacks then '{Verdicts.Forgot}' when noted then '{Verdicts.Noted}'
+            else verdict end, done, is_async
         from (
-            select exists (
-                select from unnest($12, $13, $14) m(born, writer, number)
+            select {LossNotes.AreOpen(schema)} as noted, exists (
+                select from {RememberedCommit.Rows(12)}
                 where m.born = ({Born(schema)}) and {Lacks(schema, "m.writer", "m.number")}) as lacks) memory,
-            {Cast(schema, $"case when lacks then 0::oid else '{schema}.vote'::regclass::oid end")}
+            {Cast(schema, $"case when lacks or noted then 0::oid else '{schema}.vote'::regclass::oid end")}
         """,
-        [
-            .. values, Array.ConvertAll(remembered, one => one.Born), Array.ConvertAll(remembered, one => one.Commit.Writer),
-            Array.ConvertAll(remembered, one => one.Commit.Number),
-        ]);
+        [.. values, .. RememberedCommit.Columns(remembered)]);
 }

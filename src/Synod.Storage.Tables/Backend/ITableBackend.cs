@@ -14,8 +14,14 @@ public interface ITableBackend
     /// <summary>What messages call its services.</summary>
     ServiceWords Words => new("account", "account", "tables");
 
-    /// <summary>Why <see cref="RememberCommits"/> fails, for an operator; null if it does not.</summary>
-    string? Warning => null;
+    /// <summary>True if a service that has lost commits refuses requests, so that one whose tables come back may be asked again.</summary>
+    bool IsGuarded => false;
+
+    /// <summary>Dangers, such as a failure of <see cref="RememberCommits"/>. No text changes while its cause lasts.</summary>
+    IEnumerable<string> Warnings => [];
+
+    /// <summary>Runs the steps of a service's start. The backend tells it which failed requests are outages.</summary>
+    StartRetries Start { get; }
 
     /// <summary>Has a backend whose services can be set back check them across restarts. A service calls it before it connects.</summary>
     /// <param name="directory">The value of <c>--data</c>; null for none.</param>
@@ -39,9 +45,6 @@ public interface ITableBackend
 
     /// <summary>The default of <c>--index-blobs</c> for a store's connections; null for the local disk.</summary>
     string? DefaultIndex(IReadOnlyList<string> connections) => null;
-
-    /// <summary>Runs the opening of a service's store. A backend whose requests have no retries repeats it during an outage.</summary>
-    Task<T> StartAsync<T>(Func<Task<T>> open, CancellationToken cancellationToken) => open();
 }
 
 /// <summary>A backend's nouns in messages.</summary>

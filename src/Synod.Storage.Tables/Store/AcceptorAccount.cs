@@ -22,7 +22,10 @@ internal sealed class AcceptorAccount
         Votes = new LateVotes(
             () => _tables!.Votes.Of(store.ServiceId, number),
             isNew ? null : new AcceptorLoss("It did not answer in time.", IsSilent: true),
-            () => FindLossAsync(CancellationToken.None), clock, current);
+            () => FindLossAsync(CancellationToken.None), clock, current)
+        {
+            IsGuarded = candidates.Any(tables => tables.Backend.IsGuarded),
+        };
     }
 
     public LateVotes Votes { get; }

@@ -185,7 +185,8 @@ internal sealed class HomeAcceptors : TableAcceptors
         Task<AcceptorLoss?> AskAsync() => tables.FindLossAsync(Row, number, CancellationToken.None);
     }
 
-    private string DescribeLoss(int number, AcceptorLoss loss) => DescribeLoss(number, loss, _isServing, asksAgain: OutlivesHome);
+    private string DescribeLoss(int number, AcceptorLoss loss) =>
+        DescribeLoss(number, loss, _isServing, asksAgain: loss.IsSilent && OutlivesHome);
 
     // Waits for no account. A service polls the plan, so what fails is tried again.
     private void BeginCatchingUp()

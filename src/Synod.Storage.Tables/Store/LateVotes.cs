@@ -27,13 +27,19 @@ internal sealed class LateVotes : ISlotStore
     /// <summary>Why the acceptor does not vote; null once it does.</summary>
     public AcceptorLoss? Loss => _loss;
 
+    /// <inheritdoc cref="ITableBackend.IsGuarded"/>
+    public bool IsGuarded { get; init; }
+
+    /// <summary>True if the acceptor does not vote, and a later answer of its account may change that.</summary>
+    public bool MayReturn => _loss is { } loss && (loss.IsSilent || (IsGuarded && !loss.IsMisplaced));
+
     // Shards and grains keep this object when its acceptor is renamed, and must not vote at the old address then.
     private LateVotes Current => _current?.Invoke() ?? this;
 
     private ISlotStore? Verified => _loss is null ? _votes.Value : null;
 
-    /// <summary>Asks the account again, at most once a second. Its first answer is final.</summary>
-    public Task CheckAsync() => _loss is { IsSilent: true } ? _check.Ask().Answer : Task.CompletedTask;
+    /// <summary>Asks the account again, at most once a second. Without a guard, its first answer is final.</summary>
+    public Task CheckAsync() => MayReturn ? _check.Ask().Answer : Task.CompletedTask;
 
     public async ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken)
     {

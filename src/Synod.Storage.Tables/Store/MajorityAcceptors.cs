@@ -86,11 +86,14 @@ internal sealed class MajorityAcceptors : TableAcceptors
     public override ISlotStore? VotesOf(int number)
     {
         var votes = _accounts.VotesOf(number);
-        return votes?.Loss is { } loss && !((loss.IsSilent || loss.IsMisplaced) && _use == StoreUse.Service) ? null : votes;
+        var isKept = _use == StoreUse.Service && votes is { MayReturn: true } or { Loss.IsMisplaced: true };
+        return isKept || votes?.Loss is null ? votes : null;
     }
 
     public override string? LossProblem(int number) =>
-        _accounts.VotesOf(number)?.Loss is { } loss ? DescribeLoss(number, loss, _use == StoreUse.Service, asksAgain: true) : null;
+        _accounts.VotesOf(number) is { Loss: { } loss } votes
+            ? DescribeLoss(number, loss, _use == StoreUse.Service, asksAgain: votes.MayReturn)
+            : null;
 
     public override StoreTables? ServiceOf(AcceptorPlace place) =>
         _accounts.Of(place).Tables ?? (place.At.Length > 0 ? Addresses.Resolve(place).Tables : Search.ServiceOf(Row, place.Number));

@@ -90,7 +90,7 @@ internal abstract partial class TableAcceptors(StoreSearch search, StoreRow desc
 
     protected string DescribeLoss(int number, AcceptorLoss loss, bool isServing, bool asksAgain)
     {
-        var howLong = loss.IsSilent && asksAgain ? $" until its {Words.Service} answers" : " until the next start";
+        var howLong = asksAgain ? $" until its {Words.Service} {(loss.IsSilent ? "answers" : "has it again")}" : " until the next start";
         return $"{Plan.NameOf(number)} is lost{(isServing && !loss.IsMisplaced ? howLong : "")}. {loss.Why}";
     }
 

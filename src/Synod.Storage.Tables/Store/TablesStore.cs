@@ -65,7 +65,7 @@ public sealed class TablesStore : Store
         .. LocalLimitMib is { } limit && IndexDirectory.SizeOf(IndexPath) > (long)limit << 20
             ? [$"The index in '{IndexPath}' takes more than {limit} MiB (--index-cache-mib), and keeps growing. Use --index-blobs."]
             : base.IndexWarnings,
-        .. new[] { _memory.Warning, _backend.Warning }.OfType<string>(),
+        .. _backend.Warnings.Prepend(_memory.Warning).OfType<string>(),
         .. ((TableAcceptors)Tables.Sets).LostCommits,
     ];
 
@@ -105,7 +105,7 @@ public sealed class TablesStore : Store
         var (signer, isCreated) = (default(PemCheckpointSigner), false);
         try
         {
-            var tables = await backend.StartAsync(
+            var tables = await backend.Start.RunAsync(
                 () => SharedTables.OpenOrCreateAsync(
                     backend, connections, acceptors, origin, serviceId,
                     isNew =>
@@ -124,7 +124,7 @@ public sealed class TablesStore : Store
             ];
             IShardIndex index = inBlobs is null
                 ? IndexDirectory.Open(path, tables.StoreId, ownsIndex)
-                : await inBlobs.OpenAsync(tables, path, cancellationToken);
+                : await backend.Start.RunAsync(() => inBlobs.OpenAsync(tables, path, cancellationToken), cancellationToken);
             memory.Remember(tables, isOriginGiven: origin is not null);
             return new TablesStore(backend, memory, tables, signer!, index, path, dangers)
             {
@@ -146,6 +146,10 @@ public sealed class TablesStore : Store
 
     /// <inheritdoc/>
     public override void RememberKeys() => _memory.RememberKeys();
+
+    /// <inheritdoc/>
+    public override Task RunStartStepAsync(Func<Task> run, CancellationToken cancellationToken) =>
+        _backend.Start.RunAsync(run, cancellationToken);
 
     /// <inheritdoc/>
     public override async ValueTask DisposeAsync()

@@ -49,6 +49,18 @@ internal sealed class PostgresBank(params string[] stores) : IAsyncDisposable
     public async Task AssertNoStartAsync(string words) =>
         AssertSays(words, (await Assert.ThrowsAsync<ServerStartException>(StartAsync)).ToString());
 
+    public async Task AssertStartWaitsAsync(string words)
+    {
+        using var output = new WaitLine();
+        using var stop = new CancellationTokenSource();
+        var start = SynodServer.StartAsync(Options, output, stop.Token);
+        await await Task.WhenAny(output.Text, start);
+        Assert.False(start.IsCompleted);
+        AssertSays(words, await output.Text);
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => start);
+    }
+
     /// <summary>Repeats a payment until it succeeds.</summary>
     public Task PayAsync(string id) =>
         Eventually.ReadAsync(() => TryPayAsync(id), answer => answer.Status is HttpStatusCode.Created or HttpStatusCode.OK);

@@ -33,7 +33,7 @@ public class PostgresLossTests
         {
             if (bank == stopped)
             {
-                await bank.AssertNoStartAsync("synod store confirm");
+                await (loss == "dump" ? bank.AssertNoStartAsync("store confirm") : bank.AssertStartWaitsAsync("store confirm"));
             }
             else
             {
@@ -66,7 +66,7 @@ public class PostgresLossTests
 
         await TakeOverAsync(server, copy, "snapshot");
         await bank.AssertNoStartAsync("commits.json");
-        await bank.RunAsync($"backup -o {backup.Data}");
+        await bank.RunAsync($"backup -o {backup.Data}", "only with --after-loss");
         await copy.SqlAsync("drop schema synod cascade");
         await bank.AssertNoStartAsync("had API keys");
 

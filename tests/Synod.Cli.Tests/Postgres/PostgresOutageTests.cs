@@ -21,9 +21,9 @@ public class PostgresOutageTests
         await server.KillAsync();
         await bank.AssertUnavailableAsync("cannot be reached");
         await using var other = new PostgresBank(server.NewUrl());
-        using var output = new FirstLine();
+        using var output = new WaitLine();
         var start = SynodServer.StartAsync(other.Options, output, default);
-        Assert.StartsWith("Waiting for the store", await output.Text.Task, StringComparison.Ordinal);
+        Assert.Contains("cannot be reached", await output.Text, StringComparison.Ordinal);
         await server.StartAsync();
 
         await using var started = await start;
@@ -88,12 +88,5 @@ public class PostgresOutageTests
         Assert.Contains("Schema=fourth", dump, StringComparison.Ordinal);
         Assert.DoesNotContain(PostgresServer.Password, dump, StringComparison.Ordinal);
         await bank.StopAsync();
-    }
-
-    private sealed class FirstLine : StringWriter
-    {
-        public TaskCompletionSource<string?> Text { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public override void WriteLine(string? value) => Text.TrySetResult(value);
     }
 }

@@ -75,9 +75,28 @@ public sealed class PostgresStartTests(SharedPostgres postgres) : IDisposable
 
         var start = SynodSilo.StartAsync(Silo, output, default);
 
-        Assert.Same(start, await Task.WhenAny(output.Waiting, start));
+        Assert.Same(start, await Task.WhenAny(output.Text, start));
         var refusal = await Assert.ThrowsAsync<SiloStartException>(() => start);
         Assert.Contains("synod store confirm", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [FactIf(Has.Postgres)]
+    public async Task A_database_that_was_empty_at_the_start_votes_again_when_its_schema_returns()
+    {
+        var options = Server with { Stores = [_url, postgres.Server.NewUrl(), postgres.Server.NewUrl()] };
+        await (await SynodServer.StartAsync(options, TextWriter.Null, default)).DisposeAsync();
+        await SqlAsync("alter schema @ rename to away_@");
+        await using var server = await SynodServer.StartAsync(options, TextWriter.Null, default);
+        using var http = new HttpClient { BaseAddress = new Uri(server.Addresses.Single()) };
+        (await http.PutAsync("/v1/ledgers/bank", null)).EnsureSuccessStatusCode().Dispose();
+        Assert.Contains("until its database has it again", await http.GetStringAsync("/v1/status"), StringComparison.Ordinal);
+
+        await SqlAsync("alter schema away_@ rename to @");
+
+        await Eventually.ReadAsync(() => http.GetStringAsync("/v1/status"), text => !text.Contains("is lost", StringComparison.Ordinal));
+        (await http.PutAsync("/v1/ledgers/shop", null)).EnsureSuccessStatusCode().Dispose();
+        await Eventually.TrueAsync(async () => await SqlAsync("select count(*) > 0 from @.vote where chain = 'shop/0'") == "True");
+        await server.StopAsync();
     }
 
     private static async Task UntilReadyAsync(string address)
@@ -88,7 +107,7 @@ public sealed class PostgresStartTests(SharedPostgres postgres) : IDisposable
 
     private async Task<T> CureAsync<T>(Task<T> start, FaultAtLine output, string cure)
     {
-        await await Task.WhenAny(output.Waiting, start);
+        await await Task.WhenAny(output.Text, start);
         Assert.False(start.IsCompleted);
         await SqlAsync(cure);
         return await start;
@@ -98,21 +117,9 @@ public sealed class PostgresStartTests(SharedPostgres postgres) : IDisposable
         postgres.Server.SqlAsync(sql.Replace("@", PostgresUrl.Parse(_url).Schema, StringComparison.Ordinal));
 
     /// <summary>A host's output, which causes a fault before the host goes on from a line.</summary>
-    private sealed class FaultAtLine(string line, Func<Task> fault) : StringWriter
+    private sealed class FaultAtLine(string line, Func<Task> fault) : WaitLine
     {
-        private readonly TaskCompletionSource _waiting = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public Task Waiting => _waiting.Task;
-
         public override Task WriteLineAsync(string? value) =>
             value!.StartsWith(line, StringComparison.Ordinal) ? fault() : Task.CompletedTask;
-
-        public override void WriteLine(string? value)
-        {
-            if (value!.StartsWith("Waiting for the store", StringComparison.Ordinal))
-            {
-                _waiting.TrySetResult();
-            }
-        }
     }
 }

@@ -30,6 +30,14 @@ public sealed class TableErrorsTests
         await AssertFailsAsync(words, code);
     }
 
+    [Theory]
+    [InlineData(503, true)]
+    [InlineData(500, true)]
+    [InlineData(403, false)]
+    [InlineData(404, false)]
+    public void A_start_waits_only_for_a_service_that_is_down_or_busy(int status, bool waits) =>
+        Assert.Equal(waits, TableErrors.IsOutage(new global::Azure.RequestFailedException(status, "")));
+
     [Fact]
     public async Task A_throttled_store_is_asked_a_few_times_and_says_so()
     {

@@ -20,22 +20,64 @@ public sealed class CommitMemoryTests(SharedPostgres postgres) : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [FactIf(Has.Postgres)]
-    public async Task A_lost_commit_closes_the_database_at_any_address_but_only_for_its_directory()
+    public async Task A_lost_commit_closes_the_database_for_every_new_process_until_one_confirmation()
     {
-        await ServeAsync("kept", _url);
-        await SaveAsync();
-        await ServeAsync("kept", _url);
-        await SetBackAsync();
+        await LoseCommitAsync();
 
-        foreach (var address in new[] { _url, $"{postgres.Server.Connection};Schema={Schema}", _url })
+        await AssertRefusedAsync("kept", "lacks a commit that commits.json.*only down.*--after-loss");
+        await AssertRefusedAsync("other", "another process has noted.*synod store confirm");
+        await using (var backup = new PostgresBackend { ReadsClosed = true })
         {
-            var refusal = await Assert.ThrowsAsync<StoreException>(() => ServeAsync("kept", address));
-            Assert.Matches("lacks a commit that commits.json.*only down.*--after-loss", refusal.Message);
-            await ServeAsync("other", _url);
+            await backup.Connect(_url).Votes.HasVotesAsync(default);
+            Assert.Contains("only with --after-loss", backup.Connect(_url).Warning, StringComparison.Ordinal);
         }
 
+        Assert.True(await ConfirmAsync());
+        await AssertRefusedAsync("kept", "commits.json");
+        await ServeAsync("other", _url);
         File.Delete(_scratch["kept/commits.json"]);
         await ServeAsync("kept", _url);
+    }
+
+    [FactIf(Has.Postgres)]
+    public async Task A_commit_from_another_address_closes_the_database_only_for_its_directory()
+    {
+        await LoseCommitAsync();
+
+        var refusal = await Assert.ThrowsAsync<StoreException>(() => ServeAsync("kept", $"{postgres.Server.Connection};Schema={Schema}"));
+
+        Assert.Contains("commits.json", refusal.Message, StringComparison.Ordinal);
+        await ServeAsync("other", _url);
+    }
+
+    [FactIf(Has.Postgres)]
+    public async Task A_process_that_cannot_notice_a_setback_says_so_until_another_vouches()
+    {
+        Assert.Empty(await WarningsAsync("kept"));
+        Assert.Contains("no --data", Assert.Single(await WarningsAsync(null)), StringComparison.Ordinal);
+        Assert.Empty(await WarningsAsync("first"));
+
+        await RestartAsync();
+        Assert.Contains("began with an empty --data", Assert.Single(await WarningsAsync("second")), StringComparison.Ordinal);
+        Assert.Empty(await WarningsAsync("kept"));
+        Assert.Empty(await WarningsAsync("third"));
+
+        await RestartAsync();
+        Assert.False(await ConfirmAsync());
+        Assert.Empty(await WarningsAsync("fourth"));
+
+        // The rows are from before the server's start.
+        Task RestartAsync() => postgres.Server.SqlAsync(
+            $"update {Schema}.writer set written = '2000-01-01'; update {Schema}.item set version = 1 where kind = 'SynodRestart'");
+
+        async Task<string[]> WarningsAsync(string? directory)
+        {
+            await using var backend = new PostgresBackend();
+            backend.RememberCommits(directory is null ? null : _scratch[directory]);
+            await backend.Connect(_url).Table(SharedTables.StoreTable).CreateIfMissingAsync(default);
+            await backend.Connect(_url).CheckCommitsAsync();
+            return [.. backend.Warnings];
+        }
     }
 
     [FactIf(Has.Postgres)]
@@ -52,15 +94,52 @@ public sealed class CommitMemoryTests(SharedPostgres postgres) : IDisposable
     }
 
     [FactIf(Has.Postgres)]
-    public async Task A_memory_does_not_accept_a_promotion()
+    public async Task A_cold_start_waits_for_each_last_writer_and_names_it()
+    {
+        foreach (var directory in new[] { "one", "two" })
+        {
+            await using var backend = new PostgresBackend();
+            backend.RememberCommits(_scratch[directory]);
+            await backend.Connect(_url).Table(SharedTables.StoreTable).CreateIfMissingAsync(default);
+            await backend.Connect(_url).CheckCommitsAsync();
+        }
+
+        await PromoteAsync(isLossless: false);
+        await AssertRefusedAsync("one", @"lost commits\. If the former server");
+        await PromoteAsync(isLossless: true);
+
+        await AssertRefusedAsync("one", @"Missing: [^;]*two\. .*synod store confirm");
+
+        await ServeAsync("two", _url);
+        await ServeAsync("one", _url);
+    }
+
+    [FactIf(Has.Postgres)]
+    public async Task The_first_vote_of_a_process_withdraws_the_clean_stop_of_its_directory()
     {
         await ServeAsync("kept", _url);
-        await postgres.Server.SqlAsync(
-            $"update {Schema}.guard set lossless = true, timeline = '00000000'; update {Schema}.writer set timeline = '00000000'");
+        await SaveAsync();
+        await using (var backend = new PostgresBackend())
+        {
+            backend.RememberCommits(_scratch["kept"]);
+            await backend.Connect(_url).VoteAsync();
+            Directory.CreateDirectory(_scratch["killed"]);
+            File.Copy(_scratch["kept/commits.json"], _scratch["killed/commits.json"]);
+        }
 
-        var refusal = await Assert.ThrowsAsync<StoreException>(() => ServeAsync("kept", _url));
+        await PromoteAsync(isLossless: true);
+        await AssertRefusedAsync("killed", "was killed");
+        await SetBackAsync();
+        await AssertRefusedAsync("killed", "commits.json");
+    }
 
-        Assert.Contains("synod store confirm", refusal.Message, StringComparison.Ordinal);
+    [FactIf(Has.Postgres)]
+    public async Task A_lost_table_of_items_does_not_pass_for_a_missing_schema()
+    {
+        await ServeAsync("kept", _url);
+        await postgres.Server.SqlAsync($"drop table {Schema}.item cascade");
+
+        await AssertRefusedAsync("kept", "item.*in a new schema");
     }
 
     [FactIf(Has.Postgres)]
@@ -169,6 +248,28 @@ public sealed class CommitMemoryTests(SharedPostgres postgres) : IDisposable
         return connection;
     }
 
+    private async Task AssertRefusedAsync(string directory, string pattern) =>
+        Assert.Matches(pattern, (await Assert.ThrowsAsync<StoreException>(() => ServeAsync(directory, _url))).Message);
+
+    private async Task<bool> ConfirmAsync()
+    {
+        await using var command = new PostgresBackend();
+        return await command.ConfirmAsync(_url, default);
+    }
+
+    // All processes so far have written in the last seconds of an earlier timeline.
+    private Task<string> PromoteAsync(bool isLossless) => postgres.Server.SqlAsync(
+        $"update {Schema}.guard set lossless = {isLossless}, timeline = '00000000'; "
+        + $"update {Schema}.writer set timeline = '00000000', written = now()");
+
+    private async Task LoseCommitAsync()
+    {
+        await ServeAsync("kept", _url);
+        await SaveAsync();
+        await ServeAsync("kept", _url);
+        await SetBackAsync();
+    }
+
     private Task<string> SaveAsync() => postgres.Server.SqlAsync($"create table {Schema}.saved as table {Schema}.writer");
 
     private Task<string> SetBackAsync() =>
@@ -185,7 +286,7 @@ public sealed class CommitMemoryTests(SharedPostgres postgres) : IDisposable
             foreach (var service in services)
             {
                 await service.Table(SharedTables.StoreTable).CreateIfMissingAsync(default);
-                var votes = service.Votes.Of("synod", 1);
+                var votes = service.Votes.Of("synod", 2);
                 Assert.True((await votes.WriteAsync(Sample.Shard, new Slot(++_slot), Sample.Voted(1), SlotVersion.None, default)).Written);
             }
         }

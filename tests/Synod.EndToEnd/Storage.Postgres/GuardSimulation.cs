@@ -7,7 +7,7 @@ namespace Synod.Storage.Postgres.Tests;
 /// savepoint loses commits.
 /// </summary>
 /// <param name="patch">Seeds a bug in the statements of <see cref="WriterRow"/>.</param>
-internal sealed class GuardSimulation(NpgsqlConnection connection, int seed, Func<string, string> patch)
+internal sealed partial class GuardSimulation(NpgsqlConnection connection, int seed, Func<string, string> patch)
 {
     private const string Votes = "'sim.vote'::regclass";
     private const long Born = 1_000_000;
@@ -31,17 +31,12 @@ internal sealed class GuardSimulation(NpgsqlConnection connection, int seed, Fun
 
     /// <summary>Replaces the schema <c>sim</c> with that of a script.</summary>
     public static void Install(NpgsqlConnection connection, string script) => new GuardSimulation(connection, 0, sql => sql).Ask(
-        "drop schema if exists sim cascade;" + script
-            .Replace("clock_timestamp()", "to_timestamp(current_setting('sim.now')::int)")
-            .Replace("pg_postmaster_start_time()", "to_timestamp(current_setting('sim.started')::int)")
-            .Replace("pg_walfile_name(pg_current_wal_insert_lsn())", "current_setting('sim.timeline')")
-            .Replace("(pg_control_system()).system_identifier", "current_setting('sim.system')::bigint"));
+        "drop schema if exists sim cascade;" + WithVariables(script));
 
     /// <returns>The first violation; null for none.</returns>
     public string? Run()
     {
-        Ask($"begin; update sim.guard set lossless = {Chance(2)}");
-        Ask("insert into sim.item values ('SynodStore', '', '', 1, to_timestamp(1), '{}')");
+        Begin(isLossless: Chance(2));
         var frozen = Start(isOlder: true);
         Commit(frozen);
         _running.Add(Start(isOlder: false));
@@ -67,6 +62,18 @@ internal sealed class GuardSimulation(NpgsqlConnection connection, int seed, Fun
         Work(40);
         Ask("rollback");
         return _violation;
+    }
+
+    private static string WithVariables(string sql) => sql
+        .Replace("clock_timestamp()", "to_timestamp(current_setting('sim.now')::int)")
+        .Replace("pg_postmaster_start_time()", "to_timestamp(current_setting('sim.started')::int)")
+        .Replace("pg_walfile_name(pg_current_wal_insert_lsn())", "current_setting('sim.timeline')")
+        .Replace("(pg_control_system()).system_identifier", "current_setting('sim.system')::bigint");
+
+    private void Begin(bool isLossless)
+    {
+        Ask($"begin; update sim.guard set lossless = {isLossless}");
+        Ask("insert into sim.item values ('SynodStore', '', '', 1, to_timestamp(1), '{}')");
     }
 
     private bool Chance(int oneIn) => _random.Next(oneIn) == 0;
@@ -144,14 +151,16 @@ internal sealed class GuardSimulation(NpgsqlConnection connection, int seed, Fun
     }
 
     // A process of version 1.7 keeps one id, remembers nothing, and deletes its row.
-    private Writer Start(bool isOlder)
+    private Writer Start(bool isOlder) => Start(isOlder, _memories.Count > 0 ? _lost ?? _memories[_random.Next(_memories.Count)] : null);
+
+    private Writer Start(bool isOlder, RememberedCommit? memory)
     {
         var id = new byte[16];
         _random.NextBytes(id);
         List<RememberedCommit> remembered = [new("", Born + 1, new Commit(new Guid(id), long.MaxValue))];
-        if (_memories.Count > 0)
+        if (memory is not null)
         {
-            remembered.Add(_lost ?? _memories[_random.Next(_memories.Count)]);
+            remembered.Add(memory);
         }
 
         return new Writer(
@@ -169,8 +178,9 @@ internal sealed class GuardSimulation(NpgsqlConnection connection, int seed, Fun
 
     private bool Commit(Writer writer)
     {
-        if (!Check(writer.NextGroup()))
+        if (Judge(writer.NextGroup()) is not "open" and var verdict)
         {
+            Send(writer.IsOlder ? [] : writer.Row.After(verdict));
             return false;
         }
 
@@ -183,14 +193,16 @@ internal sealed class GuardSimulation(NpgsqlConnection connection, int seed, Fun
         return true;
     }
 
-    private bool Check(Statement[] request)
+    private bool Check(Statement[] request) => Judge(request) == "open";
+
+    private string Judge(Statement[] request)
     {
-        var verdict = Send(request);
+        var verdict = Send(request)!;
         Require(_hasLost || verdict is not ("marked" or "behind"), "it is marked without a loss");
-        Require(_hasLost || verdict != "forgot", "a memory closes it without a loss");
+        Require(_hasLost || verdict is not ("forgot" or "noted"), "a memory closes it without a loss");
         Require(!_hasLost || verdict != "open", "it serves after a loss");
         Require(_lost is null || verdict == "forgot", "a process with a lost commit gets past its memory");
-        return verdict == "open";
+        return verdict;
     }
 
     // Returns the first value of the second statement.
@@ -199,7 +211,7 @@ internal sealed class GuardSimulation(NpgsqlConnection connection, int seed, Fun
         Ask("");
         return Array.ConvertAll(request, statement =>
         {
-            using var command = new NpgsqlCommand(patch(statement.Sql), connection);
+            using var command = new NpgsqlCommand(WithVariables(patch(statement.Sql)), connection);
             command.Parameters.AddRange(Array.ConvertAll(statement.Values, value => new NpgsqlParameter { Value = value }));
             return command.ExecuteScalar() as string;
         }).ElementAtOrDefault(1);

@@ -81,17 +81,25 @@ public sealed class PatroniTests(ITestOutputHelper output) : IDisposable
     // Patroni starts every server as a standby and promotes one, and no running silo can vouch for it.
     private async Task ColdStartAsync(PatroniCluster cluster, ProcessCluster silos)
     {
-        await Task.WhenAll(silos[1].Process.StopAsync(), silos[2].Process.StopAsync());
-        await Task.WhenAll(cluster.Members.Select(member => member.StopAsync()));
-        await Task.WhenAll(cluster.Members.Select(member => member.StartAsync()));
-        await cluster.UntilWholeAsync();
-        var refusal = await Assert.ThrowsAnyAsync<Exception>(() => silos[1].StartAsync());
-        Assert.Contains("synod store confirm", refusal.Message, StringComparison.Ordinal);
+        await RestartAllAsync(beforeStop: "select");
+        var waited = Stopwatch.StartNew();
+        await Task.WhenAll(silos[1].StartAsync(), silos[2].StartAsync());
+        await Task.WhenAll(_urls.Select(PayAsync));
+        output.WriteLine($"Both silos paid {waited.Elapsed.TotalSeconds:0.0} s after their cold start.");
 
-        await RunAsync("store confirm --nothing-lost", "confirmed");
+        // Takes away the last commit of one silo.
+        await RestartAllAsync("update synod.writer set number = number - 1 where written = (select max(written) from synod.writer)");
+        var refusals = await Task.WhenAll(Enumerable.Range(1, 2).Select(silo => Record.ExceptionAsync(() => silos[silo].StartAsync())));
+        Assert.All(refusals, refusal => Assert.Contains("it was set back", refusal?.Message, StringComparison.Ordinal));
 
-        await silos[1].StartAsync();
-        await PayAsync(_urls[0]);
+        async Task RestartAllAsync(string beforeStop)
+        {
+            await Task.WhenAll(silos[1].Process.StopAsync(), silos[2].Process.StopAsync());
+            await (await cluster.FindAsync("primary")).Server.RunAsync("psql", "-c", beforeStop);
+            await Task.WhenAll(cluster.Members.Select(member => member.StopAsync()));
+            await Task.WhenAll(cluster.Members.Select(member => member.StartAsync()));
+            await cluster.UntilWholeAsync();
+        }
     }
 
     private async Task InterruptAsync(Func<Task> interrupt)

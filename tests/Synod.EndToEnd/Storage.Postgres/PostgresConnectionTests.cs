@@ -36,6 +36,33 @@ public sealed class PostgresConnectionTests(SharedPostgres postgres) : IAsyncLif
     }
 
     [FactIf(Has.Postgres)]
+    public async Task A_changed_password_fails_no_request_and_is_a_warning_until_the_passfile_has_it()
+    {
+        using var scratch = new Scratch();
+        await postgres.ConnectAsync(_url);
+        await postgres.Server.SqlAsync($"create role {Schema} login password 'old' in role synod");
+        var passfile = scratch.Write("pgpass", "*:*:*:*:old");
+        var url = $"Host=127.0.0.1;Port={postgres.Server.Port};Database=books;Username={Schema};Passfile={passfile};Schema={Schema}";
+        await using var backend = new PostgresBackend();
+        await backend.Connect(url).VoteAsync();
+        await using var holder = new NpgsqlConnection(postgres.Server.Connection);
+        await holder.OpenAsync();
+        await using var hold = new NpgsqlCommand($"select pg_advisory_lock(1); alter role {Schema} password 'new'", holder);
+        await hold.ExecuteNonQueryAsync();
+
+        // These take every connection, so the vote needs a new one.
+        var slow = Enumerable.Range(0, 9).Select(_ => backend.Open(url).ReadUnguardedAsync(new("select 1 from pg_advisory_xact_lock(1)")));
+        var requests = Task.WhenAll([.. slow, backend.Connect(url).VoteAsync()]);
+        await Eventually.TrueAsync(() => requests.IsCompleted || backend.Warnings.Any());
+        await holder.CloseAsync();
+
+        await requests;
+        Assert.Matches("refuses new connections.*password", Assert.Single(backend.Warnings));
+        scratch.Write("pgpass", "*:*:*:*:new");
+        await Eventually.TrueAsync(() => !backend.Warnings.Any());
+    }
+
+    [FactIf(Has.Postgres)]
     public async Task An_application_that_holds_its_whole_pool_can_vote_also_after_a_disconnection()
     {
         await postgres.ConnectAsync(_url);

@@ -13,6 +13,8 @@ internal sealed class MemoryBackend(MemoryAccount[] accounts) : ITableBackend
 {
     public bool AllowsHome { get; init; } = true;
 
+    public StartRetries Start { get; } = new(onWait: null);
+
     public ITableService Connect(string connection) => accounts.Single(account => account.Address == connection);
 
     public IIndexBlobs ConnectIndex(string connection) => throw new NotSupportedException();
