@@ -1,5 +1,6 @@
 using Orleans.Concurrency;
 using Orleans.GrainDirectory;
+using Orleans.Placement;
 using Synod.Consensus;
 
 namespace Synod.Grains;
@@ -25,6 +26,7 @@ internal interface IStandbyGrain : IGrainWithStringKey
 /// <summary>Passes the leader's blocks to the shard's standby. <see cref="ComputedDirectory"/> places it on the standby's silo.</summary>
 [GrainType(GrainTypes.Standby)]
 [GrainDirectory(ComputedDirectory.Name)]
+[Immovable]
 [Reentrant]
 internal sealed class StandbyGrain(SiloShards silo) : Grain, IStandbyGrain
 {

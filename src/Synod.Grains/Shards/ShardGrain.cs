@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
 using Orleans.GrainDirectory;
+using Orleans.Placement;
 
 namespace Synod.Grains;
 
@@ -28,6 +29,7 @@ namespace Synod.Grains;
 /// </remarks>
 [GrainType(GrainTypes.Shard)]
 [GrainDirectory(ComputedDirectory.Name)]
+[Immovable]
 [KeepAlive]
 [Reentrant]
 internal sealed partial class ShardGrain(

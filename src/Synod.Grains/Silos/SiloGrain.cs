@@ -1,5 +1,6 @@
 using Orleans.Concurrency;
 using Orleans.GrainDirectory;
+using Orleans.Placement;
 
 namespace Synod.Grains;
 
@@ -48,6 +49,7 @@ internal interface ISiloGrain : IGrainWithStringKey
 /// <summary>Returns the report of its own silo. <see cref="ComputedDirectory"/> places it on the silo that its key names.</summary>
 [GrainType(GrainTypes.Silo)]
 [GrainDirectory(ComputedDirectory.Name)]
+[Immovable]
 [Reentrant]
 internal sealed class SiloGrain(
     SiloReport report, SiloShards shards, SiloHeartbeats heartbeats, ClusterHeads heads, ClusterPoller poller, ClusterLag lag,

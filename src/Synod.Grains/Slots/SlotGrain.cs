@@ -1,5 +1,6 @@
 using System.Globalization;
 using Orleans.GrainDirectory;
+using Orleans.Placement;
 using Synod.Consensus;
 
 namespace Synod.Grains;
@@ -30,6 +31,7 @@ internal interface ISlotGrain : IGrainWithStringKey
 /// </remarks>
 [GrainType(GrainTypes.Slot)]
 [GrainDirectory(ComputedDirectory.Name)]
+[Immovable]
 internal sealed class SlotGrain : Grain, ISlotGrain, IDisposable
 {
     private static readonly TimeSpan WaitForVote = TimeSpan.FromSeconds(5);
