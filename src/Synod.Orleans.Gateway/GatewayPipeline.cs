@@ -34,7 +34,7 @@ internal sealed class GatewayPipeline : IStartupFilter
         request.PathBase += prefix;
         request.Path = new PathString(request.Path.Value![prefix.Value!.Length..]);
         request.RouteValues = [];
-        http.RequestServices = _app.Services;
+        http.RequestServices = new SharedServices(_app.Services, outer.RequestServices);
         http.SetEndpoint(null);
         try
         {

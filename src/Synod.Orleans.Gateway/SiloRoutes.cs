@@ -27,8 +27,8 @@ internal static class SiloRoutes
     /// <param name="callerOf">Makes callers of the application's users; null if only keys count.</param>
     public static IEndpointConventionBuilder Map(WebApplication app, Func<ClaimsPrincipal, SynodCaller?>? callerOf)
     {
-        // Lazy, since the store opens when the host starts.
-        var gateway = new Lazy<GatewayPipeline>(app.Services.GetRequiredService<GatewayPipeline>);
+        // Lazy, since the store opens when the host starts. This mode does not keep an exception.
+        var gateway = new Lazy<GatewayPipeline>(app.Services.GetRequiredService<GatewayPipeline>, LazyThreadSafetyMode.PublicationOnly);
         var login = callerOf is null ? null : new ApplicationLogin(callerOf);
         var all = app.MapGroup("").ExcludeFromDescription();
         foreach (var path in ApiPaths)

@@ -9,6 +9,9 @@ namespace Synod.Gateway;
 /// <summary>The whole body of a request, at most as long as the limit.</summary>
 internal sealed class RequestBody : IDisposable
 {
+    // The body limit of Kestrel, IIS and HTTP.sys, unless the application sets one.
+    private const long ServerDefault = 30_000_000;
+
     private readonly BodyLimits _limits;
 
     // The declared length is not trusted, so memory grows with the bytes received: first larger arrays, then a region with room for the
@@ -57,8 +60,8 @@ internal sealed class RequestBody : IDisposable
             throw new ProblemException(refusal);
         }
 
-        // The server's own limit may be below ours, and it counts the framing of chunks too. Here the content is counted.
-        if (httpContext.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit)
+        // The server's default may be below our limit, and it counts the framing of chunks too. A limit that the application chose stays.
+        if (httpContext.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false, MaxRequestBodySize: ServerDefault } limit)
         {
             limit.MaxRequestBodySize = null;
         }

@@ -12,27 +12,32 @@ internal sealed class GatewayMediator : IDisposable
 {
     private readonly ServiceProvider _own;
 
-    public GatewayMediator(ILedgerService ledgers, ILogger<GatewayRequest> log)
+    public GatewayMediator(ILedgerService ledgers, ILoggerFactory logs)
     {
-        // Mediator and behaviours have no state, so one of each serves all requests, and a request needs no scope of its own.
-        _own = new ServiceCollection()
-            .AddSingleton(ledgers)
-            .AddSingleton(log)
-            .AddMediatR(mediator =>
-            {
-                mediator.Lifetime = ServiceLifetime.Singleton;
-                mediator.RegisterServicesFromAssemblyContaining<GatewayRequest>();
-                mediator.AddOpenBehavior(typeof(ReportingBehavior<,>), ServiceLifetime.Singleton);
-                mediator.AddOpenBehavior(typeof(ValidationBehavior<,>), ServiceLifetime.Singleton);
-            })
-
-            // The scan leaves out generic handlers.
-            .AddSingleton(typeof(IRequestHandler<,>), typeof(RunHandler<,>))
-            .BuildServiceProvider();
+        _own = BuildContainer(ledgers, logs);
         Mediator = _own.GetRequiredService<IMediator>();
     }
 
     public IMediator Mediator { get; }
+
+    /// <summary>Mediator and behaviours have no state, so one of each serves all requests, and a request needs no scope.</summary>
+    public static ServiceProvider BuildContainer(ILedgerService ledgers, ILoggerFactory logs) => new ServiceCollection()
+        .AddSingleton(ledgers)
+        .AddSingleton(logs.CreateLogger<GatewayRequest>())
+
+        // The application may bring MediatR 13 or later, whose mediator needs this factory.
+        .AddSingleton(logs)
+        .AddMediatR(mediator =>
+        {
+            mediator.Lifetime = ServiceLifetime.Singleton;
+            mediator.RegisterServicesFromAssemblyContaining<GatewayRequest>();
+            mediator.AddOpenBehavior(typeof(ReportingBehavior<,>), ServiceLifetime.Singleton);
+            mediator.AddOpenBehavior(typeof(ValidationBehavior<,>), ServiceLifetime.Singleton);
+        })
+
+        // The scan leaves out generic handlers.
+        .AddSingleton(typeof(IRequestHandler<,>), typeof(RunHandler<,>))
+        .BuildServiceProvider();
 
     public void Dispose() => _own.Dispose();
 }

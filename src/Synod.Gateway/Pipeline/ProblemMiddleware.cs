@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Timeouts;
 using Microsoft.Extensions.Logging;
 
 namespace Synod.Gateway;
@@ -11,6 +12,10 @@ internal sealed class ProblemMiddleware(RequestDelegate next, ILogger<ProblemMid
 {
     // nginx's "client closed request". The client is gone; the status keeps access logs from counting a success.
     private const int ClientClosedRequest = 499;
+
+    private static readonly Problem TimedOut = new(
+        ProblemType.OutcomeUnknown,
+        "The application's request timeout has ended this request. A write may have happened: repeat it with the same id.");
 
     public async Task InvokeAsync(HttpContext httpContext)
     {
@@ -39,23 +44,20 @@ internal sealed class ProblemMiddleware(RequestDelegate next, ILogger<ProblemMid
     /// <summary>Answers with the problem of an exception, unless the client is gone.</summary>
     public static async Task AnswerAsync(HttpContext httpContext, Exception e, ILogger logger)
     {
-        if (IsClientGone(httpContext, e))
+        var isTimedOut = e is OperationCanceledException
+            && httpContext.Features.Get<IHttpRequestTimeoutFeature>()?.RequestTimeoutToken.IsCancellationRequested == true;
+        if (isTimedOut)
         {
-            if (!httpContext.Response.HasStarted)
-            {
-                httpContext.Response.StatusCode = ClientClosedRequest;
-            }
-
-            if (e is ClientGoneException)
-            {
-                // Otherwise Kestrel would drain the body, and log an error since the failed read has not ended.
-                httpContext.Abort();
-            }
-
+            // The client still waits, and the cancelled token would end the response too.
+            httpContext.RequestAborted = CancellationToken.None;
+        }
+        else if (e is ClientGoneException || (e is OperationCanceledException && httpContext.RequestAborted.IsCancellationRequested))
+        {
+            EndCancelled(httpContext, e);
             return;
         }
 
-        var problem = Outcomes.ProblemOf(e);
+        var problem = isTimedOut ? TimedOut : Outcomes.ProblemOf(e);
         if (problem.Type == ProblemType.InternalError)
         {
             // The endpoint's name, not the path: paths hold ids.
@@ -76,8 +78,21 @@ internal sealed class ProblemMiddleware(RequestDelegate next, ILogger<ProblemMid
         await new ProblemAnswer(problem).ExecuteAsync(httpContext);
     }
 
-    private static bool IsClientGone(HttpContext httpContext, Exception e) =>
-        e is ClientGoneException || (e is OperationCanceledException && httpContext.RequestAborted.IsCancellationRequested);
+    private static void EndCancelled(HttpContext httpContext, Exception e)
+    {
+        if (!httpContext.Response.HasStarted)
+        {
+            // Any middleware may have cancelled the request of a client that still waits, and a client repeats a 504. If the client is
+            // gone, Kestrel logs and counts the request as a 499 itself.
+            httpContext.Response.StatusCode = e is ClientGoneException ? ClientClosedRequest : StatusCodes.Status504GatewayTimeout;
+        }
+
+        if (e is ClientGoneException)
+        {
+            // Otherwise Kestrel would drain the body, and log an error since the failed read has not ended.
+            httpContext.Abort();
+        }
+    }
 
     private static bool IsBare(HttpResponse response) =>
         !response.HasStarted && response.ContentType is null && response.ContentLength is null;

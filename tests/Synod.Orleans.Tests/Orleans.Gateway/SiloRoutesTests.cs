@@ -8,6 +8,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace Synod.Orleans.Tests;
 
@@ -83,6 +84,31 @@ public sealed class SiloRoutesTests : IDisposable
             Assert.Equal((path, Theirs), (path, await response.Content.ReadAsStringAsync()));
         }
 
+        await app.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_callback_of_the_application_finds_its_services_and_options_while_the_gateway_answers()
+    {
+        await using var app = Build(silo => silo.AddSynodClient().Services
+            .AddKeyedScoped("branch", (_, _) => "north").Configure<CookieOptions>(own => own.Domain = "shop"));
+        app.Use((http, next) =>
+        {
+            http.Response.OnStarting(() =>
+            {
+                var own = http.RequestServices;
+                http.Response.Headers["Branch"] =
+                    own.GetRequiredKeyedService<string>("branch") + own.GetRequiredService<IOptions<CookieOptions>>().Value.Domain;
+                return Task.CompletedTask;
+            });
+            return next(http);
+        });
+        app.MapSynodGateway();
+        await StartAsync(app);
+
+        using var created = await _http.PutAsync("/v1/ledgers/bank", null);
+
+        Assert.Equal((HttpStatusCode.Created, "northshop"), (created.StatusCode, created.Headers.GetValues("Branch").Single()));
         await app.StopAsync();
     }
 
