@@ -55,6 +55,8 @@ internal sealed class PrivateGateway : IDisposable
     public static void AddTo(ISiloBuilder silo)
     {
         silo.Services.TryAddSingleton<PrivateGateway>();
+        silo.Services.TryAddSingleton<SiloStart>();
+        silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<SiloStart>());
         silo.Services.TryAddSingleton(new MapSiloGateway(SiloRoutes.Map));
         silo.AddApiGrain(services => services.GetRequiredService<PrivateGateway>()._pipeline);
         LedgerDeclarations.AddLastTo(silo.Services);
@@ -83,7 +85,9 @@ internal sealed class PrivateGateway : IDisposable
 
         async Task<ApiReply> SendAsync(ApiCall call, CancellationToken cancellationToken)
         {
-            await services.GetRequiredService<SiloReadiness>().Joined.WaitAsync(cancellationToken);
+            var joined = services.GetRequiredService<SiloReadiness>().Joined;
+            await services.GetRequiredService<SiloStart>().RequireAsync(cancellationToken);
+            await joined.WaitAsync(cancellationToken);
             await declarations(cancellationToken);
             return await services.GetRequiredService<GatewayPipeline>().SendAsync(call, options?.ApiKey is null, cancellationToken);
         }

@@ -43,8 +43,8 @@ internal sealed class ApiConnection : IClusterConnectionStatusObserver
         catch (ArgumentException e)
         {
             throw new NotSupportedException(
-                "No silo offers ISynodClient over grains. Update the silos; in a silo of your own, call AddSynodClient after "
-                + "AddSynodLedger. A client app knows the silos only after its host has started.", e);
+                "No silo offers ISynodClient over grains. A host knows the silos only after it has started, so make no call before "
+                + "'await app.StartAsync()'. Otherwise update the silos; in your own, call AddSynodClient after AddSynodLedger.", e);
         }
     }
 

@@ -1,0 +1,101 @@
+using System.Globalization;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Synod.Client;
+using Synod.Gateway.Tests;
+using Synod.Ledger;
+
+namespace Synod.Orleans.Tests;
+
+/// <summary>A call to the ledger before its host has started works, or fails with its cause.</summary>
+[Trait("Tier", "Thorough")]
+public sealed class EarlyCallTests : IDisposable
+{
+    private const string TooEarly = "before its silo has started";
+
+    private static readonly SynodClientOptions Options = new() { Retry = Patient.Retry };
+
+    private readonly Scratch _scratch = new();
+    private readonly LogSink _log = new();
+    private readonly HostApplicationBuilder _builder = Host.CreateEmptyApplicationBuilder(null);
+
+    [Fact]
+    public async Task A_call_before_the_start_fails_and_one_after_it_works()
+    {
+        using var host = BuildSilo();
+
+        var early = await Assert.ThrowsAsync<InvalidOperationException>(() => CreateAsync(host.Services));
+
+        Assert.Contains(TooEarly, early.Message, StringComparison.Ordinal);
+        await host.StartAsync();
+        await CreateAsync(host.Services);
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_hosted_service_that_holds_up_the_silo_fails_the_start()
+    {
+        _builder.Services.AddHostedService(services => new Starter(() => CreateAsync(services)));
+        using var host = BuildSilo();
+
+        var early = await Assert.ThrowsAsync<InvalidOperationException>(() => host.StartAsync());
+
+        Assert.Contains(TooEarly, early.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_background_service_waits_for_a_silo_that_a_slow_service_holds_up()
+    {
+        _builder.Services.AddHostedService<Worker>().AddHostedService(_ => new Starter(
+            () => Eventually.TrueAsync(() => _log.Lines.Any(line => line.Text.Contains(TooEarly, StringComparison.Ordinal)))));
+        using var host = BuildSilo();
+
+        await host.StartAsync();
+
+        await host.Services.GetServices<IHostedService>().OfType<Worker>().Single().ExecuteTask!;
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_client_app_is_told_to_start_first()
+    {
+        _builder.UseOrleansClient(client => client.UseLocalhostClustering(FreePort()).AddSynodClient(Options));
+        using var host = _builder.Build();
+
+        var early = await Assert.ThrowsAsync<NotSupportedException>(() => CreateAsync(host.Services));
+
+        Assert.Contains("only after it has started", early.Message, StringComparison.Ordinal);
+    }
+
+    public void Dispose()
+    {
+        _log.Dispose();
+        _scratch.Dispose();
+    }
+
+    private static int FreePort() => int.Parse(Ports.Free(), CultureInfo.InvariantCulture);
+
+    private static async Task CreateAsync(IServiceProvider services) =>
+        Assert.True((await services.GetRequiredService<ISynodClient>().CreateLedgerAsync(LedgerName.Parse("bank"))).IsNew);
+
+    private IHost BuildSilo()
+    {
+        _builder.Logging.AddProvider(_log);
+        _builder.UseOrleans(silo => silo
+            .UseLocalhostClustering(FreePort(), FreePort()).AddSynodLedger(ledger => ledger.Data = _scratch.Data).AddSynodClient(Options));
+        return _builder.Build();
+    }
+
+    private sealed class Starter(Func<Task> start) : IHostedService
+    {
+        public Task StartAsync(CancellationToken cancellationToken) => start();
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    }
+
+    private sealed class Worker(IServiceProvider services) : BackgroundService
+    {
+        protected override Task ExecuteAsync(CancellationToken stoppingToken) => CreateAsync(services);
+    }
+}
