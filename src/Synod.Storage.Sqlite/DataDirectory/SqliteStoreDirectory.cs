@@ -111,14 +111,17 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
             StoreCreation.PrepareDirectory(files);
             using var held = DirectoryLock.Take(files.Lock);
             var manifest = StoreManifest.Read(files.Manifest) ?? StoreCreation.Begin(files, acceptors, origin, clock);
-            var count = StoreOptions.CountToCompare(manifest.Acceptors, manifest.PlanOrFirst(), acceptors);
-            StoreDirectoryException.ThrowIf(StoreOptions.Difference(files.Root, (count, manifest.Origin), acceptors, origin));
-            if (!manifest.Complete)
+            try
             {
-                manifest = StoreCreation.Finish(files, manifest);
+                var count = StoreOptions.CountToCompare(manifest.Acceptors, manifest.PlanOrFirst(), acceptors);
+                StoreDirectoryException.ThrowIf(StoreOptions.Difference(files.Root, (count, manifest.Origin), acceptors, origin));
+                return new StoreOpening(files, manifest.Complete ? manifest : StoreCreation.Finish(files, manifest)).Open();
             }
-
-            return new StoreOpening(files, manifest).Open();
+            catch (Exception error) when (error is StoreException or StoreDirectoryException)
+            {
+                OverwrittenManifest.ThrowIfCause(files, manifest);
+                throw;
+            }
         }
         catch (Exception error) when (error is StoreException or KeyFileException)
         {

@@ -58,7 +58,7 @@ public sealed class SqliteStoreReader : IAsyncDisposable
     public string? IndexLost { get; }
 
     /// <summary>Opens a store to read it.</summary>
-    /// <exception cref="StoreDirectoryException">The directory has no readable <c>synod.json</c>.</exception>
+    /// <exception cref="StoreDirectoryException">The directory has no readable <c>synod.json</c> of its own.</exception>
     public static SqliteStoreReader Open(string path)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
@@ -72,6 +72,7 @@ public sealed class SqliteStoreReader : IAsyncDisposable
         }
         catch (StoreException error)
         {
+            OverwrittenManifest.ThrowIfCause(files, manifest);
             return new SqliteStoreReader(files.Root, manifest, acceptors, null, error.Message);
         }
     }

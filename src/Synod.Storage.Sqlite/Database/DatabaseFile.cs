@@ -123,7 +123,7 @@ internal static class DatabaseFile
             case { Kind: FileMismatchKind.Empty } empty:
                 throw new CorruptRecordException($"The store file '{path}' is damaged: {empty.Description}. {options.AdviceOnDamage}");
             case { } mismatch:
-                throw new WrongFileException($"The store file '{path}' is not the one that belongs here: {mismatch.Description}.");
+                throw new WrongFileException(path, mismatch);
         }
     }
 
@@ -140,7 +140,11 @@ internal static class DatabaseFile
 }
 
 /// <summary>A file is intact, but belongs to another store, acceptor or version.</summary>
-internal sealed class WrongFileException(string message) : StoreException(message);
+internal sealed class WrongFileException(string path, FileMismatch mismatch)
+    : StoreException($"The store file '{path}' is not the one that belongs here: {mismatch.Description}.")
+{
+    public FileMismatch Mismatch => mismatch;
+}
 
 /// <summary>
 /// Detects files and directories whose mode forbids all writes. The superuser could write them anyway, but a store respects the mode, since

@@ -64,7 +64,7 @@ internal sealed record FileIdentity(string StoreId, string Role, int Number, int
             var found = Value(session, name);
             if (found != expected)
             {
-                return Mismatch(name, found ?? "nothing", expected);
+                return Mismatch(name, found ?? "nothing", expected) with { Owner = (Value(session, "store"), Value(session, "acceptors")) };
             }
         }
 
@@ -125,7 +125,11 @@ internal enum FileMismatchKind
 /// <summary>Why a file is not the one that was expected.</summary>
 /// <param name="Kind">The kind of difference.</param>
 /// <param name="Description">The difference, as the end of a sentence about the file.</param>
-internal sealed record FileMismatch(FileMismatchKind Kind, string Description);
+internal sealed record FileMismatch(FileMismatchKind Kind, string Description)
+{
+    /// <summary>The store that a foreign file names, and the number of acceptors that it began with.</summary>
+    public (string? StoreId, string? Acceptors) Owner { get; init; }
+}
 
 /// <summary>The store and acceptor that a file belongs to. It is written into the file and checked at every opening.</summary>
 /// <param name="StoreId">The store: 32 hex digits.</param>

@@ -1,5 +1,7 @@
 using System.Runtime.Versioning;
 using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 
 namespace Synod.Storage.Sqlite.Tests;
 
@@ -59,6 +61,46 @@ public sealed class StoreLossTests : StoreDirectoryTest
 
         File.Move(In("kept"), In("acceptor-1.db"), overwrite: true);
         await Open().DisposeAsync();
+    }
+
+    [Theory]
+    [InlineData(1, null)]
+    [InlineData(3, 3)]
+    public async Task An_overwritten_manifest_is_named_and_the_message_has_the_values_that_repair_it(int acceptors, int? asked)
+    {
+        string origin;
+        await using (var store = Open(acceptors))
+        {
+            await VoteAsync(store);
+            origin = store.Origin;
+        }
+
+        await SqliteStoreDirectory.OpenOrCreate(Beside("other"), 1, null, TimeProvider.System).DisposeAsync();
+        File.Copy(Path.Combine(Beside("other"), "synod.json"), In("synod.json"), overwrite: true);
+
+        var message = Assert.Throws<StoreDirectoryException>(() => Open(asked)).Message;
+
+        Assert.Contains("synod.json' was overwritten", message, StringComparison.Ordinal);
+        Assert.Equal(message, Assert.Throws<StoreDirectoryException>(() => SqliteStoreReader.Open(Root)).Message);
+        var manifest = JsonNode.Parse(File.ReadAllText(In("synod.json")))!;
+        foreach (var field in new[] { "storeId", "acceptors", "signingKey", "origin" })
+        {
+            manifest[field] = Regex.Match(message, field + @" ([\w/]+)").Groups[1].Value;
+        }
+
+        File.WriteAllText(In("synod.json"), manifest.ToJsonString());
+        await using var repaired = Open(asked);
+        Assert.Equal((origin, acceptors), (repaired.Origin, repaired.Acceptors.Count(acceptor => acceptor.Store!.HasSlots())));
+    }
+
+    [Fact]
+    public async Task A_foreign_file_of_votes_is_not_blamed_on_the_manifest()
+    {
+        await Open(1).DisposeAsync();
+        await SqliteStoreDirectory.OpenOrCreate(Beside("other"), 1, null, TimeProvider.System).DisposeAsync();
+        File.Copy(Path.Combine(Beside("other"), "acceptor-1.db"), In("acceptor-1.db"), overwrite: true);
+
+        Refused("acceptor-1.db' is not the one that belongs here");
     }
 
     [Fact]
