@@ -10,8 +10,15 @@ const relayed = document.querySelector('meta[name=synod-server]')?.getAttribute(
 export const server = relayed || location.origin + root;
 export const isRelayed = relayed !== '';
 
+/** False in an application's own silo, which cannot read bank files. */
+export const hasPreviews = document.querySelector('meta[name=synod-lacks]')?.getAttribute('content') !== 'previews';
+
+const CALLER = '/v1/caller';
 const KEY = `synod-key ${server}`;
 const tabs = new BroadcastChannel(KEY);
+
+/** @type {Api.Caller | undefined} The last caller that the service admitted since this page was loaded. */
+let admitted;
 
 /** An error of the API (RFC 9457), or a service that cannot be reached, with status 0. */
 export class Problem extends Error {
@@ -92,6 +99,12 @@ export function withQuery(address, parameters) {
  */
 export const ask = async (address, signal) => (await request(`/v1${address}`, { signal })).json();
 
+/** @param {AbortSignal} signal */
+export async function askCaller(signal) {
+  admitted = /** @type {Api.Caller} */ (await (await request(CALLER, { signal })).json());
+  return admitted;
+}
+
 /**
  * Reads a proof, or keys.
  * @param {string} address
@@ -149,6 +162,7 @@ export async function pause(milliseconds, signal) {
 /**
  * @param {string} address
  * @param {RequestInit} options
+ * @returns {Promise<Response>}
  */
 async function request(address, options) {
   const key = sessionStorage.getItem(KEY);
@@ -158,10 +172,21 @@ async function request(address, options) {
     ...typeof options.body === 'string' && { 'Content-Type': 'application/json' },
     ...isRelayed && { 'Synod-Server': server },
   };
-  const answer = await fetch(root + address, { ...options, headers, cache: 'no-store', redirect: 'error' }).catch(error => {
+  const answer = await fetch(root + address, { ...options, headers, cache: 'no-store', redirect: 'manual' }).catch(error => {
     const unreached = new Problem(0, { title: 'The service cannot be reached', detail: `${server} does not respond.` });
     throw options.signal?.aborted ? error : unreached;
   });
+  const isRedirected = answer.type === 'opaqueredirect';
+  if (admitted && (isRedirected || (answer.status === 401 && key === null && admitted.kind === 'user'))) {
+    // The login of the application or of a proxy has ended, unless only this address is refused. Loading the page leads to its sign-in.
+    // The request never settles, so that a confirmed deed is offered again afterwards.
+    await (address === CALLER ? new Promise(() => location.reload()) : request(CALLER, {}));
+  }
+
+  if (isRedirected) {
+    throw new Problem(0, { title: 'The request was redirected', detail: `${server} may want you to sign in. Load this page again.` });
+  }
+
   if (!answer.ok) {
     // A proxy's error is no JSON. An answer that was cut off is no answer.
     throw new Problem(answer.status, await answer.json().catch(error => error instanceof SyntaxError ? {} : Promise.reject(error)));

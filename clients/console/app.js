@@ -2,7 +2,7 @@
 // The shell: it shows the page that the address names, under the header. An address is that of the API without /v1.
 
 import { currentAddress, currentPath, replaceAddress, root } from './address.js';
-import { ask, hasKey, isRelayed, path, Problem, server, shareKey, signOut, withQuery } from './api.js';
+import { askCaller, hasKey, hasPreviews, isRelayed, path, Problem, server, shareKey, signOut, withQuery } from './api.js';
 import { useCaller } from './deed.js';
 import { resume } from './dialog.js';
 import { failure, h, isAbort, put, toggle } from './dom.js';
@@ -37,6 +37,9 @@ const PAGES = {
   verify: { load: async () => (await import('./pages/verify.js')).verify, title: 'Verify a file' },
   webhooks: { load: async () => (await import('./pages/webhooks.js')).webhooks, title: 'Webhooks', needs: 'administers' },
 };
+
+// The pages that this host cannot serve.
+const LACKING = hasPreviews ? [] : ['import', 'reconcile'];
 
 const frame = document.body.appendChild(h('div'));
 let leaving = new AbortController();
@@ -76,7 +79,7 @@ async function show(handed = {}) {
     // The status is shown also while the ledgers do not answer.
     const listed = listLedgers(signal);
     listed.catch(() => {});
-    caller = /** @type {Api.Caller} */ (await ask('/caller', signal));
+    caller = await askCaller(signal);
     useCaller(caller);
     const block = /^\/ledgers\/([^/]+)\/shards\/(\d+)\/blocks\/(\d+)\/votes$/.exec(currentPath())?.slice(1);
     if (currentPath() === '/status') {
@@ -148,6 +151,7 @@ async function route(caller, all, signal, handed) {
   return draw(header(caller, all, current), [
     ledger.state && sealed(caller, current),
     page === undefined ? [h('h1', 'No such page'), h('p', 'Use the search to find an account or a transaction.')]
+    : LACKING.includes(address) ? lacking()
     : page.needs && !rights[page.needs] ? ledger.state && rights.readsAll ? h('h1', 'Not available') : forbidden(page.needs, name)
     : content?.(current),
   ]);
@@ -160,6 +164,9 @@ async function route(caller, all, signal, handed) {
 const forbidden = (needs, ledger) => [h('h1', 'Permission required'), h('p',
   'This page needs the permission ', h('code', ledger && `${ledger}/`, PERMISSIONS[needs]),
   needs !== 'readsAll' ? '.' : ', because it shows both sides of each payment.')];
+
+const lacking = () => [h('h1', 'Not available'), h('p',
+  'This application does not read bank files. To import or reconcile one, run ', h('code', `synod console --server ${server}`), '.')];
 
 const partsOfAddress = () => currentPath().replace(/\/$/, '').split('/').map(decodeURIComponent);
 
@@ -195,7 +202,7 @@ function header(caller, all, page) {
     show();
   };
   const tabs = page && Object.entries(PAGES).map(([name, { title, needs }]) => title && (!needs || page.rights[needs])
-    && tab(path(page.ledger.name, ...name ? [name] : []), title, name === (currentPath().split('/')[3] ?? '')));
+    && !LACKING.includes(name) && tab(path(page.ledger.name, ...name ? [name] : []), title, name === (currentPath().split('/')[3] ?? '')));
   const menu = caller && h('nav.bar', { 'aria-label': 'Pages' },
     tabs ?? tab('/ledgers', 'Ledgers', !['/status', '/keys'].includes(currentPath())),
     rightsOf(caller).administers && tab('/keys', 'Keys', currentPath() === '/keys'),
@@ -205,7 +212,8 @@ function header(caller, all, page) {
       page && [h('span.quiet', { 'aria-hidden': 'true' }, '/'), h('a', { href: path(page.ledger.name) }, page.ledger.name)],
       isRelayed && h('span.quiet.small', server)),
     page && search(page),
-    hasKey() && h('div.who', h('span.quiet', caller?.name), h('button.small', { type: 'button', onclick: forgetKey }, 'Sign out')),
+    (hasKey() || caller?.kind === 'user') && h('div.who', h('span.quiet', caller?.name),
+      hasKey() && h('button.small', { type: 'button', onclick: forgetKey }, 'Sign out')),
     menu && toggle('Menu', menu)),
   menu);
 }

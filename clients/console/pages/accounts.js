@@ -2,7 +2,7 @@
 // Accounts, by the beginning of their ids, or by a part of their ids or metadata. A key for some accounts starts here.
 
 import { newAccount } from '../actions/account.js';
-import { ask, path, withQuery } from '../api.js';
+import { ask, hasPreviews, path, withQuery } from '../api.js';
 import { downloading } from '../csv.js';
 import { action } from '../dialog.js';
 import { fact, field, folded, form, h, later, titled } from '../dom.js';
@@ -58,7 +58,8 @@ function listed(page, prefix) {
     return { items: answer.accounts.map(one => ({ ...one, name: nameOf(one.id) })), next: answer.next };
   };
   const empty = prefix !== '' || text !== null ? 'No account matches.'
-    : ['There are no accounts yet. ', rights.writes && h('a', { href: path(ledger, 'import') }, 'Import a bank file to open some.')];
+    : ['There are no accounts yet. ', rights.writes && hasPreviews
+      && h('a', { href: path(ledger, 'import') }, 'Import a bank file to open some.')];
   return [
     h('div.tools', filter, downloading(`${ledger}-accounts`, here, { prefix, text, limit: 1000 })),
     prefix !== '' && text === null && later(ask(withQuery(path(ledger, 'balances'), { prefix }), signal).then(sums), 'Adding up …'),

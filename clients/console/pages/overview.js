@@ -1,7 +1,7 @@
 // @ts-check
 // A ledger at a glance: the money that moves and is reserved, what needs attention, and whether its chain holds.
 
-import { ask, path, withQuery } from '../api.js';
+import { ask, hasPreviews, path, withQuery } from '../api.js';
 import { attention } from '../attention.js';
 import { fact, form, h, later } from '../dom.js';
 import { count, date, time } from '../format.js';
@@ -49,5 +49,5 @@ function facts({ heads, closedBefore, timeZone, timelines }) {
 
 /** @param {Page} page */
 const noAccounts = ({ ledger, rights }) => h('p', 'There are no accounts yet. ', rights.writes && [
-  h('a', { href: path(ledger.name, 'import') }, 'Import a bank file'), ', or ',
-  h('a', { href: path(ledger.name, 'accounts') }, 'open an account'), '.']);
+  hasPreviews && [h('a', { href: path(ledger.name, 'import') }, 'Import a bank file'), ', or '],
+  h('a', { href: path(ledger.name, 'accounts') }, hasPreviews ? 'open an account' : 'Open an account'), '.']);

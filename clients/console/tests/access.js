@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { has, longPromise, promise } from './harness.js';
 import { plain } from './users.js';
-import { keys, locked, provider, read, settled } from './world.js';
+import { keys, locked, newLedger, open, provider, read, settled } from './world.js';
 
 const tabs = page => page.getByRole('navigation').getByRole('link').allInnerTexts();
 
@@ -94,4 +94,51 @@ promise('people sign in at the provider, and the code leaves the address first',
   const stranger = await visit(locked);
   has(await read(stranger, '/?code=secret-code-0&state=guessed'), 'was not started in this tab');
   assert.equal(stranger.url(), `${locked.url}/`);
+});
+
+promise('an application’s user is offered no bank files, and an ended login loses no confirmed refund', async ({ visit }) => {
+  await (await newLedger('staff'))('paid', '500');
+  const page = await visit(open);
+
+  // Plays an application's own silo. `refusal` is its response while the login has ended.
+  let refusal = null;
+  await page.route(`${open.url}/**`, async route => {
+    const { pathname } = new URL(route.request().url());
+    if (route.request().isNavigationRequest()) {
+      const body = (await (await route.fetch()).text()).replace('"synod-lacks" content="', '$&previews');
+      return route.fulfill({ contentType: 'text/html', body: refusal ? '<h1>Staff login</h1>' : body });
+    }
+
+    return refusal && pathname.startsWith('/v1/') ? route.fulfill(refusal)
+      : pathname === '/v1/caller' ? route.fulfill({ json: { kind: 'user', name: 'ann', may: ['staff/write'] } })
+      : route.continue();
+  });
+  has(await read(page, '/ledgers/staff/import'), 'does not read bank files');
+  assert.deepEqual(await tabs(page), ['Overview', 'Accounts', 'Transactions', 'Grants', 'Report', 'Verify a file']);
+  assert.equal(await page.locator('.who').innerText(), 'ann');
+
+  refusal = { status: 302, headers: { Location: '/login' } };
+  await page.getByRole('link', { name: 'Accounts' }).dispatchEvent('click');
+  await page.getByRole('heading', { name: 'Staff login' }).waitFor();
+
+  refusal = null;
+  await read(page, '/ledgers/staff/transactions/paid');
+  const user = plain(page);
+  await user.press('Refund');
+  await user.fill('Reason', 'Damaged');
+  await user.fill('up to', '5');
+  await user.press('Review');
+  await page.route('**/batches', route => {
+    refusal = { status: 401 };
+    return route.fallback();
+  });
+  await user.button('Refund 5.00 EUR').click();
+  await page.getByRole('heading', { name: 'Staff login' }).waitFor();
+
+  await page.unroute('**/batches');
+  refusal = null;
+  await page.reload();
+  await page.getByRole('button', { name: 'Check again' }).click();
+  await page.getByText('Done:').waitFor();
+  assert.equal((await open.send('GET', '/ledgers/staff/accounts/ada')).balance, '0');
 });
