@@ -183,6 +183,7 @@ with_template() {
     warnBackupAge="${SYNOD_WARN_BACKUP_AGE-}" \
     sleepAfter="${SYNOD_SLEEP_AFTER-}" \
     maxFormat="${SYNOD_MAX_FORMAT-}" \
+    stateLimitMib="${SYNOD_STATE_LIMIT_MIB-}" \
     strict="${SYNOD_STRICT:-false}" \
     mustExist="${SYNOD_PROTECT:-false}" \
     store="$SYNOD_STORE" \

@@ -64,6 +64,9 @@ param sleepAfter string
 @description('The store format above which features are refused, so that a rollback stays possible; empty for no limit.')
 param maxFormat string
 
+@description('The most memory for the state of all ledgers in a silo, in MiB; empty for half of its heap, and 0 for no limit.')
+param stateLimitMib string
+
 @description('Whether the silos refuse ambiguous requests.')
 @allowed(['true', 'false'])
 param strict string
@@ -200,6 +203,7 @@ resource silo 'Microsoft.App/containerApps@2025-01-01' = {
             { name: 'SYNOD_DELETION_GRACE', value: '30d' }
             { name: 'SYNOD_SLEEP_AFTER', value: sleepAfter }
             { name: 'SYNOD_MAX_FORMAT', value: maxFormat }
+            { name: 'SYNOD_STATE_LIMIT_MIB', value: stateLimitMib }
             { name: 'SYNOD_STRICT', value: strict }
             { name: 'SYNOD_MUST_EXIST', value: mustExist }
             { name: 'SYNOD_LOG', value: 'text' }

@@ -68,6 +68,12 @@ groups:
         annotations:
           summary: "Only {{ $value | humanizePercentage }} of the disk of {{ $labels.path }} on {{ $labels.instance }} is free"
           action: "Enlarge the disk or free some space. Writes fail when it is full."
+      - alert: SynodStateFillsMemory
+        expr: synod_state_share >= 0.7
+        for: 1m
+        annotations:
+          summary: "State takes {{ $value | humanizePercentage }} of its limit on {{ $labels.instance }}"
+          action: "synod status names the largest ledger. End its pending transactions or add memory: near the limit, new state is refused."
       # For hourly backups. The minimum counts, because only the node that runs a backup records it.
       - alert: SynodBackupIsOverdue
         expr: min(synod_backup_age_seconds) > 2 * 3600 or absent(synod_backup_age_seconds)

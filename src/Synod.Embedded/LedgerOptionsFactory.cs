@@ -56,6 +56,7 @@ internal sealed class LedgerOptionsFactory(
                 options.MaxFormat < StoreFormats.MinLimit
                     ? $"MaxFormat must be at least {StoreFormats.MinLimit}, not {options.MaxFormat}, or left out."
                     : null,
+                options.StateLimitMib < 0 ? $"StateLimitMib must be at least 0, not {options.StateLimitMib}, or left out." : null,
                 retry.MaxAttempts < 1 ? $"Client:Retry:MaxAttempts must be at least 1, not {retry.MaxAttempts}." : null,
                 Negative(nameof(retry.TotalTime), retry.TotalTime),
                 Negative(nameof(retry.FirstDelay), retry.FirstDelay),

@@ -42,6 +42,12 @@ public sealed record SynodLedgerOptions
     /// </summary>
     public int? MaxFormat { get; init; }
 
+    /// <summary>
+    /// The most memory for the accounts, pending transactions and grants of all ledgers, in MiB. Commands that would add more are refused.
+    /// It is null for half of the heap, or 0 for no limit.
+    /// </summary>
+    public int? StateLimitMib { get; init; }
+
     /// <summary>True to refuse ambiguous requests (docs/reference/api/strict.md). Otherwise the log warns once of each kind.</summary>
     public bool Strict { get; init; }
 
@@ -51,6 +57,12 @@ public sealed record SynodLedgerOptions
     /// <summary>The limits of the HTTP API, for an application that maps it.</summary>
     public GatewayOptions Gateway { get; init; } = new();
 
-    internal ShardOptions ToShardOptions() =>
-        new() { DeletionGrace = DeletionGrace, SleepAfter = SleepAfter, MaxFormat = MaxFormat, Strict = Strict };
+    internal ShardOptions ToShardOptions() => new()
+    {
+        DeletionGrace = DeletionGrace,
+        SleepAfter = SleepAfter,
+        MaxFormat = MaxFormat,
+        StateLimitMib = StateLimitMib,
+        Strict = Strict,
+    };
 }

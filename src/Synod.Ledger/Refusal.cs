@@ -117,7 +117,7 @@ public enum RefusalCode
     /// <summary>A formula comes to more than other shards hold for it. The ledger tries again; clients never see this code.</summary>
     EstimateTooLow,
 
-    /// <summary>The account cannot be opened, since its shard has the most accounts possible: 2^29.</summary>
+    /// <summary>The command would add state beyond the limit on memory, or an account beyond a shard's 2^29.</summary>
     ShardFull,
 
     /// <summary>The transaction's metadata was changed since the client read it.</summary>

@@ -91,6 +91,9 @@ public static class SynodSiloBuilderExtensions
             options => !(options.MaxFormat < StoreFormats.MinLimit),
             $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.MaxFormat)} must be at least {StoreFormats.MinLimit}, or left out.")
         .Validate(
+            options => !(options.StateLimitMib < 0),
+            $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.StateLimitMib)} must be at least 0, or left out.")
+        .Validate(
             options => options.WarnAt.Fault() is null,
             $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.WarnAt)} takes a percentage from 0 to 100, and an age above 0.");
 

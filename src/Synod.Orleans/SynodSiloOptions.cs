@@ -50,6 +50,12 @@ public sealed class SynodSiloOptions
     /// </summary>
     public int? MaxFormat { get; set; }
 
+    /// <summary>
+    /// The most memory for the accounts, pending transactions and grants of all ledgers, in MiB. Commands that would add more are refused.
+    /// It is null for half of the heap, or 0 for no limit.
+    /// </summary>
+    public int? StateLimitMib { get; set; }
+
     /// <summary>True to refuse ambiguous requests (docs/reference/api/strict.md). Otherwise the log warns once of each kind.</summary>
     public bool Strict { get; set; }
 
@@ -63,8 +69,14 @@ public sealed class SynodSiloOptions
     /// <summary>Logs why the opening of the store waits. It is for a <see cref="SiloStoreOpener"/>.</summary>
     public void ReportWait(string why) => OnWait?.Invoke(why);
 
-    internal ShardOptions ToShardOptions() =>
-        new() { DeletionGrace = DeletionGrace, SleepAfter = SleepAfter, MaxFormat = MaxFormat, Strict = Strict };
+    internal ShardOptions ToShardOptions() => new()
+    {
+        DeletionGrace = DeletionGrace,
+        SleepAfter = SleepAfter,
+        MaxFormat = MaxFormat,
+        StateLimitMib = StateLimitMib,
+        Strict = Strict,
+    };
 
     internal async Task<Store> OpenAsync(int siloPort, CancellationToken cancellationToken) => _open is null
         ? await DirectoryStore.OpenForSiloAsync(Data, Acceptors, Origin, MustExist)

@@ -95,6 +95,12 @@ internal sealed class ServiceArguments(OptionMaker make)
         + "Among silos the lowest counts. Default: no limit.",
         StoreFormats.MinLimit);
 
+    private readonly Option<int?> _stateLimitMib = make.AtLeast(
+        "--state-limit-mib",
+        "The most memory for the accounts, pending transactions and grants of all ledgers in this process, or 0 for no limit. "
+        + "Default: half of the heap.",
+        0);
+
     private readonly Option<bool> _strict = make.Flag(
         "--strict", "Refuse ambiguous requests, such as an empty object as an amount. Recommended for new services. Set it on all silos.");
 
@@ -111,7 +117,7 @@ internal sealed class ServiceArguments(OptionMaker make)
     [
         _publicUrl, _certificate, _certificateKey, _privateWebhooks, _firstKey, _issuer, _audience, _permissionsClaim, _noConsole,
         _consoleClientId, _consoleScope, _rateLimit, _transactionRate, _maxReaders, _witnesses, _indexBlobs, _indexCacheMib,
-        _storeFailover, _mustExist, _warnDiskFree, _warnBackupAge, _deletionGrace, _sleepAfter, _maxFormat, _strict, _log,
+        _storeFailover, _mustExist, _warnDiskFree, _warnBackupAge, _deletionGrace, _sleepAfter, _maxFormat, _stateLimitMib, _strict, _log,
     ];
 
     /// <summary>Adds their values to other options.</summary>
@@ -145,6 +151,7 @@ internal sealed class ServiceArguments(OptionMaker make)
             DeletionGrace = parsed.GetValue(_deletionGrace) ?? others.DeletionGrace,
             SleepAfter = parsed.GetValue(_sleepAfter),
             MaxFormat = parsed.GetValue(_maxFormat),
+            StateLimitMib = parsed.GetValue(_stateLimitMib),
             Strict = parsed.GetValue(_strict),
             Log = parsed.GetValue(_log),
         };

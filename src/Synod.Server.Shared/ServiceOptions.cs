@@ -80,6 +80,12 @@ public abstract record ServiceOptions
     /// </summary>
     public int? MaxFormat { get; init; }
 
+    /// <summary>
+    /// The most memory for the accounts, pending transactions and grants of all ledgers, in MiB. Commands that would add more are refused.
+    /// It is null for half of the heap, or 0 for no limit.
+    /// </summary>
+    public int? StateLimitMib { get; init; }
+
     /// <summary>True to refuse ambiguous requests (docs/reference/api/strict.md). Otherwise the log warns once of each kind.</summary>
     public bool Strict { get; init; }
 
@@ -89,6 +95,12 @@ public abstract record ServiceOptions
     /// <summary>True to let webhooks send to private addresses, and over http.</summary>
     public bool AllowsPrivateWebhooks { get; init; }
 
-    internal ShardOptions ToShardOptions() =>
-        new() { DeletionGrace = DeletionGrace, SleepAfter = SleepAfter, MaxFormat = MaxFormat, Strict = Strict };
+    internal ShardOptions ToShardOptions() => new()
+    {
+        DeletionGrace = DeletionGrace,
+        SleepAfter = SleepAfter,
+        MaxFormat = MaxFormat,
+        StateLimitMib = StateLimitMib,
+        Strict = Strict,
+    };
 }

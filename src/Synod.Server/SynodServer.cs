@@ -288,7 +288,9 @@ public sealed class SynodServer : IAsyncDisposable
 
         _memberships ??= _network is null ? null : new MemberFiles(_store.Place, _network);
         var logs = _app.Services.GetRequiredService<ILoggerFactory>();
-        return _store.OpenLedgers(options.ToShardOptions(), options.WarnAt, TimeProvider.System, logs, _memberships, _host.Witnesses);
+        var open = _store.OpenLedgers(options.ToShardOptions(), options.WarnAt, TimeProvider.System, logs, _memberships, _host.Witnesses);
+        _host.Access.CountIn(open.Ledgers.StateMemory);
+        return open;
     }
 
     private async Task ReportAsync(Store store, IReadOnlyList<KeyValuePair<ShardKey, ShardRecovery>> recovered, TimeSpan took)

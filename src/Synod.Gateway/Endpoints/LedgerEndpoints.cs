@@ -21,7 +21,7 @@ internal static class LedgerEndpoints
                 + "With a member list, the server joins a consortium.",
             Body = ("LedgerRequest", () => LedgerInput.Creation),
             IsBodyOptional = true,
-            Problems = [ProblemType.LedgerConflict, ProblemType.EffectiveInFuture, ProblemType.OutcomeUnknown],
+            Problems = [ProblemType.LedgerConflict, ProblemType.EffectiveInFuture, ProblemType.ShardFull, ProblemType.OutcomeUnknown],
         }).WithMetadata(new ForEveryCaller());
         routes.MapGet("/v1/ledgers", ListAsync).Produces<LedgerList>().Document(new()
         {

@@ -55,7 +55,7 @@ internal static class PendingEndpoints
                     ProblemType.InsufficientFunds, ProblemType.Overflow, ProblemType.NotPosted,
                     ProblemType.AlreadyReversed, ProblemType.AmountExceedsOriginal, ProblemType.AccountFrozen, ProblemType.AccountClosed,
                     ProblemType.EffectiveInFuture, ProblemType.PeriodClosed, ProblemType.LimitReached, ProblemType.Undecided,
-                    ProblemType.EffectiveBeforeOriginal, ProblemType.AgainstGrant, ProblemType.OutcomeUnknown,
+                    ProblemType.EffectiveBeforeOriginal, ProblemType.AgainstGrant, ProblemType.ShardFull, ProblemType.OutcomeUnknown,
                 ],
             });
     }

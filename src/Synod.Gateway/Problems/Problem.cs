@@ -108,7 +108,7 @@ internal sealed record ProblemType(int Status, string Name, string Title, bool W
     public static ProblemType AmountExceedsOriginal { get; } = new(422, "amount-exceeds-original", "More was to be refunded than is left.");
     public static ProblemType NothingToMove { get; } = new(422, "nothing-to-move", "All amounts come to 0.");
     public static ProblemType FormulasApart { get; } = new(422, "formulas-apart", "The accounts of the formulas are on different shards.");
-    public static ProblemType ShardFull { get; } = new(422, "shard-full", "The account's shard has the most accounts possible.");
+    public static ProblemType ShardFull { get; } = new(422, "shard-full", "The shard has no room for more state.");
     public static ProblemType AccountChanged { get; } = new(409, "account-changed", "The account was changed meanwhile.");
     public static ProblemType MetadataChanged { get; } = new(409, "metadata-changed", "The metadata was changed meanwhile.");
     public static ProblemType LimitReached { get; } = new(422, "limit-reached", "The transaction would pass one of its limits.");

@@ -17,7 +17,7 @@ internal record struct AgreementSurrogate(int Attempt, Asset[] Assets, LegVote[]
 [GenerateSerializer, Immutable, Alias("synod.PrepareTransaction")]
 internal record struct PrepareTransactionSurrogate(
     TransactionId Id, int Home, int Attempt, bool IsPending, Transfer[] Transfers, Asset[] Assets, bool PastOverdraft,
-    bool SkipsEmptySource, bool PastFreeze);
+    bool SkipsEmptySource, bool PastFreeze, bool AddsReservation);
 
 [GenerateSerializer, Immutable, Alias("synod.DecideTransaction")]
 internal record struct DecideTransactionSurrogate(Command Transaction, Agreement Agreement, Amount[]? Estimates);
@@ -68,11 +68,12 @@ internal sealed class CrossShardConverters :
         PastOverdraft = surrogate.PastOverdraft,
         SkipsEmptySource = surrogate.SkipsEmptySource,
         PastFreeze = surrogate.PastFreeze,
+        AddsReservation = surrogate.AddsReservation,
     };
 
     public PrepareTransactionSurrogate ConvertToSurrogate(in PrepareTransaction value) => new(
         value.Id, value.Home, value.Attempt, value.IsPending, [.. value.Transfers], [.. value.Assets], value.PastOverdraft,
-        value.SkipsEmptySource, value.PastFreeze);
+        value.SkipsEmptySource, value.PastFreeze, value.AddsReservation);
 
     public DecideTransaction ConvertFromSurrogate(in DecideTransactionSurrogate surrogate) =>
         new(surrogate.Transaction, surrogate.Agreement)

@@ -21,6 +21,8 @@ internal sealed partial class SiloHeartbeats
     private readonly BackgroundTasks _background;
     private readonly ILogger _log;
     private readonly TimeSpan _tick;
+    private readonly string _address;
+    private readonly MemoryReports _reports = new(Time);
     private readonly Lock _lock = new();
 
     // The heartbeats in flight, each with its recipient.
@@ -40,8 +42,10 @@ internal sealed partial class SiloHeartbeats
         (_grains, _silos, _places, _shards, _readiness, _log) = (grains, silos, places, shards, readiness, log);
         (_ports, _acceptorTimeout, _background) = (ports, options.AcceptorTimeout, background);
         _tick = ports.FailoverAfter / FailoverRule.MinLimit;
-        _rule = new FailoverRule(silos.Here.ToParsableString(), _tick);
+        _address = silos.Here.ToParsableString();
+        _rule = new FailoverRule(_address, _tick);
         places.Called = Rouse;
+        shards.Memory.FindStandby = shard => _reports.Find(places.FollowerOf(shard.ToString()));
     }
 
     /// <summary>Why a load balancer should avoid this silo; null if there is no reason.</summary>
@@ -69,6 +73,7 @@ internal sealed partial class SiloHeartbeats
     public Heartbeat Answer(Heartbeat beat)
     {
         _ports.Clock.Note(beat.NewestBlock);
+        _reports.Note(beat.Memory);
         _shards.NoteHeartbeat();
         Change(rule => rule.Adopt(beat));
         RouseIfNeeded();
@@ -106,7 +111,11 @@ internal sealed partial class SiloHeartbeats
         }
     }
 
-    private Heartbeat BeatOf(FailoverRule rule) => rule.Beat(Time.GetUtcNow()) with { NewestBlock = _ports.Clock.NewestBlock };
+    private Heartbeat BeatOf(FailoverRule rule) => rule.Beat(Time.GetUtcNow()) with
+    {
+        NewestBlock = _ports.Clock.NewestBlock,
+        Memory = _shards.Memory.ReportAs(_address),
+    };
 
     private void Tick(TimeSpan sinceLast, TimeSpan dozed)
     {
@@ -116,6 +125,7 @@ internal sealed partial class SiloHeartbeats
             if (!ReferenceEquals(_view.Active, active))
             {
                 _view = (active, [.. active.Where(silo => !silo.Equals(_silos.Here)).Select(silo => silo.ToParsableString())]);
+                _reports.KeepOnly(_view.Others);
             }
 
             _roused = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -159,7 +169,10 @@ internal sealed partial class SiloHeartbeats
     {
         // A new list is sent before any call that follows it.
         var beat = BeatOf(_rule);
-        foreach (var silo in _rule.Recipients(isBeatDue, isListNew: _applied.Revision != _rule.Revision))
+        var recipients = _rule.Recipients(isBeatDue, isListNew: _applied.Revision != _rule.Revision);
+
+        // Any silo may lead a shard that this one stands by for.
+        foreach (var silo in isBeatDue && _shards.Memory.IsTight ? recipients.Union(_view.Others) : recipients)
         {
             _ = SendAsync(silo, beat, timeout: 4 * _rule.Limit * _tick);
         }
@@ -195,6 +208,7 @@ internal sealed partial class SiloHeartbeats
         {
             var answer = await call;
             _ports.Clock.Note(answer.NewestBlock);
+            _reports.Note(answer.Memory);
             Change(rule => rule.Answered(silo, answer, Time.GetElapsedTime(start), Time.GetUtcNow()));
         }
         else if (!late.IsCancellationRequested)
@@ -213,7 +227,7 @@ internal sealed partial class SiloHeartbeats
 [GenerateSerializer, Alias("synod.Heartbeat")]
 internal readonly record struct HeartbeatSurrogate(
     long Version, string[] Silos, string[] Reasons, bool CanTakeOver, DateTimeOffset Clock, Timestamp NewestBlock,
-    string[]? OutageSilos, int[]? OutageNumbers, int[]? OutageStages);
+    string[]? OutageSilos, int[]? OutageNumbers, int[]? OutageStages, string? Sender, long StateLimit, long StateBytes);
 
 [RegisterConverter]
 internal sealed class HeartbeatConverter : IConverter<Heartbeat, HeartbeatSurrogate>
@@ -223,6 +237,7 @@ internal sealed class HeartbeatConverter : IConverter<Heartbeat, HeartbeatSurrog
         surrogate.CanTakeOver, surrogate.Clock)
     {
         NewestBlock = surrogate.NewestBlock,
+        Memory = surrogate.Sender is { } sender ? new MemoryReport(sender, surrogate.StateLimit, surrogate.StateBytes) : null,
         Outages =
         [
             .. (surrogate.OutageSilos ?? []).Zip(surrogate.OutageNumbers ?? [], surrogate.OutageStages ?? [])
@@ -234,5 +249,5 @@ internal sealed class HeartbeatConverter : IConverter<Heartbeat, HeartbeatSurrog
         value.List.Version, [.. value.List.Silos.Select(one => one.Silo)], [.. value.List.Silos.Select(one => one.Reason)],
         value.CanTakeOver, value.Clock, value.NewestBlock,
         [.. value.Outages.Select(one => one.Silo)], [.. value.Outages.Select(one => one.Number)],
-        [.. value.Outages.Select(one => (int)one.Stage)]);
+        [.. value.Outages.Select(one => (int)one.Stage)], value.Memory?.Silo, value.Memory?.Limit ?? 0, value.Memory?.Bytes ?? 0);
 }

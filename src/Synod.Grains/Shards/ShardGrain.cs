@@ -173,6 +173,7 @@ internal sealed partial class ShardGrain(
         Cache = ports.Cache,
         Checkpoints = ports.Checkpoints,
         Clock = ports.Clock,
+        Memory = silo.Memory,
         RiderTime = ClusterPorts.SiloTime,
         Format = ServiceProvider.GetRequiredService<FormatGate>(),
         FirstSet = info.FirstSet,

@@ -41,6 +41,7 @@ internal sealed class ShardStages(SiloShards shards, ISiloCluster cluster, Clust
     public void Participate(ISiloLifecycle observer)
     {
         ports.ListenToVotes(shards.HearAcceptor);
+        ports.Access?.CountIn(shards.Memory);
 
         // No shard is requested from a silo before it is active.
         observer.Subscribe(

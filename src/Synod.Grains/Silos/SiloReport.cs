@@ -19,6 +19,7 @@ internal sealed class SiloReport(
         .. WebhookTrouble.WarningsOf(shards.LedHere),
         .. heartbeats.Warnings,
         .. format.Warnings,
+        .. shards.Memory.Warnings,
         .. LedgerService.AdviseSleep(ports.Acceptors, options, shards.FindLed(ShardKey.Directory)?.Census),
     ];
 

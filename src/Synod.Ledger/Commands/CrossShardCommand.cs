@@ -29,6 +29,9 @@ public sealed record PrepareTransaction(
 
     /// <summary>True for the leg of a total, in which an account that gives nothing may be closed or frozen.</summary>
     public bool SkipsEmptySource { get; init; }
+
+    /// <summary>True for the leg of a reservation that replaces none. A shard whose memory is full refuses only such a leg.</summary>
+    public bool AddsReservation { get; init; }
 }
 
 /// <summary>Asks the home to commit a transaction, after all participants have agreed.</summary>

@@ -292,12 +292,16 @@ internal sealed class SnapshotInput(Stream stream) : IDisposable
     private int _given;
     private int _read;
 
+    /// <summary>Called before each piece is read.</summary>
+    public Action? OnPiece { get; set; }
+
     /// <summary>Reads the next piece.</summary>
     /// <param name="left">How many bytes at the end of the last piece are unread. The new piece begins with them.</param>
     /// <param name="count">How many bytes are needed.</param>
     /// <returns>At least <paramref name="count"/> bytes, unless the snapshot ends before; valid until the next call.</returns>
     public ReadOnlySpan<byte> Next(int left, int count)
     {
+        OnPiece?.Invoke();
         var old = _buffer.AsSpan((_given - left).._read);
         var needed = Math.Max(count, PieceBytes) + SHA256.HashSizeInBytes;
         var buffer = _buffer.Length < needed ? new byte[needed] : _buffer;

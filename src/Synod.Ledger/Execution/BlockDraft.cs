@@ -224,13 +224,15 @@ public sealed partial class BlockDraft
         }
 
         refusal ??= RefusalOfOpening(missing);
+        entry = refusal is null ? Overlay.WithDraws(entry) : entry;
+        var addedBytes = StateSize.BytesAddedBy(command, entry, missing);
+        refusal ??= RefusalOfGrowth(addedBytes);
         if (refusal is not null)
         {
             outcome = new Outcome.Refused(refusal);
             return true;
         }
 
-        entry = Overlay.WithDraws(entry);
         var isAlone = missing is [] && frozen is null or [] && decision.Release is null;
         var isReady = isAlone || TryPrecede(entry, decision, missing, frozen ?? []);
         if (!isReady || !TryAppend(entry, decision.Metadata, salt, out var index))
@@ -240,6 +242,7 @@ public sealed partial class BlockDraft
             return outcome is not null;
         }
 
+        _addedBytes += addedBytes;
         NoteStagedFeature();
         Note(decision.Feature);
         frozen?.ForEach(FreezeAgain);
@@ -289,6 +292,8 @@ public sealed partial class BlockDraft
             Calendar = Calendar,
             Entropy = Entropy,
             MaxFormat = MaxFormat,
+            StateLimit = StateLimit,
+            _room = _room,
         };
         if (_firstExpiries > 0)
         {

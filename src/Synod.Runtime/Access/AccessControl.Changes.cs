@@ -54,6 +54,7 @@ public sealed partial class AccessControl
         key = key with { Rate = rate, ExpiresAt = expiresAt };
         var record = KeyRecord.Of(key) with { By = Authorship.Current };
         RequireFits(record);
+        RequireRoomFor(may);
         if (expiresAt is not null)
         {
             // A request that is refused must not raise the format.

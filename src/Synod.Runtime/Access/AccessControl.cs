@@ -348,6 +348,7 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
         if (keys != _keys)
         {
             _keys = keys;
+            CountKeys();
             EndWatches();
         }
     }

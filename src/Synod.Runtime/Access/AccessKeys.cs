@@ -101,6 +101,9 @@ public sealed partial class AccessKeys
     public IReadOnlyList<RevokedKey> Revoked => field ??=
         [.. History(0).Where(one => one is { Step: KeyStep.Revoked, Name: { } }).Select(one => new RevokedKey(one.Name!, one.Author))];
 
+    /// <summary>The memory that the keys and their history take.</summary>
+    internal StateSize Size => StateSize.OfKeys(_history.Count);
+
     /// <summary>The key whose secret a caller sends; null if there is none.</summary>
     public AccessKey? Find(string secret) => _byHash.GetValueOrDefault(AccessKey.HashOf(secret));
 

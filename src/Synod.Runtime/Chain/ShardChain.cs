@@ -12,8 +12,8 @@ internal sealed partial class ShardChain(
     ShardKey shard, ShardAcceptors acceptors, IShardIndex index, ICheckpointSigner signer, ShardOptions options, TimeProvider clock,
     ILogger log, Func<ulong, byte[]?>? decisionOf = null)
 {
-    // A snapshot has all accounts, so its interval grows by one entry for this many accounts: see ShardOptions.SnapshotEveryEntries.
-    private const int AccountsPerEntry = 4;
+    // The interval of snapshots grows by one entry for this many of their rows: see ShardOptions.SnapshotEveryEntries.
+    private const int RowsPerEntry = 4;
 
     // The same for the directory's ledgers. Each of its entries is usually a block, which takes longer to replay.
     private const int LedgersPerEntry = 64;
@@ -104,6 +104,7 @@ internal sealed partial class ShardChain(
     /// <exception cref="CorruptRecordException">The index and the acceptors do not belong together.</exception>
     public async ValueTask<ulong> LoadAsync(CancellationToken cancellationToken)
     {
+        RequireHeap();
         if (_unreadHead is var (height, hash))
         {
             // Throws until the votes are repaired. That may take days, and decoding the snapshot for each try would be costly.
@@ -134,7 +135,7 @@ internal sealed partial class ShardChain(
         ShardState state;
         try
         {
-            state = SnapshotCodec.Decode(snapshot);
+            state = Decode(snapshot);
         }
         catch (Exception e) when (e is FormatException or IOException)
         {
@@ -157,6 +158,7 @@ internal sealed partial class ShardChain(
             WakeReaders();
         }
 
+        Counted?.Count(state.Size);
         _snapshot = (state.Height, state.TreeSize);
         _snapshots.NoteSize(snapshot);
         return state.Height;
@@ -304,6 +306,7 @@ internal sealed partial class ShardChain(
         BlockDraft draft, IReadOnlyDictionary<TransactionId, TransactionPlace>? lookUp, ReadOnlyMemory<byte>? next,
         CancellationToken cancellationToken)
     {
+        RequireHeap();
         var header = draft.Block.Header;
         if (header.Height > _indexHeight)
         {
@@ -349,7 +352,8 @@ internal sealed partial class ShardChain(
             WakeReaders();
         }
 
-        var bySize = (_state.AccountCount / AccountsPerEntry) + (_state.Ledgers.Count / LedgersPerEntry);
+        Counted?.Count(_state.Size);
+        var bySize = (_state.RowCount / RowsPerEntry) + (_state.Ledgers.Count / LedgersPerEntry);
         var interval = Math.Max(HasManyNewBlocks ? 1 : options.SnapshotEveryEntries, bySize);
         var isDue = _state.TreeSize - _snapshot.TreeSize >= (ulong)interval || (next is null && IsSnapshotDueByBlocks());
         if (isDue && !_snapshots.IsRunning)
@@ -430,6 +434,7 @@ internal sealed partial class ShardChain(
     public async ValueTask CloseAsync()
     {
         await EndAsync();
+        Counted?.Release();
         try
         {
             await Index.CloseAsync();

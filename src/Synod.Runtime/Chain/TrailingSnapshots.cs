@@ -40,6 +40,9 @@ internal sealed class TrailingSnapshots(ShardKey shard, ILogger log)
         _newest = RunAsync(_copy, index, cancellationToken);
     }
 
+    /// <summary>Frees the last copy, once it is written.</summary>
+    public void ForgetCopy() => _copy = null;
+
     /// <summary>Takes the size of a whole snapshot, if its stream tells it.</summary>
     public void NoteSize(Stream snapshot) => Volatile.Write(ref _bytes, snapshot.CanSeek ? snapshot.Length : 0);
 

@@ -9,6 +9,9 @@ public sealed record Heartbeat(Demotions List, bool CanTakeOver, DateTimeOffset 
     /// <summary>The sender's <see cref="ProcessClock.NewestBlock"/>. The receiver may hold only shards that have long been quiet.</summary>
     public Timestamp NewestBlock { get; init; }
 
+    /// <summary>The sender's memory, which limits the shards that it stands by for; null for no limit.</summary>
+    internal MemoryReport? Memory { get; init; }
+
     /// <summary>The outages that last, and those that have just ended, as far as the sender knows.</summary>
     internal IReadOnlyList<SiloOutage> Outages { get; init; } = [];
 }

@@ -76,6 +76,7 @@ public sealed class ShardStandby
         _log = log;
         Chain = new ShardChain(key, new ShardAcceptors(key, ports, options), ports.Index, ports.Signer, options, ports.Time, log)
         {
+            Counted = ports.CountStateOf(key),
             IsStandby = true,
         };
     }
@@ -179,10 +180,16 @@ public sealed class ShardStandby
         catch (Exception e) when (!IsPassing(e))
         {
             _isBroken = true;
+            if (e is OutOfMemoryException && Key != ShardKey.Directory)
+            {
+                Chain.Drop();
+            }
+
             throw;
         }
 
         _clock.Note(Chain.Read(state => state.HeadTimestamp));
+        Chain.Counted?.IsLoading = false;
         _hasReadOnce = true;
         return Height > before;
     }
@@ -231,7 +238,7 @@ public sealed class ShardStandby
             {
                 // The standby's chain is abandoned. The next leader loads its own, and finds the same fault if it is permanent.
                 _hasEnded = true;
-                _trouble = $"The standby of {Key} has stopped, so a failover would be slow. {e.Message}";
+                _trouble = $"The standby of {Key} has stopped, so a failover would {(Chain.IsDropped ? "fail" : "be slow")}. {e.Message}";
                 var level = RoundFailures.IsOutage(e) ? LogLevel.Error : LogLevel.Critical;
                 _log.Log(level, e, "The standby of {Shard} has stopped: {Reason}", Key, e.Message);
                 return;

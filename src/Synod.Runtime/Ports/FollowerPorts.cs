@@ -17,6 +17,9 @@ public sealed record FollowerPorts(
     /// <summary>The cache of blocks that all shards share.</summary>
     internal BlockCache Cache { get; } = new();
 
+    /// <inheritdoc cref="ShardPorts.Memory"/>
+    internal StateMemory? Memory { get; init; }
+
     /// <summary>Up to this number of shards, each keeps a request waiting at the source. A source reserves as many places.</summary>
     internal int MaxPolledShards { get; init; } = 64;
 

@@ -43,8 +43,8 @@ public sealed record ShardOptions
     public int ManyCommands { get; init; } = Block.MaxEntries / 4;
 
     /// <summary>
-    /// A snapshot is taken after this many new entries, or after a quarter of the number of accounts if that is more. So snapshots cost a
-    /// bounded share of the work, and a start replays little more than one interval.
+    /// A snapshot is taken after this many new entries, or after a quarter of the number of accounts, reservations and grants if that is
+    /// more. So snapshots cost a bounded share of the work, and a start replays little more than one interval.
     /// </summary>
     public int SnapshotEveryEntries { get; init; } = 100_000;
 
@@ -88,6 +88,16 @@ public sealed record ShardOptions
     /// The store's format is not raised above this one, which is at least <see cref="StoreFormats.MinLimit"/>; null for no limit.
     /// </summary>
     public int? MaxFormat { get; init; }
+
+    /// <summary>The most memory for the state of all ledgers of a process, in MiB; null for half of the heap, and 0 for no limit.</summary>
+    public int? StateLimitMib { get; init; }
+
+    /// <summary>The most bytes of the process's heap.</summary>
+    internal long Heap { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
+    /// <summary>Tells whether the heap holds more than so many bytes, without its garbage.</summary>
+    internal Func<long, bool> HasMoreLiveBytes { get; init; } =
+        bytes => GC.GetTotalMemory(forceFullCollection: false) > bytes && GC.GetTotalMemory(forceFullCollection: true) > bytes;
 
     /// <summary>True to refuse ambiguous requests (docs/reference/api/strict.md). Otherwise the log warns once of each kind.</summary>
     public bool Strict { get; init; }

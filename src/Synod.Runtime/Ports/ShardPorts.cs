@@ -66,6 +66,9 @@ public sealed record ShardPorts(
     /// <summary>The cache of blocks. A host gives all its shards the same one.</summary>
     public BlockCache Cache { get; init; } = new();
 
+    /// <summary>Counts and limits state; null for no limit. A host gives all its shards and standbys the same one.</summary>
+    public StateMemory? Memory { get; init; }
+
     /// <summary>The time of the process. A host gives all its shards and standbys the same one.</summary>
     public ProcessClock Clock { get; init; } = new(Time);
 
@@ -74,6 +77,9 @@ public sealed record ShardPorts(
 
     /// <summary>In a read replica, finds the source's signature of a block's checkpoint by its height; otherwise null.</summary>
     internal Func<ulong, byte[]?>? CopiedSignature { get; init; }
+
+    /// <summary>A new chain's part of the <see cref="Memory"/>.</summary>
+    internal CountedState? CountStateOf(ShardKey shard) => Memory is null ? null : new CountedState(Memory, shard);
 }
 
 /// <summary>The only source of randomness: a host's is cryptographic, the simulator's a seed.</summary>

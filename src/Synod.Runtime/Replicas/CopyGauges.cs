@@ -12,6 +12,7 @@ public sealed class CopyGauges : IDisposable
     {
         Add("synod.copy.height", "{block}", "The newest block of the copy.", chain => chain.Shard.Read(state => state.Height));
         Add("synod.copy.silence", "s", "The time since a source has answered for the shard.", chain => chain.Silence.TotalSeconds);
+        ShardGauges.AddStateShare(_meter, () => follower.StateMemory);
         _meter.CreateObservableGauge(
             "synod.copy.evidence", () => (double)follower.Evidence.Count, "{file}", "Evidence that a source has another history.");
         _meter.CreateObservableGauge(

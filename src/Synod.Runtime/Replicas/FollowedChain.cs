@@ -36,6 +36,7 @@ internal sealed partial class FollowedChain
             new ShardPorts([new StoredAcceptor(key, ports.Votes)], ports.Index, ports.Signer, ports.Entropy, ports.Time)
             {
                 Cache = ports.Cache,
+                Memory = ports.Memory,
                 CopiedSignature = height => _signed.GetValueOrDefault(height)?.Signatures[0].Signature.ToArray(),
             },
             options, log);

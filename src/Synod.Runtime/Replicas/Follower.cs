@@ -39,6 +39,8 @@ public sealed partial class Follower : LedgerService
     {
         _background = new BackgroundTasks(log);
         _deletionFailures = new RoundFailures(log);
+        StateMemory = new StateMemory(options, log) { TakesCommands = false };
+        ports = ports with { Memory = StateMemory };
         var (sources, trust) = (new FollowerSources(ports, _background, log), new FollowerTrust(trusted, () => List));
         (_ports, _sources, _log) = (ports, sources, log);
         _format = new FormatGate(ports.Format, ports.Time) { MaxFormat = options.MaxFormat };
@@ -60,6 +62,9 @@ public sealed partial class Follower : LedgerService
             : null;
     }
 
+    /// <summary>Counts the state of the open copies.</summary>
+    internal StateMemory StateMemory { get; }
+
     /// <summary>Cosigns checkpoints; null without a <see cref="FollowerPorts.Witness"/>.</summary>
     public FollowerWitness? Witness { get; }
 
@@ -70,7 +75,7 @@ public sealed partial class Follower : LedgerService
     public override IReadOnlyList<string> Warnings =>
     [
         .. Troubles.Select(trouble => trouble.Text), .. _ports.Warnings, .. _format.Warnings, .. _ports.PassingWarnings(),
-        .. Shards.SelectMany(shard => shard.Damage).Select(damage => damage.ToString()),
+        .. Shards.SelectMany(shard => shard.Damage).Select(damage => damage.ToString()), .. StateMemory.Warnings,
     ];
 
     /// <inheritdoc/>

@@ -75,7 +75,8 @@ public sealed class Fencing(
     private IEnumerable<ShardChain> WholeChains => led()
         .Where(shard => !shard.AwaitsRepair && shard is not { IsRecovered: false, Unavailable.Reason: UnavailableReason.Starting })
         .Select(shard => shard.Chain)
-        .Concat(followed().Where(standby => standby.HasReadOnce && !standby.AwaitsRepair).Select(standby => standby.Chain));
+        .Concat(followed().Where(standby => standby.HasReadOnce && !standby.AwaitsRepair).Select(standby => standby.Chain))
+        .Where(chain => !chain.IsDropped);
 
     /// <summary>Asks again and again. It ends, without an exception, when the process is fenced or stopped.</summary>
     public async Task RunAsync(TimeProvider time, CancellationToken stop)

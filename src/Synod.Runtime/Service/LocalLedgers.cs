@@ -49,6 +49,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         _options = options;
         _logs = logs;
         _background = new BackgroundTasks(logs.CreateLogger<BackgroundTasks>());
+        StateMemory = new StateMemory(options, logs.CreateLogger<StateMemory>());
         _unavailable = _starting;
         _format = new FormatGate(ports.Format, ports.Time)
         {
@@ -89,7 +90,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     [
         .. _ports.Warnings, .. _format.Warnings, .. _ports.PassingWarnings().Union(Troubles.Select(trouble => trouble.Text)),
         .. Shards.SelectMany(shard => shard.Damage).Select(damage => damage.ToString()),
-        .. WebhookTrouble.WarningsOf(Shards), .. AdviseSleep(_ports.Store, _options, Census),
+        .. WebhookTrouble.WarningsOf(Shards), .. AdviseSleep(_ports.Store, _options, Census), .. StateMemory.Warnings,
     ];
 
     /// <inheritdoc/>
@@ -133,6 +134,9 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     {
         Format = await _format.TryReadAsync(),
     });
+
+    /// <summary>Counts and limits the state of all shards.</summary>
+    public StateMemory StateMemory { get; }
 
     /// <summary>The processes of the store, among which this one is registered; null if it is alone.</summary>
     public IStoreProcesses? Processes { get; set; }
@@ -198,6 +202,10 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
             catch (UnavailableException e) when (e.InnerException is CorruptRecordException damage && MayStartWithout(shard, damage))
             {
                 // The log, the status and the shard's responses name the damage.
+            }
+            catch (UnavailableException e) when (e.InnerException is OutOfMemoryException)
+            {
+                // They also name a ledger that does not fit.
             }
 
             // A leader has done so already, but not the shard of a consortium.
@@ -431,6 +439,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
             FirstSet = firstSet,
             Deletion = deletion,
             Format = _format,
+            Memory = StateMemory,
             Witnesses = _ports.Witnesses,
             Memberships = _ports.Memberships,
         },

@@ -35,6 +35,8 @@ public sealed class ShardGauges : IDisposable
         Add(
             "synod.shard.unwitnessed", "s", "The age of the oldest entry without a quorum of witnesses; 0 without witnesses.",
             shard => shard.Unwitnessed.TotalSeconds);
+        Add("synod.shard.state.bytes", "By", "The memory for its state.", shard => shard.Read(state => state.Size.Bytes));
+        AddStateShare(_meter, () => Memory ?? led().FirstOrDefault()?.Memory);
         _meter.CreateObservableGauge(
             "synod.shard.damage", () => led().SelectMany(MeasureDamage), "1",
             "1 for each block, and for the index, that a read has found damaged. 0, without a block, for each shard.");
@@ -48,8 +50,14 @@ public sealed class ShardGauges : IDisposable
             name, () => led().Select(shard => Measured(read(shard), shard.Key)), unit, description);
     }
 
+    /// <summary>Null to take that of the led shards. A silo may lead none.</summary>
+    internal StateMemory? Memory { get; init; }
+
     /// <inheritdoc/>
     public void Dispose() => _meter.Dispose();
+
+    internal static void AddStateShare(Meter meter, Func<StateMemory?> find) => meter.CreateObservableGauge(
+        "synod.state.share", () => find()?.Share ?? 0, "1", "The state of all ledgers in memory, as a share of its limit.");
 
     // Reports 0 if there is no damage: an alert on a missing metric would never fire.
     private static IEnumerable<Measurement<double>> MeasureDamage(Shard shard) => shard.Damage

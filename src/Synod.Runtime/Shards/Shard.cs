@@ -53,7 +53,10 @@ public sealed partial class Shard : IShard, ILeadership
         }
         else
         {
-            _chain = new ShardChain(key, _acceptors, ports.Index, ports.Signer, options, ports.Time, log, signatureOf);
+            _chain = new ShardChain(key, _acceptors, ports.Index, ports.Signer, options, ports.Time, log, signatureOf)
+            {
+                Counted = ports.CountStateOf(key),
+            };
             _abandoned = follower?.Chain;
         }
 
@@ -133,6 +136,9 @@ public sealed partial class Shard : IShard, ILeadership
 
     /// <summary>The chain. Outside the loop only a read replica writes it, and only that of a copy.</summary>
     internal ShardChain Chain => _chain;
+
+    /// <inheritdoc cref="ShardPorts.Memory"/>
+    internal StateMemory? Memory => _ports.Memory;
 
     /// <summary>How many commands are not answered yet.</summary>
     internal int Waiting => _mailbox.Waiting;

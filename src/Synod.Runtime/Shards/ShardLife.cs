@@ -116,6 +116,7 @@ internal sealed class ShardLife(
     public void Announce()
     {
         Open();
+        chain.Counted?.IsLoading = false;
         var state = chain.State;
         Term ??= new LeaderTerm(Timestamp.From(ports.Time.GetUtcNow()), state.Height + 1);
         var recovery = new ShardRecovery(
@@ -197,9 +198,16 @@ internal sealed class ShardLife(
     /// <summary>Ends the shard because of a fault that needs an operator.</summary>
     public void Stop(Exception why)
     {
-        var stopped = new UnavailableException(UnavailableReason.Stopped, why.Message, why);
-        End(stopped);
-        log.LogCritical(why, "{Shard} has stopped: {Reason}", key, why.Message);
+        var message = why is OutOfMemoryException ? StateMemory.DoesNotFit(key.Ledger) : why.Message;
+
+        // Queries may still be reading the state of a shard that has answered.
+        if (why is OutOfMemoryException && !IsRecovered)
+        {
+            chain.Drop();
+        }
+
+        End(new UnavailableException(UnavailableReason.Stopped, message, why));
+        log.LogCritical(why, "{Shard} has stopped: {Reason}", key, message);
     }
 
     /// <summary>Ends the shard, and fails all waiting callers.</summary>

@@ -49,13 +49,17 @@ internal sealed partial class SiloShards : IDisposable
         _background = background;
         _logs = logs;
         _log = logs.CreateLogger<SiloShards>();
+        Memory = new StateMemory(options, logs.CreateLogger<StateMemory>());
         _rivals = new RivalWatch(ports.SiloTime, _log);
         _majority = new AcceptorCheck(ports.Acceptors, options.AcceptorTimeout, ports.SiloTime);
         Alarms = options.SleepAfter is null ? null : new AlarmWatch(ports.Acceptors, options, ports.Standby.Clock, ports.Standby.Time);
         Repair = ports.Mending is { } mending ? new VoteRepair(mending, () => LedHere, logs.CreateLogger<VoteRepair>()) : null;
         Repair?.LedgersSleep = Alarms is not null;
-        _gauges = ports.HasGauges ? new ShardGauges(() => LedHere, () => FollowedHere, () => cluster.IsDemoted) : null;
+        _gauges = ports.HasGauges ? new ShardGauges(() => LedHere, () => FollowedHere, () => cluster.IsDemoted) { Memory = Memory } : null;
     }
+
+    /// <summary>Counts and limits the state of the shards that are led or followed here.</summary>
+    public StateMemory Memory { get; }
 
     /// <summary>Repairs the votes of the shards; null for a store that is not repaired.</summary>
     public VoteRepair? Repair { get; }
@@ -440,7 +444,7 @@ internal sealed partial class SiloShards : IDisposable
         {
             if (!_stopping.IsCancellationRequested && !_led.ContainsKey(key) && !_followed.ContainsKey(key) && !IsDeleted(key.Ledger))
             {
-                var ports = _ports.Standby with { FirstSet = Find(key.Ledger)?.FirstSet ?? default };
+                var ports = _ports.Standby with { FirstSet = Find(key.Ledger)?.FirstSet ?? default, Memory = Memory };
                 var standby = new ShardStandby(key, ports, _options, _logs.CreateLogger<ShardStandby>());
                 _followed[key] = new RunningStandby(standby, _replays, _ports.SiloTime, _cluster.RunAsync, _log)
                 {

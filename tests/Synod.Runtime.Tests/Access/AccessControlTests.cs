@@ -22,7 +22,7 @@ public class AccessControlTests
         Assert.Null(access.Keys!.Named("goes"));
     }
 
-    private sealed class SlowStore : IAccessStore
+    internal sealed class SlowStore : IAccessStore
     {
         private string? _text;
         private TaskCompletionSource? _next;

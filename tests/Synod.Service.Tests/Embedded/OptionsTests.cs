@@ -51,6 +51,7 @@ public sealed class OptionsTests : IDisposable
     [InlineData("\"Client\": {\"Retry\": {\"MaxAttempts\": 0}}", "Synod:Client:Retry:MaxAttempts must be at least 1, not 0.")]
     [InlineData("\"WarnAt\": {\"DiskFreePercent\": 101}", "Synod:WarnAt:DiskFreePercent must be from 0 to 100, not 101.")]
     [InlineData("\"SleepAfter\": \"00:00:00\"", "Synod:SleepAfter must be above 0")]
+    [InlineData("\"StateLimitMib\": -1", "Synod:StateLimitMib must be at least 0")]
     [InlineData("\"MaxFormat\": 4", "Synod:MaxFormat must be at least 5")]
     [InlineData("\"Client\": {\"TrustedKeys\": [\"none\"]}", "Synod:Client:TrustedKeys:0")]
     [InlineData("\"Date\": \"/var/ledger\"", "'Date'")]

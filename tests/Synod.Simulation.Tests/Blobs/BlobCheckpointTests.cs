@@ -105,6 +105,30 @@ public sealed class BlobCheckpointTests : IDisposable
         Assert.Equal(11, await ProvedAtAsync(10, _next));
     }
 
+    // Each snapshot uploads all of them.
+    [SimulatedTheory]
+    [InlineData(0, true)]
+    [InlineData(8_000, false)]
+    public async Task Open_reservations_lengthen_the_interval_between_snapshots(int reservations, bool isSaved)
+    {
+        await OpenBankAsync();
+        Transfer[] transfers = [new(AccountId.Parse("a"), AccountId.Parse("b"), new Amount(1))];
+        await _shard.SubmitAsync(
+            [.. Enumerable.Range(0, reservations).Select(
+                number => new SubmitTransaction(TransactionId.Parse($"r{number}"), transfers) { Pending = new PendingTerms(null) })],
+            default);
+        _shard.Drain();
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(1));
+        await StartAsync();
+        var before = _index.StateOf(Key).SnapshotHeight;
+        var height = (int)_shard.Status.Height;
+
+        await PayAsync(height + 1, height + 1_030);
+        await Simulated.AdvanceAsync(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(isSaved, _index.StateOf(Key).SnapshotHeight > before);
+    }
+
     private static OpenAccount Open(string id) =>
         new(AccountId.Parse(id), Asset.Parse("USD/2"), NormalSide.Credit, Overdraft.Unlimited, Metadata.None);
 

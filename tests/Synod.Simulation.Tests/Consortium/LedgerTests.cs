@@ -28,6 +28,21 @@ public class LedgerTests
     }
 
     [SimulatedFact]
+    public async Task A_member_whose_memory_is_full_refuses_its_own_new_state_and_executes_that_of_the_others()
+    {
+        await using var all = await Consortium.FoundAsync();
+        new CountedState(all[1].Ledgers.StateMemory, ShardKey.Directory) { IsLoading = false }.Count(new StateSize(1L << 50, 0, 0, 0));
+        var reserve = Pay("bolt:2", "bolt:cash", "cargo:cash") with { Pending = new PendingTerms(null) };
+
+        var results = await all[1].SubmitAsync([Open("bolt:new"), reserve, Open("bolt:cash"), Pay("bolt:1", "bolt:cash", "cargo:cash")]);
+
+        Assert.All(results.Take(2), result => Assert.Equal(RefusalCode.ShardFull, Assert.IsType<CommandResult.Refused>(result).Why.Code));
+        Assert.Equal([true, false], results.Skip(2).Select(result => Assert.IsType<CommandResult.Done>(result).IsRepeat));
+        await all[2].DoAsync(Open("cargo:new"));
+        Assert.Equal(0, await all[1].BalanceAsync("cargo:new"));
+    }
+
+    [SimulatedFact]
     public async Task A_repeat_is_answered_as_before_and_other_content_is_a_conflict()
     {
         await using var all = await Consortium.FoundAsync();

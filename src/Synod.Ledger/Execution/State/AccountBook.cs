@@ -36,6 +36,15 @@ internal sealed class AccountBook : IReadOnlyList<Account>
     /// <summary>How many accounts there are.</summary>
     public int Count { get; private set; }
 
+    /// <summary>The length of all their names.</summary>
+    public long NameBytes { get; private set; }
+
+    /// <summary>How many of them were changed.</summary>
+    public int ChangedCount => _changed.Count;
+
+    /// <summary>How many distinct terms they were opened with.</summary>
+    public int TermCount => _termCount;
+
     /// <summary>The totals that do not fit a row, by place: those over 64 bits, or with something pending.</summary>
     public IReadOnlyDictionary<int, Totals> WideTotals => _wideTotals;
 
@@ -178,6 +187,7 @@ internal sealed class AccountBook : IReadOnlyList<Account>
     private void Add(ReadOnlySpan<byte> name, int hash, AccountTerms terms, ulong openedAt, in Totals totals)
     {
         var place = Count++;
+        NameBytes += name.Length;
         if (place % AccountPage.Size == 0)
         {
             _pages.Add(new AccountPage());

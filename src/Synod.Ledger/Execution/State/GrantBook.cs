@@ -11,6 +11,9 @@ internal sealed class GrantBook
 
     public bool AreNone => _byHolder.Count == 0;
 
+    /// <summary>How many grants there are.</summary>
+    public long Count { get; private set; }
+
     public GrantNotes Notes { get; } = new();
 
     /// <summary>All accounts that hold grants, unordered.</summary>
@@ -37,6 +40,7 @@ internal sealed class GrantBook
 
     public void Set(AccountId holder, AccountGrants grants)
     {
+        Count += grants.Count - Of(holder).Count;
         if (grants.Count == 0)
         {
             _byHolder.Remove(holder);

@@ -14,6 +14,9 @@ internal sealed class GrantNotes
     // The notes without a charge, by the time from which they no longer count.
     private readonly SortedSet<(Timestamp End, GrantKey Key)> _byEnd = [];
 
+    /// <summary>How many notes are in memory.</summary>
+    public int Count => _notes.Count;
+
     /// <summary>The notes that count at a time, unordered.</summary>
     public IEnumerable<KeyValuePair<GrantKey, GrantNote>> CountingAt(Timestamp time) => _notes.Where(note => note.Value.CountsAt(time));
 

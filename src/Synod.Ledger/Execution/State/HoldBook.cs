@@ -19,6 +19,9 @@ internal sealed class HoldBook : IReadOnlyCollection<Hold>
     /// <inheritdoc/>
     public int Count => _byId.Count;
 
+    /// <summary>Their part of the <see cref="StateSize"/>.</summary>
+    public long PendingBytes { get; private set; }
+
     /// <summary>True if every hold, if there is any, is a <see cref="PlacedHold.IsSmallCredit">small credit</see>.</summary>
     public bool AreSmallCredits => _smallCredits == Count;
 
@@ -42,6 +45,7 @@ internal sealed class HoldBook : IReadOnlyCollection<Hold>
     {
         var row = _rows.Add((placed, 0));
         _byId.Add(placed.Hold.Id, row);
+        PendingBytes += StateSize.BytesOf(placed.Hold);
         _smallCredits += placed.IsSmallCredit ? 1 : 0;
         var link = _lists.Add(All, row);
         for (var i = 0; i < placed.Count; i++)
@@ -75,6 +79,7 @@ internal sealed class HoldBook : IReadOnlyCollection<Hold>
         var (placed, link) = _rows[row];
         _rows.Remove(row);
         _lists.Remove(link);
+        PendingBytes -= StateSize.BytesOf(placed.Hold);
         _smallCredits -= placed.IsSmallCredit ? 1 : 0;
         for (var i = 0; i < placed.Count; i++)
         {

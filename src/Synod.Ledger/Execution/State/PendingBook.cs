@@ -21,6 +21,9 @@ internal sealed class PendingBook
     /// <summary>The ids of the open reservations, unordered.</summary>
     public IReadOnlyCollection<TransactionId> Ids => _byId.Keys;
 
+    /// <summary>Their part of the <see cref="StateSize"/>.</summary>
+    public long Bytes { get; private set; }
+
     public Timestamp? NextExpiry => NextExpiryAfter(default);
 
     /// <summary>The earliest expiry after a time; null for none.</summary>
@@ -58,6 +61,7 @@ internal sealed class PendingBook
     {
         var row = _rows.Add(new Row { Reservation = reservation, Number = _nextNumber++ });
         _byId.Add(reservation.Id, row);
+        Bytes += StateSize.BytesOf(reservation);
         _rows[row].InAccounts = _byAccount.Add(row, reservation.Transfers);
         if (reservation.Expiry is { } expiry)
         {
@@ -66,7 +70,12 @@ internal sealed class PendingBook
     }
 
     /// <summary>Replaces a reservation by its rest.</summary>
-    public void Replace(Reservation left) => _rows[_byId[left.Id]].Reservation = left;
+    public void Replace(Reservation left)
+    {
+        ref var row = ref _rows[_byId[left.Id]];
+        Bytes += StateSize.BytesOf(left) - StateSize.BytesOf(row.Reservation);
+        row.Reservation = left;
+    }
 
     public void Remove(TransactionId id)
     {
@@ -77,6 +86,7 @@ internal sealed class PendingBook
 
         var removed = _rows[row];
         _rows.Remove(row);
+        Bytes -= StateSize.BytesOf(removed.Reservation);
         _byAccount.Remove(removed.InAccounts, removed.Reservation.Transfers);
         if (removed.Reservation.Expiry is { } expiry)
         {

@@ -90,6 +90,12 @@ public sealed class ShardState
     /// <summary>How many accounts there are.</summary>
     public int AccountCount => AccountBook.Count;
 
+    /// <summary>How many accounts, open reservations, holds and grants a snapshot has.</summary>
+    public long RowCount => (long)AccountBook.Count + PendingBook.Ids.Count + HoldBook.Count + GrantBook.Count + GrantBook.Notes.Count;
+
+    /// <summary>The memory that it takes.</summary>
+    public StateSize Size => StateSize.Of(this);
+
     /// <summary>The names of all accounts, from which lists are made off the shard's loop.</summary>
     public AccountNames AccountNames => AccountBook.Names;
 

@@ -112,7 +112,10 @@ public static partial class SnapshotCodec
 
     /// <inheritdoc cref="Decode(ReadOnlyMemory{byte})"/>
     /// <exception cref="IOException">The stream cannot be read.</exception>
-    public static ShardState Decode(Stream snapshot)
+    public static ShardState Decode(Stream snapshot) => Decode(snapshot, _ => { });
+
+    /// <summary>The same, and reports the size so far after each piece of the stream. The callback may throw to end the reading.</summary>
+    public static ShardState Decode(Stream snapshot, Action<StateSize> progress)
     {
         using var input = new SnapshotInput(snapshot);
         var reader = new ByteReader(default, "a snapshot", input);
@@ -120,6 +123,7 @@ public static partial class SnapshotCodec
 
         var head = BlockHeader.Decode(reader.Bytes16());
         var state = new ShardState(head.Shard);
+        input.OnPiece = () => progress(state.Size);
         ReadGenesis(ref reader, state, version);
         state.Restore(head, ReadFrontier(ref reader, head));
         ReadAccounts(ref reader, state);

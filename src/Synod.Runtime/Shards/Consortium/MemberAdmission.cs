@@ -12,9 +12,10 @@ internal sealed class MemberAdmission(Shard shard)
             return Shard.AnswerAll(commands, new CommandResult.Refused(refusal));
         }
 
-        if (NeedsCheck(commands))
+        var full = RefusalOfGrowth(commands);
+        if (full is not null || NeedsCheck(commands))
         {
-            return CheckAndEnqueueAsync(commands, validity, cancellationToken);
+            return CheckAndEnqueueAsync(commands, full, validity, cancellationToken);
         }
 
         return shard.EnqueueAsync(commands, validity, cancellationToken);
@@ -64,15 +65,37 @@ internal sealed class MemberAdmission(Shard shard)
     private static bool NeedsCheck(IReadOnlyList<Command> commands) =>
         ExtendedOptions.AreIn(commands) || (commands is not TransactionBatch && commands.Any(MayDateRefund));
 
+    private static bool MayAddState(Command command) =>
+        command is OpenAccount or SubmitTransaction { Pending: not null } or ReverseTransaction { Pending: not null };
+
+    // A member must execute every order that is agreed, so it can refuse only its own clients, and only before it orders their commands.
+    private Refusal? RefusalOfGrowth(IReadOnlyList<Command> commands) =>
+        commands is not TransactionBatch { ArePostings: true } && shard.Chain.Counted is { } counted && counted.FindRoom() <= 0
+        && commands.Any(MayAddState)
+            ? counted.Refuse()
+            : null;
+
+    // A repeat gets its answer when the order is executed.
+    private async ValueTask<bool> IsNewAsync(Command command, CancellationToken cancellationToken)
+    {
+        if (command is OpenAccount open)
+        {
+            return shard.Read(state => state.PlaceOf(open.Id) < 0);
+        }
+
+        var id = (command as SubmitTransaction)?.Id ?? ((ReverseTransaction)command).Id;
+        return await shard.FindTransactionAsync(id, ReadConsistency.Local, cancellationToken) is null;
+    }
+
     /// <summary>Refuses single commands before the others are ordered: members of all versions must execute an order alike.</summary>
     private async ValueTask<IReadOnlyList<CommandResult>> CheckAndEnqueueAsync(
-        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
+        IReadOnlyList<Command> commands, Refusal? full, Validity validity, CancellationToken cancellationToken)
     {
         var refusals = new Refusal?[commands.Count];
         try
         {
             // The original may have been answered by another member a moment ago.
-            if (commands.Any(MayDateRefund))
+            if (full is not null || commands.Any(MayDateRefund))
             {
                 await shard.ConfirmAsync(cancellationToken);
             }
@@ -82,6 +105,10 @@ internal sealed class MemberAdmission(Shard shard)
                 if (ExtendedOptions.AreIn([commands[i]]))
                 {
                     refusals[i] = NotInConsortium(ExtendedOptionOf(commands[i]));
+                }
+                else if (full is not null && MayAddState(commands[i]) && await IsNewAsync(commands[i], cancellationToken))
+                {
+                    refusals[i] = full;
                 }
                 else if (MayDateRefund(commands[i]))
                 {

@@ -77,6 +77,7 @@ internal sealed partial class PaxosRole
         var pending = new PendingBlock(_chain.State.Draft(TimeFor(taken), _proposer.Self.Value), taken);
         pending.Draft.Calendar = _calendar;
         pending.Draft.Entropy = _ports.Entropy.Fill;
+        pending.Draft.StateLimit = _chain.Counted;
         pending.Limit = limit;
         pending.MaxBytesTogether = _options.MaxBytesTogether;
         _unanswered = pending;

@@ -1,0 +1,34 @@
+using System.Collections.Concurrent;
+
+namespace Synod.Grains;
+
+/// <summary>The other silos' reports of their memory, which come with heartbeats. A silo of version 1.8 sends none.</summary>
+internal sealed class MemoryReports(TimeProvider time)
+{
+    // A silo that is not a neighbour reports only while its memory is tight.
+    private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(1);
+
+    private readonly ConcurrentDictionary<string, (MemoryReport Report, long At)> _reports = new();
+
+    public void Note(MemoryReport? report)
+    {
+        if (report is not null)
+        {
+            _reports[report.Silo] = (report, time.GetTimestamp());
+        }
+    }
+
+    public MemoryReport? Find(SiloAddress? silo) =>
+        silo is not null && _reports.TryGetValue(silo.ToParsableString(), out var last) && time.GetElapsedTime(last.At) < Lifetime
+            ? last.Report
+            : null;
+
+    /// <summary>Forgets the silos that have left.</summary>
+    public void KeepOnly(IEnumerable<string> silos)
+    {
+        foreach (var silo in _reports.Keys.Except(silos))
+        {
+            _reports.TryRemove(silo, out _);
+        }
+    }
+}
