@@ -71,6 +71,9 @@ public static class SynodGrains
     /// </summary>
     public static ISiloBuilder DedicateToSynod(this ISiloBuilder silo) => silo
         .Configure<DedicatedSiloOptions>(options => options.IsDedicated = true)
+
+        // Orleans allocates its caches at once, 18 MB by default. Shards have computed places, and need none.
+        .Configure<GrainDirectoryOptions>(options => options.CacheSize = 65_536)
         .Configure<GrainTypeOptions>(types => types.Classes.UnionWith(FrontClasses.Released));
 
     /// <summary>

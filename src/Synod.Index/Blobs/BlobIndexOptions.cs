@@ -25,6 +25,9 @@ public sealed record BlobIndexOptions(string StoreId, ReadOnlyMemory<byte> Secre
     /// <summary>The lines grow by at least this many bytes between two files of all totals.</summary>
     internal long LinesPerTotals { get; init; } = 64 << 20;
 
+    /// <summary>How many pieces all shards may upload at once. With their copies they take a sixteenth of the heap.</summary>
+    internal int MaxUploads { get; init; } = (int)Math.Clamp(MemoryBudget.Heap / (48 << 20), 2, 32);
+
     internal SegmentOptions Segments { get; init; } = new();
 
     internal TimeProvider Time { get; init; } = TimeProvider.System;

@@ -183,7 +183,8 @@ internal sealed partial class BlobShard
                 for (; pieces < (merged is null ? file.Length / _options.PieceBytes : _blobs.PiecesOf(file.Length)); pieces++)
                 {
                     var piece = PieceOf(new BlobFile(job.Folder, file.Length), pieces, (bytes, at) => file.Read(bytes, at));
-                    uploads.Enqueue(_blobs.WriteAsync(piece.Name, piece.Fill(new byte[piece.Length])));
+                    uploads.Enqueue(
+                        await _parts.Uploads.BeginAsync(() => _blobs.WriteAsync(piece.Name, piece.Fill(new byte[piece.Length]))));
                     file.Publish((piece.Offset + piece.Length) / _options.PageBytes, null, isCached);
                     if (uploads.Count >= ShardBlobs.PiecesAtOnce)
                     {

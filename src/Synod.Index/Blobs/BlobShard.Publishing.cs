@@ -244,13 +244,16 @@ internal sealed partial class BlobShard
         }
     }
 
-    private Task UploadAsync(Piece[] pieces) => ShardBlobs.EachAsync(pieces, async piece =>
+    private Task UploadAsync(Piece[] pieces) =>
+        ShardBlobs.EachAsync(pieces, async piece => await await _parts.Uploads.BeginAsync(() => UploadAsync(piece)));
+
+    private async Task UploadAsync(Piece piece)
     {
         using var loader = new PageLoader();
         var bytes = new byte[piece.Length];
         await _blobs.WriteAsync(piece.Name, await loader.ReadAsync(() => piece.Fill(bytes), resumes: false, default));
         _parts.Room.NoteUpload(piece.Length);
-    });
+    }
 
     /// <summary>A blob to be written, and the source of its bytes.</summary>
     private sealed record Piece(string Name, long Offset, int Length, Action<byte[], long> Read)

@@ -214,4 +214,5 @@ internal sealed partial class BlobShard : ShardContents
 /// <param name="Cache">The pages on the disk.</param>
 /// <param name="LargeJobs">Admits one large merge at a time.</param>
 /// <param name="Room">Slows appends down while uploads lag.</param>
-internal sealed record SharedParts(PageCache Cache, SemaphoreSlim LargeJobs, BackPressure Room);
+/// <param name="Uploads">Limits the memory of uploads.</param>
+internal sealed record SharedParts(PageCache Cache, SemaphoreSlim LargeJobs, BackPressure Room, UploadTurns Uploads);

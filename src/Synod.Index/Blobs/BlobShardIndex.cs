@@ -37,7 +37,8 @@ public sealed partial class BlobShardIndex : ISharedIndex, IAsyncDisposable
         (_disk, _options, _draft, _seals) = (disk, options, draft, new BlobSeals(options));
         _requests = new BlobRequests(blobs, _seals.Root, options.Time, _meter);
         var cache = new PageCache(disk, options.CacheBytes);
-        _parts = new SharedParts(cache, new SemaphoreSlim(1), new BackPressure(cache, _requests, options));
+        _parts = new SharedParts(
+            cache, new SemaphoreSlim(1), new BackPressure(cache, _requests, options), new UploadTurns(options.MaxUploads));
         AddGauges();
         _ = options.RunAsync(TickAsync);
     }

@@ -23,6 +23,8 @@ public static class Metrics
     private const int MinShards = 2_000;
     private const int MaxShards = 20_000;
     private const int BytesPerShard = 64 << 10;
+    private const int MinLibrarySeries = 256;
+    private const int BytesPerLibrarySeries = 512 << 10;
 
     private static readonly string[] Meters = [GatewayTelemetry.Name, ShardTracing.Name, "Microsoft.Orleans", "System.Runtime"];
 
@@ -38,7 +40,7 @@ public static class Metrics
         services.AddKeyedSingleton(Scraped, (_, _) => Sdk.CreateMeterProviderBuilder()
             .ConfigureResource(resource => TelemetryExport.Name(resource, service))
             .AddMeter(Meters)
-            .AddView(instrument => ShardSeries.Has(instrument) ? MetricStreamConfiguration.Drop : null)
+            .AddView(instrument => ShardSeries.Has(instrument) ? MetricStreamConfiguration.Drop : ViewOfLibrary(instrument))
             .AddPrometheusExporter()
             .Build());
     }
@@ -50,7 +52,13 @@ public static class Metrics
 
     private static MetricStreamConfiguration? ViewOf(Instrument instrument) => ShardSeries.Has(instrument)
         ? new() { CardinalityLimit = (int)Math.Clamp(new GatewayOptions().Memory / BytesPerShard, MinShards, MaxShards) }
-        : null;
+        : ViewOfLibrary(instrument);
+
+    // Room for 2,000 series of each of their metrics takes 20 MB in a silo. Most have a few, so a small heap gets less.
+    private static MetricStreamConfiguration? ViewOfLibrary(Instrument instrument) =>
+        instrument.Meter.Name is GatewayTelemetry.Name or ShardTracing.Name
+            ? null
+            : new() { CardinalityLimit = (int)Math.Clamp(MemoryBudget.Heap / BytesPerLibrarySeries, MinLibrarySeries, MinShards) };
 
     // The shards come first, since the exporter's text may end with "# EOF". Both parts are compressed as one.
     private static async Task AddShardsAsync(HttpContext http, RequestDelegate export)

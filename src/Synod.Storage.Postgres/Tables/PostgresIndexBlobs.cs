@@ -29,7 +29,7 @@ internal sealed class PostgresIndexBlobs(GuardedDatabase database) : IIndexBlobs
     }
 
     public Task WriteAsync(string name, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken) =>
-        ChangeAsync(new($"{Insert} update {Set}", name, RowVersions.New(), bytes.ToArray()), cancellationToken);
+        ChangeAsync(new($"{Insert} update {Set}", name, RowVersions.New(), bytes), cancellationToken);
 
     public async Task<string?> WriteIfAsync(string name, ReadOnlyMemory<byte> bytes, string? version, CancellationToken cancellationToken)
     {

@@ -38,6 +38,24 @@ public class BlobCostTests(ITestOutputHelper output)
     }
 
     [SimulatedFact]
+    public async Task Merges_and_publications_share_the_turns_to_upload()
+    {
+        _blobs.Options = _blobs.Options with { PageBytes = 4 << 10, PieceBytes = 4 << 10, MaxUploads = 3 };
+        var shop = new ShopChain(100);
+        await using var index = _blobs.Open();
+        for (var round = 0; round < 6; round++)
+        {
+            await shop.GrowAsync(index, 5, payments: 100);
+            await shop.SaveAsync(index);
+        }
+
+        await (await index.OpenAsync(Shard, default)).WhenIdleAsync();
+
+        Assert.InRange(new BlobChecker(_blobs.Stored, _blobs.Options).Manifest!.Facts.Length, 1, 3);
+        Assert.Equal(3, _blobs.MostUploads);
+    }
+
+    [SimulatedFact]
     public async Task An_append_and_the_look_up_of_a_new_id_send_no_request()
     {
         var shop = new ShopChain(100);

@@ -8,6 +8,7 @@ internal sealed class CountedBlobs : IIndexBlobs
     private static readonly TimeSpan RoundTrip = TimeSpan.FromMilliseconds(1);
 
     private ulong _opened;
+    private int _uploads;
 
     public MemoryBlobs Stored { get; } = new();
 
@@ -26,6 +27,9 @@ internal sealed class CountedBlobs : IIndexBlobs
     public Func<string, Task> AfterRead { get; set; } = _ => Task.CompletedTask;
 
     public List<(string Operation, string Name, int Bytes)> Requests { get; } = [];
+
+    /// <summary>The most pieces that were under way at once.</summary>
+    public int MostUploads { get; private set; }
 
     /// <summary>The index of a new process.</summary>
     public BlobShardIndex Open(MemoryPages? disk = null, string? draft = null) => new(this, disk ?? new MemoryPages(), OfProcess(), draft);
@@ -56,8 +60,18 @@ internal sealed class CountedBlobs : IIndexBlobs
         return blob;
     }
 
-    public Task WriteAsync(string name, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken) =>
-        SendAsync("write", name, () => Task.FromResult(Stored.Put(name, bytes)), cancellationToken);
+    public async Task WriteAsync(string name, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+    {
+        MostUploads = Math.Max(MostUploads, ++_uploads);
+        try
+        {
+            await SendAsync("write", name, () => Task.FromResult(Stored.Put(name, bytes)), cancellationToken);
+        }
+        finally
+        {
+            _uploads--;
+        }
+    }
 
     public Task<string?> WriteIfAsync(string name, ReadOnlyMemory<byte> bytes, string? version, CancellationToken cancellationToken) =>
         SendAsync("write", name, () => Stored.WriteIfAsync(name, bytes, version, cancellationToken), cancellationToken);
