@@ -112,13 +112,14 @@ public class StructureTests
     }
 
     [Fact]
-    public void Every_project_is_in_the_solution_but_the_one_that_downloads_a_runtime()
+    public void Every_project_is_in_the_solution_but_those_that_download_a_runtime_or_need_the_packages()
     {
         var solution = Repository.Read("Orleans.sln").Replace('\\', '/');
 
         Assert.Equal(
             ["tests/Synod.Net8.Tests/Synod.Net8.Tests.csproj"],
-            Projects.Where(project => !solution.Contains(project, StringComparison.Ordinal)));
+            Projects.Where(project => !solution.Contains(project, StringComparison.Ordinal))
+                .Where(project => !project.StartsWith("tests/Synod.CrowdedHosts/", StringComparison.Ordinal)));
         Assert.Contains(" tests/Synod.Net8.Tests\n", Repository.Read(".ci/run"), StringComparison.Ordinal);
     }
 
