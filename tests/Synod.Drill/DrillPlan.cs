@@ -15,20 +15,27 @@ internal sealed record DrillPlan(StoreKind Store, int Size, int Accounts, string
     private const string NodesTour =
         "Kill:1+Clock:2,Blackout,Freeze:3/25,Isolate:2,Slow:1+OneWay:1,FullDisk:3,VotePort:2,SiloPort:1,Restart:3,Link:2,Lose:1";
 
-    // The hang outlasts the minute after which a silo that cannot read the keys refuses them all.
+    // The hang outlasts the minute after which a silo that cannot read the keys refuses them all. After 90 s without the store, a silo
+    // no longer hears of deaths and joins.
     private const string SilosTour =
         "Kill:1+StoreDown:1/20,Blackout,Isolate:2,Freeze:3+StoreHang:1/65,Slow:1+OneWay:1,VotePort:2+Clock:3,FullDisk:3+StoreCut:2,"
-        + "SiloPort:1,Restart:2,Link:3,StoreStall/10,Lose:2+StoreLost:1";
+        + "SiloPort:1,Restart:2,Link:3,StoreStall/10,VotePort:1+Replace:2/120,Lose:2+StoreLost:1";
 
     /// <summary>Another clone, whose build only machine 1 runs.</summary>
     public string? Beside { get; init; }
 
     public TimeSpan Patience { get; init; }
 
+    /// <summary>The value of the machines' <c>--failover-after</c>; null for their default.</summary>
+    public string? FailoverAfter { get; init; }
+
     /// <summary>The machines whose clocks can be set. Only they load libfaketime, which slows a process down.</summary>
     public int[] WrongClocks { get; init; } = [];
 
     public bool IsNodes => Store == StoreKind.Nodes;
+
+    /// <summary>True if the API keys are in the store's one account. A silo that loses it keeps the keys that it has read.</summary>
+    public bool HasHome => Store == StoreKind.Azurite && Accounts == 1;
 
     public string Cli => PathOf("Synod.Cli", "synod.dll");
 
@@ -87,6 +94,7 @@ internal sealed record DrillPlan(StoreKind Store, int Size, int Accounts, string
         Fault[] Any(int victim, Func<Fault, bool> selects) =>
         [
             .. Enum.GetValues<FaultKind>().Select(kind => new Fault(kind, victim)).Where(selects).Where(Applies)
+                .Where(fault => fault.Kind != FaultKind.Replace)
                 .Where(fault => fault.Kind != FaultKind.Clock || WrongClocks.Contains(victim))
                 .OrderBy(_ => random.Next()).Take(random.Next(2)),
         ];
@@ -98,7 +106,7 @@ internal sealed record DrillPlan(StoreKind Store, int Size, int Accounts, string
         : fault.Kind is FaultKind.StoreDown or FaultKind.StoreHang or FaultKind.StoreLost
             || (fault.Kind == FaultKind.Isolate && Accounts > 1 && fault.Victim <= Accounts);
 
-    private bool Applies(Fault fault) => fault.Victim >= 1 && fault.Victim <= Size
+    private bool Applies(Fault fault) => fault.Victim >= 1 && fault.Victim <= Size && !(IsNodes && fault.Kind == FaultKind.Replace)
         && (!fault.IsOfStore || (!IsNodes && fault.Victim <= Accounts && (Accounts > 1 || fault.IsTotal)));
 
     private string PathOf(string project, string file) => Build is null

@@ -8,7 +8,7 @@ namespace Synod.Drill;
 /// Strikes a cluster while clients record two histories: of a busy ledger with several shards, and of a tenant that sleeps between its
 /// calls. The README lists what must hold under each strike, and afterwards.
 /// </summary>
-internal sealed class FaultDrill : IAsyncDisposable
+internal sealed partial class FaultDrill : IAsyncDisposable
 {
     private const int AnswersUnderFault = 8;
 
@@ -22,6 +22,7 @@ internal sealed class FaultDrill : IAsyncDisposable
     private readonly Payments _payments;
     private readonly CardRaces _cards;
     private readonly Crowd _crowd;
+    private readonly QuietLedger _quiet;
     private readonly RecordedClients _busy;
     private readonly RecordedClients _tenant;
 
@@ -32,6 +33,7 @@ internal sealed class FaultDrill : IAsyncDisposable
         (_keys, _timed, _payments) = (new(_cluster), new(_cluster), new(_cluster));
         (_cards, _crowd) = (new(_cluster), new(_cluster));
         _busy = Record("busy", shards: plan.Size > 6 ? 16 : 4, clients: 3, TimeSpan.FromSeconds(1));
+        _quiet = new(_cluster, _busy.Shards);
         _tenant = Record("tenant", shards: 1, clients: 2, TimeSpan.FromMilliseconds(250));
     }
 
@@ -94,6 +96,7 @@ internal sealed class FaultDrill : IAsyncDisposable
         await _timed.HookAsync(_busy.Ledger);
         await _payments.StartAsync();
         await _crowd.StartAsync();
+        await _quiet.StartAsync();
 
         // Another build may be older than replacements.
         if (_plan is { Build: null, Beside: null })
@@ -112,6 +115,11 @@ internal sealed class FaultDrill : IAsyncDisposable
             await ExpectNoneAsync(await WatchVotesAsync());
         }
 
+        if (strike.LastingCuts.Length > 0)
+        {
+            await _cluster.SuperviseAsync(_timed.SetTimersEverywhereAsync(), "a timer on each machine");
+        }
+
         _crowd.Hurry(true);
 
         // No ledger sleeps on nodes, so a new one for each timer would look like a leak.
@@ -121,7 +129,7 @@ internal sealed class FaultDrill : IAsyncDisposable
         var healings = new List<Func<Task>>();
         foreach (var fault in strike.Faults)
         {
-            healings.Add(await _injector.BeginAsync(fault));
+            healings.Add(fault.Kind == FaultKind.Replace ? () => Task.CompletedTask : await _injector.BeginAsync(fault));
         }
 
         _crowd.Hurry(false);
@@ -137,7 +145,12 @@ internal sealed class FaultDrill : IAsyncDisposable
     private async Task HoldAsync(Strike strike)
     {
         var (held, isTotal) = (Stopwatch.StartNew(), strike.Faults.Any(fault => fault.IsTotal));
-        await (isTotal ? Task.CompletedTask : WorkAsync(strike.Faults));
+        if (!isTotal)
+        {
+            await JudgeFailoverAsync(strike);
+            await WorkAsync(strike.Faults);
+        }
+
         while (held.Elapsed.TotalSeconds < strike.Seconds)
         {
             await PauseAsync(seconds: 1);
@@ -146,6 +159,12 @@ internal sealed class FaultDrill : IAsyncDisposable
         if (isTotal)
         {
             return;
+        }
+
+        await JudgeLastingCutsAsync(strike);
+        foreach (var fault in strike.Faults.Where(fault => fault.Kind == FaultKind.Replace))
+        {
+            await ReplaceAsync(fault);
         }
 
         await _cluster.SuperviseAsync(_busy.MoreAsync(1), "a last response under the faults");

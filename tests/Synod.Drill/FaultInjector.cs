@@ -14,7 +14,7 @@ internal sealed class FaultInjector(DrillPlan plan, FaultyCluster cluster)
     /// <summary>The machines that may fail to serve under a fault.</summary>
     public IEnumerable<ClusterMachine> StruckBy(Fault fault) => fault switch
     {
-        { IsOfStore: true } or { Kind: FaultKind.Clock or FaultKind.Blackout } => [],
+        { IsOfStore: true } or { Kind: FaultKind.Clock or FaultKind.Blackout or FaultKind.Replace } => [],
         { Kind: FaultKind.Link or FaultKind.OneWay } => [Machines[fault.Victim], PeerOf(fault)],
         _ => [Machines[fault.Victim]],
     };
@@ -60,7 +60,7 @@ internal sealed class FaultInjector(DrillPlan plan, FaultyCluster cluster)
             case FaultKind.Restart:
                 var stopped = process.StopAsync();
                 return KeepDown(victim, async () => Assert.True(await stopped == 0, $"SIGTERM was no clean stop:\n{process.LastLines}"));
-            case FaultKind.Lose:
+            case FaultKind.Lose or FaultKind.Replace:
                 await victim.DestroyAsync();
                 victim.SiloPort = plan.IsNodes ? victim.SiloPort : Ports.Free();
                 return KeepDown(victim, plan.IsNodes ? () => ReplaceNodeAsync(victim) : null);

@@ -1,8 +1,10 @@
+using System.Buffers.Binary;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Synod.Client;
 using Synod.Hosting;
+using Synod.Ledger;
 
 namespace Synod.Drill;
 
@@ -29,6 +31,7 @@ internal sealed class FaultyCluster : IAsyncDisposable
         [
             "--first-key", Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(ApiKey))), "--private-webhooks",
             "--warn-disk-free", "0", .. plan.IsNodes ? Array.Empty<string>() : ["--sleep-after", "1s", "--acceptors", $"{plan.Accounts}"],
+            .. plan.FailoverAfter is { } seconds ? ["--failover-after", seconds] : Array.Empty<string>(),
         ];
 
         // For FullDisk: with the signal ignored a write past the limit fails, and with W^X off the runtime maps no code through a file.
@@ -57,6 +60,10 @@ internal sealed class FaultyCluster : IAsyncDisposable
 
     public static WallClock ClockOf(ClusterMachine machine) => new(machine.Data + ".clock");
 
+    /// <summary>The machine that leads a shard while none is demoted, by the rule of docs/internals/orleans.md, "Placement".</summary>
+    public ClusterMachine PlaceOf(LedgerName ledger, int shard) => Machines.Members.MaxBy(machine => BinaryPrimitives.ReadUInt64BigEndian(
+        SHA256.HashData(Encoding.UTF8.GetBytes($"{machine.Address}:{machine.SiloPort} {ledger}/{shard}"))))!;
+
     public async Task StartAsync()
     {
         foreach (var machine in Machines.Members)
@@ -73,12 +80,13 @@ internal sealed class FaultyCluster : IAsyncDisposable
     }
 
     /// <summary>Sends one request to a machine; null if that is unavailable, or the outcome is unknown.</summary>
-    public async Task<T?> TryAsync<T>(Uri machine, string key, Func<SynodClient, Task<T>> call)
+    public async Task<T?> TryAsync<T>(Uri machine, string key, Func<SynodClient, Task<T>> call, TimeSpan? limit = null)
         where T : class
     {
         try
         {
-            return await call(new SynodClient(_http, new() { Addresses = [machine], ApiKey = key, Retry = new() { MaxAttempts = 1 } }));
+            var once = new RetryPolicy { MaxAttempts = 1, AttemptTime = limit ?? new RetryPolicy().AttemptTime };
+            return await call(new SynodClient(_http, new() { Addresses = [machine], ApiKey = key, Retry = once }));
         }
         catch (SynodException error) when (IsOutage(error))
         {

@@ -39,6 +39,11 @@ internal sealed class KeyRotation(FaultyCluster cluster)
         await Eventually.TrueAsync(async () => await AcceptsAsync(silo, _valid!) == true, $"{silo} to accept {_valid!.Name}");
     }));
 
+    /// <summary>Describes the revoked keys that a machine accepts now.</summary>
+    public async Task<IEnumerable<string>> FindAcceptedAsync(ClusterMachine machine) =>
+        _revoked.Zip(await Task.WhenAll(_revoked.Select(key => AcceptsAsync(new Uri(machine.Url), key))))
+            .Where(one => one.Second == true).Select(one => $"{machine.Name} accepts the revoked {one.First.Name}.");
+
     /// <summary>Call it before a silo starts again. A process must never accept a key that was revoked before its start.</summary>
     public void ExpectRefusalsAt(Uri silo) => _revoked.ForEach(key => _refusals[(silo, key.Name)] = true);
 

@@ -11,11 +11,12 @@ var seed = new Option<int?>("--seed") { Description = "The seed of --minutes; by
 var build = new Option<string>("--build") { Description = "Another clone, whose Release build is drilled." };
 var beside = new Option<string>("--beside") { Description = "Another clone, whose Release build only machine 1 runs." };
 var patience = new Option<uint>("--patience") { Description = "Seconds that the healing may take.", DefaultValueFactory = _ => 200 };
+var failoverAfter = new Option<string>("--failover-after") { Description = "That option of the machines. Raise it on a busy host." };
 accounts.AcceptOnlyFromAmong("1", "3", "5");
 
 var command = new RootCommand("Strikes a cluster of real processes, and checks its responses and its healing.")
 {
-    on, size, accounts, strikes, minutes, seed, build, beside, patience,
+    on, size, accounts, strikes, minutes, seed, build, beside, patience, failoverAfter,
 };
 command.SetAction(async parsed =>
 {
@@ -23,6 +24,7 @@ command.SetAction(async parsed =>
     {
         Beside = parsed.GetValue(beside),
         Patience = TimeSpan.FromSeconds(parsed.GetValue(patience)),
+        FailoverAfter = parsed.GetValue(failoverAfter),
     };
     var (duration, drawn) = (parsed.GetValue(minutes), parsed.GetValue(seed) ?? Random.Shared.Next());
     Strike[] listed;

@@ -8,6 +8,7 @@ internal enum FaultKind
     Kill,
     Restart,
     Lose,
+    Replace,
     Freeze,
     Slow,
     FullDisk,
@@ -48,6 +49,9 @@ internal sealed record Fault(FaultKind Kind, int Victim)
 /// <param name="Seconds">They last at least this long, and until the cluster has done each kind of work under them.</param>
 internal sealed record Strike(Fault[] Faults, uint Seconds)
 {
+    /// <summary>The faults that keep a machine from all votes for longer than it may accept API keys, or neglect its timers.</summary>
+    public Fault[] LastingCuts => [.. Faults.Where(fault => fault.Kind == FaultKind.VotePort && Seconds >= 70)];
+
     /// <summary>Reads a text such as <c>Kill:1+StoreHang:2/30</c>.</summary>
     public static Strike Parse(string text) =>
         (text + "/5").Split('/') is [var faults, var time, ..] && uint.TryParse(time, CultureInfo.InvariantCulture, out var seconds)

@@ -29,30 +29,32 @@ internal sealed class TimedWork(FaultyCluster cluster) : IAsyncDisposable
     }
 
     /// <summary>Sets a timer that is due in a few seconds.</summary>
-    public async Task SetTimerAsync(bool mayShareLedger)
-    {
-        var ledger = LedgerName.Parse($"timer-{(mayShareLedger ? 0 : _timers.Count)}");
-        if (!_timers.Contains(ledger))
-        {
-            await cluster.CallAsync(client => client.CreateLedgerAsync(ledger));
-            await HookAsync(ledger);
-            await cluster.CallAsync(client => client.OpenAccountsAsync(ledger, Payments.Accounts));
-        }
+    public Task SetTimerAsync(bool mayShareLedger) =>
+        SetTimerAsync(LedgerName.Parse($"timer-{(mayShareLedger ? 0 : _timers.Count)}"), seconds: 4);
 
-        _timers.Add(ledger);
-        await cluster.CallAsync(client => client.SubmitAsync(ledger, Payments.Of(_timers.Count, new PendingTerms(TimeoutSeconds: 4))));
+    /// <summary>Sets a timer on each machine. They are due after the next strike has begun.</summary>
+    public async Task SetTimersEverywhereAsync()
+    {
+        foreach (var machine in cluster.Machines.Members)
+        {
+            var names = Enumerable.Range(0, int.MaxValue).Select(number => LedgerName.Parse($"timer-{_timers.Count}-{number}"));
+            await SetTimerAsync(names.First(ledger => cluster.PlaceOf(ledger, shard: 0) == machine), seconds: 30);
+        }
     }
 
-    /// <summary>Describes the timers that have not fired. If all have, it describes the events that no webhook has got.</summary>
-    public async Task<IEnumerable<string>> FindUndoneAsync()
+    /// <summary>Describes the timers that have not fired.</summary>
+    public IEnumerable<string> FindUnfired()
     {
         var fired = _received.Where(one => $"{one.GetProperty("type")}" == "synod.pending-expired").DistinctBy(NameOf)
             .ToLookup(one => $"{one.GetProperty("source")}");
-        List<string> undone =
-        [
-            .. _timers.CountBy(ledger => ledger).Where(set => fired[$"/v1/ledgers/{set.Key}"].Count() < set.Value)
-                .Select(set => $"No webhook has reported the expiry in {set.Key}."),
-        ];
+        return _timers.CountBy(ledger => ledger).Where(set => fired[$"/v1/ledgers/{set.Key}"].Count() < set.Value)
+            .Select(set => $"No webhook has reported the expiry in {set.Key}.");
+    }
+
+    /// <summary>The same. If all timers have fired, it describes the events that no webhook has got.</summary>
+    public async Task<IEnumerable<string>> FindUndoneAsync()
+    {
+        List<string> undone = [.. FindUnfired()];
         foreach (var ledger in undone.Count == 0 ? _hooked : [])
         {
             if ((await ReadEventsAsync(ledger)).Except(_received.Select(NameOf)).ToArray() is [var first, ..] missing)
@@ -69,6 +71,19 @@ internal sealed class TimedWork(FaultyCluster cluster) : IAsyncDisposable
     public ValueTask DisposeAsync() => _receiver?.DisposeAsync() ?? default;
 
     private static string NameOf(JsonElement cloudEvent) => $"{cloudEvent.GetProperty("id")} of {cloudEvent.GetProperty("source")}";
+
+    private async Task SetTimerAsync(LedgerName ledger, uint seconds)
+    {
+        if (!_timers.Contains(ledger))
+        {
+            await cluster.CallAsync(client => client.CreateLedgerAsync(ledger));
+            await HookAsync(ledger);
+            await cluster.CallAsync(client => client.OpenAccountsAsync(ledger, Payments.Accounts));
+        }
+
+        _timers.Add(ledger);
+        await cluster.CallAsync(client => client.SubmitAsync(ledger, Payments.Of(_timers.Count, new PendingTerms(seconds))));
+    }
 
     private async Task ReceiveAsync(WebhookReceiver receiver)
     {

@@ -39,6 +39,6 @@ public abstract class DrillTests(ITestOutputHelper output)
     {
         [FactIf(Needs | Has.Azurite)]
         public Task A_store_with_a_home_heals_after_silos_leave_and_join() =>
-            DrillAsync("--on azurite --size 8 --accounts 1 --strikes Restart:1,Lose:2,Freeze:3");
+            DrillAsync("--on azurite --size 8 --accounts 1 --failover-after 1 --strikes Restart:1,Lose:2,Freeze:3");
     }
 }
