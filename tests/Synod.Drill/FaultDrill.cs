@@ -45,6 +45,9 @@ internal sealed partial class FaultDrill : IAsyncDisposable
         await _resources.StartAsync();
         Report("warm-up");
         _resources.CheckLogs(faults: 1);
+
+        // A cold machine may have been demoted, and would lead nothing when it is struck.
+        await _cluster.Machines.RecoverAsync("whole");
         foreach (var (number, strike) in strikes.Index())
         {
             // So both forms of the keys meet faults.
