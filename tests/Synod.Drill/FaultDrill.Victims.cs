@@ -3,13 +3,20 @@ namespace Synod.Drill;
 /// <content>The checks of a struck machine and of its ledgers, while the strike lasts.</content>
 internal sealed partial class FaultDrill
 {
+    private async Task PrepareVictimsAsync(Strike strike)
+    {
+        // The first read of an account needs the directory and a stored block. Behind a cut it would wait for them, and show nothing.
+        await ReadAtVictimsAsync(strike);
+        if (strike.LastingCuts.Length > 0)
+        {
+            await _cluster.SuperviseAsync(_timed.SetTimersEverywhereAsync(), "a timer on each machine");
+        }
+    }
+
     private async Task JudgeFailoverAsync(Strike strike)
     {
         await PayEverywhereAsync();
-        foreach (var victim in strike.Faults.Where(fault => fault.IsOfNetwork).SelectMany(_injector.StruckBy))
-        {
-            _log.Fail(await FindAsync(() => _quiet.FindStaleAsync(victim)));
-        }
+        await ReadAtVictimsAsync(strike);
 
         // A silo is demoted only until Orleans declares it dead. Recovery from two faults may wait for that verdict.
         if (strike.Faults is [{ Kind: FaultKind.Freeze } freeze])
@@ -53,6 +60,14 @@ internal sealed partial class FaultDrill
         _cluster.Struck = struck;
         await PayEverywhereAsync();
         await ExpectNoneAsync(FindSecondLeadersAsync);
+    }
+
+    private async Task ReadAtVictimsAsync(Strike strike)
+    {
+        foreach (var victim in strike.Faults.Where(fault => fault.IsOfNetwork).SelectMany(_injector.StruckBy))
+        {
+            _log.Fail(await FindAsync(() => _quiet.FindStaleAsync(victim)));
+        }
     }
 
     private async Task PayEverywhereAsync()

@@ -118,11 +118,7 @@ internal sealed partial class FaultDrill : IAsyncDisposable
             await ExpectNoneAsync(await WatchVotesAsync());
         }
 
-        if (strike.LastingCuts.Length > 0)
-        {
-            await _cluster.SuperviseAsync(_timed.SetTimersEverywhereAsync(), "a timer on each machine");
-        }
-
+        await PrepareVictimsAsync(strike);
         _crowd.Hurry(true);
 
         // No ledger sleeps on nodes, so a new one for each timer would look like a leak.
