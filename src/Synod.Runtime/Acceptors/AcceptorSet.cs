@@ -22,6 +22,9 @@ public sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, Tim
     /// <summary>The acceptors to which a change copies this set's blocks; null without a change. They decide nothing here.</summary>
     internal AcceptorSet? Incoming { get; init; }
 
+    /// <summary>Reads the plan, and returns false if a change has retired this set; null if none can.</summary>
+    internal Func<CancellationToken, ValueTask<bool>>? IsInUse { get; init; }
+
     /// <summary>
     /// True if one rejection preempts an attempt, for proposers that try again in a higher round. Otherwise one rejection and one silent
     /// acceptor of three mean a timeout, and then no quorum.
@@ -109,14 +112,21 @@ public sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, Tim
     /// <summary>Sends a copy of a decided value to every acceptor, the incoming ones too. The proposer notes higher ballots.</summary>
     /// <param name="missing">Gets the acceptors that do not answer. A series of calls waits for each of them only once.</param>
     /// <returns>The answers by the acceptors' numbers. At least a majority of this set answered.</returns>
+    /// <exception cref="RetiredSetException">No acceptor got the value.</exception>
     /// <exception cref="NoQuorumException">No majority answered: the outcome is unknown.</exception>
     internal async ValueTask<Dictionary<int, SlotAnswer>> AcceptEverywhereAsync(
         SlotProposer proposer, AcceptRequest request, ISet<int> missing, CancellationToken cancellationToken)
     {
+        // Once a change is over, erasures skip this set, so its value may have erased metadata. The plan is read after the promises:
+        // an erasure that begins later then outbids this ballot.
+        var promises = await OfferToIncomingAsync(new PrepareRequest(request.Slot, request.Ballot), _ => true);
+        if (IsInUse is not null && !await IsInUse(cancellationToken))
+        {
+            throw new RetiredSetException();
+        }
+
         var own = await AskEachAsync(request, missing, cancellationToken);
-        var answers = Incoming is null
-            ? []
-            : (await Incoming.OfferAsync(request, Incoming.Numbers.Except(missing), _ => true, cancellationToken)).Answers;
+        var answers = await OfferToIncomingAsync(request, promises.ContainsKey);
         foreach (var (number, answer) in Numbers.Zip(own).Where(one => one.Second is not null))
         {
             answers[number] = answer!;
@@ -129,6 +139,10 @@ public sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, Tim
 
         missing.UnionWith(Numbers.Concat(Incoming?.Numbers ?? []).Except(answers.Keys));
         return answers;
+
+        async Task<Dictionary<int, SlotAnswer>> OfferToIncomingAsync(SlotRequest sent, Func<int, bool> isAsked) => Incoming is null
+            ? []
+            : (await Incoming.Only(isAsked).OfferAsync(sent, Incoming.Numbers.Except(missing), _ => true, cancellationToken)).Answers;
     }
 
     /// <summary>Makes each acceptor destroy its replaced values, without a timeout.</summary>
@@ -253,6 +267,16 @@ public sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, Tim
         var isDueToDamage = failures.Count > spare && failures.Count - damaged.Length <= spare;
         return new NoQuorumException(failures) { IsOfRead = isOfRead, Damage = isDueToDamage ? damaged[0] : null };
     }
+
+    // The others count as lost.
+    private AcceptorSet Only(Func<int, bool> isAsked) =>
+        new([.. acceptors.Select((acceptor, i) => isAsked(Numbers[i]) ? acceptor : null)], timeout, time)
+        {
+            Numbers = Numbers,
+            Verified = Verified,
+            Requests = Requests,
+            Presence = Presence,
+        };
 
     private StoreException Lost(int position) => new($"Acceptor {Numbers[position]} is lost.");
 

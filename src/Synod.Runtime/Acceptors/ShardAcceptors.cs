@@ -106,6 +106,22 @@ internal sealed class ShardAcceptors(ShardKey chain, IStoreAcceptors store, Time
         return named == sets.Next?.Number ? sets.Next : null;
     }
 
+    /// <summary>Rewrites a decided slot in its set, and again in the next one if a change retires that set meanwhile.</summary>
+    public async ValueTask<Ballot> RewriteAsync(int named, Func<AcceptorSet, ValueTask<Ballot>> rewrite, CancellationToken stop)
+    {
+        while (true)
+        {
+            try
+            {
+                return await rewrite(await FindAsync(named, stop));
+            }
+            catch (RetiredSetException)
+            {
+                // The plan has been read, so the next turn has the new base set.
+            }
+        }
+    }
+
     /// <summary>Looks for a block in any acceptor; null if none has it.</summary>
     /// <exception cref="UnavailableException">The slot is purged.</exception>
     public async ValueTask<Vote?> FindBlockAsync(Slot slot, Func<Vote, bool> isWanted, CancellationToken cancellationToken)
@@ -117,6 +133,12 @@ internal sealed class ShardAcceptors(ShardKey chain, IStoreAcceptors store, Time
         }
 
         return vote;
+    }
+
+    private async ValueTask<bool> IsInUseAsync(int set, CancellationToken cancellationToken)
+    {
+        await store.RefreshAsync(cancellationToken);
+        return store.Plan.Set <= set;
     }
 
     private int NumberOf(AcceptorSetId set) => set.Store == store.Store ? set.Number : 0;
@@ -142,6 +164,7 @@ internal sealed class ShardAcceptors(ShardKey chain, IStoreAcceptors store, Time
                     Number = number,
                     Numbers = [.. places.Select(place => place.Number)],
                     Incoming = incoming,
+                    IsInUse = token => IsInUseAsync(number, token),
                     Verified = Verified,
                     YieldsAtOnce = YieldsAtOnce,
                     Requests = Requests,

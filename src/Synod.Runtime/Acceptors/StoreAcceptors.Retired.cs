@@ -92,19 +92,25 @@ public abstract partial class StoreAcceptors
     }
 
     // No round of Paxos is needed: the acceptor decides nothing any more, and its vote keeps the same ballot and the same block hash.
+    // A request with the erased bytes may still be on its way, so it promises a round above its own promise and the erasure's ballot.
     private async Task EraseAsync(ISlotStore votes, ShardKey chain, SlotErasure erasure)
     {
         using var limit = new CancellationTokenSource(AnswerTimeout, Time);
-        while (await votes.ReadAsync(chain, erasure.Slot, limit.Token) is { State.Vote: { } vote } stored)
+        while (true)
         {
-            var value = erasure.Erase(vote.Value);
-            if (value.Span.SequenceEqual(vote.Value.Span))
+            var stored = await votes.ReadAsync(chain, erasure.Slot, limit.Token) ?? new StoredSlot(SlotState.Empty, SlotVersion.None);
+            var (promised, vote) = stored.State;
+            var erased = vote is null ? null : vote with { Value = erasure.Erase(vote.Value) };
+            if (SlotStub.Is(stored.State) || (erased == vote && erasure.Ballot == Ballot.None))
             {
                 return;
             }
 
-            var state = new SlotState(stored.State.Promised, new Vote(vote.Ballot, value));
-            await votes.WriteAsync(chain, erasure.Slot, state, stored.Version, limit.Token);
+            var above = new Ballot(Math.Max(promised.Round, erasure.Ballot.Round) + 1, new ProposerId(1));
+            if ((await votes.WriteAsync(chain, erasure.Slot, new SlotState(above, erased), stored.Version, limit.Token)).Written)
+            {
+                return;
+            }
         }
     }
 }

@@ -18,12 +18,13 @@ namespace Synod.Runtime;
 /// </para>
 /// </remarks>
 /// <param name="self">An id never used before: the shard's own proposer may have been in the same slots.</param>
-internal sealed class VoteErasure(ProposerId self)
+/// <param name="missed">Has the acceptors that are not waited for again, and gets further ones; null to begin with none.</param>
+internal sealed class VoteErasure(ProposerId self, SortedSet<int>? missed = null)
 {
     // Conflicts are rare: other proposers visit an old slot only during leader recovery or another erasure.
     private const int MaxAttempts = 10;
 
-    private readonly SortedSet<int> _missing = [];
+    private readonly SortedSet<int> _missing = missed ?? [];
 
     /// <summary>The numbers, from 1, of the acceptors that may still have some of the metadata.</summary>
     public IReadOnlyCollection<int> Missing => _missing;
@@ -33,14 +34,44 @@ internal sealed class VoteErasure(ProposerId self)
         new Slot(height),
         value => BlockCodec.TryReadHash(value, out var found) && found == hash ? BlockErasure.Without(value, positions) : value);
 
-    /// <summary>Erases the metadata of some entries of a block.</summary>
+    /// <summary>Erases in all acceptors of a chain, including those of a change and the retired ones.</summary>
+    /// <inheritdoc cref="EraseAsync" path="/exception"/>
+    public static async Task<Unerased> EraseEverywhereAsync(
+        ShardKey chain, ShardAcceptors acceptors, IReadOnlyList<ErasedBlock> blocks, IEntropy entropy)
+    {
+        while (true)
+        {
+            var plan = acceptors.Store.Plan;
+            var missing = new SortedSet<int>();
+            var slots = new List<SlotErasure>();
+            foreach (var (height, hash, namedSet, positions) in blocks)
+            {
+                var ballot = await acceptors.RewriteAsync(
+                    namedSet,
+                    set => new VoteErasure(Shard.DrawProposerId(entropy), missing).EraseAsync(set, height, hash, positions, default),
+                    CancellationToken.None);
+                slots.Add(OfBlock(height, hash, positions) with { Ballot = ballot });
+            }
+
+            missing.UnionWith(await acceptors.Holders.DestroyReplacedAsync(CancellationToken.None));
+
+            // A change that this process did not know of may have copied the metadata to a new acceptor.
+            await acceptors.Store.RefreshAsync(CancellationToken.None);
+            if (acceptors.Store.Plan.Highest == plan.Highest)
+            {
+                return new Unerased(blocks, missing, await acceptors.Store.EraseRetiredAsync(chain, slots));
+            }
+        }
+    }
+
+    /// <summary>Erases the metadata of some entries of a block, and returns the ballot of the new votes.</summary>
     /// <param name="acceptors">The set of the block's slot.</param>
     /// <param name="height">The block's height.</param>
     /// <param name="positions">The positions of the entries in the block, from 0.</param>
     /// <param name="cancellationToken">Cancels the erasure at any point.</param>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
     /// <exception cref="CorruptRecordException">The acceptors have another block.</exception>
-    public async ValueTask EraseAsync(
+    public async ValueTask<Ballot> EraseAsync(
         AcceptorSet acceptors, ulong height, Hash256 hash, IReadOnlySet<int> positions, CancellationToken cancellationToken)
     {
         var proposer = new SlotProposer(new Slot(height), self, acceptors.Count);
@@ -61,16 +92,12 @@ internal sealed class VoteErasure(ProposerId self)
             var answers = await acceptors.AcceptEverywhereAsync(proposer, request, _missing, cancellationToken);
             if (!answers.Values.Any(answer => answer is Rejected))
             {
-                return;
+                return request.Ballot;
             }
         }
 
         throw new UnavailableException(UnavailableReason.NoQuorum, $"Another process is working on block {height}. Try again.");
     }
-
-    /// <summary>Makes the acceptors destroy the remains of their replaced values.</summary>
-    public async ValueTask DestroyReplacedAsync(AcceptorSet acceptors, CancellationToken cancellationToken) =>
-        _missing.UnionWith(await acceptors.DestroyReplacedAsync(cancellationToken));
 
     private async ValueTask AskAsync(
         AcceptorSet acceptors, SlotProposer proposer, SlotRequest request, CancellationToken cancellationToken)
@@ -85,3 +112,13 @@ internal sealed class VoteErasure(ProposerId self)
         }
     }
 }
+
+/// <summary>The part of an erasure that is in one block.</summary>
+/// <param name="Height">The block's height.</param>
+/// <param name="Hash">The block's hash.</param>
+/// <param name="NamedSet">The number of the newest set of acceptors that the chain names below the block.</param>
+/// <param name="Positions">The positions of the entries in the block, from 0.</param>
+internal sealed record ErasedBlock(ulong Height, Hash256 Hash, int NamedSet, IReadOnlySet<int> Positions);
+
+/// <summary>The acceptors that may still have metadata of some blocks: the numbers of those in use, and sentences on the others.</summary>
+internal sealed record Unerased(IReadOnlyList<ErasedBlock> Blocks, IReadOnlyCollection<int> Missing, IReadOnlyList<string> Retired);

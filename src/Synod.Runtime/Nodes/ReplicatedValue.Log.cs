@@ -79,8 +79,7 @@ public sealed partial class ReplicatedValue
             slots.UnionWith(await SearchAsync(place.Number, last, text => erase(text) != text, missing, cancellationToken));
         }
 
-        await RewriteAsync(_ => slots, Erase, missing, cancellationToken);
-        await store.EraseRetiredAsync(Key, [.. versions.Select(version => new SlotErasure(new Slot(version.Number), Erase))]);
+        await EraseSlotsAsync(_ => slots, versions.Select(version => version.Number), Erase, missing, cancellationToken);
 
         ReadOnlyMemory<byte> Erase(ReadOnlyMemory<byte> value) =>
             TextOf(value) is { } text ? (byte[])[.. value.Span[..HeadBytes], .. Encoding.UTF8.GetBytes(erase(text))] : value;

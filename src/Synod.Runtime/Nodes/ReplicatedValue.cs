@@ -116,8 +116,7 @@ public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors stor
     /// <param name="missing">Gets the numbers of the other acceptors.</param>
     internal async Task EraseEarlierAsync(ISet<int> missing, CancellationToken cancellationToken)
     {
-        await RewriteAsync(Earlier, Cut, missing, cancellationToken);
-        await store.EraseRetiredAsync(Key, [.. Earlier(Known).Select(number => new SlotErasure(new Slot(number), Cut))]);
+        await EraseSlotsAsync(Earlier, alsoInRetired: [], Cut, missing, cancellationToken);
 
         static ReadOnlyMemory<byte> Cut(ReadOnlyMemory<byte> value) => value[..HeadBytes];
 
@@ -161,10 +160,12 @@ public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors stor
         Since = SetOf(value) > last.Set ? last.Number + 1 : last.Since,
     };
 
-    private async Task RewriteAsync(
-        Func<TextVersion, IEnumerable<ulong>> slotsBefore, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> rewrite, ISet<int> missing,
-        CancellationToken cancellationToken)
+    private async Task EraseSlotsAsync(
+        Func<TextVersion, IEnumerable<ulong>> slotsBefore, IEnumerable<ulong> alsoInRetired,
+        Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> erase, ISet<int> missing, CancellationToken cancellationToken)
     {
+        var ballots = new SortedDictionary<ulong, Ballot>();
+
         // Repeats if the plan has new acceptors: a change that this process did not know of may have copied the texts to them.
         for (var highest = 0; highest < store.Plan.Highest; await store.RefreshAsync(cancellationToken))
         {
@@ -172,12 +173,22 @@ public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors stor
             var newest = await ReadAsync(cancellationToken);
             foreach (var number in slotsBefore(newest))
             {
-                var set = _acceptors.Of(number > newest.Since ? newest.Set : newest.Set - 1);
-                await _slots.RewriteAsync(set, new Slot(number), rewrite, missing, cancellationToken);
+                ballots[number] = await _acceptors.RewriteAsync(
+                    number > newest.Since ? newest.Set : newest.Set - 1,
+                    set => _slots.RewriteAsync(set, new Slot(number), erase, missing, cancellationToken), cancellationToken);
             }
 
             missing.UnionWith(await _acceptors.Holders.DestroyReplacedAsync(cancellationToken));
         }
+
+        var notes = new ErasureNotes(store, time);
+        foreach (var number in ballots.Keys)
+        {
+            await notes.AddAsync(chain, number, positions: [], missing, entropy, cancellationToken);
+        }
+
+        await store.EraseRetiredAsync(Key, [.. ballots.Keys.Union(alsoInRetired).Select(
+            number => new SlotErasure(new Slot(number), erase) { Ballot = ballots.GetValueOrDefault(number) })]);
     }
 
     private ValueTask<AcceptorSet> SetAfterAsync(TextVersion version, CancellationToken cancellationToken) =>

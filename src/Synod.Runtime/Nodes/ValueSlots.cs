@@ -57,7 +57,8 @@ internal sealed class ValueSlots(IEntropy entropy, TimeProvider time)
 
     /// <summary>Replaces the value of a decided slot with an equivalent one, in all acceptors that answer.</summary>
     /// <param name="missing">Gets the numbers of the other acceptors.</param>
-    public async Task RewriteAsync(
+    /// <returns>The ballot of the new votes.</returns>
+    public async ValueTask<Ballot> RewriteAsync(
         AcceptorSet acceptors, Slot slot, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> rewrite, ISet<int> missing,
         CancellationToken cancellationToken)
     {
@@ -67,7 +68,7 @@ internal sealed class ValueSlots(IEntropy entropy, TimeProvider time)
             if (await acceptors.ProposeAgainAsync(proposer, rewrite, cancellationToken, missing) is { } answers
                 && !answers.Values.Any(answer => answer is Rejected))
             {
-                return;
+                return proposer.Ballot;
             }
 
             await PauseAsync(attempt, cancellationToken);

@@ -32,6 +32,7 @@ internal sealed class VoteCatchUp(IStoreAcceptors store, AcceptorPlan plan, int 
         {
             Numbers = _numbers,
             YieldsAtOnce = true,
+            IsInUse = token => store.HasDecidedAllAsync(plan.Set, token),
         };
         while (gaps.FirstOf(shard) is { } gap)
         {

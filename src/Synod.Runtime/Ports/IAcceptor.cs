@@ -46,6 +46,9 @@ internal sealed class DeposedException(bool blockCannotBeChosen) : Exception("An
     public bool BlockCannotBeChosen { get; } = blockCannotBeChosen;
 }
 
+/// <summary>Another process has finished a change of the acceptors, and this one was still working with the old set.</summary>
+internal sealed class RetiredSetException() : StoreException("Another process has finished the change of the acceptors.");
+
 /// <summary>Too few acceptors answered. The request may still have taken effect.</summary>
 /// <param name="failures">The errors of the others.</param>
 public sealed class NoQuorumException(IReadOnlyList<Exception> failures)

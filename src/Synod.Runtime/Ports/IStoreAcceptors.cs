@@ -47,7 +47,11 @@ public interface IStoreAcceptors
 
 /// <summary>An erasure in one slot.</summary>
 /// <param name="Erase">Returns a vote's value without the erased bytes.</param>
-public sealed record SlotErasure(Slot Slot, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> Erase);
+public sealed record SlotErasure(Slot Slot, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> Erase)
+{
+    /// <summary>The ballot of the erasure in the acceptors that are in use; none if it has made no round in the slot.</summary>
+    internal Ballot Ballot { get; init; }
+}
 
 /// <summary>Acceptors that never change, numbered from 1.</summary>
 /// <param name="count">How many there are.</param>

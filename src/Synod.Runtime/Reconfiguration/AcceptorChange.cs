@@ -202,11 +202,25 @@ public sealed class AcceptorChange(
     // Once the change is binding, each write of a note needs a majority of the next set.
     private async Task CopyNotesAsync(AcceptorPlan plan, CancellationToken cancellationToken)
     {
+        var rows = new StoreAlarms(store, timeout, time);
         foreach (var name in store.KeepsAlarms ? KeptNotes : [])
+        {
+            await UnlessDamagedAsync(() => rows.CopyNoteAsync(name, plan.Next, cancellationToken));
+        }
+
+        await UnlessDamagedAsync(async () =>
+        {
+            foreach (var (name, _) in await new ErasureNotes(store, time).ReadAsync(cancellationToken))
+            {
+                await rows.CopyNoteAsync(name, plan.Next, cancellationToken);
+            }
+        });
+
+        static async Task UnlessDamagedAsync(Func<Task> copy)
         {
             try
             {
-                await new StoreAlarms(store, timeout, time).CopyNoteAsync(name, plan.Next, cancellationToken);
+                await copy();
             }
             catch (NoQuorumException e) when (e.HasDamage)
             {

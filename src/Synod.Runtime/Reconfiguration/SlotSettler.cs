@@ -133,6 +133,12 @@ internal sealed class SlotSettler(
             return false;
         }
 
+        // This may be a retired acceptor's vote that an erasure has rewritten. No request of its ballot had that value.
+        if (states.Any(state => state?.Vote == chosen && state.Promised > chosen.Ballot))
+        {
+            await RequireUnfinishedAsync(cancellationToken);
+        }
+
         var voters = _old.Where((_, i) => states[i]?.Vote?.Ballot >= chosen.Ballot).ToList();
         var request = new AcceptRequest(slot, chosen.Ballot, chosen.Value);
         voters.AddRange(await AcceptAsync(_next.Except(_old), request, cancellationToken));
@@ -177,6 +183,7 @@ internal sealed class SlotSettler(
                 continue;
             }
 
+            await RequireUnfinishedAsync(cancellationToken);
             var votes = hasMajority ? ofOld.OfType<Vote>() : await WithNamedHashAsync(promises.Values, slot, last, cancellationToken);
             var value = votes.MaxBy(vote => vote.Ballot)?.Value
                 ?? throw new CorruptRecordException($"Slot {slot} of {chain} is decided, and no acceptor that answers has its value.");
@@ -200,12 +207,18 @@ internal sealed class SlotSettler(
             : await Open(Both).FindVoteAsync(slot.Next, _ => true, cancellationToken) is { } above
                 && BlockCodec.TryReadPrevious(above.Value, out var previous) ? previous
             : null;
+        return votes.OfType<Vote>().Where(vote => BlockCodec.TryReadHash(vote.Value, out var hash) && hash == named);
+    }
 
-        // Once the change is over, erasures skip the acceptors that have left. Copying from those could restore erased metadata.
+    // Once the change is over, the rounds of erasures skip the acceptors that have left. Copying from those could restore erased metadata.
+    // An erasure that begins after this read meets the promises of the next set, and outbids the copy.
+    private async Task RequireUnfinishedAsync(CancellationToken cancellationToken)
+    {
         await store.RefreshAsync(cancellationToken);
-        return store.Plan.Set == plan.Set
-            ? votes.OfType<Vote>().Where(vote => BlockCodec.TryReadHash(vote.Value, out var hash) && hash == named)
-            : throw new StoreException("Another process has finished the change.");
+        if (store.Plan.Set != plan.Set)
+        {
+            throw new RetiredSetException();
+        }
     }
 
     private bool AreEnough(ICollection<int> answered) =>

@@ -136,8 +136,9 @@ internal sealed partial class GapRepair(
     {
         var range = new RangeRepair(store, plan, present, number => _filled.AddOrUpdate(number, 1, (_, count) => count + 1), time);
 
-        // A vote is copied from a majority of the others, so a bare majority can only verify.
-        var leaderless = present.Length > Quorum.Majority(plan.Acceptors.Count) ? _leaderless : null;
+        // All of a bare majority vote for each new block. So one pass is enough, although the notes stay for the absent acceptors.
+        var isBare = present.Length == Quorum.Majority(plan.Acceptors.Count);
+        var leaderless = isBare && _leaderless?.HasPassedAll == true ? null : _leaderless;
         var walked = leaderless is { IsDue: true } ? await leaderless.SurveyAsync(IsBusy, stop) : 0;
         var round = new Round(range, time);
         round.Spend((long)walked * present.Length * VoteRepair.RecordCost);

@@ -31,6 +31,10 @@ internal sealed class LeaderlessChains
     // False only after the walk has caught up, and the list of gaps was then found empty.
     private bool _mayHaveGaps = true;
 
+    // Since the last Expire: whether a pass through the list of gaps has begun after the walk caught up, and whether it has ended.
+    private bool _hasBegunPass;
+    private bool _hasEndedPass;
+
     public LeaderlessChains(StoreAcceptors store, Shard directory, IEntropy entropy, TimeProvider time)
     {
         var rows = new StoreAlarms(store, StoreAlarms.ListTimeout, time);
@@ -60,6 +64,9 @@ internal sealed class LeaderlessChains
     /// <summary>True if <see cref="SurveyAsync"/> has work.</summary>
     public bool IsDue => IsPeriodOver || (Failure is null && (_walk.HasMore || HasClosedGaps));
 
+    /// <summary>True if every chain has had a turn since the last <see cref="Expire"/>.</summary>
+    public bool HasPassedAll => _hasEndedPass && Failure is null;
+
     private bool IsPeriodOver => _surveyedAt is not { } last || _time.GetElapsedTime(last) >= SurveyPeriod;
 
     private bool HasClosedGaps => _page.Any(chain => chain.Gaps.Count == 0);
@@ -72,6 +79,7 @@ internal sealed class LeaderlessChains
     {
         _surveyedAt = null;
         _mayHaveGaps = true;
+        (_hasBegunPass, _hasEndedPass) = (false, false);
     }
 
     /// <summary>Reads the ends of the chains, takes a step of the walk, and turns the page, each if it is due.</summary>
@@ -124,8 +132,11 @@ internal sealed class LeaderlessChains
     private async Task TurnPageAsync(CancellationToken stop)
     {
         var gaps = await _notes.ReadGapsAsync(_lastGap, stop);
+        _hasBegunPass |= _lastGap is null && _walk.HasCaughtUp;
+        _hasEndedPass |= gaps.Length == 0 && _hasBegunPass;
         if (gaps.Length == 0 && _lastGap is not null)
         {
+            _hasBegunPass = _walk.HasCaughtUp;
             gaps = await _notes.ReadGapsAsync(after: null, stop);
             if (gaps.Length > 0 && _hasStartedOver)
             {

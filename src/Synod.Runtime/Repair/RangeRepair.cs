@@ -4,7 +4,7 @@ namespace Synod.Runtime;
 
 /// <summary>Verifies the votes of consecutive decided slots, and copies those that an acceptor lacks. Any thread may use it.</summary>
 /// <remarks>
-/// A copy is a late delivery of the request that a majority has accepted. It never replaces a vote, so it undoes no erasure and no purge.
+/// A copy is a late delivery of a request for the chosen value. It never replaces a vote, so it undoes no erasure and no purge.
 /// It counts as verified only after another read, which finds an erasure that has overtaken it.
 /// </remarks>
 /// <param name="store">The store's acceptors.</param>
@@ -73,9 +73,31 @@ internal sealed class RangeRepair(
     private static Vote? FindHighest(IReadOnlyList<StoredSlot>[] pages, int offset) =>
         pages.Select(page => page.ElementAtOrDefault(offset)?.State.Vote).MaxBy(vote => vote?.Ballot);
 
-    // A higher ballot on a minority may be an erasure or a purge that is under way.
-    private Vote? FindChosen(IReadOnlyList<StoredSlot>[] pages, int offset) => FindHighest(pages, offset) is { } highest
-        && IsMajority(pages.Count(page => page.ElementAtOrDefault(offset)?.State.Vote?.Ballot == highest.Ballot)) ? highest : null;
+    // An acceptor that has lost its row may leave a vote that lost as the highest, so the next block is asked too.
+    private static bool FitsNext(Vote vote, IReadOnlyList<StoredSlot>[] pages, int offset)
+    {
+        if (!BlockCodec.TryReadHash(vote.Value, out var hash))
+        {
+            return true;
+        }
+
+        // The next step begins with the last slot of this page. If no block follows there, a leader's recovery would take this vote too.
+        return FindHighest(pages, offset + 1) is { } next
+            ? BlockCodec.TryReadPrevious(next.Value, out var named) && named == hash
+            : offset == 0;
+    }
+
+    private Vote? FindChosen(IReadOnlyList<StoredSlot>[] pages, int offset)
+    {
+        if (FindHighest(pages, offset) is not { } highest)
+        {
+            return null;
+        }
+
+        // Of a bare majority, the others can show no majority. Otherwise a minority's ballot may be an erasure or a purge under way.
+        var voters = pages.Count(page => page.ElementAtOrDefault(offset)?.State.Vote?.Ballot == highest.Ballot);
+        return IsMajority(voters) || (!IsMajority(present.Count - 1) && FitsNext(highest, pages, offset)) ? highest : null;
+    }
 
     private bool IsMajority(int count) => count >= Quorum.Majority(plan.Acceptors.Count);
 

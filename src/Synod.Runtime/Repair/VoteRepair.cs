@@ -37,6 +37,7 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
     // Written by the loop, read by any thread.
     private readonly RoundFailures _defects = new(log);
     private volatile GapRepair? _gaps;
+    private volatile ErasureRepair? _erasures;
     private volatile string[] _summaries = [];
     private volatile string[] _warnings = [];
     private volatile Trouble[] _failures = [];
@@ -48,6 +49,7 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
     /// <summary>Why an acceptor may lack votes, in sentences; empty if none does, and null if there is nothing to compare.</summary>
     public IReadOnlyList<string>? MissingVotes => ports switch
     {
+        _ when _erasures?.Unfinished is { } erasures => [.. ports.Store!.Plan.Acceptors.Count == 1 ? [] : _gaps!.Missing, erasures],
         { Store.Plan.Acceptors.Count: 1 } => null,
         { Machine.Defect: { } defect } => [defect.Text],
         { Machine: not null } => WhyNotWhole is { } why ? [why.Message] : [],
@@ -74,6 +76,7 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
         if (ports is { Machine: null, Store: StoreAcceptors { KeepsAlarms: true } store })
         {
             _gaps ??= new GapRepair(store, led, MendSlotAsync, ports.Entropy, ports.Time);
+            _erasures ??= new ErasureRepair(store, ports.Entropy, ports.Time);
         }
 
         using var meter = new Meter(ShardTracing.Name);
@@ -106,6 +109,8 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
         }
     }
 
+    private Shard? FindDirectory() => led().FirstOrDefault(shard => shard.Key == ShardKey.Directory && shard.IsRecovered);
+
     // The directory's leader also repairs the key log, which has no leader.
     private Dictionary<ShardKey, ulong> HeightsOfLed()
     {
@@ -130,6 +135,11 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
         BeginChecks(isUrgent: await MendMetDamageAsync(stop));
         await RetryAsync(stop);
         var cost = _gaps is null ? 0 : await _gaps.RoundAsync(stop);
+        if (_erasures is not null && await _erasures.RoundAsync(FindDirectory(), stop))
+        {
+            cost += RecordCost;
+        }
+
         if (cost == 0)
         {
             cost = await SearchGapsAsync(stop) is > 0 and var searched ? searched : await CheckAsync(stop);

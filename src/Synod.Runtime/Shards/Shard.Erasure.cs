@@ -91,6 +91,11 @@ public sealed partial class Shard
         var left = _chain.Index.IsShared && owner.Transaction is { } id
             ? await EraseWithSharedIndexAsync(id, entries)
             : await EraseEntriesAsync(entries);
+        var notes = new ErasureNotes(_acceptors.Store, _ports.Time);
+        foreach (var block in left.Blocks)
+        {
+            await notes.AddAsync(Key, block.Height, block.Positions, left.Missing, _ports.Entropy, CancellationToken.None);
+        }
 
         // Forces a new block. An answer from before the erasure names the newest block, and would otherwise still count as current.
         await ConfirmByRoleAsync(new Timestamp(Read(s => s.HeadTimestamp).Microseconds + 1), CancellationToken.None);
@@ -154,33 +159,16 @@ public sealed partial class Shard
 
     private async ValueTask<Unerased> EraseVotesAsync(Dictionary<BlockRow, HashSet<int>> blocks)
     {
-        while (true)
+        ErasedBlock[] erased = [.. blocks.Select(block => new ErasedBlock(
+            block.Key.Height, block.Key.Hash, Read(state => _acceptors.NamedIn(state, block.Key.FirstIndex)), block.Value))];
+        try
         {
-            var plan = _acceptors.Store.Plan;
-            var votes = new VoteErasure(DrawProposerId(_ports.Entropy));
-            try
-            {
-                foreach (var (row, positions) in blocks)
-                {
-                    var set = await _acceptors.FindAsync(Read(state => _acceptors.NamedIn(state, row.FirstIndex)), CancellationToken.None);
-                    await votes.EraseAsync(set, row.Height, row.Hash, positions, CancellationToken.None);
-                }
-            }
-            finally
-            {
-                // An erasure that fails may have erased some of the votes.
-                _blocks.Forget();
-            }
-
-            await votes.DestroyReplacedAsync(_acceptors.Holders, CancellationToken.None);
-
-            // A change that this process did not know of may have copied the metadata to a new acceptor.
-            await _acceptors.Store.RefreshAsync(CancellationToken.None);
-            if (_acceptors.Store.Plan.Highest == plan.Highest)
-            {
-                SlotErasure[] slots = [.. blocks.Select(block => VoteErasure.OfBlock(block.Key.Height, block.Key.Hash, block.Value))];
-                return new Unerased(votes.Missing, await _acceptors.Store.EraseRetiredAsync(Key, slots));
-            }
+            return await VoteErasure.EraseEverywhereAsync(Key, _acceptors, erased, _ports.Entropy);
+        }
+        finally
+        {
+            // An erasure that fails may have erased some of the votes.
+            _blocks.Forget();
         }
     }
 
@@ -291,7 +279,4 @@ public sealed partial class Shard
             // Refused: another erasure came first.
         }
     }
-
-    /// <summary>The acceptors that may still have some of the metadata: the numbers of those in use, and sentences on the others.</summary>
-    private sealed record Unerased(IReadOnlyCollection<int> Missing, IReadOnlyList<string> Retired);
 }

@@ -204,10 +204,15 @@ public sealed class MissedVotesTests
         await using var rig = await Rig.StartAsync();
         rig.Store.Lose(1);
         await rig.PayAsync(5);
+        var walk = (await rig.Rows.ReadCopiesOfNoteAsync("walk", default)).First();
         await rig.Store.RequestChangeAsync([2, 3], 2);
         await rig.Store.UntilDoneAsync();
-        await Simulated.AdvanceAsync(Soon);
+        await Simulated.AdvanceAsync(2 * ChangeRow.Overlap);
+
+        // The walk of the old set has ended, and the new set has not begun its own.
         await rig.DeleteNotesAsync(await rig.NotesAsync("gap"));
+        await rig.Rows.PutNoteAsync(walk, default);
+        await rig.RestartAsync();
 
         rig.BringBack(1);
         await rig.UntilReportedWholeAsync(Soon);
@@ -256,6 +261,111 @@ public sealed class MissedVotesTests
 
         rig.AssertWhole(BankShard);
         Assert.DoesNotContain(rig.Blocks(1, BankShard), block => block.Contains("Lovelace", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("nothing")]
+    [InlineData("sleep")]
+    [InlineData("a crash")]
+    [InlineData("new acceptors")]
+    public async Task An_erasure_that_missed_an_acceptor_completes_by_itself_after(string meanwhile)
+    {
+        await using var rig = await Rig.StartAsync(maySleep: meanwhile != "nothing");
+        Assert.True(Metadata.TryCreate([new("name", "Lovelace")], out var name, out _));
+        await rig.Server.SubmitOneAsync(Open("ada", Overdraft.None) with { Metadata = name });
+        await Simulated.AdvanceAsync(3 * Soon);
+        rig.Store.Lose(1);
+        rig.Store[1].Alarms.BeforeNoteChange = () => throw new StoreException("Away.");
+
+        var erasure = await rig.Server.EraseMetadataAsync(Bank, new(AccountId.Parse("ada")), default);
+
+        Assert.Equal([1], erasure!.MissingAcceptors);
+        if (meanwhile == "a crash")
+        {
+            await rig.RestartAsync();
+        }
+        else if (meanwhile == "new acceptors")
+        {
+            await rig.Store.RequestChangeAsync([2, 3], 2);
+            await rig.Store.UntilDoneAsync();
+        }
+
+        await Simulated.AdvanceAsync(Soon);
+        Assert.Contains("Votes that an erasure has yet to reach: 1.", await rig.MissingAsync());
+        Assert.Contains(rig.Blocks(1, BankShard), block => block.Contains("Lovelace", StringComparison.Ordinal));
+        rig.BringBack(1);
+        rig.Store[1].Alarms.BeforeNoteChange = () => { };
+        await rig.UntilReportedWholeAsync(2 * Soon);
+        Assert.Equal(rig.Blocks(rig.Store.Plan.Highest, BankShard), rig.Blocks(1, BankShard));
+        Assert.DoesNotContain(rig.Blocks(1, BankShard), block => block.Contains("Lovelace", StringComparison.Ordinal));
+        Assert.Empty(await rig.NotesAsync("erasure"));
+    }
+
+    [Fact]
+    public async Task An_erasure_of_a_key_name_that_missed_an_acceptor_completes_by_itself()
+    {
+        await using var rig = await Rig.StartAsync();
+        var keys = new ReplicatedValue(ReplicatedValue.Keys, rig.Store.Open(), new SeededEntropy(77), Simulated.Time);
+        Assert.True(await keys.TryReplaceAsync(await keys.ReadAsync(default), "Lovelace", default));
+        Assert.True(await keys.TryReplaceAsync(await keys.ReadAsync(default), "nobody", default));
+        await Simulated.AdvanceAsync(Soon);
+        rig.Store.Lose(1);
+
+        await keys.EraseEarlierAsync(default);
+        rig.BringBack(1);
+        await Simulated.AdvanceAsync(Soon);
+
+        rig.AssertWhole(ReplicatedValue.Keys);
+        Assert.DoesNotContain(rig.Blocks(1, ReplicatedValue.Keys), text => text.Contains("Lovelace", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("""{"Store":"another","Ledger":"bank","Shard":0,"Slot":99,"Positions":[0],"Acceptor":1}""")]
+    [InlineData("{garbled")]
+    public async Task A_foreign_or_damaged_note_of_an_erasure_is_deleted(string text)
+    {
+        await using var rig = await Rig.StartAsync();
+        await rig.Rows.PutNoteAsync(new StoreNote("erasure_1", 0, text), default);
+
+        await Simulated.AdvanceAsync(Soon);
+
+        Assert.Empty(await rig.NotesAsync("erasure"));
+        Assert.Null(rig.Store[1].Peek(BankShard, 99));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_acceptor_that_returns_as_another_leaves_gets_its_votes_from_the_third(bool fallsAsleep)
+    {
+        await using var rig = await Rig.StartAsync(maySleep: fallsAsleep);
+        rig.Store.Lose(1);
+        await rig.PayAsync(100);
+        await Simulated.AdvanceAsync(2 * Soon);
+
+        rig.Store.Lose(3);
+        rig.BringBack(1);
+        await Simulated.AdvanceAsync(Soon);
+
+        rig.AssertWhole(BankShard);
+        Assert.Equal(["Acceptor 3 does not answer. It gets its missed votes when it is back."], (await rig.MissingAsync()).Take(1));
+    }
+
+    [Fact]
+    public async Task A_bare_majority_does_not_copy_a_block_that_the_next_one_does_not_name()
+    {
+        await using var rig = await Rig.StartAsync(maySleep: false);
+        rig.Store.Lose(1);
+        await rig.PayAsync(3);
+        await Simulated.AdvanceAsync(Soon);
+        var stored = await rig.Store[2].ReadAsync(BankShard, new Slot(3), default);
+        await rig.Store[2].WriteAsync(BankShard, new Slot(3), rig.Store[2].Peek(BankShard, 5)!, stored!.Version, default);
+
+        rig.Store.Lose(3);
+        rig.BringBack(1);
+        await Simulated.AdvanceAsync(Soon);
+
+        Assert.Null(rig.Store[1].Peek(BankShard, 3));
     }
 
     [Fact]
