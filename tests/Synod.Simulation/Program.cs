@@ -28,10 +28,13 @@ var bug = new Option<string?>("--bug")
     Description = "Runs seeds from 1 on against code with this seeded bug, until it is caught; several with commas, or \"all\".",
 };
 var writeHints = new Option<bool>("--write-hints") { Description = "With --bug: records the seeds that caught the bugs." };
+var explore = new Option<string?>("--explore") { Description = "Explores the scenes whose names begin with this text, or \"all\"." };
+var deeper = new Option<int>("--deeper") { Description = "With --explore: allows this many more deviations." };
 
 var command = new RootCommand("Simulates whole deployments under faults, one seed a run.")
 {
     seed, runs, minutes, threads, without, clients, operations, transcript, quiet, bug, writeHints, list, members, tooManyFaulty, ticking,
+    explore, deeper,
 };
 kinds.Values.ToList().ForEach(command.Add);
 command.SetAction(parsed =>
@@ -48,6 +51,11 @@ command.SetAction(parsed =>
     {
         Console.Error.WriteLine($"{ticking.Name} does not work with {members.Name} or {bug.Name}.");
         return 1;
+    }
+
+    if (parsed.GetValue(explore) is { } scenes)
+    {
+        return Explore(scenes == "all" ? "" : scenes, parsed.GetValue(deeper)) ? 0 : 1;
     }
 
     if (parsed.GetValue(bug) is { } name)
@@ -101,6 +109,20 @@ command.SetAction(parsed =>
     return isClean ? 0 : 1;
 });
 return command.Parse(args).Invoke();
+
+static bool Explore(string prefix, int deeper)
+{
+    var (results, watch) = (new List<SceneResult>(), Stopwatch.StartNew());
+    foreach (var result in Scenes.Explore(prefix, deeper))
+    {
+        results.Add(result);
+        Console.WriteLine($"{watch.Elapsed.TotalSeconds:0.0} s  {result.Name}: {result.States} states. {result.Violation}");
+    }
+
+    var violated = results.Count(result => result.Violation is not null);
+    Console.WriteLine($"{results.Count} scenes, {violated} violated, {results.Sum(result => (long)result.States)} states");
+    return results.Count > 0 && violated == 0;
+}
 
 static bool RunBugs(IReadOnlyList<SeededBug> bugs, bool writesHints)
 {
