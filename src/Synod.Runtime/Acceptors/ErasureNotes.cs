@@ -40,7 +40,9 @@ internal sealed class ErasureNotes(IStoreAcceptors store, TimeProvider time)
             foreach (var some in positions.Chunk(MaxPositions).DefaultIfEmpty([]))
             {
                 var text = JsonSerializer.Serialize(new MissedErasure(StoreId, chain.Ledger.Value, chain.Number, slot, some, acceptor));
-                await _rows.PutNoteAsync(new StoreNote($"{Group}_{Shard.DrawProposerId(entropy)}", Revision: 0, text), stop);
+                var id = new byte[16];
+                entropy.Fill(id);
+                await _rows.PutNoteAsync(new StoreNote($"{Group}_{Convert.ToHexString(id)}", Revision: 0, text), stop);
             }
         }
     }

@@ -37,7 +37,7 @@ internal sealed class VoteErasure(ProposerId self, SortedSet<int>? missed = null
     /// <summary>Erases in all acceptors of a chain, including those of a change and the retired ones.</summary>
     /// <inheritdoc cref="EraseAsync" path="/exception"/>
     public static async Task<Unerased> EraseEverywhereAsync(
-        ShardKey chain, ShardAcceptors acceptors, IReadOnlyList<ErasedBlock> blocks, IEntropy entropy)
+        ShardKey chain, ShardAcceptors acceptors, IReadOnlyList<ErasedBlock> blocks, Func<ProposerId> drawId)
     {
         while (true)
         {
@@ -48,7 +48,7 @@ internal sealed class VoteErasure(ProposerId self, SortedSet<int>? missed = null
             {
                 var ballot = await acceptors.RewriteAsync(
                     namedSet,
-                    set => new VoteErasure(Shard.DrawProposerId(entropy), missing).EraseAsync(set, height, hash, positions, default),
+                    set => new VoteErasure(drawId(), missing).EraseAsync(set, height, hash, positions, default),
                     CancellationToken.None);
                 slots.Add(OfBlock(height, hash, positions) with { Ballot = ballot });
             }

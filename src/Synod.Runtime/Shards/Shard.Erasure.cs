@@ -163,7 +163,7 @@ public sealed partial class Shard
             block.Key.Height, block.Key.Hash, Read(state => _acceptors.NamedIn(state, block.Key.FirstIndex)), block.Value))];
         try
         {
-            return await VoteErasure.EraseEverywhereAsync(Key, _acceptors, erased, _ports.Entropy);
+            return await VoteErasure.EraseEverywhereAsync(Key, _acceptors, erased, () => DrawProposerId(_ports.Entropy));
         }
         finally
         {

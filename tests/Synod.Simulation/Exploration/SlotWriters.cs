@@ -67,7 +67,8 @@ internal static class SlotWriters
     public static async Task<Claim> EraseAsync(WriterRun run, int name)
     {
         var left = await VoteErasure.EraseEverywhereAsync(
-            Key, new ShardAcceptors(Key, run.Store, Timeout, Clock), [new ErasedBlock(1, Hash, 0, new HashSet<int> { name + 1 })], run);
+            Key, new ShardAcceptors(Key, run.Store, Timeout, Clock), [new ErasedBlock(1, Hash, 0, new HashSet<int> { name + 1 })],
+            () => Shard.DrawProposerId(run));
         var plan = run.Store.Plan;
         var reached = left.Retired is [] ? plan.All.Concat(plan.Retired) : plan.All;
         return Erased(name, [.. reached.Select(place => place.Number).Except(left.Missing).Order()]);
