@@ -7,7 +7,7 @@ public partial class QuoteTests
 {
     private static IEnumerable<string> Samples =>
         Repository.Files.Where(f =>
-            f.EndsWith(f.StartsWith("samples/", StringComparison.Ordinal) ? ".cs" : "/ExampleTests.cs", StringComparison.Ordinal));
+            f.EndsWith(f.Split('/')[0] is "samples" or "templates" ? ".cs" : "/ExampleTests.cs", StringComparison.Ordinal));
 
     [Theory]
     [InlineData("README.md")]

@@ -20,6 +20,7 @@ public partial class StyleTests
     [InlineData("src")]
     [InlineData("tests")]
     [InlineData("samples")]
+    [InlineData("templates")]
     public void The_formatter_has_nothing_to_change(string folder)
     {
         var (exitCode, output) = Repository.Run("dotnet", "format", "whitespace", "--folder", folder, "--verify-no-changes");

@@ -1,31 +1,16 @@
 // One browser and two servers, which all tests share: one without keys, and one with keys and a provider. Both have the ledger `demo`.
 
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
-import { chromium } from 'playwright-core';
+import { launch } from './browser.js';
 import { startProvider } from './doubles.js';
 import { scratch, serve, stopAll, synod } from './synod.js';
 
 export const TIMEOUT = 120_000;
 
-const executablePath = process.env.CHROMIUM
-  ?? process.env.PATH.split(delimiter).map(folder => join(folder, 'chromium')).find(existsSync)
-  ?? assert.fail('These tests need Chromium: on the PATH as chromium, or named by the variable CHROMIUM.');
-
-// ledger.internal is this machine under a name that is not localhost. No other name leads anywhere.
-const args = ['--host-resolver-rules=MAP ledger.internal 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1', '--no-proxy-server'];
-
-// Chromium would spend over a second on the address bar of each window. This option replaces Playwright's, hence the last line.
-args.push('--disable-gpu', `--disable-features=${[
-  'WebUIOmniboxPopup', 'WebUIOmniboxAimPopup', 'InitialWebUI', 'PreloadTopChromeWebUI', 'SpareRendererForSitePerProcess', 'RenderDocument',
-  'AvoidUnnecessaryBeforeUnloadCheckSync', 'HttpsUpgrades', 'HttpsFirstBalancedModeAutoEnable', 'PaintHolding', 'OptimizationHints',
-]}`);
-
 export const provider = await startProvider('ledger');
 export const keys = {};
 export const [browser, open, locked] = await Promise.all([
-  chromium.launch({ executablePath, args }),
+  launch(),
   serve('open'),
   synod('key', 'create', 'admin', '--may', 'administer', '--data', scratch('locked')).then(({ secret }) => {
     keys.admin = secret;

@@ -44,6 +44,9 @@ internal enum Has
     Zsh = 1 << 24,
     PowerShell = 1 << 25,
 
+    /// <summary>The browser, and the package that drives it.</summary>
+    Chromium = Node | (1 << 27),
+
     /// <summary>The emulator of Azure tables, which a shell starts.</summary>
     Azurite = Linux | Node,
 }

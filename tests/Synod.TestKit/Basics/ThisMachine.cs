@@ -18,6 +18,9 @@ internal static class ThisMachine
     /// <summary>The bank's whole file, in or above the checkout; null for none.</summary>
     public static string? WholeBankFile { get; } = FindAbove(Path.Combine("shared", "data", "berka", "trans.asc"));
 
+    private static bool HasBrowser => (IsOnPath("chromium") || Environment.GetEnvironmentVariable("CHROMIUM") is not null)
+        && Directory.Exists(Path.Combine(Checkout.Root, "clients", "node_modules", "playwright-core"));
+
     /// <summary>The reason to skip a test with these needs; null if the test can run.</summary>
     public static string? Lacks(Has needs) =>
         needs.HasFlag(Has.Unix) && OperatingSystem.IsWindows() ? "Needs Linux or macOS."
@@ -26,6 +29,7 @@ internal static class ThisMachine
         : needs.HasFlag(Has.Root) && !Environment.IsPrivilegedProcess ? "Needs root."
         : needs.HasFlag(Has.NoRoot) && Environment.IsPrivilegedProcess ? "Needs a user who is not root."
         : needs.HasFlag(Has.Node) && !IsOnPath("node") ? "Needs Node.js."
+        : needs.HasFlag(Has.Chromium) && !HasBrowser ? "Needs Chromium, and `npm ci` in clients."
         : needs.HasFlag(Has.Go) && !(IsOnPath("go") && Directory.Exists("/usr/share/gocode/src/golang.org/x/mod/sumdb"))
             ? "Needs Go. On Debian: apt-get install golang-go golang-golang-x-mod-dev"
         : needs.HasFlag(Has.RabbitMq) && !Directory.Exists(RabbitMqPrograms) ? "Needs RabbitMQ: see samples/relay/README.md."

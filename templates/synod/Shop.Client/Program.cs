@@ -1,4 +1,4 @@
-using Azure.Data.Tables;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -8,16 +8,19 @@ using Synod.Ledger;
 
 var builder = Host.CreateApplicationBuilder(args);
 builder.Logging.SetMinimumLevel(LogLevel.Warning);
-var tables = builder.Configuration["Tables"] ?? "UseDevelopmentStorage=true";
+var store = builder.Configuration.GetConnectionString("store") ?? throw new InvalidOperationException("Set ConnectionStrings:store.");
 builder.UseOrleansClient(client => client
-    .UseAzureStorageClustering(members => members.TableServiceClient = new TableServiceClient(tables))
+#if (postgres)
+    .UseAdoNetClustering(members => (members.Invariant, members.ConnectionString) = ("Npgsql", store))
+#else
+    .UseAzureStorageClustering(members => members.TableServiceClient = new(store))
+#endif
     .AddSynodClient());
 
 using var host = builder.Build();
 await host.StartAsync();
 var grains = host.Services.GetRequiredService<IGrainFactory>();
 var ledger = host.Services.GetRequiredService<ISynodClient>();
-await Books.OpenAsync(ledger);
 
 var wallet = grains.GetGrain<IWallet>("wallets:ada");
 await wallet.TopUpAsync("top-up-1", 25m);
