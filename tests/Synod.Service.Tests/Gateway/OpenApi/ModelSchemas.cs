@@ -4,7 +4,6 @@ using System.Text.Json.Serialization.Metadata;
 using Microsoft.OpenApi;
 using Synod.Client;
 using Synod.Ledger;
-using Synod.Runtime;
 
 namespace Synod.Gateway.Tests;
 
