@@ -47,6 +47,10 @@ public interface ISynodClient
     /// <inheritdoc cref="SynodClient.AcceptClockAsync"/>
     Task<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken = default);
 
+    /// <inheritdoc cref="SynodClient.RaiseFormatAsync"/>
+    Task<int> RaiseFormatAsync(CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException("This client cannot raise the store's format.");
+
     /// <inheritdoc cref="SynodClient.CloseBooksAsync"/>
     Task<LedgerDetails> CloseBooksAsync(LedgerName name, Timestamp before, CancellationToken cancellationToken = default);
 

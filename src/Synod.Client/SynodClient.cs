@@ -84,6 +84,14 @@ public sealed partial class SynodClient : ISynodClient
         (await _sender.AskAsync(ApiRequest.Post("v1/clock/accept"), WireJson.Default.AcceptedClock, cancellationToken)).Seconds);
 
     /// <summary>
+    /// Raises the store's format to that of the service's version, permanently: older versions can no longer open the store. The status
+    /// advises it when a ledger's index has grown large. Repeating the call is harmless.
+    /// </summary>
+    /// <returns>The format.</returns>
+    public async Task<int> RaiseFormatAsync(CancellationToken cancellationToken = default) =>
+        (await _sender.AskAsync(ApiRequest.Post("v1/format/raise"), WireJson.Default.RaisedFormat, cancellationToken)).Format;
+
+    /// <summary>
     /// Closes a ledger's books for the time before a date, permanently: nothing that is recorded afterwards can take effect earlier.
     /// Repeating the call is harmless; an earlier date is refused (422 <c>period-closed</c>).
     /// </summary>

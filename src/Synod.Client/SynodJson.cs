@@ -72,6 +72,7 @@ public sealed partial class SynodJson : JsonSerializerContext;
 [JsonSerializable(typeof(ClosingRequest))]
 [JsonSerializable(typeof(ChangeRequest))]
 [JsonSerializable(typeof(AcceptedClock))]
+[JsonSerializable(typeof(RaisedFormat))]
 [JsonSerializable(typeof(LedgerList))]
 [JsonSerializable(typeof(AccountPage))]
 [JsonSerializable(typeof(TransactionPage))]

@@ -128,6 +128,7 @@ public static class GatewayApplication
         else
         {
             StatusEndpoints.Map(all);
+            StatusEndpoints.MapFormat(api);
             FollowerEndpoints.MapSuccession(all);
             CallerEndpoints.Map(all);
             MapPages(all, app.Services);

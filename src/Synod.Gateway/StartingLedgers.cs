@@ -78,6 +78,9 @@ public sealed partial class StartingLedgers : ILedgerService
     public void Close(UnavailableException why) => (_why, _watched, _opened) = (why, null, null);
 
     /// <inheritdoc/>
+    public ValueTask RaiseFormatAsync(CancellationToken cancellationToken) => Ledgers.RaiseFormatAsync(cancellationToken);
+
+    /// <inheritdoc/>
     public ValueTask RequireFormatAsync(int format, CancellationToken cancellationToken) =>
         Ledgers.RequireFormatAsync(format, cancellationToken);
 

@@ -31,6 +31,9 @@ internal sealed record ShardManifest(
     /// <summary>The runs of corrections: epoch, sequence, records.</summary>
     public IReadOnlyList<(uint Epoch, uint Sequence, long Records)> Corrections { get; init; } = [];
 
+    /// <summary>True if programs before format 10 would miss ids in its runs. Its checksum then fails for them.</summary>
+    public bool IsSplit => Runs.Any(run => run.Shape != default);
+
     /// <summary>The names of the files.</summary>
     public IEnumerable<SegmentName> Files(long shard)
     {
@@ -50,6 +53,11 @@ internal sealed record ShardManifest(
         using var bytes = new MemoryStream();
         using (var writer = new BinaryWriter(bytes))
         {
+            if (IsSplit)
+            {
+                WriteParts(writer, [.. Runs.Select(run => ((uint)run.Shape.Contents, (uint)run.Shape.Depth, (long)run.Shape.Prefix))]);
+            }
+
             writer.Write(Height);
             WriteParts(writer, [.. Runs.Select(run => (run.Epoch, run.Sequence, run.Records))]);
             WriteParts(writer, [.. Lines.Select(part => (part.Epoch, 0U, part.Length))]);
@@ -72,7 +80,7 @@ internal sealed record ShardManifest(
         }
 
         var content = bytes.ToArray();
-        Checksum.Seal(seed, content);
+        Checksum.Seal(IsSplit ? SeedOfSplit(seed) : seed, content);
         return content;
     }
 
@@ -80,15 +88,19 @@ internal sealed record ShardManifest(
     /// <exception cref="FormatException">The manifest is damaged.</exception>
     public static ShardManifest Decode(byte[] content, ulong seed)
     {
-        if (!Checksum.Matches(seed, content))
+        var isSplit = !Checksum.Matches(seed, content);
+        if (isSplit && !Checksum.Matches(SeedOfSplit(seed), content))
         {
             throw new FormatException("The list of the index's files does not match its checksum.");
         }
 
         using var reader = new BinaryReader(new MemoryStream(content, 0, content.Length - Checksum.Bytes));
+        var shapes = (isSplit ? ReadParts(reader) : [])
+            .ConvertAll(part => new RunShape((RunContents)part.Epoch, (byte)part.Sequence, (uint)part.Length));
         var manifest = new ShardManifest(
             reader.ReadUInt64(),
-            [.. ReadParts(reader).Select(part => new SavedRun(part.Epoch, part.Sequence, part.Length))],
+            [.. ReadParts(reader).Select(
+                (part, at) => new SavedRun(part.Epoch, part.Sequence, part.Length) { Shape = isSplit ? shapes[at] : default })],
             [.. ReadParts(reader).Select(part => (part.Epoch, part.Length))],
             ReadParts(reader),
             ReadParts(reader) is [var heads] ? heads : null,
@@ -114,6 +126,8 @@ internal sealed record ShardManifest(
     /// <summary>The seed of the checksum, so that the manifest of another shard or index does not match.</summary>
     public static ulong Seed(SipKey key, long shard) =>
         SipHash128.Hash(key, Encoding.ASCII.GetBytes(SegmentName.Prefix(shard))).First;
+
+    private static ulong SeedOfSplit(ulong seed) => seed ^ 1;
 
     private static void WriteParts(BinaryWriter writer, IReadOnlyList<(uint Epoch, uint Sequence, long Length)> parts)
     {

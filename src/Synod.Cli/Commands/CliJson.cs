@@ -25,6 +25,7 @@ namespace Synod.Cli;
 [JsonSerializable(typeof(AuditSummary))]
 [JsonSerializable(typeof(OldIndexReport))]
 [JsonSerializable(typeof(StoreUpgradeReport))]
+[JsonSerializable(typeof(FormatReport))]
 [JsonSerializable(typeof(ConfirmationReport))]
 [JsonSerializable(typeof(SchemaReport))]
 [JsonSerializable(typeof(RebuiltIndex))]
@@ -118,6 +119,9 @@ internal sealed record OldIndexReport(bool Deleted);
 
 /// <summary>The result of <c>synod store upgrade</c>: <c>ready</c>, <c>upgraded</c> or <c>already-upgraded</c>.</summary>
 internal sealed record StoreUpgradeReport(string State);
+
+/// <summary>The result of <c>synod store raise-format</c>.</summary>
+internal sealed record FormatReport(int Format);
 
 /// <summary>The size of an index that was rebuilt.</summary>
 internal sealed record RebuiltIndex(string Ledger, int Shards, ulong Blocks);

@@ -3,7 +3,7 @@ using Synod.Runtime;
 
 namespace Synod.Cli;
 
-/// <summary><c>synod store upgrade</c>: removes the home of a store on tables.</summary>
+/// <summary><c>synod store</c>: raises a store's format, and removes the home of a store on tables.</summary>
 internal sealed class StoreCommands
 {
     private readonly TablesOption _tables = new();
@@ -30,11 +30,20 @@ internal sealed class StoreCommands
         {
             _tables.Stores, _tables.ServiceId, _cluster, _clusterId, _check, _skipLost,
         };
-        return new Command("store", "Maintain a store on tables.")
+        return new Command("store", "Maintain a store.")
         {
-            upgrade.Does(options, UpgradeAsync), PostgresCommands.Confirm(options), PostgresCommands.Schema(options),
+            upgrade.Does(options, UpgradeAsync), BuildRaise(options), PostgresCommands.Confirm(options), PostgresCommands.Schema(options),
         };
     }
+
+    private static Command BuildRaise(CommonOptions options) => options.Online(
+        new Command("raise-format", "Permanently raise a running store's format to its version's. Older versions cannot open it then."))
+        .Does(options, async session =>
+        {
+            var format = await session.Client.RaiseFormatAsync(session.Cancel);
+            session.Output.Result(
+                new FormatReport(format), CliJson.Default.FormatReport, console => console.WriteFields(("format", Texts.Number(format))));
+        });
 
     private async Task UpgradeAsync(CommandSession session)
     {

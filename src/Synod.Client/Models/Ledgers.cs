@@ -84,6 +84,9 @@ public sealed record SeenBlock(int Shard, ulong Height, Hash256 Hash);
 /// <summary>How far the ledgers' time was advanced.</summary>
 internal sealed record AcceptedClock(long Seconds);
 
+/// <summary>The format that the store now has.</summary>
+internal sealed record RaisedFormat(int Format);
+
 /// <summary>The ledgers, by name.</summary>
 internal sealed record LedgerList(IReadOnlyList<LedgerSummary> Ledgers) : IPage<LedgerSummary>
 {

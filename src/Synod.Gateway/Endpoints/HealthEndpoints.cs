@@ -103,6 +103,18 @@ internal static class StatusEndpoints
             Summary = "Shows the processes of the service, and all shards",
         });
 
+    public static void MapFormat(IEndpointRouteBuilder routes) =>
+        routes.MapPost("/v1/format/raise", RaiseFormatAsync).Produces<RaisedFormat>().Document(new()
+        {
+            Id = "RaiseFormat",
+            Tag = "Health",
+            Summary = "Permanently raises the store's format to that of this version",
+            Problems = [ProblemType.UpgradeIncomplete],
+        });
+
+    private static async Task<IResult> RaiseFormatAsync(GatewayCall call) =>
+        Answers.Json(new RaisedFormat(await call.SendAsync(new RaiseFormatCommand())));
+
     private static async Task<IResult> ReadAsync(
         ILedgerService ledgers, AccessControl access, IServer server, TimeProvider time, HttpContext http)
     {

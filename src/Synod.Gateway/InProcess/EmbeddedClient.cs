@@ -59,6 +59,9 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
     public Task<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) =>
         AskAsync(call => call.SendAsync(new AcceptClockCommand()), cancellationToken);
 
+    public Task<int> RaiseFormatAsync(CancellationToken cancellationToken) =>
+        AskAsync(call => call.SendAsync(new RaiseFormatCommand()), cancellationToken);
+
     public Task<LedgerDetails> CloseBooksAsync(LedgerName name, Timestamp before, CancellationToken cancellationToken) =>
         AskAsync(call => call.CloseBooksAsync(name, before), cancellationToken);
 

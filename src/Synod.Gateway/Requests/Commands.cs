@@ -30,6 +30,16 @@ internal sealed record AcceptClockCommand() : GatewayRequest("accept-clock"), IR
         ledgers.AcceptClockAsync(cancellationToken);
 }
 
+/// <summary>Raises the store's format to that of this version, and returns it.</summary>
+internal sealed record RaiseFormatCommand() : GatewayRequest("raise-format"), IRunnable<int>
+{
+    public async ValueTask<int> RunAsync(ILedgerService ledgers, CancellationToken cancellationToken)
+    {
+        await ledgers.RaiseFormatAsync(cancellationToken);
+        return StoreFormats.Newest;
+    }
+}
+
 /// <summary>Submits commands, each independently.</summary>
 internal sealed record SubmitMany(string Kind, LedgerName Name, IReadOnlyList<Command> Commands)
     : LedgerCommand(Kind, Name), IRunnable<IReadOnlyList<CommandResult>>

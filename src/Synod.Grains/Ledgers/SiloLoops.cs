@@ -5,7 +5,7 @@ namespace Synod.Grains;
 /// <summary>Starts and stops the background loops of a silo, and hands their health warnings to <see cref="BackgroundTasks"/>.</summary>
 internal sealed class SiloLoops(
     BackgroundTasks background, ClusterLedgers ledgers, SiloShards shards, SiloReadiness readiness, SiloHeartbeats heartbeats,
-    SiloFencing fencing, ClusterPorts ports, ShardOptions options, ILogger<SiloLoops> log)
+    SiloFencing fencing, ClusterPorts ports, ShardOptions options, FormatGate format, ILogger<SiloLoops> log)
     : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
     // Reading the shards may need a repaired record, or acceptors added since the silo started.
@@ -27,6 +27,7 @@ internal sealed class SiloLoops(
         Add(observer, BeforeShards, BackgroundWork.Deletion, KeepDeletionsAsync);
         Add(observer, BeforeShards, BackgroundWork.Sleep, KeepSleepAsync);
         Add(observer, BeforeShards, BackgroundWork.Change, KeepAcceptorsAsync);
+        Add(observer, BeforeShards, BackgroundWork.Monitor, KeepIndexFormatAsync);
         Add(observer, AfterShards, BackgroundWork.Fencing, stop => fencing.RunAsync(ledgers, stop));
         observer.Subscribe(nameof(SiloFencing), AfterShards, stop => fencing.Started.WaitAsync(stop));
     }
@@ -62,6 +63,17 @@ internal sealed class SiloLoops(
 
     private Task KeepAcceptorsAsync(CancellationToken stop) => ledgers.KeepAcceptorsAsync(
         ports.Acceptors, ports.Mending?.CopyNotes, ports.Format, options, ports.Entropy, ClusterPorts.SiloTime, log, stop);
+
+    // Only a silo that has joined knows the versions of the others.
+    private async Task KeepIndexFormatAsync(CancellationToken stop)
+    {
+        ports.Index.Splits?.NoteFormat(ports.Format?.FormatAtOpening);
+        await readiness.Joined.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (readiness.Joined.IsCompletedSuccessfully)
+        {
+            await IndexFormat.KeepAsync(ports.Index.Splits, format, ports.Format, ClusterPorts.SiloTime, stop);
+        }
+    }
 
     private async Task KeepSleepAsync(CancellationToken stop)
     {

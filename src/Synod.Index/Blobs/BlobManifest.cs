@@ -44,6 +44,10 @@ internal sealed record BlobManifest(string Generation)
     [JsonIgnore]
     public ulong Height => Newest?.Height ?? 0;
 
+    /// <summary>True if programs before format 10 would miss ids in its runs.</summary>
+    [JsonIgnore]
+    public bool IsSplit => Facts.Any(run => run.Shape != default);
+
     /// <summary>The files that it names, except the logs.</summary>
     [JsonIgnore]
     public IEnumerable<BlobFile> Files => Facts.Concat(Corrections).Select(run => run.File)
@@ -88,7 +92,12 @@ internal sealed record Extent(BlobFile File, long Offset, long Length);
 /// <param name="Records">How many records it has.</param>
 /// <param name="First">No record has a lower position.</param>
 /// <param name="Last">The highest position of a record.</param>
-internal sealed record PublishedRun(ulong Seed, long Records, ulong First, ulong Last, BlobFile File);
+internal sealed record PublishedRun(ulong Seed, long Records, ulong First, ulong Last, BlobFile File)
+{
+    /// <inheritdoc cref="RunFile.Shape"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public RunShape Shape { get; init; }
+}
 
 /// <summary>A file that only grows.</summary>
 /// <param name="Name">Its kind, and its level if it has one.</param>

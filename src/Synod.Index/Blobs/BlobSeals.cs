@@ -28,6 +28,9 @@ internal sealed class BlobSeals(BlobIndexOptions options)
         BinaryPrimitives.ReadUInt64LittleEndian(Derive(options, "hash key 1")),
         BinaryPrimitives.ReadUInt64LittleEndian(Derive(options, "hash key 2")));
 
+    /// <summary>The name under which a manifest with split runs is sealed. Older programs find it damaged, and cannot misread it.</summary>
+    public static string OfSplit(string manifest) => manifest + " split";
+
     /// <summary>The bytes of a blob.</summary>
     public byte[] Seal(string name, ReadOnlySpan<byte> plain)
     {

@@ -164,6 +164,9 @@ internal sealed partial class BlobShard
             (Facts, Past, _journals, _manifest) = (facts, past, journals, next);
         });
 
+        // An operator gets the advice for a large shard before its next block.
+        _ = Facts.IsSplitting();
+
         Close(before.Published.Except(runs.Facts).Except(runs.Corrections), before.Journals.Except(journals));
         Close(before.Files == _files ? [] : [before.Files]);
         if (before.Facts != facts)
@@ -177,6 +180,9 @@ internal sealed partial class BlobShard
     private async Task<(FactTree, CorrectionTree, Journal[])> StageAgainAsync(ulong height)
     {
         var (facts, past, journal) = (NewFacts(_files), NewPast(_files), new Journal(_files.Create()));
+
+        // The published runs decide whether ids and terms are written apart.
+        facts.Published = Facts.Published;
         try
         {
             foreach (var block in _journals.SelectMany(one => one.Read()).Where(block => block.Height > height))

@@ -13,17 +13,33 @@ internal sealed partial class BlobShard
 
     /// <summary>Erases all search terms of a transaction, except some. It reads each run that covers the transaction's entry.</summary>
     /// <exception cref="StoreException">Some may be left.</exception>
-    public Task EraseOtherTermsAsync(TransactionFact creation, IReadOnlyList<SearchTerm> kept)
+    public async Task EraseOtherTermsAsync(TransactionFact creation, IReadOnlyList<SearchTerm> kept)
     {
         // The record of a term differs from that of the transaction's id only in its key.
         var ofId = FactRecord.Of(IdKey.Of(_blobs.HashKey, creation.Id), creation.Kind, creation.Index);
         FactRecord[] lasting = [ofId, .. RecordsOf(kept.Select(term => new TermFact(term, creation.Index)))];
-        return EraseAsync(async run => [.. (await FindSameValueAsync(run, ofId)).Except(lasting)]);
+        var scanned = new Dictionary<ulong, FactRecord[]>();
+
+        // The scan may take long, so it comes before the turn. With the turn, only newer runs are left to read.
+        await RepeatAsync(async () =>
+        {
+            foreach (var run in Read(() => Facts.Published))
+            {
+                await ScanAsync(run);
+            }
+
+            return true;
+        });
+        await EraseAsync(ScanAsync);
+
+        async Task<FactRecord[]> ScanAsync(RunFile run) => scanned.TryGetValue(run.File.Seed, out var found)
+            ? found
+            : scanned[run.File.Seed] = [.. (await FindSameValueAsync(run, ofId)).Except(lasting)];
     }
 
     private static async Task<List<FactRecord>> FindSameValueAsync(RunFile run, FactRecord sample)
     {
-        if (sample.Position < run.Positions.First || sample.Position > run.Positions.Last)
+        if (!run.Shape.HasTerms || !run.Overlaps(sample.Position, sample.Position + 1))
         {
             return [];
         }
@@ -39,7 +55,8 @@ internal sealed partial class BlobShard
             {
                 run.ReadPages(page, bytes);
                 found.AddRange(Enumerable.Range(0, RunPage.RecordsOn(page, run.Records))
-                    .Select(at => RunPage.Record(bytes, at)).Where(record => record.Value == sample.Value));
+                    .Select(at => RunPage.Record(bytes, at)).Where(record => record.Value == sample.Value)
+                    .Select(record => record with { Key = run.Shape.Original(record.Key) }));
             }
 
             return found;
@@ -112,7 +129,7 @@ internal sealed partial class BlobShard
         PatchedFile Patch()
         {
             var file = new PatchedFile(run.File);
-            var erasure = new RunErasure(new RunFile(file, run.Records, null), file);
+            var erasure = new RunErasure(new RunFile(file, run.Records, null) { Shape = run.Shape }, file);
             foreach (var record in erased.Where(run.MayHave))
             {
                 erasure.Erase(record);

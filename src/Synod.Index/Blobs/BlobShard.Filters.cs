@@ -33,13 +33,13 @@ internal sealed partial class BlobShard
             {
                 loaded = _manifest;
                 var entries = Read(() => Facts.Published.Zip(_manifest.Facts).ToDictionary());
-                var cold = FilterBudget.Waiting(entries.Keys);
+                var cold = RunFilters.Waiting(entries.Keys);
                 foreach (var run in cold)
                 {
                     await LoadFilterAsync(run, entries[run]);
                 }
 
-                foreach (var run in cold.Where(run => run.IsCold))
+                foreach (var run in cold.Where(run => run.IsCold && run.Shape.HasIds))
                 {
                     await ((PagedFile)run.File).PrefetchFilterAsync(RunPage.RecordPages(run.Records) * RunPage.Bytes);
                 }
@@ -55,7 +55,7 @@ internal sealed partial class BlobShard
     private async Task LoadFilterAsync(RunFile run, PublishedRun entry)
     {
         var (pages, fencesAt) = (RunPage.FilterPages(run.Records), RunPage.FileBytes(run.Records));
-        if (Budget.TryCreate(run.Records) is not { } filter)
+        if (Budget.TryCreate(run.Records, run.Shape) is not { } filter)
         {
             run.Fences = run.Fences is [] ? ReadFences(await DownloadAsync(fencesAt, entry.File.Length)) : run.Fences;
             return;

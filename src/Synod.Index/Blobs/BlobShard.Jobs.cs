@@ -1,14 +1,11 @@
 namespace Synod.Index;
 
 /// <content>
-/// Background jobs: merges of published runs, and files of totals. The holder that has written the newest manifest runs one at a time. It
+/// Background jobs: merges and splits of published runs, and files of totals. The holder of the newest manifest runs one at a time. It
 /// abandons the job when it adopts another's manifest, since that holder has deleted the job's uploads.
 /// </content>
 internal sealed partial class BlobShard
 {
-    // The facts of a larger run would overfill the largest filter.
-    private const long MaxFacts = 1L << 25;
-
     // A file of totals is written when the lines have grown by this many times its size.
     private const int LinesPerTotalsByte = 8;
 
@@ -69,24 +66,19 @@ internal sealed partial class BlobShard
             return;
         }
 
-        var (facts, corrections) = (DueFacts(), RunMerge.Due(Past.Published));
-        var records = facts.Length > 0 ? facts.Sum(run => run.Records) : corrections.Sum(run => run.Records);
-        Func<Job, Task<JobResult>>? work =
-            facts.Length > 0 ? job => MergeAsync(job, facts, (due, file) => RunMerge.Begin(due, file, Budget))
-            : corrections.Length > 0 ? job => MergeAsync(job, corrections, CorrectionRun.BeginMerge)
+        var (options, splits) = (_options.Segments, Read(Facts.IsSplitting));
+        var facts = MergePlans.OfFacts(Facts.Published, options, isBounded: true, splits);
+        var corrections = CorrectionRun.PlanMerge(Past.Published, options, isBounded: splits);
+        var records = facts?.Records ?? corrections?.Records ?? 0;
+        Func<Job, Task<JobResult>>? work = facts is not null ? job => MergeAsync(job, facts)
+            : corrections is not null ? job => MergeAsync(job, corrections)
             : DueTotals();
-        var isLarge = records == 0 || records > _options.Segments.TableRecords;
+        var isLarge = records == 0 || records > options.TableRecords;
         if (work is not null && (!isLarge || _parts.LargeJobs.Wait(0)))
         {
-            var job = _job = new Job(NewFolder(), isLarge);
+            var job = _job = new Job([.. Enumerable.Range(0, facts?.Outputs.Length ?? 1).Select(_ => NewFolder())], isLarge);
             _jobs = Task.WhenAll(_jobs, _options.RunAsync(() => RunAsync(job, work)));
         }
-    }
-
-    private RunFile[] DueFacts()
-    {
-        var due = RunMerge.Due([.. Facts.Published.Where(run => run.Records <= MaxFacts / 2)]).OrderBy(run => run.Records).ToArray();
-        return [.. due.TakeWhile((_, at) => due[..(at + 1)].Sum(run => run.Records) <= MaxFacts)];
     }
 
     private Func<Job, Task<JobResult>>? DueTotals()
@@ -100,9 +92,9 @@ internal sealed partial class BlobShard
             await scan.RunAsync(last, lines, end, (_, offset) => offset >= due || job.IsAbandoned);
             job.ThrowIfAbandoned();
             var bytes = scan.ToFile();
-            var totals = new PublishedTotals(scan.Entries, scan.LinesEnd, new BlobFile(job.Folder, bytes.Length));
+            var totals = new PublishedTotals(scan.Entries, scan.LinesEnd, new BlobFile(job.Folders[0], bytes.Length));
             await UploadAsync([.. PiecesOf(totals.File, (piece, at) => bytes.Read(piece, at))]);
-            return new JobResult(manifest => manifest with { Totals = manifest.Totals.Add(totals) }, null);
+            return new JobResult(manifest => manifest with { Totals = manifest.Totals.Add(totals) }, []);
         };
     }
 
@@ -148,8 +140,8 @@ internal sealed partial class BlobShard
             {
                 if (result is not null && !job.IsAbandoned)
                 {
-                    _uploads.Add(job.Folder);
-                    if (!await TryCommitAsync(result.Change(_manifest), new Uploaded(result.Run is { } run ? [run] : [])))
+                    _uploads.AddRange(job.Folders);
+                    if (!await TryCommitAsync(result.Change(_manifest), new Uploaded(result.Runs)))
                     {
                         await AdoptNewestAsync();
                     }
@@ -159,20 +151,55 @@ internal sealed partial class BlobShard
             }
             finally
             {
-                Close(new[] { result?.Run }.OfType<IRun>().Except(Facts.Published).Except(Past.Published));
+                Close((result?.Runs ?? []).Except(Facts.Published).Except(Past.Published));
             }
         }
 
-        await _blobs.DeleteAsync([job.Folder]);
+        await _blobs.DeleteAsync(job.Folders);
     }
 
-    private async Task<JobResult> MergeAsync<TRun>(Job job, TRun[] runs, Func<IReadOnlyList<TRun>, IndexFile, IMerge<TRun>> begin)
+    private async Task<JobResult> MergeAsync<TRun>(Job job, MergePlan<TRun> plan)
         where TRun : class, IRun
     {
         // A large run would evict all other pages.
-        var (file, isCached) = (_files.Create(), runs.Sum(run => run.File.Length) <= _options.CacheBytes / 4);
-        var (uploads, pieces, merged) = (new Queue<Task>(), 0L, default(TRun));
-        using var merge = begin(runs, file);
+        var isCached = plan.Inputs.Sum(run => run.File.Length) <= _options.CacheBytes / 4;
+        var (merged, entries) = (new List<IRun>(), new List<PublishedRun>());
+        try
+        {
+            foreach (var (begin, folder) in plan.Outputs.Zip(job.Folders))
+            {
+                if (await WriteRunAsync(job, begin, folder, isCached) is { } run)
+                {
+                    merged.Add(run);
+                    entries.Add(EntryOf(run, folder));
+                }
+            }
+        }
+        catch
+        {
+            Close(merged);
+            throw;
+        }
+
+        var seeds = plan.Inputs.Select(run => run.File.Seed).ToHashSet();
+        return new JobResult(
+            manifest => plan is MergePlan<RunFile>
+                ? manifest with { Facts = manifest.Facts.RemoveAll(run => seeds.Contains(run.Seed)).AddRange(entries) }
+                : manifest with { Corrections = manifest.Corrections.RemoveAll(run => seeds.Contains(run.Seed)).AddRange(entries) },
+            [.. merged]);
+    }
+
+    // Uploads a merged run while it is written; null if it would have no record.
+    private async Task<TRun?> WriteRunAsync<TRun>(Job job, MergeStart<TRun> begin, string folder, bool isCached)
+        where TRun : class, IRun
+    {
+        var (file, uploads, pieces, merged) = (_files.Create(), new Queue<Task>(), 0L, default(TRun));
+        using var merge = await BeginAsync(() => begin(() => file));
+        if (merge is null)
+        {
+            return null;
+        }
+
         using var loader = new PageLoader();
         try
         {
@@ -182,7 +209,7 @@ internal sealed partial class BlobShard
                 merged = await loader.ScanAsync(merge.Step);
                 for (; pieces < (merged is null ? file.Length / _options.PieceBytes : _blobs.PiecesOf(file.Length)); pieces++)
                 {
-                    var piece = PieceOf(new BlobFile(job.Folder, file.Length), pieces, (bytes, at) => file.Read(bytes, at));
+                    var piece = PieceOf(new BlobFile(folder, file.Length), pieces, (bytes, at) => file.Read(bytes, at));
                     uploads.Enqueue(
                         await _parts.Uploads.BeginAsync(() => _blobs.WriteAsync(piece.Name, piece.Fill(new byte[piece.Length]))));
                     file.Publish((piece.Offset + piece.Length) / _options.PageBytes, null, isCached);
@@ -204,19 +231,20 @@ internal sealed partial class BlobShard
             throw;
         }
 
-        var (entry, seeds) = (EntryOf(merged, job.Folder), runs.Select(run => run.File.Seed).ToHashSet());
-        return new JobResult(
-            manifest => merged is RunFile
-                ? manifest with { Facts = manifest.Facts.RemoveAll(run => seeds.Contains(run.Seed)).Add(entry) }
-                : manifest with { Corrections = manifest.Corrections.RemoveAll(run => seeds.Contains(run.Seed)).Add(entry) },
-            merged);
+        return merged;
+
+        static async Task<IMerge<TRun>?> BeginAsync(Func<IMerge<TRun>?> read)
+        {
+            using var bounds = new PageLoader();
+            return await bounds.ReadAsync(read, resumes: false, default);
+        }
     }
 
-    /// <param name="folder">The folder of its uploads.</param>
+    /// <param name="folders">The folder of each file that it uploads.</param>
     /// <param name="isLarge">True if it is the one large job of the process.</param>
-    private sealed class Job(string folder, bool isLarge)
+    private sealed class Job(string[] folders, bool isLarge)
     {
-        public string Folder => folder;
+        public string[] Folders => folders;
 
         public bool IsLarge => isLarge;
 
@@ -225,6 +253,6 @@ internal sealed partial class BlobShard
         public void ThrowIfAbandoned() => new CancellationToken(IsAbandoned).ThrowIfCancellationRequested();
     }
 
-    /// <summary>The change of the manifest that names a job's uploads, and the run that it has written.</summary>
-    private sealed record JobResult(Func<BlobManifest, BlobManifest> Change, IRun? Run);
+    /// <summary>The change of the manifest that names a job's uploads, and the runs that it has written.</summary>
+    private sealed record JobResult(Func<BlobManifest, BlobManifest> Change, IRun[] Runs);
 }

@@ -64,7 +64,10 @@ internal sealed partial class BlobShard
     private static PublishedRun EntryOf(IRun run, string folder)
     {
         var (first, last) = run is RunFile facts ? facts.Positions : (0, ((CorrectionRun)run).Newest);
-        return new PublishedRun(run.File.Seed, run.Records, first, last, new BlobFile(folder, run.File.Length));
+        return new PublishedRun(run.File.Seed, run.Records, first, last, new BlobFile(folder, run.File.Length))
+        {
+            Shape = (run as RunFile)?.Shape ?? default,
+        };
     }
 
     private bool IsPatient(ref long? since, TimeSpan patience) =>
@@ -182,7 +185,7 @@ internal sealed partial class BlobShard
         await AdoptAsync(next, own);
         _version = version;
         _uploads.Clear();
-        string[] garbage = [.. listed.Except(next.Folders).Where(folder => folder != _job?.Folder), .. next.Replaced];
+        string[] garbage = [.. listed.Except(next.Folders).Except(_job?.Folders ?? []), .. next.Replaced];
         BeginJob();
         BeginLoadingFilters();
         try

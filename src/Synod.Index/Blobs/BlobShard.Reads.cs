@@ -232,7 +232,9 @@ internal sealed partial class BlobShard
 
         bool SearchSome()
         {
-            var (left, coldAtOnce) = (Array.FindAll(Facts.Published, run => !searched.Contains(run)), KeysAtOnce / keys.Length);
+            var left = Array.FindAll(
+                Facts.Published, run => run.Shape.HasIds && !searched.Contains(run) && Array.Exists(keys, run.Shape.Covers));
+            var coldAtOnce = KeysAtOnce / keys.Length;
             var some = Array.FindAll(left, run => !run.IsCold || coldAtOnce-- > 0);
             var misses = new PageMisses();
             Array.ForEach(some, run => Find(run, keys, known, misses));
@@ -265,9 +267,9 @@ internal sealed partial class BlobShard
     // The position down to which a term needs about this many searches of runs.
     private ulong StartOfSearches(SearchTerm term, ulong from, ulong before, int searches)
     {
-        foreach (var (_, start, end) in Terms.PartsOf(term, from, before))
+        foreach (var (key, start, end) in Terms.PartsOf(term, from, before))
         {
-            searches -= Math.Max(1, Facts.RunsWith(start, end).Count());
+            searches -= Math.Max(1, Facts.RunsWith(key, start, end).Count());
             if (searches <= 0)
             {
                 return start;
@@ -284,8 +286,7 @@ internal sealed partial class BlobShard
         {
             foreach (var (key, start, end) in Terms.PartsOf(term, from, before))
             {
-                var last = FactRecord.Of(key, TransactionFactKind.Created, end);
-                Read(() => Facts.RunsWith(start, end).Select(run => misses.Try(() => run.FindNewest(last, limit, []))).ToArray());
+                Read(() => Facts.RunsWith(key, start, end).Select(run => misses.Try(() => run.FindNewest(key, end, limit, []))).ToArray());
             }
         }
 

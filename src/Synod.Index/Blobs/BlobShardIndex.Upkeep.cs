@@ -24,6 +24,7 @@ public sealed partial class BlobShardIndex
                     + "It grows until the blobs can be written."
                 : null,
             _shards.Values.Any(held => held.LacksBlocks) ? "Blobs of the index have vanished. It is being rebuilt from the chain." : null,
+            Splits.Advice,
         }.OfType<string>(),
         .. _shards.Values.Select(held => held.Damage).OfType<string>().Order(StringComparer.Ordinal).Take(10),
     ];

@@ -33,7 +33,7 @@ internal sealed class PublishedRuns
 
         RunFile OpenFacts(PublishedRun entry)
         {
-            var run = new RunFile(files.Open(entry), entry.Records, null) { Positions = (entry.First, entry.Last) };
+            var run = new RunFile(files.Open(entry), entry.Records, null) { Shape = entry.Shape, Positions = (entry.First, entry.Last) };
             _opened.Add(run);
             if (held.GetValueOrDefault(entry.Seed).Second is RunFile erased)
             {

@@ -50,13 +50,13 @@ internal sealed class ShardBlobs(ShardKey shard, BlobRequests requests, BlobSeal
             return (null, null);
         }
 
-        var pages = seals.Open(_root + name, 0, blob.Bytes.Span);
+        var pages = seals.Open(_root + name, 0, blob.Bytes.Span) ?? seals.Open(BlobSeals.OfSplit(_root + name), 0, blob.Bytes.Span);
         return (pages is null ? null : BlobManifest.Decode([.. pages.SelectMany(page => page)]), blob.Version);
     }
 
     /// <inheritdoc cref="IIndexBlobs.WriteIfAsync"/>
-    public Task<string?> WriteManifestAsync(string name, BlobManifest manifest, string? version) =>
-        requests.WriteIfAsync(_root + name, seals.Seal(_root + name, manifest.Encode()), version);
+    public Task<string?> WriteManifestAsync(string name, BlobManifest manifest, string? version) => requests.WriteIfAsync(
+        _root + name, seals.Seal(manifest.IsSplit ? BlobSeals.OfSplit(_root + name) : _root + name, manifest.Encode()), version);
 
     public Task WriteAsync(string piece, ReadOnlySpan<byte> bytes) => requests.WriteAsync(_root + piece, seals.Seal(_root + piece, bytes));
 

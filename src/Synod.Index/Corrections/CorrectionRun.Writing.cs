@@ -43,6 +43,15 @@ internal sealed partial class CorrectionRun
         }
     }
 
+    /// <summary>The next merge of corrections; null for none.</summary>
+    /// <param name="runs">All runs.</param>
+    /// <param name="options">Sizes.</param>
+    /// <param name="isBounded">True if no run may outgrow <see cref="SegmentOptions.FullRun"/>.</param>
+    public static MergePlan<CorrectionRun>? PlanMerge(IReadOnlyList<CorrectionRun> runs, SegmentOptions options, bool isBounded) =>
+        (isBounded ? MergePlans.DueUpTo(runs, options.FullRun) : MergePlans.Due(runs)) is [_, ..] due
+            ? new(due, [create => BeginMerge(due, create())])
+            : null;
+
     /// <summary>Begins a merge into an empty file.</summary>
     public static IMerge<CorrectionRun> BeginMerge(IReadOnlyList<CorrectionRun> runs, IndexFile file) => new Merge(runs, file);
 

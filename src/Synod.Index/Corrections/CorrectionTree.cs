@@ -21,7 +21,7 @@ internal sealed class CorrectionTree(IndexFiles directory, Func<SegmentName> nam
     private IReadOnlyList<Correction> _staged = [];
 
     /// <summary>The runs on disk.</summary>
-    public MergingRuns<CorrectionRun> Runs { get; } = new(directory, names, runs, CorrectionRun.BeginMerge);
+    public MergingRuns<CorrectionRun> Runs { get; } = new(directory, names, runs);
 
     /// <summary>The runs in blobs. Their owner merges and closes them.</summary>
     public CorrectionRun[] Published { get; set; } = [];

@@ -19,6 +19,24 @@ internal readonly record struct FactRecord(IdKey Key, ulong Value) : IComparable
     // Only in blobs. A local index keeps aborts in a table.
     private const ulong AbortedCode = 1;
 
+    // Only before a record is in a run, where a search term has the code of a creation.
+    private const ulong TermCode = 3;
+    private const ulong CreatedCode = 2;
+
+    /// <summary>True for a record of <see cref="OfTerm"/>.</summary>
+    public bool IsTerm => Value >> KindShift == TermCode;
+
+    /// <summary>The record as a run has it.</summary>
+    public FactRecord InRun => IsTerm ? new FactRecord(Key, CreatedCode << KindShift | Position) : this;
+
+    /// <summary>The record of a search term in memory.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The position is too high.</exception>
+    public static FactRecord OfTerm(IdKey key, ulong position)
+    {
+        ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(position, EndOfPositions);
+        return new FactRecord(key, TermCode << KindShift | position);
+    }
+
     /// <summary>The record of a fact.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The position is too high.</exception>
     public static FactRecord Of(IdKey key, TransactionFactKind kind, ulong position)

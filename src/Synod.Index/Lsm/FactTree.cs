@@ -15,14 +15,13 @@ internal sealed class FactTree(IndexFiles directory, Func<SegmentName> names, IE
     private readonly NewestFacts _newest = new();
 
     /// <summary>The runs on disk.</summary>
-    public MergingRuns<RunFile> Runs { get; } =
-        new(directory, names, runs, (due, file) => RunMerge.Begin(due, file, directory.Options.Filters));
+    public MergingRuns<RunFile> Runs { get; } = new(directory, names, runs);
 
     /// <summary>The runs in blobs. Their owner merges and closes them.</summary>
     public RunFile[] Published { get; set; } = [];
 
-    /// <summary>True if a run on disk is cold.</summary>
-    public bool HasColdRuns => Runs.Exists(static run => run.IsCold);
+    /// <summary>True if a run on disk may have transactions, and is cold.</summary>
+    public bool HasColdRuns => Runs.Exists(static run => run.IsCold && run.Shape.HasIds);
 
     /// <summary>True if the facts in memory should be written as a run before more are added.</summary>
     /// <param name="more">How many are about to be added.</param>
@@ -33,6 +32,17 @@ internal sealed class FactTree(IndexFiles directory, Func<SegmentName> names, IE
 
     /// <summary>How many runs were written from memory. While this number is unchanged, all facts added meanwhile are in memory.</summary>
     public long RunsWritten { get; private set; }
+
+    /// <summary>
+    /// True if ids and search terms get runs of their own, and full runs are split. That begins when the shard has the facts of a full run,
+    /// provided that the store's format allows it.
+    /// </summary>
+    public bool IsSplitting()
+    {
+        var all = Runs.Concat(Published);
+        return all.Any(run => run.Shape != default)
+            || (all.Sum(run => run.Records) >= directory.Options.FullRun && directory.Options.Splits.Request());
+    }
 
     /// <summary>The transactions that may have facts, according to the filters. Reads no file. Other threads may read meanwhile.</summary>
     /// <param name="keys">Their keys, in order.</param>
@@ -94,8 +104,9 @@ internal sealed class FactTree(IndexFiles directory, Func<SegmentName> names, IE
         }
     }
 
-    /// <summary>The runs that may have records with positions in a range.</summary>
-    public IEnumerable<RunFile> RunsWith(ulong from, ulong before) => Runs.Concat(Published).Where(run => run.Overlaps(from, before));
+    /// <summary>The runs that may have the key of a search term in a range of positions.</summary>
+    public IEnumerable<RunFile> RunsWith(IdKey key, ulong from, ulong before) =>
+        Runs.Concat(Published).Where(run => run.CoversTerm(key, from, before));
 
     /// <summary>The newest positions that a key has, each once, newest first. Other threads may read meanwhile.</summary>
     /// <param name="from">Only positions from this one on.</param>
@@ -103,12 +114,11 @@ internal sealed class FactTree(IndexFiles directory, Func<SegmentName> names, IE
     /// <param name="limit">The maximum number of positions.</param>
     public IEnumerable<ulong> FindNewest(IdKey key, ulong from, ulong before, int limit)
     {
-        var end = FactRecord.Of(key, TransactionFactKind.Created, before);
         var found = new List<ulong>();
-        _newest.FindNewest(end, limit, found);
-        foreach (var run in RunsWith(from, before))
+        _newest.FindNewest(FactRecord.OfTerm(key, before), limit, found);
+        foreach (var run in RunsWith(key, from, before))
         {
-            run.FindNewest(end, limit, found);
+            run.FindNewest(key, before, limit, found);
         }
 
         found.Sort((one, other) => other.CompareTo(one));
@@ -123,25 +133,38 @@ internal sealed class FactTree(IndexFiles directory, Func<SegmentName> names, IE
     public void CountStaged() => _newest.CountStaged();
 
     /// <summary>
-    /// Writes the facts in memory as a run; null if there are none. Changes nothing yet, so other threads may read meanwhile.
+    /// Writes the facts in memory as one or two runs; null if there are none. Changes nothing yet, so other threads may read meanwhile.
     /// </summary>
-    /// <exception cref="StoreException">It cannot be written.</exception>
-    public RunFile? WriteNewest()
+    /// <exception cref="StoreException">They cannot be written.</exception>
+    public List<RunFile>? WriteNewest()
     {
         if (_newest.Count == 0)
         {
             return null;
         }
 
-        using var writer = new RunWriter(directory.Create(names()), _newest.Count, directory.Options.Filters);
-        writer.Add(_newest.InOrder());
-        return writer.Finish();
+        var records = _newest.InOrder();
+        var written = new List<RunFile>();
+        try
+        {
+            foreach (var contents in IsSplitting() ? [RunContents.Ids, RunContents.Terms] : new[] { RunContents.Both })
+            {
+                Write(records, new RunShape(contents), written);
+            }
+
+            return written;
+        }
+        catch
+        {
+            written.ForEach(IRun.Discard);
+            throw;
+        }
     }
 
-    /// <summary>Replaces the facts in memory by the run written from them.</summary>
-    public void Replace(RunFile written)
+    /// <summary>Replaces the facts in memory by the runs written from them.</summary>
+    public void Replace(List<RunFile> written)
     {
-        Runs.Add(written);
+        written.ForEach(Runs.Add);
         _newest.Clear();
         RunsWritten++;
     }
@@ -151,6 +174,38 @@ internal sealed class FactTree(IndexFiles directory, Func<SegmentName> names, IE
     {
         await Runs.DisposeAsync();
         _newest.Dispose();
+    }
+
+    // Writes the records that belong to a shape, if there are any.
+    private void Write(ReadOnlySpan<FactRecord> records, RunShape shape, List<RunFile> written)
+    {
+        var (hasIds, hasTerms, count) = (shape.HasIds, shape.HasTerms, 0);
+        foreach (ref readonly var record in records)
+        {
+            count += (record.IsTerm ? hasTerms : hasIds) ? 1 : 0;
+        }
+
+        if (count == 0)
+        {
+            return;
+        }
+
+        using var writer = new RunWriter(directory.Create(names()), count, directory.Options.Filters, shape);
+        Span<FactRecord> some = stackalloc FactRecord[RunPage.Records];
+        var taken = 0;
+        foreach (ref readonly var record in records)
+        {
+            some[taken] = record.InRun;
+            taken += (record.IsTerm ? hasTerms : hasIds) ? 1 : 0;
+            if (taken == some.Length)
+            {
+                writer.Add(some);
+                taken = 0;
+            }
+        }
+
+        writer.Add(some[..taken]);
+        written.Add(writer.Finish());
     }
 }
 

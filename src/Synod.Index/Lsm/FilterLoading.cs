@@ -17,7 +17,7 @@ internal sealed class FilterLoading(FilterBudget budget)
         }
 
         _releases = budget.Releases;
-        if (FilterBudget.Waiting(runs.Where(run => run.FilterFailure is null)) is [_, ..] cold)
+        if (RunFilters.Waiting(runs.Where(run => run.FilterFailure is null)) is [_, ..] cold)
         {
             Running = Task.Run(() => Array.ForEach(cold, Load));
         }

@@ -16,6 +16,13 @@ internal interface IRun : IDisposable
 
     /// <summary>Makes it durable.</summary>
     void Flush();
+
+    /// <summary>Closes a run that no manifest names, and deletes its file.</summary>
+    static void Discard(IRun run)
+    {
+        run.Dispose();
+        run.File.Discard();
+    }
 }
 
 /// <summary>A merge in steps. Disposing of an unfinished one deletes its file.</summary>
@@ -32,19 +39,21 @@ internal interface IMerge<out TRun> : IDisposable
 /// <param name="directory">Where the runs are.</param>
 /// <param name="names">Gives new runs their names.</param>
 /// <param name="runs">The runs that there are.</param>
-/// <param name="mergeInto">Begins a merge of runs into an empty file.</param>
-internal sealed class MergingRuns<TRun>(
-    IndexFiles directory, Func<SegmentName> names, IEnumerable<TRun> runs,
-    Func<IReadOnlyList<TRun>, IndexFile, IMerge<TRun>> mergeInto) : IReadOnlyList<TRun>, IAsyncDisposable
+internal sealed class MergingRuns<TRun>(IndexFiles directory, Func<SegmentName> names, IEnumerable<TRun> runs)
+    : IReadOnlyList<TRun>, IAsyncDisposable
     where TRun : class, IRun
 {
     private readonly List<TRun> _runs = [.. runs];
-    private readonly CancellationTokenSource _closing = new();
-    private TRun[] _merging = [];
-    private Task<TRun>? _merge;
+    private MergePlan<TRun>? _merging;
+    private Task<List<TRun>>? _merge;
+    private volatile bool _isStopping;
 
     // Every block asks for a merge, and the runs seldom change.
-    private TRun[]? _due;
+    private MergePlan<TRun>? _due;
+    private bool _isPlanned;
+
+    // The inputs of a split stay on the disk until the next save. Many bands may be due at once, which would double the whole index.
+    private bool _awaitsSave;
 
     /// <inheritdoc/>
     public int Count => _runs.Count;
@@ -53,6 +62,12 @@ internal sealed class MergingRuns<TRun>(
     /// The current merge, running or ended, until <see cref="EndMerge"/> is called; null if there is none.
     /// </summary>
     public Task? Merge => _merge;
+
+    /// <summary>The inputs of the current merge.</summary>
+    public IReadOnlyList<TRun> Merging => _merging?.Inputs ?? [];
+
+    /// <summary>Why the last merge has failed; null if it has not.</summary>
+    public string? Failure { get; private set; }
 
     /// <inheritdoc/>
     public TRun this[int index] => _runs[index];
@@ -64,14 +79,14 @@ internal sealed class MergingRuns<TRun>(
     public void Add(TRun run)
     {
         _runs.Add(run);
-        _due = null;
+        _isPlanned = false;
     }
 
     /// <summary>Removes runs without closing them. No merge may be under way.</summary>
     public void Remove(IEnumerable<TRun> runs)
     {
         _runs.RemoveAll(runs.Contains);
-        _due = null;
+        _isPlanned = false;
     }
 
     /// <summary>Replaces the merged runs by the result of the merge.</summary>
@@ -79,46 +94,66 @@ internal sealed class MergingRuns<TRun>(
     /// <exception cref="CorruptRecordException">A run is damaged.</exception>
     public IEnumerable<SegmentName> EndMerge()
     {
-        var merge = _merge!;
-        var merged = _merging;
-        _merge = null;
-        _merging = [];
-        if (merge.Exception?.InnerException is { } error)
+        var (merge, plan) = (_merge!, _merging!);
+        (_merge, _merging) = (null, null);
+        _awaitsSave |= plan.IsSplit;
+        switch (merge.Exception?.InnerException)
         {
-            // For example, a full disk. The runs are unchanged, and the merge is retried with the next block.
-            return error is CorruptRecordException or not StoreException ? throw error : [];
+            case OperationCanceledException:
+                return [];
+            case StoreException error and not CorruptRecordException:
+                // For example, a full disk. The runs are unchanged. A merge is retried with the next block, and a split after a save.
+                Failure = $"The index cannot merge its runs, so lookups get slower. {error.Message}";
+                return [];
+            case { } error:
+                throw error;
         }
 
-        foreach (var run in merged)
-        {
-            _runs.Remove(run);
-            run.Dispose();
-        }
-
-        Add(merge.Result);
-        return merged.Select(run => run.Name);
+        Failure = null;
+        Remove(plan.Inputs);
+        Array.ForEach(plan.Inputs, run => run.Dispose());
+        merge.Result.ForEach(Add);
+        return plan.Inputs.Select(run => run.Name);
     }
 
     /// <summary>
     /// Begins a merge if one is due. A large merge runs in the background. A small one is done at once, since short-lived processes would
     /// otherwise leave more and more small runs.
     /// </summary>
-    public void BeginMerge()
+    /// <param name="choose">Chooses the next merge, after the runs have changed.</param>
+    public void BeginMerge(Func<MergePlan<TRun>?> choose)
     {
-        if (_merge is null && (_due ??= RunMerge.Due(_runs)) is { Length: > 0 } due)
+        if (_merge is not null)
         {
-            var name = names();
-            _merging = due;
-            _merge = new Task<TRun>(() => Complete(mergeInto(due, directory.Create(name))), _closing.Token);
-            if (due.Sum(run => run.Records) <= directory.Options.TableRecords)
-            {
-                _merge.RunSynchronously(TaskScheduler.Default);
-            }
-            else
-            {
-                _merge.Start(TaskScheduler.Default);
-            }
+            return;
         }
+
+        (_due, _isPlanned) = (_isPlanned ? _due : choose(), true);
+        if (_due is not { } plan || (plan.IsSplit && _awaitsSave))
+        {
+            return;
+        }
+
+        (_merging, _isStopping) = (plan, false);
+        _merge = new Task<List<TRun>>(() => Complete(plan));
+        if (plan.Records <= directory.Options.TableRecords)
+        {
+            _merge.RunSynchronously(TaskScheduler.Default);
+        }
+        else
+        {
+            _merge.Start(TaskScheduler.Default);
+        }
+    }
+
+    /// <summary>Notes that the files of all ended merges are being deleted, so that the next split may begin.</summary>
+    public void NoteSave() => _awaitsSave = false;
+
+    /// <summary>Has the current merge end after its present step. It deletes its files, unless it has completed.</summary>
+    public async Task StopMergeAsync()
+    {
+        _isStopping = true;
+        await (Merge ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>Enumerates the runs without allocating: the runs of every shard are asked about every new transaction.</summary>
@@ -131,31 +166,49 @@ internal sealed class MergingRuns<TRun>(
     /// <summary>Stops a merge and closes the runs.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (_merge is { } merge)
+        await StopMergeAsync();
+        if (_merge is { IsCompletedSuccessfully: true } merge)
         {
-            await _closing.CancelAsync();
-
-            // No manifest names its file, which the next opening deletes.
-            await ((Task)merge).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            (merge.IsCompletedSuccessfully ? merge.Result : null)?.Dispose();
+            // No manifest names its files, which the next opening deletes.
+            merge.Result.ForEach(run => run.Dispose());
         }
 
         _runs.ForEach(run => run.Dispose());
-        _closing.Dispose();
+    }
+
+    private List<TRun> Complete(MergePlan<TRun> plan)
+    {
+        var merged = new List<TRun>();
+        try
+        {
+            foreach (var begin in plan.Outputs)
+            {
+                using var merge = begin(() => directory.Create(names()));
+                if (merge is not null)
+                {
+                    merged.Add(Complete(merge));
+                }
+            }
+
+            return merged;
+        }
+        catch
+        {
+            merged.ForEach(IRun.Discard);
+            throw;
+        }
     }
 
     private TRun Complete(IMerge<TRun> merge)
     {
-        using (merge)
+        while (!_isStopping)
         {
-            while (true)
+            if (merge.Step() is { } run)
             {
-                _closing.Token.ThrowIfCancellationRequested();
-                if (merge.Step() is { } run)
-                {
-                    return run;
-                }
+                return run;
             }
         }
+
+        throw new OperationCanceledException();
     }
 }

@@ -20,6 +20,9 @@ internal sealed class RunFile(IndexFile file, long records, BloomFilter? filter)
     /// <inheritdoc/>
     public long Records => records;
 
+    /// <summary>Which records it may have.</summary>
+    public RunShape Shape { get; init; }
+
     /// <summary>The filter; null while the run is cold.</summary>
     public BloomFilter? Filter => _filter;
 
@@ -43,7 +46,7 @@ internal sealed class RunFile(IndexFile file, long records, BloomFilter? filter)
     public static RunFile Open(IndexFiles directory, long shard, SavedRun saved)
     {
         var file = directory.OpenToRead(saved.Name(shard), RunPage.FileBytes(saved.Records));
-        var run = new RunFile(file, saved.Records, null) { Positions = saved.Positions };
+        var run = new RunFile(file, saved.Records, null) { Shape = saved.Shape, Positions = saved.Positions };
         try
         {
             if (directory.Options.Filters.IsSmall(saved.Records))
@@ -64,7 +67,7 @@ internal sealed class RunFile(IndexFile file, long records, BloomFilter? filter)
     /// <exception cref="StoreException">A page is damaged, or cannot be read.</exception>
     public void TryLoadFilter(FilterBudget budget)
     {
-        if (budget.TryCreate(records) is not { } loaded)
+        if (budget.TryCreate(records, Shape) is not { } loaded)
         {
             return;
         }
@@ -124,22 +127,33 @@ internal sealed class RunFile(IndexFile file, long records, BloomFilter? filter)
         }
     }
 
-    /// <summary>Marks the keys that the run may have. Reads no page, so a cold run marks all.</summary>
+    /// <summary>Marks the transactions that the run may have. Reads no page, so a cold run marks all of its band.</summary>
     public void MayHave(ReadOnlySpan<IdKey> keys, Span<bool> marks)
     {
-        if (_filter is { } loaded)
+        if (!Shape.HasIds)
+        {
+            return;
+        }
+
+        var loaded = _filter;
+        if (loaded is not null && Shape.Depth == 0)
         {
             loaded.MayHave(keys, marks);
+            return;
         }
-        else
+
+        for (var i = 0; i < keys.Length; i++)
         {
-            marks[..keys.Length].Fill(true);
+            marks[i] |= Shape.Covers(keys[i]) && (loaded is null || loaded.MayHave(Shape.Stored(keys[i])));
         }
     }
 
-    /// <summary>False if the run does not have a record. A cold run reads a page for that.</summary>
+    /// <summary>False if the run does not have the record of a search term. A cold run reads a page for that.</summary>
     /// <exception cref="StoreException">The page is damaged, or cannot be read.</exception>
-    public bool MayHave(FactRecord record) => Overlaps(record.Position, record.Position + 1) && MayHave(record.Key);
+    public bool MayHave(FactRecord term) => CoversTerm(term.Key, term.Position, term.Position + 1) && Passes(Shape.Stored(term.Key));
+
+    /// <summary>False if the run's shape or its positions rule out the key of a search term in a range.</summary>
+    public bool CoversTerm(IdKey key, ulong from, ulong before) => Shape.HasTerms && Shape.Covers(key) && Overlaps(from, before);
 
     /// <summary>False if the run has no record with a position in a range.</summary>
     public bool Overlaps(ulong from, ulong before) => Positions.First < before && Positions.Last >= from;
@@ -153,24 +167,27 @@ internal sealed class RunFile(IndexFile file, long records, BloomFilter? filter)
     {
         var probe = new FilterProbe(this, stackalloc byte[RunPage.Bytes]);
         RunSearch? search = null;
-        for (var i = 0; i < keys.Length; i++)
+        for (var i = 0; i < keys.Length && Shape.HasIds; i++)
         {
-            if (probe.MayHave(keys[i]))
+            var stored = Shape.Stored(keys[i]);
+            if (Shape.Covers(keys[i]) && probe.MayHave(stored))
             {
                 search ??= new RunSearch(this);
-                search.Find(keys[i], ref known[i]);
+                search.Find(stored, ref known[i]);
             }
         }
     }
 
-    /// <summary>Adds the positions of the last records of a key.</summary>
-    /// <param name="end">Only the key's records before this one.</param>
+    /// <summary>Adds the last positions of a search term.</summary>
+    /// <param name="key">Its key, for which <see cref="CoversTerm"/> is true.</param>
+    /// <param name="before">Only positions before this one.</param>
     /// <param name="limit">The maximum number of positions.</param>
     /// <param name="found">Receives the positions.</param>
     /// <exception cref="CorruptRecordException">A page is damaged.</exception>
-    public void FindNewest(in FactRecord end, int limit, List<ulong> found)
+    public void FindNewest(IdKey key, ulong before, int limit, List<ulong> found)
     {
-        if (MayHave(end.Key))
+        var end = FactRecord.Of(Shape.Stored(key), TransactionFactKind.Created, before);
+        if (Passes(end.Key))
         {
             new RunSearch(this).FindNewest(end, limit, found);
         }
@@ -213,7 +230,7 @@ internal sealed class RunFile(IndexFile file, long records, BloomFilter? filter)
     }
 
     [SkipLocalsInit]
-    private bool MayHave(IdKey key) => new FilterProbe(this, stackalloc byte[RunPage.Bytes]).MayHave(key);
+    private bool Passes(IdKey stored) => new FilterProbe(this, stackalloc byte[RunPage.Bytes]).MayHave(stored);
 
     private static void Read(IndexFile file, long first, Span<byte> pages)
     {

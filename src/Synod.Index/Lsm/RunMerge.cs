@@ -2,15 +2,9 @@ using System.Numerics;
 
 namespace Synod.Index;
 
-/// <summary>Merges runs of facts. <see cref="Due"/> chooses them.</summary>
+/// <summary>Merges runs of facts that have the same shape, or one quarter of their keys. <see cref="MergePlans"/> chooses them.</summary>
 internal sealed class RunMerge : IMerge<RunFile>
 {
-    /// <summary>
-    /// How many runs of about the same size are merged. A search reads at most three of each size. A record is rewritten once
-    /// each time that its shard grows by a factor of four.
-    /// </summary>
-    private const int FanOut = 4;
-
     private const int RecordsAtOnce = 1 << 13;
 
     private readonly RunWriter _writer;
@@ -23,39 +17,26 @@ internal sealed class RunMerge : IMerge<RunFile>
     private FactRecord[] _merged = [];
     private FactRecord[] _other = [];
 
-    private RunMerge(IReadOnlyList<RunFile> runs, IndexFile file, FilterBudget budget)
+    private RunMerge(RunCursor[] cursors, RunShape shape, IndexFile file, FilterBudget budget)
     {
-        var records = runs.Sum(run => run.Records);
-        _writer = new RunWriter(file, records, budget);
-        _cursors = [.. runs.Select(run => new RunCursor(run))];
+        var records = cursors.Sum(cursor => cursor.Records);
+        _writer = new RunWriter(file, records, budget, shape);
+        _cursors = cursors;
         _parts = 1 + ((ulong)records / RecordsAtOnce);
     }
 
-    /// <summary>
-    /// The runs to merge now: those of the smallest size class that has enough runs. If the result would at once be merged again, the runs
-    /// of that second merge are included, so that no record is written twice. Empty if there is nothing to do.
-    /// </summary>
-    public static TRun[] Due<TRun>(IReadOnlyList<TRun> runs)
-        where TRun : IRun
+    /// <summary>Begins a merge of whole runs.</summary>
+    public static IMerge<RunFile> Begin(RunFile[] runs, Func<IndexFile> create, FilterBudget budget) =>
+        new RunMerge(Array.ConvertAll(runs, run => new RunCursor(run, 0, run.Records, rotation: 0)), runs[0].Shape, create(), budget);
+
+    /// <summary>Begins a merge of one quarter of the runs' band; null if they have no record there.</summary>
+    /// <exception cref="StoreException">A page is damaged, or cannot be read.</exception>
+    public static IMerge<RunFile>? BeginQuarter(RunFile[] runs, int number, Func<IndexFile> create, FilterBudget budget)
     {
-        var due = runs.GroupBy(run => Size(run.Records)).Where(size => size.Count() >= FanOut).MinBy(size => size.Key)?.ToArray() ?? [];
-        while (due.Length > 0 && OfMergedSize(due) is { Length: >= FanOut - 1 } others)
-        {
-            due = [.. due, .. others];
-        }
-
-        return due;
-
-        TRun[] OfMergedSize(TRun[] merged)
-        {
-            var size = Size(merged.Sum(run => run.Records));
-            return [.. runs.Except(merged).Where(run => Size(run.Records) == size)];
-        }
+        var cursors = Array.ConvertAll(
+            runs, run => new RunCursor(run, StartOfQuarter(run, number), StartOfQuarter(run, number + 1), RunShape.BitsPerSplit));
+        return cursors.Any(cursor => cursor.Records > 0) ? new RunMerge(cursors, runs[0].Shape.Quarter(number), create(), budget) : null;
     }
-
-    /// <summary>Begins a merge into an empty file.</summary>
-    public static IMerge<RunFile> Begin(IReadOnlyList<RunFile> runs, IndexFile file, FilterBudget budget) =>
-        new RunMerge(runs, file, budget);
 
     /// <inheritdoc/>
     public RunFile? Step()
@@ -89,22 +70,38 @@ internal sealed class RunMerge : IMerge<RunFile>
 
     public void Dispose() => _writer.Dispose();
 
-    private static int Size(long records) => BitOperations.Log2((ulong)records) / BitOperations.Log2(FanOut);
+    // A binary search without the fences, since an erasure leaves those in memory inexact.
+    private static long StartOfQuarter(RunFile run, int number)
+    {
+        if (number is 0 or RunShape.Quarters)
+        {
+            return number == 0 ? 0 : run.Records;
+        }
+
+        return new RunReader(run).LowerBound(new FactRecord(new IdKey((ulong)number << (64 - RunShape.BitsPerSplit), 0), 0));
+    }
 }
 
-/// <summary>Reads a run from its beginning to its end, many pages at a time.</summary>
-internal sealed class RunCursor(RunFile run)
+/// <summary>Reads a range of a run's records in order, many pages at a time.</summary>
+/// <param name="run">The run.</param>
+/// <param name="first">The number of the first record.</param>
+/// <param name="end">The number of the record after the last.</param>
+/// <param name="rotation">By how many bits it rotates their keys to the left. All of them have the same bits there.</param>
+internal sealed class RunCursor(RunFile run, long first, long end, int rotation)
 {
     private const int PagesAtOnce = 16;
 
     private readonly byte[] _pages = new byte[PagesAtOnce * RunPage.Bytes];
-    private readonly long _end = RunPage.RecordPages(run.Records);
+    private readonly long _end = RunPage.RecordPages(end);
     private FactRecord[] _records = new FactRecord[2 * PagesAtOnce * RunPage.Records];
-    private long _next;
+    private long _next = first / RunPage.Records;
 
     // The range of records that were read and not taken.
     private int _from;
     private int _to;
+
+    /// <summary>How many records the range has.</summary>
+    public long Records => end - first;
 
     /// <summary>Reads the records up to the last whose key's high half is at most <paramref name="high"/>.</summary>
     /// <exception cref="Runtime.CorruptRecordException">A page is damaged.</exception>
@@ -140,9 +137,15 @@ internal sealed class RunCursor(RunFile run)
         run.ReadPages(_next, pages);
         for (; !pages.IsEmpty; pages = pages[RunPage.Bytes..], _next++)
         {
-            var count = RunPage.RecordsOn(_next, run.Records);
-            FactRecord.Read(pages, _records.AsSpan(_to, count));
-            _to += count;
+            var skipped = (int)Math.Max(0, first - (_next * RunPage.Records));
+            var read = _records.AsSpan(_to, RunPage.RecordsOn(_next, end) - skipped);
+            FactRecord.Read(pages[(skipped * FactRecord.Bytes)..], read);
+            foreach (ref var record in rotation == 0 ? [] : read)
+            {
+                record = record with { Key = new IdKey(BitOperations.RotateLeft(record.Key.High, rotation), record.Key.Low) };
+            }
+
+            _to += read.Length;
         }
     }
 }

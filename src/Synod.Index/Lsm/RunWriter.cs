@@ -7,6 +7,7 @@ internal sealed class RunWriter : IDisposable
 
     private readonly IndexFile _file;
     private readonly long _records;
+    private readonly RunShape _shape;
     private readonly byte[] _buffer;
 
     // A cold run on a disk has no filter in memory. One in blobs is written in order, and needs its filter until the end.
@@ -25,11 +26,13 @@ internal sealed class RunWriter : IDisposable
     /// <param name="file">An empty file, which the run takes over.</param>
     /// <param name="records">How many records will be added; at least one.</param>
     /// <param name="budget">The memory for its filter.</param>
-    public RunWriter(IndexFile file, long records, FilterBudget budget)
+    /// <param name="shape">Its shape. The records are added as it stores them.</param>
+    public RunWriter(IndexFile file, long records, FilterBudget budget, RunShape shape = default)
     {
+        _shape = shape;
         _file = file;
         _records = records;
-        _filter = budget.TryCreate(records);
+        _filter = budget.TryCreate(records, shape);
         _isCold = _filter is null;
         _filter ??= file.IsInBlobs ? new BloomFilter(records) : null;
         _filterPages = _filter is null ? new FilterPageWriter(file, records) : null;
@@ -109,7 +112,7 @@ internal sealed class RunWriter : IDisposable
         }
 
         _isFinished = true;
-        return new RunFile(_file, _records, _isCold ? null : _filter) { Positions = _positions, Fences = [.. _fences] };
+        return new RunFile(_file, _records, _isCold ? null : _filter) { Shape = _shape, Positions = _positions, Fences = [.. _fences] };
     }
 
     /// <summary>Deletes the file of an unfinished run, and frees a filter that the run has not taken over.</summary>

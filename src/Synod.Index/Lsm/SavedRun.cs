@@ -9,7 +9,11 @@ internal sealed record SavedRun(uint Epoch, uint Sequence, long Records)
     /// <inheritdoc cref="RunFile.Positions"/>
     public (ulong First, ulong Last) Positions { get; init; } = (0, ulong.MaxValue);
 
-    public static SavedRun Of(RunFile run) => new(run.Name.Epoch, run.Name.Sequence, run.Records) { Positions = run.Positions };
+    /// <inheritdoc cref="RunFile.Shape"/>
+    public RunShape Shape { get; init; }
+
+    public static SavedRun Of(RunFile run) =>
+        new(run.Name.Epoch, run.Name.Sequence, run.Records) { Shape = run.Shape, Positions = run.Positions };
 
     /// <summary>The file's name.</summary>
     public SegmentName Name(long shard) => new(SegmentKind.Run, shard, Epoch, Sequence);

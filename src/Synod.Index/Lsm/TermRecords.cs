@@ -71,7 +71,7 @@ internal sealed class TermRecords(SipKey key)
         for (var i = 0; i < terms.Count; i++)
         {
             var (term, entry) = terms[i];
-            unsorted[i] = FactRecord.Of(KeyOf(term, PartOf(entry)), TransactionFactKind.Created, entry);
+            unsorted[i] = FactRecord.OfTerm(KeyOf(term, PartOf(entry)), entry);
         }
 
         var added = _records.AsSpan(facts.Length, terms.Count);

@@ -60,6 +60,9 @@ public sealed record StoreFeature(int Format, string Name)
     /// <summary>A transaction that replaces a reservation.</summary>
     public static StoreFeature Replacement { get; } = new(StoreFormats.WithReplacements, "the replacement of a reservation (replaces)");
 
+    /// <summary>An index whose runs are split.</summary>
+    public static StoreFeature SplitIndex { get; } = new(StoreFormats.WithSplitIndex, "the index of a large ledger");
+
     /// <summary>A posting that takes from an account past its overdraft, and gives it more.</summary>
     internal static StoreFeature LoweredDebt { get; } =
         new(StoreFormats.WithLoweredDebts, "a transaction that takes from an account in debt and gives it more");

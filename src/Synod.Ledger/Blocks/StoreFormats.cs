@@ -63,6 +63,9 @@ public static class StoreFormats
     /// <summary>The first format whose programs know that a reservation can be replaced.</summary>
     internal const int WithReplacements = 9;
 
+    /// <summary>The first format whose programs read an index whose runs are split.</summary>
+    internal const int WithSplitIndex = 10;
+
     /// <summary>
     /// The format whose rules a consortium ledger keeps. Its members upgrade independently, and must all compute the same block.
     /// </summary>

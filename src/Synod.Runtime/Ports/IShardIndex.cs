@@ -18,6 +18,9 @@ public interface IShardIndex
     /// <summary>The trouble with its work in the background, for operators.</summary>
     IReadOnlyList<string> Warnings => [];
 
+    /// <summary>Says whether it may split its runs; null for an index that has none.</summary>
+    IndexSplits? Splits => null;
+
     /// <summary>True if a snapshot costs so much that a shard that stops should save one only after many new blocks.</summary>
     bool HasCostlySnapshots => false;
 

@@ -98,6 +98,9 @@ public interface IStoreFormat
     /// <summary>A format that this process has seen the store declare, at the opening or since. It needs no request.</summary>
     int KnownFormat => FormatAtOpening;
 
+    /// <summary>The newest format of the program that created the store; 0 before format 10, and for a restored store.</summary>
+    int CreatorFormat => 0;
+
     /// <summary>Durably raises the store's declared format to at least this one.</summary>
     /// <exception cref="StoreException">The format may or may not have been raised.</exception>
     ValueTask RaiseAsync(int format, CancellationToken cancellationToken);

@@ -43,7 +43,8 @@ public sealed partial class Follower : LedgerService
         ports = ports with { Memory = StateMemory };
         var (sources, trust) = (new FollowerSources(ports, _background, log), new FollowerTrust(trusted, () => List));
         (_ports, _sources, _log) = (ports, sources, log);
-        _format = new FormatGate(ports.Format, ports.Time) { MaxFormat = options.MaxFormat };
+        _format = new FormatGate(ports.Format, ports.Time) { MaxFormat = options.MaxFormat, Log = log };
+        ports.Index.Splits?.NoteFormat(ports.Format?.FormatAtOpening);
 
         // With this option, a small copy is closed without a snapshot.
         var closing = options with { SleepAfter = OpenCopies.IdleTime };
@@ -169,6 +170,9 @@ public sealed partial class Follower : LedgerService
     {
         Format = await _format.TryReadAsync(),
     };
+
+    /// <inheritdoc/>
+    public override ValueTask RaiseFormatAsync(CancellationToken cancellationToken) => _format.RequireAsync(OnRequest, cancellationToken);
 
     /// <inheritdoc/>
     public override ValueTask RequireFormatAsync(int format, string cause, CancellationToken cancellationToken) => throw Shard.OnlyFollows;

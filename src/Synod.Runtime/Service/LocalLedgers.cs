@@ -58,6 +58,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
             Peers = new OtherServers(this),
         };
         _format.LogWarnings();
+        ports.Index.Splits?.NoteFormat(ports.Format?.FormatAtOpening);
         Ambiguities = new AmbiguityGuard(options.Strict, logs.CreateLogger<AmbiguityGuard>());
         _alarms = options.SleepAfter is null ? null : new AlarmWatch(ports.Store, options, _clock, ports.Time);
         _directory = NewShard(ShardKey.Directory, new ShardLayout(1));
@@ -215,6 +216,8 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         // Marks the service as available, unless a drain has begun in the meantime.
         Interlocked.CompareExchange(ref _unavailable, null, _starting);
         RunUntilDrain(BackgroundWork.Sleep, stop => sleep?.RunAsync(_ports.Time, stop) ?? Task.CompletedTask);
+        RunUntilDrain(
+            BackgroundWork.Monitor, stop => IndexFormat.KeepAsync(_ports.Index.Splits, _format, _ports.Format, _ports.Time, stop));
         if (_directory.Deletions.Count > 0)
         {
             WakeDeletions();

@@ -111,6 +111,11 @@ public sealed class NodeStore : IStoreFormat, IAsyncDisposable
         try
         {
             await store._node.StartAsync(waiting, cancellationToken);
+            if (store is { IsNew: true, Description: { Backup: null, FirstCount: null } })
+            {
+                store._directory.NoteCreation();
+            }
+
             store.Acceptors.QuietPollInterval = QuietPollInterval;
             await store._node.WaitForVotersAsync(waiting, cancellationToken);
             var takeOverKeys = () => store.TakeOverKeysAsync(cancellationToken);
@@ -156,6 +161,9 @@ public sealed class NodeStore : IStoreFormat, IAsyncDisposable
 
     /// <inheritdoc/>
     public int FormatAtOpening => Description.Format;
+
+    /// <inheritdoc/>
+    public int CreatorFormat => _directory.CreatorFormat;
 
     /// <inheritdoc/>
     public ValueTask RaiseAsync(int format, CancellationToken cancellationToken) => _format.RaiseAsync(format, cancellationToken);

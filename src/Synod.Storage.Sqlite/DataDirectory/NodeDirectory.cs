@@ -31,6 +31,23 @@ public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
     /// <summary>The description that was on the disk when the opening ended.</summary>
     public NodeDescription Opened { get; }
 
+    /// <inheritdoc cref="IStoreFormat.CreatorFormat"/>
+    public int CreatorFormat => CreatorFile.Read(_files);
+
+    /// <summary>Notes that this node has founded the store.</summary>
+    /// <exception cref="StoreException">The disk fails.</exception>
+    public void NoteCreation()
+    {
+        try
+        {
+            CreatorFile.Write(_files);
+        }
+        catch (Exception error) when (NoteFile.IsOfTheDisk(error))
+        {
+            throw new StoreException($"'{_files.Creator}' cannot be written: {error.Message}", error);
+        }
+    }
+
     /// <summary>Reads the description; null if the directory has none, or is that of a single server.</summary>
     /// <exception cref="StoreDirectoryException">The file cannot be read, or this program does not understand it.</exception>
     public static NodeDescription? Describe(string path) => StoreManifest.ReadMachine(StoreFiles.In(path).Manifest);

@@ -42,6 +42,11 @@ internal static class StoreCreation
             Restoring = isRestore,
         };
         manifest.Write(files.Manifest);
+        if (!isRestore)
+        {
+            CreatorFile.Write(files);
+        }
+
         return manifest;
     }
 

@@ -18,6 +18,8 @@ internal sealed record StoreFiles(string Root)
     /// <summary>When the acceptors' files were created (<see cref="CopyCheck"/>).</summary>
     public string Creation => Path.Combine(Root, "synod.files");
 
+    public string Creator => Path.Combine(Root, "synod.creator");
+
     public string Index => Path.Combine(Root, "index.db");
 
     /// <summary>The full path of a signing key that the operator named; null for the directory's own.</summary>

@@ -162,6 +162,8 @@ internal sealed class ManifestFormat(StoreFiles files, int formatAtOpening) : IS
 {
     public int FormatAtOpening => formatAtOpening;
 
+    public int CreatorFormat => CreatorFile.Read(files);
+
     public async ValueTask RaiseAsync(int format, CancellationToken cancellationToken) =>
         await Task.Run(() => Raise(format), cancellationToken);
 

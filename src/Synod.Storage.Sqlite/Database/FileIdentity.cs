@@ -24,6 +24,9 @@ internal sealed record FileIdentity(string StoreId, string Role, int Number, int
     private const int OldestAcceptorFormat = 1;
     private const int IndexFormat = 6;
 
+    // The same tables, once a manifest names split runs.
+    private const int SplitIndexFormat = 7;
+
     private const string FormatName = "format";
     private const string Select = "SELECT value FROM meta WHERE name = ?1";
 
@@ -78,6 +81,10 @@ internal sealed record FileIdentity(string StoreId, string Role, int Number, int
     public static void SetAcceptorFormat(SqliteSession session) =>
         session.Run("UPDATE meta SET value = ?2 WHERE name = ?1", FormatName, Text(AcceptorFormat));
 
+    /// <summary>Marks an index as one that programs before store format 10 must not read.</summary>
+    public static void SetSplitIndexFormat(SqliteSession session) =>
+        session.Run("UPDATE meta SET value = ?2 WHERE name = ?1 AND value <> ?2", FormatName, Text(SplitIndexFormat));
+
     private static string? Value(SqliteSession session, string name)
     {
         using var row = session.Query(Select, name);
@@ -93,10 +100,10 @@ internal sealed record FileIdentity(string StoreId, string Role, int Number, int
         _ => new(FileMismatchKind.Foreign, $"it belongs to a set of {found} acceptors, not of {expected}"),
     };
 
-    // The newest last.
-    private int[] Formats => Role == IndexRole ? [IndexFormat] : [OldestAcceptorFormat, AcceptorFormat];
+    private int[] Formats => Role == IndexRole ? [IndexFormat, SplitIndexFormat] : [OldestAcceptorFormat, AcceptorFormat];
 
-    private IEnumerable<(string Name, string Value)> Rows() => [(FormatName, Text(Formats[^1])), .. Names()];
+    private IEnumerable<(string Name, string Value)> Rows() =>
+        [(FormatName, Text(Role == IndexRole ? IndexFormat : AcceptorFormat)), .. Names()];
 
     private IEnumerable<(string Name, string Value)> Names() =>
     [

@@ -147,6 +147,7 @@ internal sealed partial class ShardSegments
         Retire(_heads, _retiring);
         (_heads, _newHeads) = (_newHeads, null);
         (_saved, _isInDoubt) = (manifest, false);
+        Facts.Runs.NoteSave();
         if (_snapshot != manifest.Snapshot)
         {
             Retire(_snapshot, _retiring);

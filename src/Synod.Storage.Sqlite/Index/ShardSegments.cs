@@ -13,6 +13,8 @@ internal sealed partial class ShardSegments : ShardContents
 
     private readonly SegmentDirectory _directory;
     private readonly FilterLoading _filters;
+    private readonly Func<MergePlan<RunFile>?> _nextOfFacts;
+    private readonly Func<MergePlan<CorrectionRun>?> _nextOfPast;
     private readonly uint _epoch;
     private readonly UnsavedRows _rows;
     private uint _sequence;
@@ -44,6 +46,11 @@ internal sealed partial class ShardSegments : ShardContents
         TermsFrom = manifest.Height == 0 ? 0 : manifest.TermsFrom;
         _filters = new FilterLoading(directory.Options.Filters);
         _filters.Begin(Facts.Runs);
+        _nextOfFacts = () => MergePlans.OfFacts(Facts.Runs, directory.Options, isBounded: Facts.IsSplitting(), splits: Facts.IsSplitting());
+        _nextOfPast = () => CorrectionRun.PlanMerge(Past.Runs, directory.Options, isBounded: Facts.IsSplitting());
+
+        // An operator gets the advice for a large shard before its next block.
+        _ = Facts.IsSplitting();
     }
 
     /// <summary>The shard's number in <c>index.db</c>.</summary>
@@ -65,7 +72,8 @@ internal sealed partial class ShardSegments : ShardContents
         {
             try
             {
-                return Read(() => Facts.Runs.Select(run => run.FilterFailure).OfType<string>().ToArray());
+                return Read(() =>
+                    Facts.Runs.Select(run => run.FilterFailure).Append(Facts.Runs.Failure ?? Past.Runs.Failure).OfType<string>().ToArray());
             }
             catch (ObjectDisposedException)
             {
@@ -142,11 +150,22 @@ internal sealed partial class ShardSegments : ShardContents
     public async ValueTask EraseTermsAsync(IReadOnlyList<TermFact> terms, CancellationToken cancellationToken)
     {
         var erased = RecordsOf(terms);
-        while (await TryEraseAsync(erased, cancellationToken) is { } merge)
+        using var writing = await BeginWriteAsync(cancellationToken);
+        if (Facts.Runs.Merging.Any(run => erased.Any(run.MayHave)))
         {
-            // A merge that has read the old records would bring them back.
-            await merge.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            // A merge that has read the old records would bring them back. It begins again later.
+            await Facts.Runs.StopMergeAsync();
         }
+
+        EndMerge(Facts.Runs);
+        WriteFacts();
+        Write(() =>
+        {
+            foreach (var run in Facts.Runs)
+            {
+                run.Erase(_directory, erased);
+            }
+        });
     }
 
     /// <summary>True if the rows that are not in the tables yet should be written before more are added.</summary>
@@ -202,45 +221,24 @@ internal sealed partial class ShardSegments : ShardContents
         return known;
     }
 
-    /// <returns>The merge that has to end first; null if the records were erased.</returns>
-    private async ValueTask<Task?> TryEraseAsync(FactRecord[] erased, CancellationToken cancellationToken)
-    {
-        using var writing = await BeginWriteAsync(cancellationToken);
-        EndMerge(Facts.Runs);
-        if (Facts.Runs.Merge is { } merge)
-        {
-            return merge;
-        }
-
-        WriteFacts();
-        Write(() =>
-        {
-            foreach (var run in Facts.Runs)
-            {
-                run.Erase(_directory, erased);
-            }
-        });
-        return null;
-    }
-
     // Also merges runs if there are too many.
     protected override void MakeRoom(IndexedBlock block)
     {
         base.MakeRoom(block);
         if (Volatile.Read(ref _savedRuns) is null)
         {
-            Merge(Facts.Runs);
-            Merge(Past.Runs);
+            Merge(Facts.Runs, _nextOfFacts);
+            Merge(Past.Runs, _nextOfPast);
         }
 
         _filters.Begin(Facts.Runs);
     }
 
-    private void Merge<TRun>(MergingRuns<TRun> runs)
+    private void Merge<TRun>(MergingRuns<TRun> runs, Func<MergePlan<TRun>?> choose)
         where TRun : class, IRun
     {
         EndMerge(runs);
-        runs.BeginMerge();
+        runs.BeginMerge(choose);
         EndMerge(runs);
     }
 

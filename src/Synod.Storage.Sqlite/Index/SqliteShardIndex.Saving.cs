@@ -101,6 +101,10 @@ public sealed partial class SqliteShardIndex
             segments.MayBeNamed(snapshot);
             segments.WriteRows(session);
             IndexWriter.SaveManifest(session, segments.Shard, manifest.Encode(segments.ManifestSeed));
+            if (manifest.IsSplit)
+            {
+                FileIdentity.SetSplitIndexFormat(session);
+            }
         });
         segments.ForgetRows();
         segments.Saved(manifest);

@@ -69,7 +69,14 @@ public sealed partial class SqliteShardIndex : IShardIndex, ILateCheckpoints, IA
     }
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> Warnings => [.. _shards.All.SelectMany(shard => shard.Warnings).Order(StringComparer.Ordinal).Take(10)];
+    public IReadOnlyList<string> Warnings =>
+    [
+        .. new[] { Splits.Advice }.OfType<string>(),
+        .. _shards.All.SelectMany(shard => shard.Warnings).Order(StringComparer.Ordinal).Take(10),
+    ];
+
+    /// <inheritdoc/>
+    public IndexSplits Splits => Segments.Options.Splits;
 
     /// <summary>The files beside it.</summary>
     internal SegmentDirectory Segments { get; }

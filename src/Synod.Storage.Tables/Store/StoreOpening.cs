@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography;
+using Synod.Ledger;
 
 namespace Synod.Storage.Tables;
 
@@ -124,7 +125,10 @@ internal sealed class StoreOpening(
         TableStoreException.ThrowIf(StoreOptions.Problem(count, null) ?? SharedTables.Problem(services.Count, count));
         var row = new StoreRow(
             id, 1, count, origin ?? StoreOptions.DefaultOrigin(id), serviceId ?? ServiceIds.Default,
-            clock.GetUtcNow().ToString("O", CultureInfo.InvariantCulture), signingKey, Complete: false);
+            clock.GetUtcNow().ToString("O", CultureInfo.InvariantCulture), signingKey, Complete: false)
+        {
+            CreatorFormat = isRestore ? 0 : StoreFormats.Newest,
+        };
         if (CreatesMajority)
         {
             row = row.WithoutHome(services[0], IndexSecretRow.NewSecret(), place => StoreTables.With(services, place.Number).ToString());

@@ -53,6 +53,9 @@ internal sealed record StoreRow(
 
     public StoreMode Mode { get; init; }
 
+    /// <inheritdoc cref="IStoreFormat.CreatorFormat"/>
+    public long CreatorFormat { get; init; }
+
     /// <summary>Without a home: the <see cref="ITableService.Name"/> of the account for which this row was written.</summary>
     public string? Account { get; init; }
 
@@ -98,6 +101,7 @@ internal sealed record StoreRow(
     public TableRow ToRow() => new(PartitionKey, RowKey(Acceptor))
     {
         ["Format"] = Format,
+        ["CreatorFormat"] = CreatorFormat > 0 ? CreatorFormat : null,
         ["StoreId"] = StoreId,
         ["Acceptor"] = (long)Acceptor,
         ["Acceptors"] = (long)Acceptors,
@@ -191,6 +195,7 @@ internal sealed record StoreRow(
             Plan = stored.Has("Plan") ? PlanOf(Get<string>("Plan")) : null,
             Timeline = Timeline.FromId(timeline),
             Restoring = stored.Has("Restoring"),
+            CreatorFormat = stored["CreatorFormat"] as long? ?? 0,
             Mode = stored["Mode"] switch
             {
                 null => StoreMode.Home,

@@ -20,6 +20,8 @@ internal abstract partial class TableAcceptors(StoreSearch search, StoreRow desc
 
     public int FormatAtOpening => (int)Row.Format;
 
+    public int CreatorFormat => (int)Row.CreatorFormat;
+
     public virtual int KnownFormat => FormatAtOpening;
 
     /// <summary>The warnings of the services whose acceptors are not reported as lost.</summary>

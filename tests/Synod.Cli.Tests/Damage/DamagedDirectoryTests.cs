@@ -24,6 +24,7 @@ public sealed class DamagedDirectoryTests(DamagedDirectoryTests.Original origina
     [InlineData("access.locked", null, null)]
     [InlineData("synod.files", null, "is a copy")]
     [InlineData("synod.backup", null, null)]
+    [InlineData("synod.creator", null, null)]
     [InlineData("checked.json", null, null)]
     [InlineData("*.lock", null, null)]
     [InlineData(Votes, Votes, Votes)]

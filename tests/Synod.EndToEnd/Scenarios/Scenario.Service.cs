@@ -22,6 +22,14 @@ public partial class Scenario
     });
 
     [ContractFact]
+    public Task The_format_is_raised_on_request() => RunAsync(Feature.Status, async bank =>
+    {
+        await bank.PostAsync("/v1/format/raise?to=11").IsMalformed("query");
+        await bank.PostAsync("/v1/format/raise").Is(200, "format=10");
+        await bank.PostAsync("/v1/format/raise").Is(200, "format=10");
+    });
+
+    [ContractFact]
     public Task Heads_list_the_shards_that_have_grown_since_a_time() => RunAsync(Feature.Status, async bank =>
     {
         await Eventually.ReadAsync(

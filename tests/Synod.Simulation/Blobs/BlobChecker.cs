@@ -35,15 +35,20 @@ internal sealed class BlobChecker(MemoryBlobs blobs, BlobIndexOptions options)
     public IEnumerable<string> With(IEnumerable<TermFact> terms, bool isNamedOnly = false) =>
         (isNamedOnly ? Named : blobs.All.Keys).Where(name => name.StartsWith(Root, StringComparison.Ordinal) && Has(Open(name), terms));
 
-    /// <summary>True if bytes have the key of one of these terms.</summary>
+    /// <summary>True if bytes have the key of one of these terms, as a run of any depth stores it.</summary>
     public bool Has(byte[] bytes, IEnumerable<TermFact> terms) => terms.Any(term =>
     {
         var key = new TermRecords(_seals.HashKey).KeyOf(term.Term, TermRecords.PartOf(term.Index));
-        return bytes.AsSpan().IndexOf(BitConverter.GetBytes(key.High)) >= 0;
+        return Enumerable.Range(0, RunShape.MaxDepth + 1).Select(depth => new RunShape(RunContents.Terms, (byte)depth).Stored(key))
+            .Any(stored => bytes.AsSpan().IndexOf(BitConverter.GetBytes(stored.High)) >= 0);
     });
 
     /// <summary>A blob without its seals.</summary>
-    public byte[] Open(string name) => [.. _seals.Open(name, 0, blobs.All[name].Bytes.Span)!.SelectMany(page => page)];
+    public byte[] Open(string name)
+    {
+        var blob = blobs.All[name].Bytes.Span;
+        return [.. (_seals.Open(name, 0, blob) ?? _seals.Open(BlobSeals.OfSplit(name), 0, blob))!.SelectMany(page => page)];
+    }
 
     private IEnumerable<string> PiecesOf(BlobManifest? manifest) => manifest is null ? [] : manifest.Files
         .SelectMany(file => Numbers(file.Length + options.PieceBytes - 1).Select(file.PieceAt))

@@ -6,7 +6,7 @@ namespace Synod.Simulation;
 
 /// <summary>
 /// One run of an index in blobs: two leaders and a standby append, publish and read one chain, through crashes, lost answers and outages.
-/// Pages and pieces are tiny, so that a short chain has many of them. Most runs have little or no memory for filters.
+/// Pages, pieces and full runs are tiny, so that a short chain has many of them. Most seeds have little or no memory for filters.
 /// </summary>
 internal sealed partial class BlobsSimulation
 {
@@ -46,7 +46,7 @@ internal sealed partial class BlobsSimulation
             PageBytes = 1024,
             PieceBytes = 4096,
             LinesPerTotals = 4096,
-            Segments = new SegmentOptions(_random.Pick([16, 256])),
+            Segments = new SegmentOptions(_random.Pick([16, 256])) { FullRun = _random.Pick([8, 16, 64, 1 << 25]) },
         };
         _filters = _random.Pick<(long, long)>([(0, 0), (0, 0), (512, 0), (0, 1 << 20)]);
         _contents = new BlobChecker(_blobs, _options);
@@ -103,12 +103,16 @@ internal sealed partial class BlobsSimulation
         SynchronizationContext.SetSynchronizationContext(process.Context);
         var scheduler = TaskScheduler.FromCurrentSynchronizationContext();
         SynchronizationContext.SetSynchronizationContext(before);
+
+        // A process may not have seen yet that the store's format allows splits.
+        var splits = new IndexSplits();
+        splits.NoteFormat(_random.Chance(0.7) ? StoreFormats.Newest : StoreFormats.First);
         return _options with
         {
             Time = process.Time,
             Scheduler = scheduler,
             Entropy = new SimEntropy(_random.Fork()),
-            Segments = _options.Segments with { Filters = new FilterBudget(_filters.Bytes, _filters.SmallBytes) },
+            Segments = _options.Segments with { Filters = new FilterBudget(_filters.Bytes, _filters.SmallBytes), Splits = splits },
         };
     }
 

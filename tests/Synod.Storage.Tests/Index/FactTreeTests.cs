@@ -47,7 +47,7 @@ public sealed class FactTreeTests : IDisposable
             if (random.Next(3) == 0 && tree.WriteNewest() is { } run)
             {
                 tree.Replace(run);
-                tree.Runs.BeginMerge();
+                tree.Runs.BeginMerge(() => MergePlans.OfFacts(tree.Runs, _directory.Options, isBounded: false, splits: false));
             }
 
             if (tree.Runs.Merge is { } merge && (merge.IsCompleted || random.Next(3) == 0))
@@ -147,7 +147,7 @@ public sealed class FactTreeTests : IDisposable
     {
         var runs = Enumerable.Repeat(100, small).Concat(Enumerable.Repeat(400, larger)).Select(records => Run(
             Enumerable.Range(0, records).Select(i => FactRecord.Of(Key(_random), TransactionFactKind.Created, (ulong)i)))).ToArray();
-        Assert.Equal(due, RunMerge.Due(runs).Length);
+        Assert.Equal(due, MergePlans.Due(runs).Length);
         Array.ForEach(runs, run => run.Dispose());
     }
 

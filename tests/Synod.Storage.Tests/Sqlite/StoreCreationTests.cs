@@ -28,10 +28,11 @@ public sealed class StoreCreationTests : StoreDirectoryTest
         }
 
         var votes = Enumerable.Range(1, acceptors).Select(n => $"acceptor-{n}.db");
-        string[] expected = ["index.db", "signing.key", "synod.files", "synod.json", "synod.lock", .. votes];
+        string[] expected = ["index.db", "signing.key", "synod.creator", "synod.files", "synod.json", "synod.lock", .. votes];
         Assert.Equal(
             expected.Order(StringComparer.Ordinal),
             Directory.EnumerateFiles(Root).Select(Path.GetFileName).Order(StringComparer.Ordinal));
+        Assert.Equal("10\n", File.ReadAllText(In("synod.creator")));
         if (!OperatingSystem.IsWindows())
         {
             Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(In("signing.key")));

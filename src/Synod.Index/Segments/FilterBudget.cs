@@ -22,36 +22,28 @@ internal sealed class FilterBudget(long bytes, long smallBytes = 1 << 20)
     /// <summary>How often memory was released. While this number is unchanged, a cold run stays cold.</summary>
     public long Releases => Volatile.Read(ref _releases);
 
-    /// <summary>The cold runs among these, in the order in which they get memory.</summary>
-    public static RunFile[] Waiting(IEnumerable<RunFile> runs) => [.. runs.Where(run => run.IsCold).OrderBy(run => run.Records)];
+    /// <summary>Filters up to this size need none of the budget.</summary>
+    public long SmallBytes => smallBytes;
 
-    /// <summary>True if the filter of a run with this many records is small.</summary>
-    public bool IsSmall(long records) => BloomFilter.BytesFor(records) <= smallBytes;
-
-    /// <summary>An empty filter for a run, whose disposal releases its memory; null if there is none.</summary>
-    public BloomFilter? TryCreate(long records)
+    /// <summary>Takes memory for a large filter; false if there is none.</summary>
+    /// <param name="size">Its bytes.</param>
+    /// <param name="hasIds">False for a run of search terms. Those leave most of the budget to ids.</param>
+    public bool TryTake(long size, bool hasIds)
     {
-        if (IsSmall(records))
-        {
-            return new BloomFilter(records);
-        }
-
-        var size = BloomFilter.BytesFor(records);
         lock (_lock)
         {
             // At most half of what is free, so that there is room for the smaller runs that follow.
-            if (size > (bytes - _used) / 2)
+            if (size > (bytes - _used) / 2 || (!hasIds && _used + size > bytes / 4))
             {
-                return null;
+                return false;
             }
 
             _used += size;
+            return true;
         }
-
-        return new BloomFilter(records, () => Release(size));
     }
 
-    private void Release(long size)
+    public void Release(long size)
     {
         lock (_lock)
         {
