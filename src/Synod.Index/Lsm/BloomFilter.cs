@@ -197,6 +197,11 @@ internal sealed unsafe class CacheLines : IDisposable
     /// <summary>The bytes of a line.</summary>
     public const int Bytes = 64;
 
+    // Below 32 MiB, glibc comes to serve requests from heaps that keep freed memory. A large table therefore asks for that much, which is
+    // mapped by itself. Its untouched pages take no memory.
+    private const nuint LargeBytes = 1 << 20;
+    private const nuint MappedBytes = 32 << 20;
+
     private readonly int _words;
     private ulong* _memory;
 
@@ -205,7 +210,9 @@ internal sealed unsafe class CacheLines : IDisposable
     public CacheLines(int lines)
     {
         _words = lines * (Bytes / sizeof(ulong));
-        _memory = (ulong*)NativeMemory.AlignedAlloc((nuint)lines * Bytes, Bytes);
+        var size = (nuint)lines * Bytes;
+        var asked = size > LargeBytes && OperatingSystem.IsLinux() ? Math.Max(size, MappedBytes) : size;
+        _memory = (ulong*)NativeMemory.AlignedAlloc(asked, Bytes);
         Words.Clear();
     }
 
