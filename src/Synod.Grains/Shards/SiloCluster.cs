@@ -44,11 +44,16 @@ internal sealed class ShardStages(SiloShards shards, ISiloCluster cluster, Clust
         ports.Access?.CountIn(shards.Memory);
 
         // No shard is requested from a silo before it is active.
-        observer.Subscribe(
-            nameof(SiloShards), ServiceLifecycleStage.ApplicationServices, stop => shards.ReadAsync(cluster.Holds, stop), shards.EndAsync);
+        observer.Subscribe(nameof(SiloShards), ServiceLifecycleStage.ApplicationServices, ReadAsync, shards.EndAsync);
 
         // This stage stops first, so the shards drain while their slots are still on this silo.
         observer.Subscribe(nameof(SiloShards), ServiceLifecycleStage.Active, WatchAsync, shards.DrainAsync);
+    }
+
+    private Task ReadAsync(CancellationToken cancellationToken)
+    {
+        shards.Memory.NoteStore(ports.Format);
+        return shards.ReadAsync(cluster.Holds, cancellationToken);
     }
 
     private Task WatchAsync(CancellationToken cancellationToken)

@@ -10,6 +10,9 @@ public sealed class StateMemory(ShardOptions options, ILogger log)
 {
     private const double WarningShare = 0.7;
 
+    // The format of version 1.9, which is the first with a limit.
+    private const int FirstLimitedFormat = 10;
+
     // A ledger grows only while this fraction of its own size stays free. So the largest is refused first, and smaller ones go on.
     private const int OwnBytesPerFreeByte = 8;
 
@@ -23,6 +26,7 @@ public sealed class StateMemory(ShardOptions options, ILogger log)
     private long _bytes;
     private long _loadedBytes;
     private bool _hasWarned;
+    private bool _wasAlwaysLimited;
 
     // Guarded by _lock: the count at which the heap is measured next, and the limit since a measurement found it nearly full.
     private long _measureAt = options.Heap / 2;
@@ -48,7 +52,7 @@ public sealed class StateMemory(ShardOptions options, ILogger log)
     private long DefaultLimit => options.Heap / 2;
 
     // An earlier release had no limit. Its stores must go on working until an operator sets one.
-    private bool OnlyWarns => options.StateLimitMib is null && _loadedBytes > DefaultLimit;
+    private bool OnlyWarns => options.StateLimitMib is null && !_wasAlwaysLimited && _loadedBytes > DefaultLimit;
 
     private long Scale => options.StateLimitMib switch
     {
@@ -67,6 +71,16 @@ public sealed class StateMemory(ShardOptions options, ILogger log)
     /// <summary>The message of a shard that has run out of memory.</summary>
     internal static string DoesNotFit(LedgerName ledger) =>
         $"The ledger '{ledger}' does not fit into the memory of this process. Give the process more memory, and restart it.";
+
+    /// <summary>Enforces the default limit whatever is loaded, if no release without a limit has created the store.</summary>
+    internal void NoteStore(IStoreFormat? store)
+    {
+        var isLimited = store?.CreatorFormat >= FirstLimitedFormat;
+        lock (_lock)
+        {
+            _wasAlwaysLimited = isLimited;
+        }
+    }
 
     /// <summary>This silo's report for the leaders that it stands by for; null if it has no limit.</summary>
     internal MemoryReport? ReportAs(string silo) => Read(() => Limit is { } limit ? new MemoryReport(silo, limit, _bytes) : null);

@@ -50,6 +50,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         _logs = logs;
         _background = new BackgroundTasks(logs.CreateLogger<BackgroundTasks>());
         StateMemory = new StateMemory(options, logs.CreateLogger<StateMemory>());
+        StateMemory.NoteStore(ports.Format);
         _unavailable = _starting;
         _format = new FormatGate(ports.Format, ports.Time)
         {

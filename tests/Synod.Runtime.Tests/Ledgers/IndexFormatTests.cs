@@ -58,7 +58,7 @@ public sealed class IndexFormatTests
     private Task KeepAsync(Declared store, int? limit = null, Peers? peers = null) => IndexFormat.KeepAsync(
         _splits, new FormatGate(store, Simulated.Time) { MaxFormat = limit, Peers = peers }, store, Simulated.Time, default);
 
-    private sealed class Declared(int creator) : IStoreFormat
+    internal sealed class Declared(int creator) : IStoreFormat
     {
         public int Format { get; private set; } = StoreFormats.First;
 

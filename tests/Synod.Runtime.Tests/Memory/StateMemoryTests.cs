@@ -130,6 +130,16 @@ public sealed class StateMemoryTests
     }
 
     [Fact]
+    public async Task A_store_that_this_version_created_keeps_the_default_limit_when_it_loads_more()
+    {
+        await using var machine = await OvergrownAsync(crashes: false);
+
+        (machine.Options, machine.Format) = (Small, new IndexFormatTests.Declared(creator: 10));
+
+        AssertFull(await (await machine.StartAsync()).SubmitOneAsync(Reserve(-1)));
+    }
+
+    [Fact]
     public async Task Without_a_limit_a_heap_that_is_really_full_refuses_the_largest_ledger()
     {
         await using var machine = new Machine { Options = Small with { StateLimitMib = 0, HasMoreLiveBytes = _ => true } };
