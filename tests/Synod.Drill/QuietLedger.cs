@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Synod.Client;
 using Synod.Ledger;
 
 namespace Synod.Drill;
