@@ -1,6 +1,5 @@
 // One browser and two servers, which all tests share: one without keys, and one with keys and a provider. Both have the ledger `demo`.
 
-import assert from 'node:assert/strict';
 import { launch } from './browser.js';
 import { startProvider } from './doubles.js';
 import { scratch, serve, stopAll, synod } from './synod.js';
