@@ -43,8 +43,8 @@ internal sealed class ApiConnection : IClusterConnectionStatusObserver
         catch (ArgumentException e)
         {
             throw new NotSupportedException(
-                "No silo offers ISynodClient over grains. A host knows the silos only after it has started, so make no call before "
-                + "'await app.StartAsync()'. Otherwise update the silos; in your own, call AddSynodClient after AddSynodLedger.", e);
+                "No silo offers ISynodClient over grains. Update the silos; in your own, call AddSynodClient after AddSynodLedger. "
+                + "A host also knows the silos only after it has started, so make no call before 'await app.StartAsync()'.", e);
         }
     }
 
