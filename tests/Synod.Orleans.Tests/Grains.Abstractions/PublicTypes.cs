@@ -13,7 +13,8 @@ internal static class PublicTypes
     private static readonly Assembly[] Own = [Client, typeof(AccountId).Assembly, typeof(Hash256).Assembly, typeof(Runtime.Seen).Assembly];
 
     // Public classes of the client that are no data to pass on.
-    private static readonly Type[] NoModels = [typeof(SynodClient), typeof(SynodJson), typeof(RetryPolicy), typeof(WebhookVerification)];
+    private static readonly Type[] NoModels =
+        [typeof(SynodClient), typeof(SynodJson), typeof(RetryPolicy), typeof(WebhookVerification), typeof(LedgerDeclaration)];
 
     /// <summary>All data in the client's assembly, and all that its signatures and properties lead to.</summary>
     public static IReadOnlyList<Type> Models { get; } = Reach(
