@@ -27,7 +27,7 @@ internal readonly record struct FactRecord(IdKey Key, ulong Value) : IComparable
     public bool IsTerm => Value >> KindShift == TermCode;
 
     /// <summary>The record as a run has it.</summary>
-    public FactRecord InRun => IsTerm ? new FactRecord(Key, CreatedCode << KindShift | Position) : this;
+    public FactRecord InRun() => IsTerm ? new FactRecord(Key, CreatedCode << KindShift | Position) : this;
 
     /// <summary>The record of a search term in memory.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The position is too high.</exception>

@@ -195,7 +195,7 @@ internal sealed class FactTree(IndexFiles directory, Func<SegmentName> names, IE
         var taken = 0;
         foreach (ref readonly var record in records)
         {
-            some[taken] = record.InRun;
+            some[taken] = record.InRun();
             taken += (record.IsTerm ? hasTerms : hasIds) ? 1 : 0;
             if (taken == some.Length)
             {

@@ -39,7 +39,7 @@ public class TermRecordsTests
         var terms = Enumerable.Range(0, count).Select(_ => new TermFact(new($"{random.Next(texts)}"), (ulong)random.Next(9_000))).ToArray();
 
         Assert.Equal(
-            terms.Select(fact => FactRecord.Of(records.KeyOf(fact.Term, 0), TransactionFactKind.Created, fact.Index)).Order(),
+            terms.Select(fact => FactRecord.OfTerm(records.KeyOf(fact.Term, 0), fact.Index)).Order(),
             records.Add(default, terms).ToArray());
     }
 }
