@@ -32,6 +32,12 @@ internal sealed record MirrorTarget(string Name, Func<LedgerName, MirrorDatabase
 
             settings.Pooling = false;
 
+            // Npgsql would open a file of this name. Without the variable, it asks the machine's authorities.
+            if (Environment.GetEnvironmentVariable("PGSSLROOTCERT") == "system")
+            {
+                Environment.SetEnvironmentVariable("PGSSLROOTCERT", null);
+            }
+
             // Settings can be valid one by one and invalid together. Only creating a connection checks that.
             using var trial = new NpgsqlConnection(settings.ConnectionString);
             return new MirrorTarget(

@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using Npgsql;
 
 namespace Synod.Storage.Postgres;
@@ -36,6 +37,13 @@ internal sealed class HostConnections(PostgresUrl url, string host)
             settings.Timeout = (int)Math.Min(Timeouts.Database.TotalSeconds / 2, 1_000);
         }
 
-        return builder.EnableArrays().EnableTransportSecurity().ConfigureTypeLoading(types => types.EnableTypeLoading(false)).Build();
+        builder.EnableArrays().EnableTransportSecurity().ConfigureTypeLoading(types => types.EnableTypeLoading(false));
+        if (url.NeedsSystemRoots)
+        {
+            using var roots = new X509Store(StoreName.Root, StoreLocation.LocalMachine, OpenFlags.ReadOnly);
+            builder.UseRootCertificates(roots.Certificates);
+        }
+
+        return builder.Build();
     }
 }

@@ -47,13 +47,18 @@ public sealed partial class PostgresUrl
 
     internal string[] Hosts => Settings.Host!.Split(',', StringSplitOptions.TrimEntries);
 
+    /// <summary>True if Npgsql would take the <c>system</c> of <c>PGSSLROOTCERT</c> for the name of a file.</summary>
+    internal bool NeedsSystemRoots => Settings.RootCertificate is null && RootVariable == "system";
+
+    private static string? RootVariable => Environment.GetEnvironmentVariable("PGSSLROOTCERT");
+
     /// <summary>True if a text is meant for PostgreSQL, whether or not it is valid.</summary>
     public static bool IsOne(string text) => Url().IsMatch(text.Trim()) || HostKeyword().IsMatch(text);
 
     /// <summary>For a message that may quote a misplaced argument.</summary>
     public static string HidePasswords(string message) => FromPassword().Replace(message, "***");
 
-    /// <summary>Reads either form. A URL without <c>sslmode</c> takes it from <c>PGSSLMODE</c>.</summary>
+    /// <summary>Reads either form. <c>PGSSLMODE</c> and <c>PGSSLROOTCERT</c> apply to a URL that lacks their parameters.</summary>
     /// <exception cref="FormatException">It is invalid. The message quotes nothing, since any part may be a misplaced password.</exception>
     public static PostgresUrl Parse(string text)
     {
@@ -157,7 +162,9 @@ public sealed partial class PostgresUrl
         }
 
         // In libpq, a root certificate makes 'require' verify, and 'system' stands for the machine's authorities.
-        var (mode, root) = (pairs.GetValueOrDefault("SSL Mode") ?? DefaultSslMode(pairs), pairs.GetValueOrDefault("Root Certificate"));
+        var isLocal = pairs.GetValueOrDefault("Host", "").Split(',').All(IsSocket);
+        var mode = pairs.GetValueOrDefault("SSL Mode") ?? (isLocal ? null : DefaultSslMode());
+        var root = pairs.GetValueOrDefault("Root Certificate") ?? (isLocal || mode == "disable" ? null : DefaultRoot());
         if (root == "system")
         {
             pairs.Remove("Root Certificate");
@@ -171,14 +178,16 @@ public sealed partial class PostgresUrl
         return pairs;
     }
 
-    // Npgsql reads PGPASSWORD and PGSSLROOTCERT, but not this variable. libpq ignores it for a Unix socket.
-    private static string? DefaultSslMode(Dictionary<string, string> pairs) => Environment.GetEnvironmentVariable("PGSSLMODE") switch
+    // Npgsql reads PGPASSWORD and PGSSLROOTCERT, but not this variable.
+    private static string? DefaultSslMode() => Environment.GetEnvironmentVariable("PGSSLMODE") switch
     {
         null or "" => null,
-        _ when pairs.GetValueOrDefault("Host", "").Split(',').All(IsSocket) => null,
         ("disable" or "allow" or "prefer" or "require" or "verify-ca" or "verify-full") and var mode => mode,
         _ => throw new FormatException("PGSSLMODE must be disable, allow, prefer, require, verify-ca or verify-full."),
     };
+
+    // As in libpq, only a file that exists makes 'require' verify. Its path stays out of the settings, which a plan stores for all silos.
+    private static string? DefaultRoot() => RootVariable == "system" || File.Exists(RootVariable) ? RootVariable : null;
 
     [GeneratedRegex(
         @"^postgres(ql)?://((?<user>[^:/?]*)(:(?<password>[^/?]*))?@)?(?<host>[^/?]*)(/(?<dbname>[^?]*))?(\?(?<query>.*))?\z",

@@ -1,7 +1,3 @@
-using System.Net;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
-
 namespace Synod.Cli.Tests;
 
 /// <summary>Roles, settings, TLS and a pooler.</summary>
@@ -13,7 +9,7 @@ public class PostgresSetupTests
     {
         await using var server = await PostgresServer.CreateAsync();
         await server.SqlAsync($"create role app login password '{PostgresServer.Password}'");
-        var (port, certificate) = (Ports.Free(), await WriteCertificateAsync(server, "right"));
+        var (port, certificate) = (Ports.Free(), await server.WriteCertificateAsync("right"));
         using var bouncer = server.Launch(ThisMachine.PgBouncer, await server.WriteAsync("pgbouncer.ini", $"""
             [databases]
             books = host=127.0.0.1 port={server.Port}
@@ -35,7 +31,7 @@ public class PostgresSetupTests
         {
             await Eventually.TrueAsync(() => Ports.IsOpen(port));
             var url = $"postgres://app:{PostgresServer.Password}@127.0.0.1:{port}/books?sslmode=verify-full&sslrootcert=";
-            await using var bank = new PostgresBank(url + await WriteCertificateAsync(server, "wrong"));
+            await using var bank = new PostgresBank(url + await server.WriteCertificateAsync("wrong"));
             await bank.AssertNoStartAsync("TLS failed");
             bank.Stores = [url.Replace("127.0.0.1", "localhost") + certificate];
             await bank.AssertNoStartAsync("TLS failed");
@@ -102,16 +98,5 @@ public class PostgresSetupTests
         Assert.Equal(ExitCode.Usage, run.Code);
         Assert.Contains(words, run.Error, StringComparison.Ordinal);
         Assert.DoesNotContain("secret", run.ToString(), StringComparison.Ordinal);
-    }
-
-    private static async Task<string> WriteCertificateAsync(PostgresServer server, string name)
-    {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var (request, names) = (new CertificateRequest("CN=" + name, key, HashAlgorithmName.SHA256), new SubjectAlternativeNameBuilder());
-        names.AddIpAddress(IPAddress.Loopback);
-        request.CertificateExtensions.Add(names.Build());
-        using var certificate = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
-        await server.WriteAsync(name + ".pem.key", key.ExportPkcs8PrivateKeyPem());
-        return await server.WriteAsync(name + ".pem", certificate.ExportCertificatePem());
     }
 }

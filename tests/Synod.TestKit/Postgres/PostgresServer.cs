@@ -1,5 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Npgsql;
 
 namespace Synod.TestKit;
@@ -133,6 +136,18 @@ internal sealed class PostgresServer : IAsyncDisposable
         await Tool.RunAsync("chmod", "600", _directory.Write(name, text));
         await OwnAsync(_directory[name]);
         return _directory[name];
+    }
+
+    /// <summary>Writes a self-signed certificate for 127.0.0.1, and returns its path. Its key has that path with <c>.key</c>.</summary>
+    public async Task<string> WriteCertificateAsync(string name)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var (request, names) = (new CertificateRequest("CN=" + name, key, HashAlgorithmName.SHA256), new SubjectAlternativeNameBuilder());
+        names.AddIpAddress(IPAddress.Loopback);
+        request.CertificateExtensions.Add(names.Build());
+        using var certificate = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
+        await WriteAsync(name + ".pem.key", key.ExportPkcs8PrivateKeyPem());
+        return await WriteAsync(name + ".pem", certificate.ExportCertificatePem());
     }
 
     public async ValueTask DisposeAsync()
