@@ -32,6 +32,10 @@ hooks:
   postprovision:
     shell: sh
     run: sh infra/signing-key.sh
+  predeploy:
+    shell: sh
+    run: sh infra/predeploy.sh
+    windows: *use-wsl
   # A hook of the project, since azd's time limit for a service would cover the service's hooks.
   postdeploy:
     shell: sh

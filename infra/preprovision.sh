@@ -14,6 +14,37 @@ has_run_a_silo() {
       --query '[].properties.latestReadyRevisionName' --output tsv | grep -q '^silo-'
 }
 
+# keep NAME DEFAULT: reads a deployed value, and saves it if the variable is unset and its default would change it.
+keep() {
+  IFS= read -r value || value=''
+  if printenv "$1" >/dev/null || [ "${value:-$2}" = "$2" ]; then return; fi
+  echo "$1 is not set here, so it stays '$value'."
+  azd env set "$1" "$value" --environment "$AZURE_ENV_NAME" </dev/null
+  export "$1=$value"
+}
+
+# azd keeps settings only on the computer that set them. On another, the defaults would give the silos other storage accounts.
+keep_settings() {
+  deployments="[?tags.\"azd-env-name\" == '$AZURE_ENV_NAME' && properties.provisioningState == 'Succeeded']" query=''
+  for parameter in acceptorAccounts acceptorNumbers protect indexGib indexSubnet; do
+    query="${query:+$query,}not_null($parameter.value,'')"
+  done
+  values=$(az deployment sub list --subscription "$AZURE_SUBSCRIPTION_ID" --output tsv \
+    --query "sort_by($deployments, &properties.timestamp)[-1].properties.parameters.[$query]") ||
+    fail "az cannot read the settings of the last provisioning. Run 'az login', and try again."
+  {
+    keep SYNOD_ACCEPTOR_ACCOUNTS 1
+    keep SYNOD_ACCEPTOR_NUMBERS ''
+    keep SYNOD_PROTECT false
+    keep SYNOD_INDEX_GIB 0
+    keep SYNOD_INDEX_SUBNET 10.0.255.0/28
+  } <<END
+$(printf %s "$values" | tr -d '\r')
+END
+}
+
+[ -z "${AZURE_SUBSCRIPTION_ID-}" ] || keep_settings
+
 case ${SYNOD_PROTECT:-false} in
   false) ;;
   true)

@@ -16,6 +16,12 @@ polls_between_notices=12
 most_upgrades=4
 upgrade_pause_seconds=40
 setting_names='s/^((AZURE|SERVICE|SYNOD)_[A-Z_]+)=.*/\1/p'
+# Each optional variable, with its parameter in silos.bicep.
+optional_settings='SYNOD_SILO_CPUS:siloCpus SYNOD_FAILOVER_AFTER:failoverAfter SYNOD_INDEX_BLOBS:indexBlobs SYNOD_INDEX_STORAGE:indexStorage
+  SYNOD_ORIGIN:origin SYNOD_SERVICE_ID:serviceId SYNOD_FIRST_KEY:firstKey SYNOD_PUBLIC_URL:publicUrl SYNOD_ISSUER:issuer
+  SYNOD_AUDIENCE:audience SYNOD_PERMISSIONS_CLAIM:permissionsClaim SYNOD_CONSOLE_CLIENT_ID:consoleClientId
+  SYNOD_CONSOLE_SCOPE:consoleScope SYNOD_WARN_BACKUP_AGE:warnBackupAge SYNOD_SLEEP_AFTER:sleepAfter SYNOD_MAX_FORMAT:maxFormat
+  SYNOD_STATE_LIMIT_MIB:stateLimitMib SYNOD_STRICT:strict SYNOD_PROTECT:mustExist'
 
 fail() {
   echo "roll.sh: $*" >&2
@@ -192,6 +198,34 @@ with_template() {
     identityName="$SYNOD_IDENTITY_NAME" \
     registryEndpoint="$AZURE_CONTAINER_REGISTRY_ENDPOINT" \
     vaultName="$AZURE_KEY_VAULT_NAME"
+}
+
+# Gives each unset variable the value that the silos were deployed with, since azd keeps settings only on the computer that set them.
+keep_settings() {
+  names='' query=''
+  for setting in $optional_settings; do
+    printenv "${setting%:*}" >/dev/null && continue
+    names="$names ${setting%:*}" query="${query:+$query,}not_null(${setting#*:}.value,'absent')"
+  done
+  [ -n "$names" ] || return 0
+
+  for n in $present; do
+    values=$(ask deployment group show --name "silo-$n" --query "properties.parameters.[$query]" && printf %s "$answer") ||
+      fail "The settings of silo-$n cannot be read, so no silo was changed. If its deployment is not found, give each of these a" \
+        "value with 'azd env set', or '' for its default:$names"
+    for name in $names; do
+      IFS= read -r value || value=''
+      # The template of an older version lacks some parameters.
+      [ "$value" != absent ] || continue
+      eval "kept=\${$name-\$value}"
+      # shellcheck disable=SC2154
+      [ "$kept" = "$value" ] || fail "$name is not set here, and the silos differ: silo-$n has '$value', and another '$kept'." \
+        "No silo was changed. Choose with 'azd env set $name VALUE'."
+      export "$name=$value"
+    done <<END
+$values
+END
+  done
 }
 
 # deploy create|validate N
@@ -422,11 +456,16 @@ if [ -z "${SERVICE_JOBS_IMAGE_NAME-}" ]; then
   [ -n "${SERVICE_JOBS_IMAGE_NAME-}" ] || fail "This azd environment has no image yet. Run 'azd deploy'."
 fi
 
-count=${scale_to:-${SYNOD_SILO_COUNT:-3}} patience=${SYNOD_ROLL_WAIT:-7200} failover=${SYNOD_FAILOVER_AFTER:-0.5}
+# The last deployment of the jobs has the number of silos. The apps do not tell it, since one may be missing.
+count=${scale_to:-${SYNOD_SILO_COUNT-unset}}
+if [ "$count" = unset ]; then
+  of_jobs="[?properties.parameters.siloCount && properties.provisioningState == 'Succeeded']"
+  ask deployment group list --query "sort_by($of_jobs, &properties.timestamp)[-1].properties.parameters.siloCount.value"
+  count=$answer
+fi
+count=${count:-3} patience=${SYNOD_ROLL_WAIT:-7200}
 require_number SYNOD_SILO_COUNT "$count" 1 100
 require_number SYNOD_ROLL_WAIT "$patience" 1 86400
-printf '%s\n' "$failover" | grep -Eqx '0\.[1-9][0-9]*|[1-4](\.[0-9]+)?|5(\.0+)?' ||
-  fail "SYNOD_FAILOVER_AFTER is a number of seconds from 0.1 to 5, which '$failover' is not."
 all=$(seq 0 $((count - 1)))
 suffix=r$(date -u +%Y%m%d%H%M%S)-$$
 
@@ -435,14 +474,6 @@ mkdir -p .azure
 job_file=.azure/health-$suffix.json
 trap 'rm -f "$job_file"' EXIT
 
-if [ -n "${SYNOD_INDEX_STORAGE-}" ]; then
-  echo "The file share for the index is deprecated. To move the index to blobs, run 'azd env set SYNOD_INDEX_GIB 0' and 'azd up'."
-elif [ -z "${SYNOD_INDEX_BLOBS-}" ]; then
-  echo "The index is on the silos' own disks, which hold about 8 million payments. To move it to blobs, run 'azd up'."
-fi
-
-# A wrong setting must show before a silo is stopped.
-deploy validate 0
 ask containerapp env show --name "$AZURE_CONTAINER_APPS_ENVIRONMENT_NAME" --query properties.defaultDomain
 domain=$answer
 ask containerapp list --query '[].name'
@@ -462,6 +493,20 @@ for n in $(printf '%s\n' "$apps" | sed -En 's/^silo-([1-9][0-9]?)$/\1/p' | sort 
 done
 [ -z "$surplus" ] || [ -n "$scale_to" ] ||
   echo "These silos are beyond SYNOD_SILO_COUNT, and stay as they are:$surplus. 'infra/roll.sh --scale $count' removes them."
+
+keep_settings
+failover=${SYNOD_FAILOVER_AFTER:-0.5}
+printf '%s\n' "$failover" | grep -Eqx '0\.[1-9][0-9]*|[1-4](\.[0-9]+)?|5(\.0+)?' ||
+  fail "SYNOD_FAILOVER_AFTER is a number of seconds from 0.1 to 5, which '$failover' is not."
+
+if [ -n "${SYNOD_INDEX_STORAGE-}" ]; then
+  echo "The file share for the index is deprecated. To move the index to blobs, run 'azd env set SYNOD_INDEX_GIB 0' and 'azd up'."
+elif [ -z "${SYNOD_INDEX_BLOBS-}" ]; then
+  echo "The index is on the silos' own disks, which hold about 8 million payments. To move it to blobs, run 'azd up'."
+fi
+
+# A wrong setting must show before a silo is stopped.
+deploy validate 0
 
 if [ -n "$scale_to" ]; then
   scale

@@ -56,6 +56,22 @@ public class DeploymentTests
     }
 
     [Fact]
+    public void Every_optional_setting_is_among_those_that_a_deployment_keeps()
+    {
+        var roll = Repository.Read(Roll);
+        var ofSilos = Regex.Matches(roll, @"^ +(\w+)=""\$\{(SYNOD_\w+)", RegexOptions.Multiline)
+            .Select(match => $"{match.Groups[2]}:{match.Groups[1]}").Append("SYNOD_FAILOVER_AFTER:failoverAfter");
+
+        Assert.Equal(ofSilos.Order(), Find(roll, @"(SYNOD_\w+:[a-z]\w+)").Order());
+        Assert.Equal(
+            Find(Repository.Read(JobsParameters), @"'SYNOD_DEPLOYED_(\w+)'").Order(),
+            Find(Repository.Read("infra/predeploy.sh"), @" ([A-Z_]+):[a-z]").Order());
+        Assert.Equal(
+            Find(Repository.Read("infra/main.parameters.json"), @"\$\{(SYNOD_[^}]+)").Select(setting => setting.Replace('=', ' ')),
+            Find(Repository.Read("infra/preprovision.sh"), @"^ +keep (.+?)(?: '')?$"));
+    }
+
+    [Fact]
     public void The_manuals_changes_of_acceptors_name_their_store() => Assert.All(
         Find(Repository.Read("docs/operate/azure.md"), @"synod acceptors ([^`\n]+)"),
         command => Assert.Contains("--store", command, StringComparison.Ordinal));
@@ -119,7 +135,7 @@ public class DeploymentTests
             Find(Repository.Read("infra/acceptor.bicep"), @"parent: tables\n  name: '(\w+)'").Single());
         Assert.Equal(
             Find(Repository.Read(Roll), @"serviceId=""\$\{SYNOD_SERVICE_ID:-(\w+)").Single(),
-            Find(Repository.Read(JobsParameters), @"'SYNOD_SERVICE_ID', '(\w+)'").Single());
+            Find(Repository.Read(JobsParameters), @"^param serviceId = .* \? '(\w+)'").Single());
     }
 
     [Fact]
@@ -170,7 +186,7 @@ public class DeploymentTests
     {
         var paths = Find(Repository.Read("azure.yaml"), @"^ +(?:project:|path:|context:|run: sh) (\S+)$");
 
-        Assert.Equal(6, paths.Length);
+        Assert.Equal(7, paths.Length);
         Assert.All(paths, path => Assert.True(Path.Exists(Path.Combine(Repository.Root, path)), path));
     }
 

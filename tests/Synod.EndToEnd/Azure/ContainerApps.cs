@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 
 namespace Synod.Silo.Tests;
 
@@ -23,7 +24,7 @@ internal abstract class ContainerApps : IAsyncDisposable
         """;
 
     private readonly List<Revision> _revisions = [];
-    private readonly Dictionary<string, string[]> _deployments = [];
+    private string? _siloCount;
     private int _toClear;
     private bool _isUpgraded;
 
@@ -39,6 +40,9 @@ internal abstract class ContainerApps : IAsyncDisposable
         ["SYNOD_IDENTITY_NAME"] = "id",
         ["SYNOD_STORE"] = "https://one.test https://two.test https://three.test",
     };
+
+    /// <summary>The parameters of each silo's last deployment.</summary>
+    public Dictionary<string, Dictionary<string, string>> Deployments { get; } = [];
 
     /// <summary>The starts and stops of replicas, the deleted indexes and apps, and the runs of the upgrade, in the last run.</summary>
     public List<string> Events { get; } = [];
@@ -109,8 +113,13 @@ internal abstract class ContainerApps : IAsyncDisposable
 
     private static int NumberIn(string name) => int.Parse(string.Concat(name.Where(char.IsAsciiDigit)), CultureInfo.InvariantCulture);
 
-    private static string ParameterIn(string[] words, string name) =>
-        words.Select(word => word.Split('=', 2)).Single(pair => pair[0] == name)[1];
+    private static Dictionary<string, string> ParametersIn(string[] words) =>
+        words.Select(word => word.Split('=', 2)).Where(pair => pair.Length == 2).ToDictionary(pair => pair[0], pair => pair[1]);
+
+    // A path is NAME.value, or not_null(NAME.value,'FALLBACK').
+    private static IEnumerable<string> Query(Dictionary<string, string> parameters, string paths) =>
+        Regex.Matches(paths, @"(\w+)\.value(?:,'(\w+)')?")
+            .Select(path => parameters.GetValueOrDefault(path.Groups[1].Value, path.Groups[2].Value));
 
     // A copy, since the script writes beside its folder.
     private async Task<string> InstallAsync()
@@ -171,19 +180,20 @@ internal abstract class ContainerApps : IAsyncDisposable
                 _toClear = NumberIn(Parameter("number"));
                 return [];
             case "az deployment group show":
-                return Option("--query").Split('[', ']')[1].Split(',')
-                    .Select(path => ParameterIn(_deployments[Option("--name")], path[..^".value".Length]));
+                return Query(Deployments[Option("--name")], Option("--query"));
+            case "az deployment group list":
+                return _siloCount is null ? [] : [_siloCount];
             case "az deployment group create" when Option("--name") == "jobs":
                 Assert.Equal("true", Parameter("SYNOD_ONLY_HEALTH"));
+                _siloCount = Parameter("SYNOD_SILO_COUNT");
                 return Enumerable.Range(0, NumberIn(Parameter("SYNOD_SILO_COUNT")))
                     .SelectMany(silo => new[] { $"https://silo-{silo}.apps.test", $"10.0.0.4:{30000 + silo}" })
                     .Prepend("Bicep CLI is already installed.");
             case "az deployment group create":
-                _deployments[Option("--name")] = words;
+                Deployments[Option("--name")] = ParametersIn(words);
                 OfApp().LastOrDefault()?.IsActive |= RevivesOldRevisions;
-                _revisions.Add(new Revision(
-                    NumberIn(Parameter("number")), Parameter("revisionSuffix"), Parameter("image"),
-                    new IndexPlace(Parameter("indexBlobs"), HasShare: Parameter("indexStorage") != "")));
+                var index = new IndexPlace(Parameter("indexBlobs"), HasShare: Parameter("indexStorage") != "");
+                _revisions.Add(new Revision(NumberIn(Parameter("number")), Parameter("revisionSuffix"), Parameter("image"), index));
                 await StartWaitingAsync(_revisions[^1].Silo);
                 return [];
 
@@ -200,7 +210,7 @@ internal abstract class ContainerApps : IAsyncDisposable
         }
 
         string Option(string name) => words.SkipWhile(word => word != name).ElementAt(1);
-        string Parameter(string name) => ParameterIn(words, name);
+        string Parameter(string name) => ParametersIn(words)[name];
         IEnumerable<Revision> OfApp() => _revisions.Where(one => $"silo-{one.Silo}" == Option("--name"));
         Revision Named() => OfApp().Single(one => one.Name == Option("--revision"));
     }

@@ -71,6 +71,50 @@ public sealed class RollScriptTests
     }
 
     [FactIf(Has.Linux)]
+    public async Task An_unset_variable_keeps_what_is_deployed_and_an_empty_one_clears_it()
+    {
+        await using var apps = new Apps();
+        (string Variable, string Parameter, string Value)[] settings =
+        [
+            ("SYNOD_SILO_CPUS", "siloCpus", "4"), ("SYNOD_FAILOVER_AFTER", "failoverAfter", "2"), ("SYNOD_PROTECT", "mustExist", "true"),
+            ("SYNOD_SLEEP_AFTER", "sleepAfter", "10m"), ("SYNOD_CONSOLE_SCOPE", "consoleScope", "openid $(exit) 'a=b' *"),
+        ];
+        Array.ForEach(settings, setting => apps.Settings[setting.Variable] = setting.Value);
+        apps.Settings["SYNOD_SILO_COUNT"] = "1";
+        await apps.RollAsync("old");
+        Array.ForEach(settings, setting => apps.Settings.Remove(setting.Variable));
+        await apps.RollAsync("old", "--scale", "2");
+        apps.Settings.Remove("SYNOD_SILO_COUNT");
+
+        await apps.RollAsync("new");
+
+        Assert.Equal("stop 0, start 0, stop 1, start 1", apps.Story);
+        Assert.All(apps.Deployments.Values, silo => Assert.All(settings, setting => Assert.Equal(setting.Value, silo[setting.Parameter])));
+
+        apps.Settings["SYNOD_SLEEP_AFTER"] = apps.Settings["SYNOD_SILO_CPUS"] = "";
+        await apps.RollAsync("new");
+        Assert.All(apps.Deployments.Values, silo => Assert.Equal(("", "1"), (silo["sleepAfter"], silo["siloCpus"])));
+    }
+
+    [FactIf(Has.Linux)]
+    public async Task An_unset_variable_stops_no_silo_if_its_deployed_value_is_in_doubt()
+    {
+        await using var apps = await Apps.DeployAsync();
+        apps.Fails = line => line.Contains("group show --name silo-2", StringComparison.Ordinal);
+        await apps.AssertFailsAsync("The settings of silo-2 cannot be read", "", "new");
+
+        apps.Fails = _ => false;
+        apps.Deployments["silo-0"]["maxFormat"] = "8";
+        await apps.AssertFailsAsync("SYNOD_MAX_FORMAT is not set here, and the silos differ: silo-1 has '', and another '8'.", "", "new");
+
+        // An older template lacks the parameter.
+        apps.Deployments["silo-1"].Remove("maxFormat");
+        apps.Deployments["silo-2"].Remove("maxFormat");
+        await apps.RollAsync("new", "--rebuild", "2");
+        Assert.Equal("8", apps.Deployments["silo-2"]["maxFormat"]);
+    }
+
+    [FactIf(Has.Linux)]
     public async Task A_silo_that_is_down_is_replaced_first_and_two_need_force()
     {
         await using var apps = await Apps.DeployAsync();

@@ -1,0 +1,25 @@
+#!/bin/sh
+# Saves the settings of the jobs' last deployment as SYNOD_DEPLOYED_*. jobs.bicepparam takes them for variables that are unset, since azd
+# keeps settings only on the computer that set them.
+set -eu
+
+# save_deployed CONDITION NAME:PARAMETER...
+save_deployed() {
+  deployments="[?$1 && properties.provisioningState == 'Succeeded']" query=''
+  shift
+  for setting in "$@"; do query="${query:+$query,}not_null(${setting#*:}.value,'')"; done
+  values=$(az deployment group list --subscription "$AZURE_SUBSCRIPTION_ID" --resource-group "$AZURE_RESOURCE_GROUP" --output tsv \
+    --query "sort_by($deployments, &properties.timestamp)[-1].properties.parameters.[$query]")
+
+  # A Windows az under WSL prints carriage returns.
+  printf '%s\n' "$values" | tr -d '\r' | for setting in "$@"; do
+    IFS= read -r value || value=''
+    azd env set "SYNOD_DEPLOYED_${setting%:*}" "$value" --environment "$AZURE_ENV_NAME" </dev/null
+  done
+}
+
+save_deployed properties.parameters.siloCount SILO_COUNT:siloCount
+
+# 'roll.sh --scale' deploys the same template without the backup job.
+save_deployed 'properties.parameters.backupFolder && !(properties.parameters.onlyHealth.value)' \
+  SILO_CPUS:siloCpus SERVICE_ID:serviceId BACKUP_CRON:backupCron BACKUP_TIMEOUT:backupTimeout BACKUP_FOLDER:backupFolder

@@ -1,0 +1,78 @@
+using System.Diagnostics;
+using System.Text.Json;
+
+namespace Synod.Silo.Tests;
+
+/// <summary>azd's first hooks on a computer that lacks the settings, with an <c>az</c> and an <c>azd</c> that are scripts.</summary>
+[Trait("Tier", "Thorough")]
+public sealed class KeptSettingsTests : IDisposable
+{
+    private static readonly string Infra = Path.Combine(Checkout.Root, "infra");
+
+    private readonly Scratch _scratch = new();
+
+    public void Dispose() => _scratch.Dispose();
+
+    [FactIf(Has.Linux)]
+    public async Task Provisioning_keeps_the_accounts_and_leaves_a_variable_that_is_set()
+    {
+        const string Az = @"case $2 in sub) printf '3\r\n2,3,4\r\ntrue\r\n100\r\n10.0.255.0/28\r\n' ;; *) echo silo-0--r1 ;; esac";
+
+        var (exitCode, saved) = await RunAsync("preprovision.sh", Az, cleared: "SYNOD_INDEX_GIB");
+
+        Assert.Equal(0, exitCode);
+        Assert.Equal(["SYNOD_ACCEPTOR_ACCOUNTS=3", "SYNOD_ACCEPTOR_NUMBERS=2,3,4", "SYNOD_PROTECT=true"], saved);
+    }
+
+    [TheoryIf(Has.Linux)]
+    [InlineData("preprovision.sh")]
+    [InlineData("predeploy.sh")]
+    public async Task A_hook_that_cannot_read_the_settings_fails(string hook)
+    {
+        var (exitCode, saved) = await RunAsync(hook, "[ $1 != deployment ]");
+
+        Assert.Equal(1, exitCode);
+        Assert.Empty(saved);
+    }
+
+    [TheoryIf(Has.Bicep)]
+    [Trait("Tier", "Long")]
+    [InlineData(@"case $* in *siloCount*) echo 5 ;; *) printf '4\r\nbank\r\n5 * * * *\r\n900\r\nnew\r\n' ;; esac",
+        "5|4|bank|5 * * * *|3300|new")]
+    [InlineData("true", "3|1|synod|0 * * * *|3300|ledgers")]
+    public async Task The_jobs_keep_their_settings_unless_a_variable_is_empty(string az, string expected)
+    {
+        var (exitCode, saved) = await RunAsync("predeploy.sh", az);
+        string[] required =
+        [
+            "SERVICE_JOBS_IMAGE_NAME", "SYNOD_BACKUP_IDENTITY_NAME", "SYNOD_BLOBS", "SYNOD_STORE", "AZURE_ENV_NAME", "SYNOD_IDENTITY_NAME",
+            "AZURE_CONTAINER_APPS_ENVIRONMENT_NAME", "AZURE_CONTAINER_REGISTRY_ENDPOINT",
+        ];
+
+        await Tool.RunAsync("env", [
+            .. saved, .. required.Select(name => name + "=test"), "SYNOD_BACKUP_TIMEOUT=",
+            "bicep", "build-params", Path.Combine(Infra, "jobs.bicepparam"), "--outfile", _scratch["jobs.json"], "--no-restore"]);
+
+        using var json = JsonDocument.Parse(await File.ReadAllTextAsync(_scratch["jobs.json"]));
+        var parameters = json.RootElement.GetProperty("parameters");
+        string[] names = ["siloCount", "siloCpus", "serviceId", "backupCron", "backupTimeout", "backupFolder"];
+        Assert.Equal((0, expected), (exitCode, string.Join('|', names.Select(name => parameters.GetProperty(name).GetProperty("value")))));
+    }
+
+    private async Task<(int ExitCode, string[] Saved)> RunAsync(string hook, string az, string? cleared = null)
+    {
+        var saved = _scratch.Write("saved", "");
+        await Tool.RunAsync(
+            "chmod", "+x", _scratch.Write("az", "#!/bin/sh\n" + az), _scratch.Write("azd", $"#!/bin/sh\necho \"$3=$4\" >>'{saved}'"));
+        var start = new ProcessStartInfo("sh", [Path.Combine(Infra, hook)]);
+        start.Environment["PATH"] = $"{_scratch.Root}:{Environment.GetEnvironmentVariable("PATH")}";
+        start.Environment["AZURE_SUBSCRIPTION_ID"] = start.Environment["AZURE_RESOURCE_GROUP"] = "test";
+        start.Environment["AZURE_ENV_NAME"] = "bank";
+        if (cleared is not null)
+        {
+            start.Environment[cleared] = "";
+        }
+
+        return ((await Tool.TryAsync(start)).ExitCode, await File.ReadAllLinesAsync(saved));
+    }
+}
