@@ -10,7 +10,9 @@ RUN dotnet publish src/Synod.Cli -c Release --use-current-runtime -p:PublishProf
 FROM mcr.microsoft.com/dotnet/runtime-deps:10.0
 WORKDIR /app
 COPY --from=build /publish/synod /publish/libe_sqlite3.so /publish/THIRD-PARTY-NOTICES.txt /source/infra/entrypoint.sh ./
-RUN ln -s /app/synod /usr/local/bin/synod && install -d -o "$APP_UID" -g "$APP_UID" /app/data
+# COPY keeps the modes of the clone, whose umask may let only the owner read.
+RUN chmod 644 entrypoint.sh THIRD-PARTY-NOTICES.txt \
+    && ln -s /app/synod /usr/local/bin/synod && install -d -o "$APP_UID" -g "$APP_UID" /app/data
 # The program says itself where it listens: the base image's variable would only make it warn that it is overridden.
 # SYNOD_SERVER is for the health check, and for commands that are typed in the container.
 ENV ASPNETCORE_HTTP_PORTS= \

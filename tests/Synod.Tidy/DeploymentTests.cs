@@ -212,6 +212,10 @@ public class DeploymentTests
     }
 
     [Fact]
+    public void The_images_user_can_read_the_entry_point_whatever_the_umask_of_the_clone() =>
+        Assert.Matches(@"(?s)COPY [^\n]*entrypoint\.sh.*\nRUN chmod 644 entrypoint\.sh .*\nUSER ", Repository.Read("Dockerfile"));
+
+    [Fact]
     public void The_image_is_no_composite_by_default_since_azd_limits_the_time_of_its_build() =>
         Assert.Matches(@"(?s)ARG (\w+)=false\n.*-p:PublishReadyToRunComposite=\$\1 ", Repository.Read("Dockerfile"));
 
