@@ -20,7 +20,7 @@ jobs:
         parts: [drills simulation packages, processes storage service, postgres orleans clients console, rebuild culture wine]
     runs-on: ubuntu-latest
     container:
-      image: node:22-bookworm
+      image: node:24-bookworm
       options: --privileged
     timeout-minutes: 180
     steps:

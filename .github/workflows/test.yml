@@ -31,7 +31,7 @@ jobs:
   # In a container, since the runner also has .NET 10. This job has not yet run.
   newest-dotnet:
     runs-on: ubuntu-latest
-    container: node:22-bookworm
+    container: node:24-bookworm
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
@@ -47,7 +47,7 @@ jobs:
   thorough:
     runs-on: ubuntu-latest
     container:
-      image: node:22-bookworm
+      image: node:24-bookworm
       options: --privileged
     timeout-minutes: 90
     steps:

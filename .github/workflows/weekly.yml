@@ -20,7 +20,7 @@ jobs:
         parts: [seeds, drills, counts, bugs]
     runs-on: ubuntu-latest
     container:
-      image: node:22-bookworm
+      image: node:24-bookworm
       options: --privileged
     timeout-minutes: 350
     steps:
