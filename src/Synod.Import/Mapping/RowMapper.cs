@@ -10,6 +10,8 @@ namespace Synod.Import;
 /// <param name="fileId">The id of the file.</param>
 internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> positions, int width, string fileId)
 {
+    private const int MaxDateLetters = 24;
+
     private readonly (string Column, int At, DateText Reader)[] _dates = [.. map.Dates.Select(d => (d.Key, positions[d.Key], d.Value))];
     private readonly (string Text, string Iso, Timestamp? Moment)[] _lastDates = new (string, string, Timestamp?)[map.Dates.Count];
     private readonly KeyValuePair<string, Template>[] _metadata = [.. map.Metadata];
@@ -205,15 +207,34 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
             : null;
     }
 
-    // In a journal, a line without a date usually continues an entry. A line of totals differs in that it names no account.
-    private bool IsHeading(TableRow line, LineValues values, bool isContinued) =>
-        map.EffectiveAt is { } date
-        && (values[date].Length == 0 || (char.IsLetter(values[date][0]) && SummaryWords.IsTotal([values[date]])))
-        && (map.Transfers.AmountColumns.All(column => WrittenNumber.IsEmpty(values[column]))
-            || (isContinued
-                ? map.Transfers.Columns.Count(column => values[column].Length > 0) == 2
-                    && map.Transfers.AmountColumns.Count(column => values[column].Length > 0) == 2
-                : SummaryWords.IsTotal(line.Fields)));
+    private bool IsHeading(TableRow line, LineValues values, bool isContinued)
+    {
+        if (map.EffectiveAt is not { } date)
+        {
+            return false;
+        }
+
+        var text = values[date];
+        var isUndated = text.Length == 0 || (char.IsLetter(text[0]) && SummaryWords.IsTotal([text]))
+            || (WrittenNumber.IsEmpty(text) && !_dates.Any(other => HasDigit(values[other.Column])));
+        if (!isUndated)
+        {
+            // A remark or a disclaimer. A date that is cut off has digits and few letters.
+            return (text.Count(char.IsLetter) > MaxDateLetters || (!HasDigit(text) && LacksAmount(values)))
+                && !line.Fields.Any(cell => HasDigit(cell) && WrittenNumber.OfMoney(cell) is { LastMark: not null })
+                && !map.Transfers.AmountColumns.Any(column => WrittenNumber.OfMoney(values[column]) is not null);
+        }
+
+        // In a journal, a line without a date usually continues an entry. A line of totals differs in that it names no account.
+        return LacksAmount(values) || (isContinued
+            ? map.Transfers.Columns.Count(column => values[column].Length > 0) == 2
+                && map.Transfers.AmountColumns.Count(column => values[column].Length > 0) == 2
+            : SummaryWords.IsTotal(line.Fields));
+    }
+
+    private bool LacksAmount(LineValues values) => map.Transfers.AmountColumns.All(column => WrittenNumber.IsEmpty(values[column]));
+
+    private static bool HasDigit(string text) => text.AsSpan().ContainsAnyInRange('0', '9');
 
     // Dates become ISO 8601 in their places; one that cannot be read stays as it is.
     private string ReadDates(string[] values, out Timestamp? effective)

@@ -13,6 +13,7 @@ internal sealed class ColumnStudy
     private readonly HashSet<string> _words = new(StringComparer.OrdinalIgnoreCase);
     private readonly SortedSet<string> _currencies = new(StringComparer.OrdinalIgnoreCase);
     private readonly SortedSet<string> _notDates = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _ofLines = new(StringComparer.OrdinalIgnoreCase) { "n/a", "n.a.", "na", "null", "none" };
     private readonly HashSet<char> _decimalMarks = [];
     private readonly bool _isNamedAsDate;
     private (long First, long Last, bool Follow) _count = (0, 0, true);
@@ -45,8 +46,11 @@ internal sealed class ColumnStudy
 
     public DateStudy Dates { get; }
 
-    /// <summary>The words in a column of dates. A text with digits does not count, since it may be a date in another format.</summary>
-    public IReadOnlyCollection<string> NotDates => _notDates;
+    /// <summary>
+    /// The words in a column of dates that mark rows to leave out. A text with digits may be a date in another format, and a word that
+    /// stands for a line's missing date must not hide its amount.
+    /// </summary>
+    public IReadOnlyCollection<string> NotDates => [.. _notDates.Where(word => !WrittenNumber.IsEmpty(word) && !_ofLines.Contains(word))];
 
     /// <summary>How many heading rows have their text in this column.</summary>
     public int Headings { get; set; }
@@ -110,6 +114,15 @@ internal sealed class ColumnStudy
         }
 
         return isDate;
+    }
+
+    /// <summary>Notes that a line with a number has this value, which may stand for its date.</summary>
+    public void TakeBesideNumber(string value)
+    {
+        if (Dates.IsPossible && _notDates.Contains(value) && !StatusWords.IsNotBooked(value) && !SummaryWords.IsTotal([value]))
+        {
+            _ofLines.Add(value);
+        }
     }
 
     /// <summary>Adds the value of a line, which is a row that is neither a heading nor a total.</summary>

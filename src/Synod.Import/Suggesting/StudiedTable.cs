@@ -126,9 +126,14 @@ internal sealed class StudiedTable
         if (row.LeftOut.Length == 0 && (!isSummary || (isDated && SummaryWords.Of(fields) == Summary.Opening)))
         {
             (Lines, Last) = (Lines + 1, row);
+            var hasNumber = !isSummary && fields.Any(cell => cell.AsSpan().ContainsAnyInRange('1', '9'));
             for (var i = 0; i < width; i++)
             {
                 _columns[i].Take(fields[i], ids);
+                if (hasNumber)
+                {
+                    _columns[i].TakeBesideNumber(fields[i]);
+                }
             }
         }
     }
