@@ -29,7 +29,8 @@ internal static class ImportOutput
         output.WriteChecks(report.Checks);
         if (report.DryRun && report.Checks.Any(check => check.CheckedBy is null))
         {
-            output.WriteLine("To check the amounts, add the bank's own figure: --net-change AMOUNT or --closing-balance AMOUNT.");
+            output.WriteLine("To check the amounts, add the bank's own figure: "
+                + "--net-change AMOUNT, --closing-balance AMOUNT, or --money-in and --money-out.");
         }
     }
 

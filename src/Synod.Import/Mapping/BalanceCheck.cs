@@ -74,6 +74,13 @@ internal sealed class BalanceCheck(bool isStrict)
 
         // The last closing balance may be that of a day before the last lines.
         var change = closing.Stated!.Balance - _opening.Stated!.Balance;
+        if (change.IsZero && sum.IsZero)
+        {
+            Coverage.NoteUnchanged(_first.Account);
+            Fits++;
+            return;
+        }
+
         if (change == sum || (change == sumBefore && !change.IsZero))
         {
             // These are the same lines that a column of balances may have confirmed.

@@ -103,6 +103,9 @@ internal sealed class StatementTransfers(
     /// <summary>True if outgoing amounts are positive, as on credit card statements.</summary>
     public bool IsPositiveOut => amount is SignedAmount { IsPositiveOut: true };
 
+    /// <summary>True if only a sign gives the direction, and incoming amounts are positive.</summary>
+    public bool IsPositiveIn => amount is SignedAmount { IsPositiveOut: false };
+
     /// <summary>The fees and extras.</summary>
     public IReadOnlyList<LineFee> Fees => fees;
 

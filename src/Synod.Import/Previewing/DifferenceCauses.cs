@@ -20,11 +20,6 @@ internal sealed class DifferenceCauses(ImportMap map, MappedFile file, AccountTo
     /// <param name="ids">An empty table, to find the lines that the import refuses for a repeated id.</param>
     public async Task<IReadOnlyList<string>> FindAsync(IEnumerable<AccountTotal> accounts, LineIds ids)
     {
-        if (missing == -2 * total.Change)
-        {
-            return ["The lines fit with the opposite sign: check the figure's sign, and whether the mapping swaps in and out."];
-        }
-
         if (map.Transfers is not StatementTransfers)
         {
             return [];

@@ -26,7 +26,7 @@ internal sealed record Rehearsal(ImportTally Tally, DryRun Target, string? Warni
         var compared = compare?.Invoke(lines);
         var importer = new Importer(map, compared ?? (IImportTarget)target, tally, new LineIds(scratch), Batch);
         var totals = await importer.RunAsync(lines, () => { });
-        await (control?.CheckAsync(map, lines, totals, target, scratch) ?? Task.CompletedTask);
+        await (control?.CheckAsync(map, lines, totals, target, tally, scratch) ?? Task.CompletedTask);
         return new Rehearsal(tally, target, Warnings.Join(lines.Warning, compared?.Guard.Warning))
         {
             Proposed = compared?.Guard.Proposed,

@@ -5,9 +5,18 @@ namespace Synod.Import;
 
 /// <summary>Whether anything confirms the lines that a file has of one account.</summary>
 /// <param name="NetChange">The sum of those lines in minor units, on the account's normal side.</param>
-/// <param name="CheckedBy"><c>balances</c>, <c>net-change</c> or <c>closing-balance</c>; null if nothing confirms them.</param>
+/// <param name="CheckedBy"><c>balances</c>, or the name of the control totals; null if nothing confirms them.</param>
 /// <param name="Detail">The same for a person.</param>
 internal sealed record AccountCheck(string Account, string Asset, string NetChange, string? CheckedBy, string Detail);
+
+/// <summary>The meaning of the control totals that fit an account.</summary>
+/// <param name="By">As <see cref="AccountCheck.CheckedBy"/>.</param>
+/// <param name="Detail">The same for a person, or the reason why they confirm nothing.</param>
+internal sealed record FigureVerdict(string? By, string Detail)
+{
+    public static FigureVerdict CheckedBy(string name, string proviso = "") =>
+        new(name, $"checked against your {name.Replace('-', ' ')}{proviso}");
+}
 
 /// <summary>The sum of one account's lines.</summary>
 internal sealed class AccountTotal(AccountId account, Asset asset, NormalSide side)
@@ -19,14 +28,31 @@ internal sealed class AccountTotal(AccountId account, Asset asset, NormalSide si
     /// <summary>1 if a debit raises the balance, and -1 if it lowers it.</summary>
     public int Sign => side == NormalSide.Debit ? 1 : -1;
 
-    public BigInteger Change { get; private set; }
+    public BigInteger In { get; private set; }
+
+    public BigInteger Out { get; private set; }
+
+    public BigInteger Change => In - Out;
 
     public long Lines { get; private set; }
 
-    /// <summary>The name of the option whose control total fits; null for none.</summary>
-    public string? ConfirmedBy { get; set; }
+    public long LinesIn { get; private set; }
 
-    public void Add(BigInteger debit) => (Change, Lines) = (Change + (Sign * debit), Lines + 1);
+    /// <summary>Null if the account has no control total.</summary>
+    public FigureVerdict? Verdict { get; set; }
+
+    public void Add(BigInteger debit)
+    {
+        Lines++;
+        if (debit.Sign == Sign)
+        {
+            (In, LinesIn) = (In + BigInteger.Abs(debit), LinesIn + 1);
+        }
+        else
+        {
+            Out += BigInteger.Abs(debit);
+        }
+    }
 
     /// <summary>An amount for a message: <c>25,000.00 EUR</c>.</summary>
     public string Money(BigInteger amount) => $"{Gaps.Text(amount, asset)} {Currencies.CodeOf(asset)}";
@@ -75,9 +101,9 @@ internal sealed class FileTotals(ImportMap map, Coverage coverage)
     private AccountCheck CheckOf(AccountTotal total)
     {
         var doubt = LacksLines ? "the file has refused lines" : coverage.DoubtOf(total.Account, total.Lines);
-        var (by, detail) = total.ConfirmedBy is { } option ? (option, $"checked against your {option.Replace('-', ' ')}")
+        var (by, detail) = total.Verdict is { By: not null } verdict ? (verdict.By, verdict.Detail)
             : doubt is null ? ("balances", "checked against the file's balances")
-            : (default(string), $"not checked: {doubt}");
+            : (default(string), $"not checked: {doubt}{(total.Verdict is null ? "" : $", and {total.Verdict.Detail}")}");
         return new AccountCheck(total.Account.Value, total.Asset.Value, total.Change.ToString(CultureInfo.InvariantCulture), by, detail);
     }
 }

@@ -15,12 +15,16 @@ public class CheckTests
     private const string Sales = "Date,Text,Amount (EUR),Status\n2026-03-02,Hat,40.00,Paid\n2026-03-03,Cap,9.00,Paid\n";
     private const string Waiting = Sales + "2026-03-04,Bag,7.00,Pending\n2026-03-05,Pin,1.00,Pending\n2026-03-06,Box,3.00,Failed\n";
     private const string Royalties = "Date,Gross amount,Tax withheld,Payment\n2026-03-02,€80.00,€8.00,€72.00\n2026-03-03,€9.00,€1.00,€8.00";
+    private const string Settled = "Date,Text,Amount (EUR)\n2026-03-02,Sale,244100\n2026-03-03,Sale,78112\n2026-03-04,Payout,-322212\n";
+    private const string Card = "Date,Text,Amount (EUR)\n2026-03-02,Tea,4.00\n2026-03-03,Hat,40.00\n2026-03-04,Repaid,-9.00\n";
     private const string Abroad = " currency,Currency\n2026-03-02,4.00,Hat,NOK,EUR\n2026-03-03,2.00,Cap,EUR,EUR\n";
 
     [Theory]
     [InlineData(Plain, Uncovered)]
     [InlineData("Opening balance,2000.00\n" + Plain + ",Closing balance,766.00\n", Checked)]
     [InlineData("Opening balance,2000.00\n" + Plain + ",Closing balance,700.00\n", Misfit)]
+    [InlineData("Opening balance,9.00\n" + Plain + "2026-03-04,Pay,1234.00\n,Closing balance,9.00\n",
+        "not checked: equal opening and closing balances fit any unit and sign")]
     [InlineData(Running, Checked)]
     [InlineData(Running + "2026-03-04,Tea,-4.00,50.00\n", Misfit)]
     [InlineData(Running + "2026-03-04,Tea,-4.00,\n", "not checked: the file's balances cover only 2 of its 3 lines")]
@@ -69,6 +73,29 @@ public class CheckTests
         Assert.All((await RunAsync(file, "", figures)).Checks, check => Assert.Equal("net-change", check.CheckedBy));
 
     [Theory]
+    [InlineData(Settled, "--positive in", null, "a sum of zero fits any unit and sign", "0")]
+    [InlineData(Settled, "--positive out", null, "a sum of zero fits any unit and sign", "--closing-balance 0")]
+    [InlineData(Settled, "--positive in --units minor", null, "confirms the unit, but", "--money-in 3222.12", "--money-out 3222.12")]
+    [InlineData(Plain, "", null, "a figure of zero fits any unit", "--money-in 0")]
+    [InlineData(Plain, "", "money-out", "checked against your money out", "--money-in 0", "--money-out -1234")]
+    [InlineData(Card, "--positive out", null, "does not cover the money out", "--money-in 9")]
+    [InlineData(Card, "--positive out", "money-in-and-out", "against your money in and out", "--money-in 9", "--money-out 44")]
+    [InlineData(Card, "--positive in", "closing-balance", "unless that is a card's debt", "--closing-balance 35")]
+    public async Task A_figure_confirms_only_what_no_other_reading_meets(
+        string file, string answers, string? by, string detail, params string[] figures)
+    {
+        var check = Assert.Single((await RunAsync(file, answers, figures)).Checks);
+
+        Assert.Equal(by, check.CheckedBy);
+        Assert.Contains(detail, check.Detail, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(Settled, "--positive in", "--money-in 3222.12", "--units minor")]
+    [InlineData(Card, "--positive in", "--money-out 44", "add up to 9.00 EUR, not 44.00 EUR. The difference is 35.00 EUR. The figure fits")]
+    [InlineData(Card, "--positive out", "--closing-balance 35", "keep the mapping and give it as -35.00.")]
+    [InlineData(Plain + "2026-03-04,Tea,#VALUE!\n", "", "-1238", "Line 4 is refused (Amount (EUR): '#VALUE!'")]
+    [InlineData(Plain + "2026-03-04,Tea,#VALUE!\n2026-03-05,Tea,#REF!\n", "", "--money-out 1242", "Line 4 and 1 more are refused")]
     [InlineData(Plain, "", "-1234.01", "add up to -1,234.00 EUR, not -1,234.01 EUR. The difference is 0.01 EUR. Check the figure")]
     [InlineData(Plain, "", "1234", "opposite sign")]
     [InlineData(Plain, "", "-1200", "Line 3 has that amount.")]

@@ -56,12 +56,16 @@ internal static class Downloads
     public static async Task<string?> WarningAsync(ImportMap map, string text) =>
         (await RunAsync(map, Encoding.UTF8.GetBytes(text))).Warning;
 
-    public static async Task<Rehearsal> RunAsync(ImportMap map, byte[] content, params string[] netChanges)
+    /// <summary>A dry run with control totals, each a net change or an option with its figure: <c>--money-in 5</c>.</summary>
+    public static async Task<Rehearsal> RunAsync(ImportMap map, byte[] content, params string[] figures)
     {
         using var scratch = new ScratchFiles(Path.GetTempPath(), "", CancellationToken.None);
         var file = new StatementFile(new MemoryStream(content), CancellationToken.None);
         var ledger = new ImportLedger(default, Ledger.LedgerCalendar.OfUtc);
-        var control = new ControlTotals(new Choices(netChanges.Select(figure => (ControlTotals.NetChange, figure))), ledger, null);
+        var given = figures.Select(text => text.Split(' ', 2) is [['-', '-', .. var name], var figure]
+            ? (ControlTotals.Options.Single(option => option.Name == name), figure)
+            : (ControlTotals.NetChange, text));
+        var control = new ControlTotals(new Choices(given), ledger, null);
         return await Rehearsal.RunAsync(map, file, scratch, ledger.Calendar, new ImportTally(), new DryRun(), control: control);
     }
 }

@@ -24,6 +24,19 @@ public sealed class ControlTotalTests(Bookkeeper books) : IClassFixture<Bookkeep
     }
 
     [Fact]
+    public async Task A_closing_balance_of_zero_checks_nothing_but_money_in_and_out_do()
+    {
+        const string File = March + "2025-03-21,Refund,6.00\n";
+        await books.BeginAsync();
+        await books.PayAsync("opening", 700, "2025-02-28");
+        await books.SuggestAsync("bank", File);
+
+        await books.RunAsync("import --money-in 6 --money-out 700", "bank", File, 2, "--money-out", "The difference is 6.00 EUR");
+        await books.RunAsync("import --closing-balance 0", "bank", File, 0, "4 new", "not checked", "a figure of zero");
+        await books.RunAsync("import --money-in 6 --money-out 706", "bank", File, 0, "checked against your money in and out");
+    }
+
+    [Fact]
     public async Task A_closing_balance_counts_each_line_once_and_no_later_posting()
     {
         await books.BeginAsync();
