@@ -2,7 +2,7 @@
 // The reading of a bank's file, which importing and reconciling share: its preview, its questions and its mapping.
 
 import { isRelayed, path, send } from './api.js';
-import { dropZone, field, form, h, saving } from './dom.js';
+import { button, dropZone, field, form, h, save, valuesOf } from './dom.js';
 import { accountField, rows } from './fields.js';
 import { count } from './format.js';
 import { list, slices } from './table.js';
@@ -10,6 +10,7 @@ import { list, slices } from './table.js';
 const MOST_BYTES = 16 << 20;
 
 /** @typedef {Pick<Api.ImportPreview, 'mapping' | 'questions'>} Reading */
+/** @typedef {() => URLSearchParams | null} Edited Returns the answers that the settings show; null if the user has not changed them. */
 
 /** @param {(file: File) => unknown} take */
 export const bankFileZone = take => dropZone(`Drop a bank file here: CSV, Excel, camt, MT940 or OFX. ${isRelayed
@@ -39,13 +40,19 @@ export async function previewOf({ ledger, signal }, kind, file, parts) {
  * @param {Reading} plan
  * @param {URLSearchParams} answers
  * @param {(answers: URLSearchParams) => void} retry
+ * @param {Edited} edited
  */
-export function questions(plan, answers, retry) {
+export function questions(plan, answers, retry, edited) {
   /** @param {URLSearchParams} values */
   const answer = values => {
     // Beside a mapping, `account` chooses one of the file's accounts. Without one, it would rename them.
     const choosesAccount = plan.questions.some(({ readings }) => readings[0]?.option === 'account');
-    const all = new URLSearchParams(choosesAccount ? { mapping: plan.mapping } : answers);
+    const changed = edited();
+    if (changed && (choosesAccount || changed.has('mapping'))) {
+      return retry(changed);
+    }
+
+    const all = new URLSearchParams(choosesAccount ? { mapping: plan.mapping } : changed ?? answers);
     plan.questions.forEach(({ readings }, i) => {
       const typed = readings.findIndex((_, j) => values.has(`${i}.${j}`));
       const { option, value } = readings[typed >= 0 ? typed : Number(values.get(`${i}`))] ?? {};
@@ -58,7 +65,7 @@ export function questions(plan, answers, retry) {
         all.append(option, given);
       }
     });
-    retry(all);
+    return retry(all);
   };
   return form('form.stack', answer,
     h('p', 'The file is ambiguous. Answer these questions to continue.'),
@@ -82,24 +89,45 @@ const withoutOptions = text => /^((?:(?!--).)*\?) .*--/.exec(text)?.[1] ?? text;
  * @param {Reading | null} plan Null if the file was refused.
  * @param {URLSearchParams} answers
  * @param {(answers: URLSearchParams) => void} retry
+ * @returns {{element: HTMLElement, edited: Edited}}
  */
 export function settings(ledger, plan, answers, retry) {
   const mapping = plan?.mapping ?? answers.get('mapping') ?? '';
   const kept = [...answers].filter(([name]) => plan !== null && !['account', 'category', 'mapping'].includes(name));
   /** @param {URLSearchParams} values */
-  const readAgain = values => retry(new URLSearchParams([...kept, ['account', values.get('account') ?? 'bank'],
-    ...values.getAll('row').map(row => ['category', `${values.get(`text${row}`) ?? ''}=${values.get(`to${row}`) ?? ''}`])]));
-  return h('details.settings', { open: plan === null }, h('summary', 'Account, categories and mapping'),
-    form('form.stack', readAgain,
-      accountField(ledger, 'Ledger account of this bank file', { name: 'account', value: answers.get('account') ?? 'bank' }),
-      rows('category', answers.getAll('category').map(one => one.split(/=(?=[^=]*$)/)), (row, [text, account]) => [
-        field('Lines that contain', { name: `text${row}`, value: text, required: true, placeholder: 'e.g. rent' }),
-        accountField(ledger, 'Post to account', { name: `to${row}`, value: account, placeholder: 'e.g. costs:rent' }),
-      ]),
-      h('button', 'Read again')),
-    form('form.stack', retry,
-      h('label', 'Mapping', h('textarea', { name: 'mapping', rows: 16, spellcheck: 'false' }, mapping)),
-      h('p.actions', h('button', 'Read with this mapping'), plan && saving('Download the mapping', 'import.map.json', mapping))));
+  const named = values => new URLSearchParams([...kept, ['account', values.get('account') ?? 'bank'],
+    ...values.getAll('row').map(row => ['category', `${values.get(`text${row}`) ?? ''}=${values.get(`to${row}`) ?? ''}`])
+      .filter(([, category]) => category !== '=')]);
+  const naming = form('form.stack', values => retry(named(values)),
+    accountField(ledger, 'Ledger account of this bank file', { name: 'account', value: answers.get('account') ?? 'bank' }),
+    rows('category', answers.getAll('category').map(one => one.split(/=(?=[^=]*$)/)), (row, [text, account]) => [
+      field('Lines that contain', { name: `text${row}`, value: text, required: true, placeholder: 'e.g. rent' }),
+      accountField(ledger, 'Post to account', { name: `to${row}`, value: account, placeholder: 'e.g. costs:rent' }),
+    ]),
+    h('button', 'Read again'));
+  /** @type {HTMLElement} */
+  const writing = form('form.stack', retry,
+    h('label', 'Mapping', h('textarea', { name: 'mapping', rows: 16, spellcheck: 'false' }, mapping)),
+    h('p.actions', h('button', 'Read with this mapping'), plan && button('Download the mapping',
+      () => save('import.map.json', [`${valuesOf(writing).get('mapping') ?? ''}\n`]))));
+  const shown = () => [named(valuesOf(naming)), valuesOf(writing)];
+  const before = shown().map(String);
+  return {
+    element: h('details.settings', { open: plan === null }, h('summary', 'Account, categories and mapping'), naming, writing),
+    edited() {
+      const changed = shown().filter((values, i) => String(values) !== before[i]);
+      if (changed.length > 1) {
+        throw new Error('You changed the mapping, and also the account or the categories, which write a new mapping. '
+          + 'Choose one: press ‘Read again’ or ‘Read with this mapping’.');
+      }
+
+      if (changed[0]?.getAll('category').some(category => /^=|=$/.test(category))) {
+        throw new Error('A category needs both a text and an account. Complete or remove it under ‘Account, categories and mapping’.');
+      }
+
+      return changed[0] ?? null;
+    },
+  };
 }
 
 /**

@@ -129,6 +129,13 @@ export const choice = (label, name, options, chosen) => h('label', label,
   h('select', { name }, options.map(([value, text]) => h('option', { value, selected: value === chosen }, text))));
 
 /**
+ * The filled fields of a form.
+ * @param {HTMLElement} element
+ */
+export const valuesOf = element => new URLSearchParams([...new FormData(/** @type {HTMLFormElement} */ (element))]
+  .map(([key, value]) => [key, String(value).trim()]).filter(([, value]) => value !== ''));
+
+/**
  * A form that is never sent: the action gets its filled fields, and its error is shown below them. It runs once at a time.
  * @param {string} name The tag with classes.
  * @param {(values: URLSearchParams) => unknown} action
@@ -144,11 +151,10 @@ export function form(name, action, ...fields) {
       return;
     }
 
-    const values = [...new FormData(target)].map(([key, value]) => [key, String(value).trim()]);
     target.ariaBusy = 'true';
     put(problem);
     try {
-      await action(new URLSearchParams(values.filter(([, value]) => value !== '')));
+      await action(valuesOf(target));
     } catch (error) {
       put(problem, failure(/** @type {Error} */ (error)));
       problem.scrollIntoView({ block: 'nearest' });

@@ -1,9 +1,9 @@
 // @ts-check
 // A bank's file: first what an import would do, then the import, by the requests that any program sends.
 
-import { ask, path, send } from '../api.js';
+import { ask, path, Problem, send } from '../api.js';
 import { bankFileZone, previewOf, questions, refusals, settings, warning } from '../bank-file.js';
-import { button, choice, fact, field, form, h, later, put } from '../dom.js';
+import { choice, fact, failure, field, form, h, later, put, valuesOf } from '../dom.js';
 import { dateField } from '../fields.js';
 import { amount, count, counted, date, today } from '../format.js';
 import { toAccount } from '../links.js';
@@ -13,60 +13,115 @@ import { list, slices } from '../table.js';
 // A transaction with all its metadata has some 5 KiB, and a request at most 16 MiB.
 const AT_ONCE = 1_000;
 const MOST_FIGURES = 20;
+const FIGURES = ['net-change', 'closing-balance', 'money-in', 'money-out'];
 
 /**
  * The control totals that the user typed, and the preview for which they were typed.
- * @typedef {{option: string, figures: string[], plan: Api.ImportPreview}} Control
+ * @typedef {{values: URLSearchParams, plan: Api.ImportPreview}} Control
+ */
+
+/**
+ * The input of a preview: the answers so far or a mapping, the options that let refused lines in, and the control totals.
+ * @typedef {{answers: URLSearchParams, allowed: Record<string, string>, control?: Control}} Input
  */
 
 /** @param {Page} page */
 export function importing(page) {
   const result = h('div');
-
-  /**
-   * @param {File} file
-   * @param {URLSearchParams} answers The answers so far, or a mapping.
-   * @param {string[][]} allowed The options that let refused lines in.
-   * @param {Control} [control]
-   */
-  function preview(file, answers = new URLSearchParams(), allowed = [], control) {
-    const retry = (/** @type {URLSearchParams} */ next) => preview(file, next, [], control);
-    const reconcile = () => page.open(path(page.ledger.name, 'reconcile'), { file, answers });
-    /** @type {Promise<Api.ImportPreview>} */
-    const asked = previewOf(page, 'imports', file, [...answers, ...allowed, ...partsOf(control), ['compare', 'true']]);
-    /** @type {(plan: Api.ImportPreview) => Child} */
-    const checking = plan => controlForm(plan, control, next => preview(file, answers, allowed, next));
-    /** @type {(name: string, value: string) => void} */
-    const allow = (name, value) => preview(file, answers, [...allowed.filter(one => one[0] !== name), [name, value]], control);
-    put(result,
-      h('h2', h('bdi', file.name)),
-      later(asked.then(plan => plan.questions.length > 0 ? questions(plan, answers, retry)
-        : [obstacles(plan, reconcile, allow), checks(plan, page.signal, checking(plan)), planned(page, plan)]), 'Reading the file …'),
-      // A figure that differs refuses the preview. The figure and the mapping stay, to be corrected.
-      control && later(asked.then(() => null, () => checking(control.plan)), ''),
-      later(asked.catch(() => control && { ...control.plan, mapping: answers.get('mapping') ?? control.plan.mapping })
-        .then(plan => settings(page.ledger.name, plan ?? null, answers, retry)), ''));
-  }
-
+  const take = (/** @type {File} */ file) => preview(page, result, file, { answers: new URLSearchParams(), allowed: {} });
   if (page.file !== undefined) {
-    preview(page.file);
+    take(page.file);
   }
 
-  return [h('h1', 'Import'), bankFileZone(preview), result];
+  return [h('h1', 'Import'), bankFileZone(take), result];
 }
 
 /**
- * The figures as parts of a preview. That of a file's only account has no name, so it still applies if the account is renamed.
- * @param {Control} [control]
+ * Shows a preview. Each of its buttons uses the fields of all its forms.
+ * @param {Page} page
+ * @param {HTMLElement} result
+ * @param {File} file
+ * @param {Input} input
+ * @param {string} [notice] A text for the place beside the main button.
  */
-const partsOf = control => control?.plan.checks?.flatMap(({ account }, i, all) =>
-  control.figures[i] ? [[control.option, (all.length > 1 ? `${account}=` : '') + control.figures[i]]] : []) ?? [];
+function preview(page, result, file, input, notice) {
+  const { answers, allowed, control } = input;
+  /** @type {Promise<Api.ImportPreview>} */
+  const asked = previewOf(page, 'imports', file, [...partsOf(input), ['compare', 'true']]);
+  /** @type {{edited: import('../bank-file.js').Edited, control: () => Control | undefined}} */
+  const typed = { edited: () => null, control: () => control };
+
+  /** @type {(changed?: URLSearchParams | null, more?: Record<string, string>) => Input} */
+  const shown = (changed = typed.edited(), more = {}) => {
+    const effective = /** @type {HTMLInputElement | null} */ (result.querySelector('[name=date]'))?.value;
+    return {
+      answers: changed ?? answers, control: typed.control(),
+      allowed: { ...changed ? {} : allowed, ...effective ? { effective } : {}, ...more },
+    };
+  };
+  const retry = (/** @type {URLSearchParams} */ next) => preview(page, result, file, shown(next));
+  const allow = (/** @type {Record<string, string>} */ more) => preview(page, result, file, shown(undefined, more));
+  const reconcile = () => page.open(path(page.ledger.name, 'reconcile'), { file, answers: typed.edited() ?? answers });
+
+  // Only a preview that the user has seen is booked.
+  function refresh() {
+    const next = shown();
+    const isStale = JSON.stringify(partsOf(next)) !== JSON.stringify(partsOf(input));
+    if (isStale) {
+      preview(page, result, file, next, 'Nothing is imported yet. The preview now has your changes: check it, and press Import again.');
+    }
+
+    return isStale;
+  }
+
+  /** @param {Api.ImportPreview} plan */
+  function checking(plan) {
+    const fields = controlForm(plan, control?.values, () => allow({}));
+    typed.control = () => ({ values: valuesOf(fields), plan });
+    return h('div.note', h('p', 'To check the amounts, enter figures from the bank’s own statement.'), fields);
+  }
+
+  /** @param {Api.ImportPreview | undefined} plan */
+  function setting(plan) {
+    const { element, edited } = settings(page.ledger.name, plan ?? null, answers, retry);
+    typed.edited = edited;
+    return element;
+  }
+
+  /** @param {Api.ImportPreview} plan */
+  const content = plan => plan.questions.length > 0 ? questions(plan, answers, retry, () => typed.edited())
+    : [obstacles(plan, reconcile, allow), checks(plan, page.signal, () => checking(plan)), planned(page, plan, refresh, notice)];
+  put(result,
+    h('h2', h('bdi', file.name)),
+    later(asked.then(content), 'Reading the file …', refusal),
+    // A figure that differs refuses the preview. The figure and the mapping stay, to be corrected.
+    control && later(asked.then(() => null, () => checking(control.plan)), ''),
+    later(asked.catch(() => control && { ...control.plan, mapping: answers.get('mapping') ?? control.plan.mapping }).then(setting), ''));
+}
+
+/** @param {Error} error */
+const refusal = error =>
+  failure(error, error instanceof Problem && error.paths.some(one => FIGURES.includes(one)) ? 'The control total does not fit' : undefined);
+
+/**
+ * The parts of a preview's form. The figure of a file's only account has no name, so it still applies if the account is renamed.
+ * @param {Input} input
+ */
+function partsOf({ answers, allowed, control }) {
+  const values = control?.values ?? new URLSearchParams();
+  const figures = control?.plan.checks?.flatMap(({ account }, i, all) => ['figure', 'money-in', 'money-out']
+    .filter(name => values.has(`${name}${i}`))
+    .map(name => [
+      name === 'figure' ? values.get('option') ?? '' : name, (all.length > 1 ? `${account}=` : '') + values.get(`${name}${i}`),
+    ]));
+  return [...answers, ...Object.entries(allowed), ...figures ?? []];
+}
 
 /**
  * For each account, whether anything confirms its lines.
  * @param {Api.ImportPreview} plan
  * @param {AbortSignal} signal
- * @param {Child} offer The form for control totals.
+ * @param {() => Child} offer Makes the form for control totals.
  */
 function checks({ checks: all = [] }, signal, offer) {
   return all.length > 0 && [
@@ -75,31 +130,30 @@ function checks({ checks: all = [] }, signal, offer) {
       ['Net change', 'number', one => amount(one.netChange, one.asset)],
       ['Check', '', one => one.checkedBy ? one.detail : h('strong', one.detail)],
     ], slices(all), { signal }),
-    all.some(one => one.checkedBy !== 'balances') && offer,
+    all.some(one => one.checkedBy !== 'balances') && offer(),
   ];
 }
 
 /**
  * @param {Api.ImportPreview} plan
- * @param {Control | undefined} control
- * @param {(control: Control) => void} check
+ * @param {URLSearchParams | undefined} values
+ * @param {() => void} check
  */
-function controlForm(plan, control, check) {
-  const accounts = (plan.checks ?? []).slice(0, MOST_FIGURES);
-  /** @param {URLSearchParams} values */
-  const submit = values => check({ option: values.get('option') ?? '', figures: accounts.map((_, i) => values.get(`${i}`) ?? ''), plan });
-  return h('div.note', h('p', 'To check the amounts, enter a figure from the bank’s own statement.'),
-    form('form.filter', submit,
-      choice('Control total', 'option', [['net-change', 'Net change'], ['closing-balance', 'Closing balance']], control?.option ?? null),
-      accounts.map(({ account }, i) => field(`Figure for ${account}`, { name: `${i}`, value: control?.figures[i], size: 14 })),
-      h('button', 'Check')));
+function controlForm(plan, values, check) {
+  const option = values?.get('option') ?? null;
+  return form('form.filter', check,
+    choice('Control total', 'option', [['net-change', 'Net change'], ['closing-balance', 'Closing balance']], option),
+    (plan.checks ?? []).slice(0, MOST_FIGURES).map(({ account }, i) =>
+      [['Figure for', `figure${i}`], ['Money into', `money-in${i}`], ['Money out of', `money-out${i}`]]
+        .map(([label, name]) => field(`${label} ${account}`, { name, value: values?.get(name), size: 14 }))),
+    h('button', 'Check'));
 }
 
 /**
  * The file's warnings, the lines that the books may have already, and those of closed months.
  * @param {Api.ImportPreview} plan
  * @param {() => unknown} reconcile
- * @param {(option: string, value: string) => void} allow
+ * @param {(options: Record<string, string>) => void} allow
  */
 function obstacles({ refusedLines, proposed, warning: text }, reconcile, allow) {
   const [similar, closed] = ['similar-transaction', 'period-closed'].map(name => refusedLines.filter(one => one.problem === name).length);
@@ -109,10 +163,10 @@ function obstacles({ refusedLines, proposed, warning: text }, reconcile, allow) 
     warning(text?.split('\n').filter(line => !(proposed && line.includes('synod reconcile'))).join('\n')),
     doubtful > 0 && h('div.note', h('strong', `${counted(doubtful, 'line')} may be in the books already`),
       h('p', 'Reconcile the file to match its lines with existing postings. Only the lines that you choose are booked.'),
-      h('p.actions', button('Reconcile this file', reconcile, 'button.primary'),
-        similar > 0 && button('They are not duplicates', () => allow('allow-similar', 'true')))),
+      h('div.actions', form('form.inline', reconcile, h('button.primary', 'Reconcile this file')),
+        similar > 0 && form('form.inline', () => allow({ 'allow-similar': 'true' }), h('button', 'They are not duplicates')))),
     closed > 0 && h('div.note', h('strong', `${counted(closed, 'line')} in closed months`),
-      form('form.filter', values => allow('effective', values.get('date') ?? today()),
+      form('form.filter', values => allow({ effective: values.get('date') ?? today() }),
         dateField('Date for these lines (default: today)'), h('button', 'Use this date'))),
   ];
 }
@@ -120,17 +174,19 @@ function obstacles({ refusedLines, proposed, warning: text }, reconcile, allow) 
 /**
  * @param {Page} page
  * @param {Api.ImportPreview} plan
+ * @param {() => boolean} refresh Starts a new preview if a field was changed, and then returns true.
+ * @param {string} [notice]
  */
-function planned(page, plan) {
+function planned(page, plan, refresh, notice) {
   const { signal } = page;
-  const progress = h('div', { role: 'status' });
+  const progress = h('div', { role: 'status' }, notice && plan.new > 0 && h('div.note', h('p', notice)));
   /** @type {(transfers: Api.Transfer[], cell: (transfer: Api.Transfer) => Child) => Child} */
   const each = (transfers, cell) => transfers.map(transfer => h('div', cell(transfer)));
   return [
     h('dl.facts.large', fact('Transactions', count(plan.new)), fact('Refused lines', count(plan.refused)),
       fact('Already there', count(plan.alreadyThere ?? 0)),
       plan.ignoredLines.map(({ reason, lines }) => fact(`Left out: ${reason}`, count(lines)))),
-    plan.new > 0 && form('form.stack', () => write(page, plan, progress),
+    plan.new > 0 && form('form.stack', () => refresh() || write(page, plan, progress),
       plan.proposed ? h('label.option', h('input', { type: 'checkbox', required: true }),
         `Also import the ${counted(plan.proposed, 'line')} that the books may have already`) : null,
       h('button.primary', `Import ${counted(plan.new, 'transaction')}`)),

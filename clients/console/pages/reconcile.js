@@ -6,7 +6,7 @@ import { path } from '../api.js';
 import { bankFileZone, previewOf, questions, refusals, settings, warning } from '../bank-file.js';
 import { downloadingItems } from '../csv.js';
 import { action } from '../dialog.js';
-import { button, fact, field, form, h, later, put } from '../dom.js';
+import { button, fact, field, form, h, later, put, valuesOf } from '../dom.js';
 import { amount, count, counted, figure, period, readMoney, typed } from '../format.js';
 import { groupsOf, matching, merged } from '../matching.js';
 import { table } from '../table.js';
@@ -17,6 +17,14 @@ const MOST_PREVIEWED = 1_000;
 /** @typedef {{file: File, answers: URLSearchParams, options: Record<string, string>, choices: Choice[], tab?: Tab}} Work */
 /** @typedef {NonNullable<Api.Reconciliation['statement']>} Statement */
 /** @typedef {(changed: Partial<Work>) => Promise<void>} Change */
+
+/**
+ * The fields of the page that the user may have changed since its last preview.
+ * @typedef {object} Fields
+ * @property {import('../bank-file.js').Edited} answers
+ * @property {() => Work['options']} options Returns the work's own object if nothing was changed.
+ * @property {(answers: URLSearchParams) => Promise<Api.Reconciliation>} retry Reads the file again, and replaces the page.
+ */
 
 /**
  * The work in each ledger. It stays while the user looks at other pages.
@@ -31,19 +39,35 @@ export function reconcile(page) {
   const { name: ledger } = page.ledger;
   const result = h('div');
 
-  /** @param {Work} work */
+  /** @type {(work: Work) => Promise<Api.Reconciliation>} */
   function start(work) {
     works.set(ledger, work);
     const asked = read(page, work);
 
-    /** @param {URLSearchParams} answers The choices stay, unless they were refused or are of another account. */
-    const retry = async answers => {
-      const account = await asked.then(first => first.statement?.account, () => null);
-      start({ ...work, answers, choices: account === answers.get('account') ? work.choices : [] });
+    /** @type {Fields} */
+    const fields = {
+      answers: () => null,
+      options: () => work.options,
+
+      // The choices stay, unless they were refused or are of another account.
+      async retry(answers) {
+        const account = await asked.then(first => first.statement?.account, () => null);
+        const isSame = account && (answers.has('account') ? answers.get('account') === account : answers.has('mapping'));
+        return start({ ...work, answers, options: account === null ? {} : fields.options(), choices: isSame ? work.choices : [] });
+      },
+    };
+
+    /** @param {Api.Reconciliation | null} first */
+    const setting = first => {
+      const { element, edited } = settings(ledger, first, work.answers, fields.retry);
+      fields.answers = edited;
+      return element;
     };
     put(result, h('h2', h('bdi', work.file.name)),
-      later(asked.then(first => first.statement ? desk(page, work, first) : questions(first, work.answers, retry)), 'Reading the file …'),
-      later(asked.catch(() => null).then(first => settings(ledger, first, work.answers, retry)), ''));
+      later(asked.then(first => first.statement ? desk(page, work, first, fields)
+        : questions(first, work.answers, fields.retry, () => fields.answers())), 'Reading the file …'),
+      later(asked.catch(() => null).then(setting), ''));
+    return asked;
   }
 
   const take = (/** @type {File} */ file, answers = new URLSearchParams()) => start({ file, answers, options: {}, choices: [] });
@@ -73,12 +97,16 @@ function read(page, { file, answers, options, choices }) {
  * @param {Page} page
  * @param {Work} work
  * @param {Api.Reconciliation} result
+ * @param {Fields} fields
  */
-function desk(page, work, result) {
+function desk(page, work, result, fields) {
   const place = h('div');
+  let options = optionsOf(work, result, change);
+  fields.options = () => options.read();
 
   /** @type {Change} */
-  async function change(changed) {
+  async function change(given) {
+    const changed = { ...given, options: { ...options.read(), ...given.options } };
     const focused = /** @type {HTMLElement | null} */ (document.activeElement);
     [place.inert, place.ariaBusy] = [true, 'true'];
     try {
@@ -89,7 +117,18 @@ function desk(page, work, result) {
     }
 
     Object.assign(work, changed);
+    options = optionsOf(work, result, change);
     draw(work.tab).focus();
+  }
+
+  // The review is of all that the page's fields show.
+  async function review() {
+    const [answers, ticked] = [fields.answers(), place.querySelectorAll('table.ticks input:checked').length];
+    if (options.read() !== work.options) {
+      await change({});
+    }
+
+    return saving(page.ledger.name, answers ? await fields.retry(answers) : result, ticked);
   }
 
   /** @type {(wanted?: Tab) => HTMLElement} Returns the button of the shown tab. */
@@ -102,12 +141,12 @@ function desk(page, work, result) {
       name, h('span.tag', count(groups[name].length))));
     put(place, warning(result.warning),
       result.refusedLines.length > 0 && [h('h2', 'Lines that cannot be read'), refusals(result.refusedLines, page.signal)],
-      h('div.columns.halves', bridge(statement), h('div', outcome(result, statement), tools(page, work, result, change))),
-      optionsOf(work, statement, change),
+      h('div.columns.halves', bridge(statement), h('div', outcome(result, statement), tools(page, work, result, change, review))),
+      options.element,
       h('div.tabs', tabs),
       matching(page, { tab, groups: groups[tab], asset: statement.asset, feeAccount: work.options['fee-account'] ?? null },
         (choices, fee) => change({
-          choices: withChoices(work.choices, choices), options: { ...work.options, ...fee && { 'fee-account': fee } },
+          choices: withChoices(work.choices, choices), options: fee && fee !== work.options['fee-account'] ? { 'fee-account': fee } : {},
         })),
       printed);
     return tabs[names.indexOf(tab)];
@@ -163,14 +202,15 @@ function outcome(result, { unexplained, causes, asset }) {
  * @param {Work} work
  * @param {Api.Reconciliation} result
  * @param {Change} change
+ * @param {() => Promise<Action>} review
  */
-function tools(page, work, result, change) {
+function tools(page, work, result, change, review) {
   const { account, asset, date } = /** @type {Statement} */ (result.statement);
   const items = Object.values(groupsOf(result)).flat().flatMap(({ lines, postings, state = 'open', rule }, i) =>
     [...lines, ...postings].map(one =>
       ({ ...one, group: i + 1, state, rule, side: 'line' in one ? 'bank' : 'books', amount: typed(one.amount, asset, '.') })));
   return h('div.actions',
-    result.writes.length > 0 && action(page, 'Save', () => saving(page.ledger.name, result), 'button.primary'),
+    result.writes.length > 0 && action(page, 'Save', review, 'button.primary'),
     work.choices.length > 0 && form('form.inline', () => change({ choices: [] }), h('button', 'Discard my choices')),
     button('Print', () => print()),
     downloadingItems(`${account}-${date}`, ['group', 'state', 'rule', 'side', 'line', 'id', 'date', 'amount', 'reference', 'text'], items));
@@ -178,26 +218,32 @@ function tools(page, work, result, change) {
 
 /**
  * @param {Work} work
- * @param {Statement} statement
+ * @param {Api.Reconciliation} result
  * @param {Change} change
  */
-function optionsOf({ options }, { asset, bank, since }, change) {
-  /** @param {URLSearchParams} values */
-  const apply = values => {
-    const [, minus, balance] = /^([-−])?(.+)$/.exec(values.get('closing-balance') ?? '') ?? [];
-    const closing = balance && { 'closing-balance': typed((minus ? -1n : 1n) * readMoney(balance, asset), asset, '.') };
-    return change({ options: { ...Object.fromEntries(values), ...closing } });
-  };
+function optionsOf({ options }, result, change) {
+  const { asset, bank, since } = /** @type {Statement} */ (result.statement);
   /** @type {(label: string, name: string, more: object) => Child} */
   const input = (label, name, more) => field(label, { name, value: options[name], ...more });
-  return h('details.settings', { open: !bank }, h('summary', 'Closing balance and dates'),
-    form('form.filter', apply,
-      input('Closing balance', 'closing-balance', { value: options['closing-balance'] && bank && typed(bank, asset), size: 12 }),
-      input('Closing date', 'closing-date', { type: 'date' }), input('Open postings since', 'since', { type: 'date' }),
-      input('Max. days apart', 'days', { inputmode: 'numeric', placeholder: 5, size: 5 }),
-      input('Date for closed months', 'effective', { type: 'date' }), input('Account for fees', 'fee-account', { size: 12 }),
-      h('button', 'Apply')),
-    h('p.quiet', `Empty fields use the values from the file. Open postings are listed from ${period(since)}.`));
+  const inputs = form('form.filter', () => change({}),
+    input('Closing balance', 'closing-balance', { value: options['closing-balance'] && bank && typed(bank, asset), size: 12 }),
+    input('Closing date', 'closing-date', { type: 'date' }), input('Open postings since', 'since', { type: 'date' }),
+    input('Max. days apart', 'days', { inputmode: 'numeric', placeholder: 5, size: 5 }),
+    input('Date for closed months', 'effective', { type: 'date' }), input('Account for fees', 'fee-account', { size: 12 }),
+    h('button', 'Apply'));
+  const before = String(valuesOf(inputs));
+  return {
+    element: h('details.settings', { open: !bank }, h('summary', 'Closing balance and dates'), inputs,
+      h('p.quiet', `Empty fields use the values from the file. Open postings are listed from ${period(since)}.`)),
+
+    /** @returns {Work['options']} */
+    read() {
+      const values = valuesOf(inputs);
+      const [, minus, balance] = /^([-−])?(.+)$/.exec(values.get('closing-balance') ?? '') ?? [];
+      const closing = balance && { 'closing-balance': typed((minus ? -1n : 1n) * readMoney(balance, asset), asset, '.') };
+      return String(values) === before ? options : { ...Object.fromEntries(values), ...closing };
+    },
+  };
 }
 
 /** @param {Api.Reconciliation} result The statement counts proposals as open. */
@@ -218,10 +264,15 @@ const openItems = result => Object.entries(unmatched(result)).map(([kind, items]
 /**
  * @param {string} ledger
  * @param {Api.Reconciliation} result
+ * @param {number} ticked How many items are selected, without a choice.
  * @returns {Action}
  */
-function saving(ledger, result) {
-  const statement = /** @type {Statement} */ (result.statement);
+function saving(ledger, result, ticked) {
+  const { statement } = result;
+  if (!statement || result.writes.length === 0) {
+    throw new Error(statement ? 'With your changes, there is nothing to save.' : 'Answer the questions on the page first.');
+  }
+
   const writes = result.writes.map(one => ({ method: one.method, address: one.path.slice('/v1'.length), body: Object(one.body) }));
   if (writes.some(({ address }) => !new URL(address, location.origin).pathname.startsWith(`${path(ledger)}/`))) {
     throw new Error('The service proposed a change outside this ledger. Nothing was saved.');
@@ -248,6 +299,7 @@ function saving(ledger, result) {
       return {
         label: `Save ${counted(writes.length, 'change')}`, writes, inPart: 'Only some changes were saved. Save again to finish.',
         shown: [
+          ticked > 0 && warning(`This does not save your selection of ${counted(ticked, 'item')}. Cancel, and press its button first.`),
           bridge(statement),
           h('dl.facts.large', Object.entries(counts).map(([name, { length }]) => length > 0 && fact(name, count(length)))),
           booked.length > 0 && transfers(booked.flatMap(one => one.body.transfers).map(one => ({ ...one, asset: statement.asset }))),

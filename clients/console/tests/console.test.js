@@ -8,7 +8,8 @@ import { close, TIMEOUT } from './world.js';
 
 const lanes = [];
 for (const files of [
-  ['verifying', 'using', 'money', 'month', 'payments', 'credits'], ['access', 'rules', 'acting', 'tenants', 'cluster', 'support'],
+  ['verifying', 'using', 'money', 'month', 'bank-files', 'payments', 'credits'],
+  ['access', 'rules', 'acting', 'tenants', 'cluster', 'support'],
 ]) {
   for (const file of files) {
     await import(`./${file}.js`);
