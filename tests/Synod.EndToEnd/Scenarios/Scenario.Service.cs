@@ -204,11 +204,13 @@ public partial class Scenario
 
         await PreviewAsync("net-change=67.00").Is(200, "checks.*.checkedBy=net-change");
         await PreviewAsync("closing-balance=67.00").Is(200, "checks.*.checkedBy=closing-balance");
+        await PreviewAsync("money-in=70.00", "money-out=3.00").Is(200, "checks.*.checkedBy=money-in-and-out");
+        await PreviewAsync("money-in=3.00", "money-out=70.00").Refuses("400 malformed-request");
         await PreviewAsync("net-change=70.00").Refuses("400 malformed-request");
         await PreviewAsync("closing-balance=70.00").Refuses("400 malformed-request");
 
-        Task<Answer> PreviewAsync(string figure) =>
-            bank.SendAsync(Form("imports/preview", [File, "account=my:till", "asset=USD", "positive=in", "compare=true", figure]));
+        Task<Answer> PreviewAsync(params string[] figures) =>
+            bank.SendAsync(Form("imports/preview", [File, "account=my:till", "asset=USD", "positive=in", "compare=true", .. figures]));
     });
 
     [ContractFact]
