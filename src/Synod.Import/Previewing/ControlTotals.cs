@@ -71,7 +71,7 @@ internal sealed class ControlTotals(Choices choices, ImportLedger ledger, ILedge
     {
         if (total.Lines == 0)
         {
-            return FigureVerdict.CheckedBy(figures[0].Option.Name);
+            return FigureVerdict.CheckedBy(figures[^1].Option.Name);
         }
 
         var telling = figures.Where(one => !one.Figure.IsZero).Select(one => one.Option).ToArray();
@@ -88,7 +88,7 @@ internal sealed class ControlTotals(Choices choices, ImportLedger ledger, ILedge
             return FigureVerdict.CheckedBy("money-in-and-out");
         }
 
-        if (Array.Find(telling, option => option == NetChange || option == ClosingBalance) is { } whole)
+        if (Array.FindLast(telling, option => option == NetChange || option == ClosingBalance) is { } whole)
         {
             // A card's file that is read the wrong way round has mostly incoming lines, and they add up to the printed debt.
             var mayBeDebt = map is { File.Format: "csv" or "xlsx", Transfers: StatementTransfers { IsPositiveIn: true } }

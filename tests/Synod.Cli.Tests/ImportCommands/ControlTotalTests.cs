@@ -20,7 +20,7 @@ public sealed class ControlTotalTests(Bookkeeper books) : IClassFixture<Bookkeep
 
         await books.RunAsync("import --net-change -706,00", "bank", March, 0, "3 new", "checked against your net change");
         await books.RunAsync("import --net-change -706,00", "bank", March, 0, "3 already there");
-        await books.RunAsync("import --net-change 0 --closing-balance -706", "bank", Header, 0, "checked against");
+        await books.RunAsync("import --net-change 0 --closing-balance -706", "bank", Header, 0, "against your closing balance");
     }
 
     [Fact]
