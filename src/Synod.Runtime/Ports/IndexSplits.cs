@@ -16,7 +16,7 @@ public sealed class IndexSplits
     /// <summary>Completes when a shard has grown large.</summary>
     public Task Due => _due.Task;
 
-    /// <summary>What an operator should do, while splits are due and not allowed; otherwise null.</summary>
+    /// <summary>Advice for the operator while splits are due and not allowed; otherwise null.</summary>
     public string? Advice { get => _areAllowed ? null : _advice; set => _advice = value; }
 
     /// <summary>Allows splits if a format of the store is high enough.</summary>

@@ -3,7 +3,7 @@ using Synod.Runtime;
 
 namespace Synod.Simulation;
 
-/// <summary>What a process has told its caller. It must stay true in every later state.</summary>
+/// <summary>The result that a process has given its caller. It must stay true in every later state.</summary>
 /// <param name="text">The words after the process's name. Equal texts are equal claims.</param>
 /// <param name="findBreach">Says how a state contradicts it; null if that does not.</param>
 internal sealed class Claim(string text, Func<SlotWorld, string?> findBreach)
