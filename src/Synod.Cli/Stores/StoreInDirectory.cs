@@ -26,8 +26,17 @@ internal sealed class StoreInDirectory(string path) : StoreLocation
         return Task.FromResult(new StoreReader(store, files.Keys, files.Format, new BackupNoteFile(files.Root), files));
     }
 
-    public override Task<IAccessStore> OpenKeysAsync(CommandSession session) =>
-        Task.FromResult<IAccessStore>(new AccessFile(path) { Acceptors = session.Keep(DirectoryAcceptors.TryOpen(path)) });
+    public override Task<IAccessStore> OpenKeysAsync(CommandSession session)
+    {
+        if (DirectoryStore.CheckIsNew(path, mustExist: false))
+        {
+            session.Output.Note(
+                $"Warning: There is no store in '{path}', so no running service has a key from there. A server that starts on that "
+                + "directory will. For a service that runs, pass its --store if it has one, and otherwise its --data.");
+        }
+
+        return Task.FromResult<IAccessStore>(new AccessFile(path) { Acceptors = session.Keep(DirectoryAcceptors.TryOpen(path)) });
+    }
 
     public override Task<StoreAcceptors> OpenAcceptorsAsync(CommandSession session) =>
         Task.FromResult<StoreAcceptors>(session.Keep(DirectoryAcceptors.OpenToRead(path)));

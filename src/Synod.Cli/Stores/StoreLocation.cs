@@ -15,8 +15,17 @@ internal abstract class StoreLocation
 
     public virtual bool IsReplica => false;
 
-    public static StoreLocation OfDirectory(string path) =>
-        NodeDirectory.Describe(path) is { } node ? new StoreOnNodes(path, node) : new StoreInDirectory(path);
+    public static StoreLocation OfDirectory(string path)
+    {
+        if (IndexDirectory.IsAt(path))
+        {
+            throw CliException.Usage(
+                $"'{path}' is not a data directory: it has only the index of a store on tables or PostgreSQL. "
+                + "Name that store with --store CONNECTION, as its service does, and its signing key with --key if the command needs it.");
+        }
+
+        return NodeDirectory.Describe(path) is { } node ? new StoreOnNodes(path, node) : new StoreInDirectory(path);
+    }
 
     /// <summary>Opens the store for reading. Its service may be running.</summary>
     public abstract Task<StoreReader> ReadAsync(CancellationToken cancellationToken);

@@ -16,12 +16,25 @@ public static class OpenDoor
         if (access.Keys is null && hasLogin)
         {
             return "The store has no API key, so client apps and other silos have full access. The application's login guards only this "
-                + "host's HTTP routes. Create a key in the console, or run 'synod key create' (docs/operate/access.md).";
+                + "host's HTTP routes. " + FirstKeyAdvice(access);
         }
 
         return access.Keys is null && addresses.FirstOrDefault(IsReachable) is { } address
-            ? $"Authentication is off: anyone who can reach {address} has full access. Run 'synod key create' (docs/operate/access.md)."
+            ? $"Authentication is off: anyone who can reach {address} has full access. {FirstKeyAdvice(access)}"
             : null;
+    }
+
+    /// <summary>How this service gets its first key.</summary>
+    internal static string FirstKeyAdvice(AccessControl access)
+    {
+        if (access.Store is null)
+        {
+            return "This service cannot keep API keys (docs/operate/access.md).";
+        }
+
+        // The keys of a read replica are in its directory, without acceptors.
+        var store = (access.Store.Acceptors as StoreAcceptors)?.CommandArguments?.Store ?? "--data DIR";
+        return $"Create the first key on the service's host: run 'synod key create NAME --may administer {store}'.";
     }
 
     // A Unix socket cannot be reached over the network.

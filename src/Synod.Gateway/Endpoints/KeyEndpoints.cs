@@ -211,8 +211,9 @@ internal static class KeyEndpoints
             // Without this check, the first caller from the network would own the service.
             var access = AccessOf(call);
             var mayChange = access.Keys is not null || (call.Caller.Kind == CallerKind.User && access.Store is not null);
-            return mayChange ? await change(access) : throw new ProblemException(new Problem(
-                ProblemType.Forbidden, "Create the first key on the server's host: synod key create NAME --may administer --data DIR."));
+            return mayChange
+                ? await change(access)
+                : throw new ProblemException(new Problem(ProblemType.Forbidden, OpenDoor.FirstKeyAdvice(access)));
         }
         catch (KeyRefusedException e)
         {

@@ -24,7 +24,7 @@ internal sealed class CacheDirectory : IPageDisk
     /// <exception cref="UnauthorizedAccessException">The directory cannot be used.</exception>
     public CacheDirectory(StoreFiles files)
     {
-        var root = Path.Combine(files.Root, "cache");
+        var root = files.Cache;
         DurableFile.CreateDirectory(root, secret: true);
         using var starting = DirectoryLock.Take(files.Lock);
         foreach (var left in Directory.GetDirectories(root, "synod-*").Where(one => !DirectoryLock.IsHeld(Path.Combine(one, LockName))))

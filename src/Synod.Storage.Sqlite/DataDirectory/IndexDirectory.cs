@@ -8,6 +8,9 @@ namespace Synod.Storage.Sqlite;
 /// </summary>
 public static class IndexDirectory
 {
+    /// <summary>The file in which a process remembers the store that it has served.</summary>
+    public const string MemoryName = "store.json";
+
     private static readonly TimeSpan LockPause = TimeSpan.FromMilliseconds(250);
 
     /// <summary>A directory of this machine that may be lost: its index is then written anew from the votes.</summary>
@@ -15,6 +18,12 @@ public static class IndexDirectory
     /// <param name="process">Distinguishes the processes of one machine that serve the same store; empty if there is only one.</param>
     public static string Scratch(string storeId, string process = "") =>
         Path.Combine(Path.GetTempPath(), "synod-index-" + storeId + process);
+
+    /// <summary>True if a directory is one of these, and not a data directory that has lost its <c>synod.json</c>.</summary>
+    public static bool IsAt(string path) =>
+        StoreFiles.In(path) is var files && !File.Exists(files.Manifest)
+        && (File.Exists(files.Index) || Directory.Exists(files.Cache) || File.Exists(Path.Combine(files.Root, MemoryName)))
+        && !Directory.EnumerateFiles(files.Root, "acceptor-*.db").Any();
 
     /// <summary>Waits until no other process owns a directory, and owns it until the result is disposed of or the process ends.</summary>
     /// <param name="path">The directory, which is made if it is missing.</param>

@@ -22,6 +22,8 @@ internal sealed record StoreFiles(string Root)
 
     public string Index => Path.Combine(Root, "index.db");
 
+    public string Cache => Path.Combine(Root, "cache");
+
     /// <summary>The full path of a signing key that the operator named; null for the directory's own.</summary>
     public string? NamedKey { get; init; }
 

@@ -11,7 +11,7 @@ public sealed record CreationRules(string? Data, bool MustExist, bool RefusesSuc
 /// <summary><c>store.json</c>: the store that a directory's process last served. Emptied tables would otherwise look new.</summary>
 internal sealed class StoreMemory(CreationRules rules)
 {
-    private readonly MemoryFile<Served>? _file = rules.Data is null ? null : new(rules.Data, "store.json");
+    private readonly MemoryFile<Served>? _file = rules.Data is null ? null : new(rules.Data, IndexDirectory.MemoryName);
     private Served? _served;
 
     /// <inheritdoc cref="MemoryFile{T}.Warning"/>

@@ -1,0 +1,158 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Text.RegularExpressions;
+using Synod.Server;
+
+namespace Synod.Cli.Tests;
+
+/// <summary>Provokes messages that advise a command, runs each command as it is printed, and checks its effect.</summary>
+public sealed partial class AdviceTests : IAsyncLifetime, IDisposable
+{
+    private readonly Scratch _scratch = new();
+    private readonly HttpClient _http = new() { Timeout = Timeout.InfiniteTimeSpan };
+    private RunningServer _server = null!;
+    private string? _connection;
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => StopAsync();
+
+    public void Dispose()
+    {
+        _http.Dispose();
+        _scratch.Dispose();
+    }
+
+    [Fact]
+    [Trait("Tier", "Thorough")]
+    public Task Advice_works_on_a_data_directory() => FollowAllAsync(null);
+
+    [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
+    public async Task Advice_works_on_tables()
+    {
+        await using var azurite = await Azurite.AzuriteServer.StartAsync();
+        await FollowAllAsync(azurite.ConnectionString);
+    }
+
+    [FactIf(Has.Postgres)]
+    [Trait("Tier", "Long")]
+    public async Task Advice_works_on_PostgreSQL()
+    {
+        await using var postgres = await PostgresServer.CreateAsync();
+        await FollowAllAsync(postgres.NewUrl());
+    }
+
+    [Theory]
+    [InlineData("index.db")]
+    [InlineData("store.json")]
+    [InlineData("cache/0/owner.lock")]
+    public async Task An_index_is_refused_also_with_a_key_that_an_older_version_left_there(string file)
+    {
+        Ok(await CliRun.Of($"key create lost --may administer --data {_scratch.Data}"));
+        Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(_scratch.Data, file))!);
+        File.WriteAllText(Path.Combine(_scratch.Data, file), "");
+
+        await AssertIndexIsRefusedAsync();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_key_for_a_directory_without_a_store_comes_with_a_warning_and_locks_the_first_start(bool exists)
+    {
+        if (exists)
+        {
+            Directory.CreateDirectory(_scratch.Data);
+        }
+
+        var created = Ok(await CliRun.Of($"key create ops --may administer --json --data {_scratch.Data}"));
+
+        Assert.Contains("no running service has a key from there", created.Error, StringComparison.Ordinal);
+        await StartAsync();
+        await AssertLockedByAsync(created);
+        Assert.Empty(Ok(await CliRun.Of($"key list --data {_scratch.Data}")).Error);
+    }
+
+    private async Task FollowAllAsync(string? connection)
+    {
+        _connection = connection;
+        await StartAsync();
+        await _server.OpenBankAsync();
+        await CreateFirstKeyAsync();
+        if (connection is not null)
+        {
+            await AssertIndexIsRefusedAsync();
+        }
+
+        await StopAsync();
+    }
+
+    private async Task CreateFirstKeyAsync()
+    {
+        using var refusal = await _http.PutAsJsonAsync(_server.Url + "/v1/keys/ops", new { may = (string[])["administer"] });
+        Assert.Equal(HttpStatusCode.Forbidden, refusal.StatusCode);
+        var problem = await refusal.Content.ReadFromJsonAsync<Client.Problem>();
+
+        await AssertLockedByAsync(await FollowAsync(problem!.Detail!, "key create", "--json"));
+    }
+
+    private async Task AssertIndexIsRefusedAsync()
+    {
+        string[] lines =
+        [
+            "key create other --may read", "key list", "key history", "key revoke ops", "acceptors", "signing-key list",
+            $"backup -o {_scratch["refused"]}",
+        ];
+        foreach (var line in lines.Select(line => $"{line} --data {_scratch.Data}").Append($"audit {_scratch.Data}"))
+        {
+            await Following.AssertRefusedAsync(line, "Name that store with --store");
+        }
+    }
+
+    private async Task AssertLockedByAsync(CliRun created)
+    {
+        await Eventually.TrueAsync(async () =>
+        {
+            using var answer = await _http.GetAsync(_server.Url + "/v1/ledgers");
+            return answer.StatusCode == HttpStatusCode.Unauthorized;
+        });
+        _server.Key = created.Json.GetProperty("secret").GetString()!;
+        Ok(await _server.RunAsync("ledger list"));
+    }
+
+    /// <summary>Runs the command of a message that begins with these words. Only its placeholders are filled in.</summary>
+    private async Task<CliRun> FollowAsync(string message, string beginning, params string[] more)
+    {
+        var line = Advised().Matches(message).Select(match => match.Groups["line"].Value)
+            .FirstOrDefault(line => line.StartsWith(beginning, StringComparison.Ordinal));
+        Assert.True(line is not null, $"'synod {beginning}' is not advised in: {message}");
+        var words = Word().Matches(line).Select(word => word.Value.Trim('"') switch
+        {
+            "NAME" => "ops",
+            "CONNECTION" => _connection!,
+            var other => other,
+        });
+        return Ok(await _server.RunAsync([.. words, .. more]));
+    }
+
+    private async Task StartAsync() => _server = await RunningServer.StartAsync(new ServerOptions(_scratch.Data, "http://127.0.0.1:0")
+    {
+        Stores = _connection is null ? [] : [_connection],
+        Key = _connection is null ? null : _scratch["signing.key"],
+    });
+
+    private async Task StopAsync() => await (Interlocked.Exchange(ref _server!, null)?.DisposeAsync() ?? default);
+
+    private static CliRun Ok(CliRun run)
+    {
+        Assert.True(run.Code == ExitCode.Ok, run.ToString());
+        return run;
+    }
+
+    [GeneratedRegex("['`]synod (?<line>[^'`]+)['`]")]
+    private static partial Regex Advised();
+
+    [GeneratedRegex("\"[^\"]*\"|[^ ]+")]
+    private static partial Regex Word();
+}
