@@ -187,7 +187,7 @@ internal sealed class AcceptorCommands
         {
             session.Output.Note(
                 "This is the directory of a read replica, which keeps only one copy. "
-                + "The change starts after you run 'synod promote' and serve the directory. To withdraw it, run 'synod acceptors cancel'.");
+                + $"The change starts after you run 'synod promote' and serve the directory. {HowToCancel(store)}");
         }
         else if (!session.Get(_noWait) && await WaitAsync(session, store, requested))
         {
@@ -239,10 +239,13 @@ internal sealed class AcceptorCommands
         {
             throw new CliException(
                 ExitCode.Unavailable,
-                $"{string.Join(' ', problems)} The change continues when the new acceptors respond. "
-                + "To withdraw it, run 'synod acceptors cancel'.");
+                $"{string.Join(' ', problems)} The change continues when the new acceptors respond. {HowToCancel(store)}");
         }
     }
+
+    // Without its store, the command would act on ./data.
+    private static string HowToCancel(StoreAcceptors store) =>
+        $"To withdraw it, run 'synod acceptors cancel {store.CommandArguments?.Store}'.";
 
     private static void NoteSecrets(CommandSession session, IReadOnlyList<AcceptorPlace> stored)
     {

@@ -153,7 +153,7 @@ internal sealed class KeyCommands
                 if (!await access.RevokeAsync(session.Get(name), session.Cancel))
                 {
                     throw new CliException(ExitCode.Refused,
-                        $"There is no API key '{session.Get(name)}'. 'synod key list' shows the keys.");
+                        $"There is no API key '{session.Get(name)}'. {ListCommand(session)} shows the keys.");
                 }
 
                 PrintRemaining(
@@ -170,12 +170,18 @@ internal sealed class KeyCommands
 
     private static string? RateOf(KeyDetails key) => key.Rate is { } rate ? Texts.Number(rate) + "/s" : null;
 
-    private static void PrintRemaining(CommandSession session, IReadOnlyList<KeyDetails> keys)
+    // Without the store, the command would ask a service, which may have other keys.
+    private string ListCommand(CommandSession session) =>
+        session.Has(_data) ? "'synod key list --data DIR'"
+        : session.Has(_tables.Stores) ? "'synod key list --store CONNECTION'"
+        : "'synod key list'";
+
+    private void PrintRemaining(CommandSession session, IReadOnlyList<KeyDetails> keys)
     {
         Print(session, keys);
         if (keys.Count == KeyEndpoints.KeysAfterChange)
         {
-            session.Output.Note($"These are the first {keys.Count} keys. 'synod key list' shows all.");
+            session.Output.Note($"These are the first {keys.Count} keys. {ListCommand(session)} shows all.");
         }
     }
 

@@ -15,9 +15,6 @@ internal static class RestoreCommand
     private const string PromoteInstead = "Promoting the replica loses less data: "
         + "stop it, and run 'synod promote --data DIR --after-loss' there, with --key and the newest signing key, or with --lost.";
 
-    private const string NoKeys = "The restored store has no API keys, so it is open to all. "
-        + "Before it serves, give it one with 'synod key create' or --first-key.";
-
     private const string ThenImport = " Then run 'synod key import' to add the backup's keys and apply its revocations. "
         + "Until then, a --first-key works even if the original service had revoked it.";
 
@@ -90,15 +87,18 @@ internal static class RestoreCommand
             var written = machine is not null ? await ToMachineAsync(run, machine, begun, session)
                 : path is not null ? await ToDirectoryAsync(run, format, path, count, original, begun, session)
                 : await ToTablesAsync(run, format, max, tables.Require(session), count, keyFile!, original, begun, session);
-            WriteNotes(session, begun, hasKeys: source.Segments?.Commit.Access is not null, audit.Session.Damage);
+            var store = session.Has(data) ? "--data DIR" : "--store CONNECTION";
+            WriteNotes(session, begun, store, hasKeys: source.Segments?.Commit.Access is not null, audit.Session.Damage);
             new BackupReport(audit.Session.Verdicts.Count, audit.Entries, written, run.InDoubt) { Ends = ends }.Print(session);
         });
     }
 
-    private static void WriteNotes(CommandSession session, Timeline? begun, bool hasKeys, IEnumerable<string> damage)
+    private static void WriteNotes(CommandSession session, Timeline? begun, string store, bool hasKeys, IEnumerable<string> damage)
     {
         SetbackOptions.Announce(session, begun);
-        session.Output.Note(hasKeys ? NoKeys + ThenImport : NoKeys);
+        session.Output.Note(
+            "The restored store has no API keys, so it is open to all. Before it serves, give it one with "
+            + $"'synod key create NAME --may administer {store}' or --first-key.{(hasKeys ? ThenImport : "")}");
         damage.ToList().ForEach(found => session.Output.Note("Warning: " + found));
     }
 

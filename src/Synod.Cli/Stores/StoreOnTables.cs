@@ -66,7 +66,8 @@ internal sealed class StoreOnTables(CommandSession owner, string[] connections, 
 
         session.Output.Note(
             "The new storage account is now the store's home. The API keys were lost with the old account, so the service is open to all: "
-            + "first run 'synod key create'. Then start every server and silo with the new account as one more --store.");
+            + "first run 'synod key create NAME --may administer --store CONNECTION', and then start every server and silo. "
+            + "Give each of them the new account as one more --store.");
         return (await SharedTables.OpenToChangeAsync(Backend, [.. connections, place], serviceId, session.Cancel)).Sets;
     }
 

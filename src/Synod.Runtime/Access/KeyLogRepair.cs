@@ -13,7 +13,8 @@ namespace Synod.Runtime;
 internal sealed class KeyLogRepair(IReadOnlyList<ISlotStore?> acceptors, IEntropy entropy, CancellationToken cancellationToken)
 {
     private const string GiveUp = "Use a backup that was made with --with-access after this change. Without one, give up the log with "
-        + "'synod key create NAME --may administer --start-over', repeat this command, and run 'synod key import'.";
+        + "'synod key create NAME --may administer --start-over' and this command's --data or --store. "
+        + "Then repeat this command, and run 'synod key import'.";
 
     /// <summary>Why the log was not repaired; null if it is sound now.</summary>
     public string? Problem { get; private set; }

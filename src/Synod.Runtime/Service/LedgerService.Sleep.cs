@@ -28,7 +28,7 @@ public abstract partial class LedgerService
     public static IEnumerable<string> AdviseSleep(IStoreAcceptors store, ShardOptions options, LedgerCensus? census) =>
         store is { KeepsAlarms: true } && options is { SleepAfter: null } && census is { Count: > MaxAwakeWithoutAdvice and var count }
             ? [$"All {count} ledgers are awake, and each uses memory and open files. "
-                + "Set --sleep-after, such as 10m, to let idle ones sleep."]
+                + "Set --sleep-after (SleepAfter in .NET), such as 10m, to let idle ones sleep."]
             : [];
 
     /// <summary>Lets idle ledgers fall asleep, and wakes those whose work is due. It ends at once if they do not sleep here.</summary>

@@ -12,9 +12,10 @@ public sealed record WebhookTrouble(bool IsDead, string Warning)
     {
         var name = state.Webhook.Name;
         var (list, failed) = ($"`synod webhook list --ledger {ledger}`", $"`synod webhook failed {name} --ledger {ledger}`");
+        var replay = $"`synod webhook replay {name} --ledger {ledger}`";
         var trouble = state switch
         {
-            { Progress.IsDead: true } => $"is dead, and its events wait for `synod webhook replay`. {list} says why.",
+            { Progress.IsDead: true } => $"is dead, and its events wait for {replay}. {list} says why.",
             { Progress.FailingSince: { } since } => $"has been failing since {since}, and its events wait. {list} says why.",
             _ when state.Failed.Any(one => one.IsGivenUp) => $"has given up events that its receiver refused. {failed} lists them.",
             { Failed.Count: > 0 } => $"has events that its receiver refuses. {failed} lists them.",

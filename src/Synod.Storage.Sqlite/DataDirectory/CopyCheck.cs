@@ -19,7 +19,7 @@ internal static class CopyCheck
         {
             return $"'{files.Root}' is a copy, with the name and the signing key of its original. If both serve, they sign two histories "
                 + "with one key. For a ledger beside the original use 'synod backup' and 'synod restore', which make a new store. If the "
-                + $"original is gone, stop this one and run 'synod promote --data {files.Root} --after-loss', or --nothing-lost if the "
+                + $"original is gone, stop this one and run 'synod promote {files.Option} --after-loss', or --nothing-lost if the "
                 + "original had stopped before it was copied.";
         }
 

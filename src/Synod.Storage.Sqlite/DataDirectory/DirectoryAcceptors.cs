@@ -30,7 +30,7 @@ public sealed class DirectoryAcceptors : StoreAcceptors, IAsyncDisposable
         : base(manifest.StoreId, manifest.PlanOrFirst()) => (_files, _manifest, _readsOnly) = (files, manifest, readsOnly);
 
     /// <inheritdoc/>
-    public override (string Store, string Place)? CommandArguments => ($"--data {_files.Root}", "DIR");
+    public override (string Store, string Place)? CommandArguments => (_files.Option, "DIR");
 
     /// <inheritdoc/>
     public override bool KeepsAlarms => true;
@@ -353,7 +353,7 @@ public sealed class DirectoryAcceptors : StoreAcceptors, IAsyncDisposable
     private SqliteAcceptor Lost(int number, string path, string why) => new(
         number, path, null,
         $"{Plan.NameOf(number)} is lost. {why} It is not recreated, since it may have voted; restore its newest state"
-        + (Plan.Acceptors.Count > 1 ? $", or run 'synod acceptors replace {number} --data {_files.Root}'." : "."));
+        + (Plan.Acceptors.Count > 1 ? $", or run 'synod acceptors replace {number} {_files.Option}'." : "."));
 
     private List<SqliteSlotStore> End()
     {

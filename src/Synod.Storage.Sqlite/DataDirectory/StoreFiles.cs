@@ -11,6 +11,9 @@ internal sealed record StoreFiles(string Root)
 
     private const string UnfinishedSuffix = ".new";
 
+    /// <summary>How a command that a message advises names the directory.</summary>
+    public string Option => Root.Contains(' ', StringComparison.Ordinal) ? $"--data \"{Root}\"" : $"--data {Root}";
+
     public string Manifest => Path.Combine(Root, ManifestName);
 
     public string Lock => Path.Combine(Root, "synod.lock");

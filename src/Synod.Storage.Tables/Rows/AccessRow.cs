@@ -49,7 +49,7 @@ internal sealed class AccessRow(IStoreTable table, IStoreAcceptors acceptors) : 
         {
             throw new TableStoreException(
                 $"The store has had API keys, and the row {PartitionKey}/{RowKey} of {table.Where} is missing or damaged. "
-                + "Put it back, or run 'synod key create NAME --may administer --start-over'.");
+                + "Put it back, or run 'synod key create NAME --may administer --start-over --store CONNECTION'.");
         }
 
         return row;

@@ -168,7 +168,8 @@ public sealed class StoreUpgrade(ITableBackend backend, IReadOnlyList<string> co
         TableStoreException.ThrowIf(row.Complete ? null : "The creation of the store has not finished. Start a server or silo on it.");
         if (row.PlanOrFirst.Stage != ChangeStage.None)
         {
-            throw new TableStoreException("The acceptors are changing. Let the service finish that, or run 'synod acceptors cancel'.");
+            throw new TableStoreException(
+                "The acceptors are changing. Let the service finish that, or run 'synod acceptors cancel --store CONNECTION'.");
         }
 
         var tables = await HomeAcceptors.OpenStoreAsync(search, home, row, StoreUse.Command, clock, cancellationToken);

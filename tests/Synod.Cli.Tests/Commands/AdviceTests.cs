@@ -13,6 +13,15 @@ public sealed partial class AdviceTests : IAsyncLifetime, IDisposable
     private RunningServer _server = null!;
     private string? _connection;
 
+    // A space in the path must not split a printed command.
+    private string _name = "my data";
+
+    private string Data => _scratch[_name];
+
+    private string SigningKey => _scratch[_name + ".key"];
+
+    private string[] Location => _connection is null ? ["--data", Data] : ["--store", _connection];
+
     public Task InitializeAsync() => Task.CompletedTask;
 
     public Task DisposeAsync() => StopAsync();
@@ -24,15 +33,16 @@ public sealed partial class AdviceTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    [Trait("Tier", "Thorough")]
-    public Task Advice_works_on_a_data_directory() => FollowAllAsync(null);
+    [Trait("Tier", "Long")]
+    public Task Advice_works_on_a_data_directory() => FollowAllAsync(null, null);
 
     [FactIf(Has.Azurite)]
     [Trait("Tier", "Long")]
     public async Task Advice_works_on_tables()
     {
         await using var azurite = await Azurite.AzuriteServer.StartAsync();
-        await FollowAllAsync(azurite.ConnectionString);
+        await using var empty = await Azurite.AzuriteServer.StartAsync();
+        await FollowAllAsync(azurite.ConnectionString, empty.ConnectionString);
     }
 
     [FactIf(Has.Postgres)]
@@ -40,7 +50,7 @@ public sealed partial class AdviceTests : IAsyncLifetime, IDisposable
     public async Task Advice_works_on_PostgreSQL()
     {
         await using var postgres = await PostgresServer.CreateAsync();
-        await FollowAllAsync(postgres.NewUrl());
+        await FollowAllAsync(postgres.NewUrl(), postgres.NewUrl());
     }
 
     [Theory]
@@ -49,9 +59,9 @@ public sealed partial class AdviceTests : IAsyncLifetime, IDisposable
     [InlineData("cache/0/owner.lock")]
     public async Task An_index_is_refused_also_with_a_key_that_an_older_version_left_there(string file)
     {
-        Ok(await CliRun.Of($"key create lost --may administer --data {_scratch.Data}"));
-        Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(_scratch.Data, file))!);
-        File.WriteAllText(Path.Combine(_scratch.Data, file), "");
+        Ok(await CliRun.Of(["key", "create", "lost", "--may", "administer", .. Location]));
+        Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(Data, file))!);
+        File.WriteAllText(Path.Combine(Data, file), "");
 
         await AssertIndexIsRefusedAsync();
     }
@@ -63,18 +73,18 @@ public sealed partial class AdviceTests : IAsyncLifetime, IDisposable
     {
         if (exists)
         {
-            Directory.CreateDirectory(_scratch.Data);
+            Directory.CreateDirectory(Data);
         }
 
-        var created = Ok(await CliRun.Of($"key create ops --may administer --json --data {_scratch.Data}"));
+        var created = Ok(await CliRun.Of(["key", "create", "ops", "--may", "administer", "--json", .. Location]));
 
         Assert.Contains("no running service has a key from there", created.Error, StringComparison.Ordinal);
         await StartAsync();
         await AssertLockedByAsync(created);
-        Assert.Empty(Ok(await CliRun.Of($"key list --data {_scratch.Data}")).Error);
+        Assert.Empty(Ok(await CliRun.Of(["key", "list", .. Location])).Error);
     }
 
-    private async Task FollowAllAsync(string? connection)
+    private async Task FollowAllAsync(string? connection, string? empty)
     {
         _connection = connection;
         await StartAsync();
@@ -85,6 +95,10 @@ public sealed partial class AdviceTests : IAsyncLifetime, IDisposable
             await AssertIndexIsRefusedAsync();
         }
 
+        await ListKeysAsync();
+        await UpgradeKeysAsync();
+        await AddAcceptorsAsync();
+        await RestoreAsync(empty);
         await StopAsync();
     }
 
@@ -97,6 +111,59 @@ public sealed partial class AdviceTests : IAsyncLifetime, IDisposable
         await AssertLockedByAsync(await FollowAsync(problem!.Detail!, "key create", "--json"));
     }
 
+    private async Task ListKeysAsync()
+    {
+        var refusal = await CliRun.Of(["key", "revoke", "unknown", .. Location]);
+        var key = _server.Key;
+
+        // The operator on the host has no key.
+        _server.Key = "";
+        var keys = await FollowAsync(refusal.Error, "key list", "--json");
+        _server.Key = key;
+
+        Assert.Equal("ops", Assert.Single(keys.Json.EnumerateArray()).GetProperty("name").GetString());
+    }
+
+    private async Task UpgradeKeysAsync()
+    {
+        string[] create = ["key", "create", "shop", "--may", "read", "--rate", "5", .. Location];
+        var refusal = await CliRun.Of(create);
+
+        await FollowAsync(refusal.Error, "key upgrade");
+
+        Ok(await CliRun.Of(create));
+    }
+
+    private async Task AddAcceptorsAsync()
+    {
+        var advice = await CopiesAsync();
+        if (_connection is null)
+        {
+            advice = advice.Replace("--at DIR --at DIR", $"--at \"{_scratch["2"]}\" --at \"{_scratch["3"]}\"", StringComparison.Ordinal);
+        }
+
+        await FollowAsync(advice, "acceptors add");
+
+        Assert.StartsWith("The ledger would survive the loss of one more copy", await CopiesAsync(), StringComparison.Ordinal);
+    }
+
+    private async Task<string> CopiesAsync() =>
+        Ok(await CliRun.Of(["acceptors", "--json", .. Location])).Json.GetProperty("verdict").GetString()!;
+
+    private async Task RestoreAsync(string? empty)
+    {
+        Ok(await CliRun.Of(["backup", "-o", _scratch["backup"], .. Location]));
+        await StopAsync();
+        (_name, _connection) = ("my copy", empty);
+        string[] key = empty is null ? [] : ["--key", SigningKey];
+        var restored = Ok(await CliRun.Of(["restore", _scratch["backup"], .. key, .. Location]));
+
+        var created = await FollowAsync(restored.Error, "key create", "--json");
+
+        await StartAsync();
+        await AssertLockedByAsync(created);
+    }
+
     private async Task AssertIndexIsRefusedAsync()
     {
         string[] lines =
@@ -104,9 +171,11 @@ public sealed partial class AdviceTests : IAsyncLifetime, IDisposable
             "key create other --may read", "key list", "key history", "key revoke ops", "acceptors", "signing-key list",
             $"backup -o {_scratch["refused"]}",
         ];
-        foreach (var line in lines.Select(line => $"{line} --data {_scratch.Data}").Append($"audit {_scratch.Data}"))
+        foreach (var line in lines.Select(line => line + " --data").Append("audit"))
         {
-            await Following.AssertRefusedAsync(line, "Name that store with --store");
+            var run = await CliRun.Of([.. CliRun.Split(line), Data]);
+            Assert.Equal(ExitCode.Usage, run.Code);
+            Assert.Contains("Name that store with --store", run.Error, StringComparison.Ordinal);
         }
     }
 
@@ -130,16 +199,17 @@ public sealed partial class AdviceTests : IAsyncLifetime, IDisposable
         var words = Word().Matches(line).Select(word => word.Value.Trim('"') switch
         {
             "NAME" => "ops",
+            "DIR" => Data,
             "CONNECTION" => _connection!,
             var other => other,
         });
-        return Ok(await _server.RunAsync([.. words, .. more]));
+        return Ok(await (_server is null ? CliRun.Of([.. words, .. more]) : _server.RunAsync([.. words, .. more])));
     }
 
-    private async Task StartAsync() => _server = await RunningServer.StartAsync(new ServerOptions(_scratch.Data, "http://127.0.0.1:0")
+    private async Task StartAsync() => _server = await RunningServer.StartAsync(new ServerOptions(Data, "http://127.0.0.1:0")
     {
         Stores = _connection is null ? [] : [_connection],
-        Key = _connection is null ? null : _scratch["signing.key"],
+        Key = _connection is null ? null : SigningKey,
     });
 
     private async Task StopAsync() => await (Interlocked.Exchange(ref _server!, null)?.DisposeAsync() ?? default);
