@@ -18,8 +18,9 @@ public sealed record Refusal(RefusalCode Code, string Detail)
     public int? Item { get; init; }
 
     /// <summary>
-    /// A sentence to show instead of <see cref="Detail"/>, with the amounts in major units. Null if the refusal has no amounts, or comes
-    /// from an older silo. It may reveal a balance, which is why it is not the detail: logs, audits and older gateways pass that on.
+    /// A text to show instead of <see cref="Detail"/>, with the amounts in major units, or with advice for this case. Null if the refusal
+    /// has neither, or comes from an older silo. It may reveal a balance, which is why it is not the detail: logs, audits and older
+    /// gateways pass that on.
     /// </summary>
     public string? Explanation { get; init; }
 

@@ -7,7 +7,7 @@ internal static class Outcomes
 {
     /// <summary>The problem of a refusal by the ledger's rules.</summary>
     public static Problem ProblemOf(Refusal refusal) =>
-        new(TypeOf(refusal.Code), (refusal.Explanation ?? refusal.Detail) + AdviceOn(refusal.Code))
+        new(TypeOf(refusal.Code), refusal.Explanation ?? (refusal.Detail + AdviceOn(refusal.Code)))
         {
             Item = refusal.Item,
             ReplacedBy = refusal.ReplacedBy,

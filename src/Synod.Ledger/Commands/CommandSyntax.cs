@@ -21,6 +21,9 @@ public static class CommandSyntax
     /// <summary>The message for a change that changes nothing.</summary>
     public const string NothingToChange = "It names nothing to change: an overdraft, a status or metadata.";
 
+    private const string ReplacesItself = "A transaction cannot replace itself. If a retry has looked up this id as the pending one, "
+        + "its first attempt has succeeded. Otherwise give the replacement an id of its own.";
+
     /// <summary>An error message if a command is malformed; otherwise null.</summary>
     public static string? Problem(Command command)
     {
@@ -64,7 +67,7 @@ public static class CommandSyntax
         ?? (submit.Bounds is { } bounds ? Bound.Problem(submit.Transfers, bounds) : null)
         ?? (submit.Expiries is { } expiries ? ProblemOf(submit, expiries) : null)
         ?? ProblemOf(submit.Id) ?? ProblemOf(submit.Metadata)
-        ?? (submit.Replaces == submit.Id ? "A transaction cannot replace itself. Give the replacement a new id." : null)
+        ?? (submit.Replaces == submit.Id ? ReplacesItself : null)
         ?? (submit.Replaces is { } replaced ? ProblemOf(replaced) : null);
 
     private static string? ProblemOf(SubmitTransaction submit, IReadOnlyList<TransferExpiry> expiries) =>

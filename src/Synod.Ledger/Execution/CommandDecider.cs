@@ -41,9 +41,10 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
         if (overlay.Find(submit.Id, history) is { } known)
         {
             // An answer of "done" would hide that the reservation still holds its amounts.
-            return submit.Replaces is { } open && overlay.Pendings.TryGetOpen(open, out _)
-                ? Repeat(known, $"other terms: it did not replace '{open}'")
-                : Repeat(known, SameContent.Difference(submit, known));
+            var difference = SameContent.Difference(submit, known);
+            return difference is null && submit.Replaces is { } open && overlay.Pendings.TryGetOpen(open, out _)
+                ? Decision.Refused(Refusals.DidNotReplace(submit.Id, open))
+                : Repeat(known, difference);
         }
 
         return submit.Replaces is { } replaced
@@ -202,9 +203,9 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
             return Repeat(known, SameContent.Difference(reverse, known, ExpiredGiftsOf(overlay.Find(reverse.Reverses, history))));
         }
 
-        if (overlay.Pendings.TryGetOpen(reverse.Reverses, out _))
+        if (overlay.Pendings.TryGetOpen(reverse.Reverses, out var open))
         {
-            return Decision.Refused(Refusals.NotPosted(reverse.Reverses));
+            return Decision.Refused(Refusals.NotPosted(reverse.Reverses, successor: null, hasCaptures: open.LastCapture is not null));
         }
 
         if (overlay.Find(reverse.Reverses, history) is not { } original)
@@ -214,7 +215,8 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
 
         if (Reversal.PostedBy(original.Creation, original.Resolution) is not { } posted)
         {
-            return Decision.Refused(Refusals.NotPosted(reverse.Reverses));
+            return Decision.Refused(Refusals.NotPosted(
+                reverse.Reverses, (original.Resolution as PendingVoided)?.ReplacedBy, original.Resolution?.Additions?.Capture is not null));
         }
 
         original = AfterEndedRefunds(original);

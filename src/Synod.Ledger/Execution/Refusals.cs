@@ -49,6 +49,14 @@ internal static class Refusals
     public static Refusal TransactionConflict(TransactionId id, string what) =>
         new(RefusalCode.TransactionConflict, $"The transaction '{id}' exists with {what}.");
 
+    /// <summary>The id exists with the same terms, as for a retry that has looked up a later step to replace.</summary>
+    public static Refusal DidNotReplace(TransactionId id, TransactionId open) =>
+        TransactionConflict(id, $"other terms: it did not replace '{open}'") with
+        {
+            Explanation = $"The transaction '{id}' exists, and did not replace '{open}', which is still pending. "
+                + "If this is a retry, its first attempt has succeeded: do not send it again. A further step needs an id of its own.",
+        };
+
     public static Refusal NotPending(TransactionId id) =>
         new(RefusalCode.NotPending, $"The transaction '{id}' is not pending.");
 
@@ -75,6 +83,20 @@ internal static class Refusals
 
     public static Refusal NotPosted(TransactionId id) =>
         new(RefusalCode.NotPosted, $"The transaction '{id}' is not posted, so there is nothing to reverse.");
+
+    /// <summary>The same for a reservation whose money may have moved under other ids.</summary>
+    public static Refusal NotPosted(TransactionId id, TransactionId? successor, bool hasCaptures)
+    {
+        if (successor is null && !hasCaptures)
+        {
+            return NotPosted(id);
+        }
+
+        var detail = $"The transaction '{id}' is not posted itself."
+            + (successor is null ? "" : $" It was replaced by '{successor}': read that transaction, and reverse it if it is posted.")
+            + (hasCaptures ? " Its captures are posted: reverse each by its own id." : "");
+        return new(RefusalCode.NotPosted, detail) { Explanation = detail };
+    }
 
     public static Refusal AlreadyReversed(TransactionId id, TransactionId by) =>
         new(RefusalCode.AlreadyReversed, $"The transaction '{id}' is reversed already, by '{by}'.");
