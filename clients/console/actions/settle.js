@@ -28,15 +28,17 @@ export async function reverse({ ledger: { name: ledger }, id: payment, rights },
     fields: [
       amounts.fields, field('Reason', { name: 'reason', required: true, pattern: '.*\\S.*' }), dateField(),
       rights.passesOverdrafts && checkbox('Go past overdrafts, as for a chargeback', 'pastOverdraft'),
+      checkbox('Go past a freeze', 'pastFreeze'),
     ],
     async review(values) {
       const [parts, day, metadata] = [amounts.read(values), values.get('date'), { reason: values.get('reason') ?? '' }];
       const [pastOverdraft, moves] = [values.has('pastOverdraft'), reversed(parts)];
+      const freeze = values.has('pastFreeze') ? { pastFreeze: true } : {};
       const refunds = [...Map.groupBy(parts, (_, i) => owners[i])].map(([transaction, own], i) => {
         // Lists tell other reversals from refunds by the ending.
         const common = { id: (isWhole ? id : `${id}/${i + 1}`) + (loses ? '/undo' : ''), metadata, pastOverdraft };
         return {
-          item: { reverse: { ...common, transaction, amounts: own.map(one => one.amount), effectiveAt: day } },
+          item: { reverse: { ...common, ...freeze, transaction, amounts: own.map(one => one.amount), effectiveAt: day } },
           expected: { ...common, moves: reversed(own), day, reverses: transaction },
         };
       }).filter(one => one.expected.moves.length > 0);
@@ -50,6 +52,7 @@ export async function reverse({ ledger: { name: ledger }, id: payment, rights },
           loses ? payersOf(moves).map(one => lead(one, loses, one.net, '.'))
             : returned.map(one => lead(one, 'gets', one.net - paidBy([one], lapses), ' back.')),
           pastOverdraft && h('p', 'No overdraft is checked, so an account may go into debt.'),
+          freeze.pastFreeze && h('p', 'A frozen account pays too, and stays frozen.'),
           writes.length > 1 && h('p', 'The captures are refunded one by one, since they span several shards.'),
           summary({ id, moves, day, metadata }), await balances(ledger, moves, results, lapses),
         ],

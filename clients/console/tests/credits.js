@@ -126,6 +126,23 @@ promise('a used grant is taken back past the overdraft', async ({ visit }) => {
   assert.equal((await open.send('GET', '/ledgers/disputed/accounts/ada')).balance, '-2000');
 });
 
+promise('a chargeback goes past a freeze, and the account stays frozen', async ({ visit }) => {
+  const [pay, page] = [await newLedger('charged-back'), await visit(open)];
+  const user = plain(page);
+  await pay('sale', '4000');
+  await open.send('PATCH', '/ledgers/charged-back/accounts/ada', { status: 'frozen' });
+  await read(page, '/ledgers/charged-back/transactions/sale');
+  await user.press('Refund');
+  await user.fill('Reason', 'Chargeback');
+  has(await user.press('Review'), 'is frozen');
+
+  await user.tick('Go past a freeze');
+  has(await user.press('Review'), 'stays frozen');
+  has(await user.confirm('Refund 40.00 EUR'), 'as you confirmed them');
+  const { balance, status } = await open.send('GET', '/ledgers/charged-back/accounts/ada');
+  assert.deepEqual([balance, status], ['0', 'frozen']);
+});
+
 promise('a lapse reads as expired credit, and cannot be refunded', async ({ visit }) => {
   const [pay, page] = [await newLedger('lapsing'), await visit(open)];
   const user = plain(page);

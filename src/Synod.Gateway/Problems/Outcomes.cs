@@ -126,7 +126,9 @@ internal static class Outcomes
         RefusalCode.NotPending => " To undo a posted transaction, reverse it.",
         RefusalCode.NotPosted => " If it is still pending, void it instead.",
         RefusalCode.AccountChanged or RefusalCode.MetadataChanged or RefusalCode.ChartChanged => " Read it again, and repeat your change.",
-        RefusalCode.AccountFrozen or RefusalCode.AccountClosed => " Set its status to open first.",
+        RefusalCode.AccountFrozen =>
+            " To book only this, as for a chargeback, send pastFreeze (--past-freeze in the CLI). Unfreezing lets all payments through.",
+        RefusalCode.AccountClosed => " Set its status to open first.",
         RefusalCode.AlreadyVoided or RefusalCode.AlreadyExpired => " Its amounts were released. To pay, submit a new transaction.",
         RefusalCode.AlreadyReplaced => " Read that transaction, and use its id if your request still applies.",
         RefusalCode.AlreadyPosted => " To give the money back, reverse it.",

@@ -51,6 +51,21 @@ public sealed class RefusalAdviceTests : IAsyncLifetime, IDisposable
         Assert.Equal("0", (await DoAsync("account show ada --json")).Json.GetProperty("balance").GetString());
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(4)]
+    public async Task A_chargeback_is_advised_to_pass_the_freeze_which_stays(int shards)
+    {
+        const string Chargeback = "transaction reverse order --id chargeback";
+        await ReserveAsync(shards);
+        await DoAsync("transaction post order", "account change hotel --status frozen");
+
+        Assert.Contains("pastFreeze (--past-freeze in the CLI)", await RefusalAsync(Chargeback), Ordinal);
+
+        var hotel = (await DoAsync($"{Chargeback} --past-freeze", "account show hotel --json")).Json;
+        Assert.Equal(("0", "frozen"), (hotel.GetProperty("balance").GetString(), hotel.GetProperty("status").GetString()));
+    }
+
     private async Task ReserveAsync(int shards) => await DoAsync(
         $"ledger create bank --shards {shards}", "account open ada --asset EUR/2 --overdraft 300.00", "account open hotel --asset EUR/2",
         $"{Order} --id order --amount 20.00 --pending 2h");

@@ -37,7 +37,9 @@ public class ProblemTests(QuietHost quiet, SharedBank refusing) : IClassFixture<
     [InlineData(RefusalCode.MetadataChanged, 409, "metadata-changed", "Read it again, and repeat your change.")]
     [InlineData(RefusalCode.LimitReached, 422, "limit-reached")]
     [InlineData(RefusalCode.NotYours, 403, "not-yours")]
-    [InlineData(RefusalCode.AccountFrozen, 422, "account-frozen", "Set its status to open first.")]
+    [InlineData(
+        RefusalCode.AccountFrozen, 422, "account-frozen",
+        "To book only this, as for a chargeback, send pastFreeze (--past-freeze in the CLI). Unfreezing lets all payments through.")]
     [InlineData(RefusalCode.AccountClosed, 422, "account-closed", "Set its status to open first.")]
     [InlineData(RefusalCode.AccountNotEmpty, 422, "account-not-empty")]
     [InlineData(RefusalCode.NothingToMove, 422, "nothing-to-move")]
