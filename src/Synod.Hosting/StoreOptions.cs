@@ -14,6 +14,8 @@ public static class StoreOptions
     /// <summary>The beginning of every <see cref="DefaultOrigin"/>.</summary>
     public const string DefaultOriginPrefix = "synod/";
 
+    private const string MustExistRule = "--must-exist (MustExist in .NET) forbids creating one";
+
     // An origin is `<prefix>/<ledger>/<shard>` and has at most 255 bytes in an entry (docs/reference/formats.md, "Entry").
     private const int MaxOriginLength = 255 - 1 - 63 - 1 - 3;
 
@@ -45,8 +47,11 @@ public static class StoreOptions
 
     /// <summary>The error message of <c>--must-exist</c>.</summary>
     public static string Missing(string place) =>
-        $"There is no store in '{place}', and --must-exist (MustExist in .NET) forbids creating one. "
+        $"There is no store in '{place}', and {MustExistRule}. "
         + "Correct the location, bring the store back, or run 'synod restore'. For a first start, leave the option out.";
+
+    /// <summary>True if a start has failed with <see cref="Missing"/>. Each kind of store has its own exception for it.</summary>
+    public static bool IsMissing(Exception refusal) => refusal.Message.Contains(MustExistRule, StringComparison.Ordinal);
 
     /// <summary>How these options differ from what a store was created with, in a sentence; null if they do not.</summary>
     /// <param name="store">The store's place.</param>

@@ -3,7 +3,7 @@ using Synod.Storage.Postgres;
 
 namespace Synod.Silo;
 
-/// <summary>The silo as a program: <c>Synod.Silo</c> and <c>synod silo</c>, with the same output and exit codes.</summary>
+/// <summary>The silo as a program: <c>Synod.Silo</c> and <c>synod silo</c>.</summary>
 public static class SiloCommand
 {
     /// <summary>Below the 30 s after which most supervisors kill a process.</summary>

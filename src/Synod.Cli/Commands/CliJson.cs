@@ -42,6 +42,7 @@ namespace Synod.Cli;
 [JsonSerializable(typeof(JoinReport))]
 [JsonSerializable(typeof(EvidenceReport))]
 [JsonSerializable(typeof(ErasureReport))]
+[JsonSerializable(typeof(AuthorErasureReport))]
 [JsonSerializable(typeof(BenchReport))]
 [JsonSerializable(typeof(IReadOnlyList<ListedSigningKey>))]
 [JsonSerializable(typeof(KeyHistoryReport))]
@@ -179,6 +180,9 @@ internal sealed record ClockReport(long Seconds);
 /// <summary>The erased metadata, and the places that may still have it.</summary>
 internal sealed record ErasureReport(
     string Erased, int Entries, IReadOnlyList<int> MissingAcceptors, IReadOnlyList<string> Elsewhere);
+
+/// <summary>The erased name of a key, and the acceptors that may still have it.</summary>
+internal sealed record AuthorErasureReport(string Erased, IReadOnlyList<int> MissingAcceptors);
 
 /// <summary>The keys that verify every receipt of a ledger.</summary>
 internal sealed record KeyHistoryReport(string? File, string Keys);

@@ -42,6 +42,7 @@ internal static class EraseCommand
                 $"The name of the key '{session.Get(name)}' is erased from {from}. "
                 + "It may remain in logs, in backups of the keys, and on retired nodes that 'synod status' lists. "
                 + "On PostgreSQL it also remains in dead rows and the WAL.");
+            session.Output.Result(new AuthorErasureReport(session.Get(name), missing), CliJson.Default.AuthorErasureReport, _ => { });
             return ReportMissing(session, missing, "the name");
         });
     }

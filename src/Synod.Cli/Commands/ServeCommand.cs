@@ -26,7 +26,21 @@ internal static class ServeCommand
         var settings = new SiloSettings();
         return Serving(
             new Command(SiloName, "Run a silo of an Orleans cluster. Each option also has an environment variable."), [.. settings.All],
-            options, async (parsed, log, stop) => (ExitCode)await SiloCommand.RunAsync(settings, parsed, log, options.Host.Error, stop));
+            options, (parsed, log, stop) => ServeSiloAsync(settings, parsed, log, stop));
+    }
+
+    private static async Task<ExitCode> ServeSiloAsync(SiloSettings settings, ParseResult parsed, TextWriter output, CancellationToken stop)
+    {
+        try
+        {
+            await SiloCommand.ServeAsync(settings.Read(parsed), output, stop);
+            return ExitCode.Ok;
+        }
+        catch (SiloStartException e)
+        {
+            // The text and the code are those of Synod.Silo.
+            throw new CliException(ExitCode.Refused, "synod-silo: " + e.Message, e);
+        }
     }
 
     private static Command Serving(
@@ -45,7 +59,14 @@ internal static class ServeCommand
 
                     // An unread console must not block the server.
                     using var console = isOut || isError ? BackgroundConsole.Begin() : null;
-                    return await serve(parsed, isOut ? Console.Out : isError ? Console.Error : log, stop);
+                    try
+                    {
+                        return await serve(parsed, isOut ? Console.Out : isError ? Console.Error : log, stop);
+                    }
+                    catch (Exception e) when (StoreOptions.IsMissing(e))
+                    {
+                        throw new CliException(ExitCode.Refused, e.Message, e);
+                    }
                 },
                 stop);
         });

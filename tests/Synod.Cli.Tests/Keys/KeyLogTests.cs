@@ -83,7 +83,9 @@ public sealed class KeyLogTests : IDisposable
         Directory.Delete(_scratch["three"], recursive: true);
         await using var server = await ServeAsync();
 
-        Assert.Matches(@"cceptor \d did not respond", (await RunAsync("erase author ann", ExitCode.Unavailable)).Error);
+        var first = await RunAsync("erase author ann --json", ExitCode.Unavailable);
+        var lost = Assert.Single(first.Json.GetProperty("missingAcceptors").EnumerateArray()).GetInt32();
+        Assert.Contains($"acceptor {lost} did not respond", first.Error, StringComparison.Ordinal);
         Assert.Matches(@"cceptor \d did not respond", (await RunAsync("erase author ann", ExitCode.Refused)).Error);
     }
 
