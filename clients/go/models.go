@@ -834,6 +834,9 @@ type Problem struct {
 
 	// With already-replaced: the transaction that replaced the pending one.
 	ReplacedBy string `json:"replacedBy,omitzero"`
+
+	// With key-not-found or key-conflict for the erasure of a name: the acceptors that may still have it.
+	MissingAcceptors []int `json:"missingAcceptors,omitzero"`
 }
 
 // StatementLine: One line of an account's statement. The four amounts are the entry's changes of the four totals.

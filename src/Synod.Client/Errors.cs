@@ -101,6 +101,10 @@ public sealed record Problem(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TransactionId? ReplacedBy { get; init; }
 
+    /// <summary>For a repeated erasure of a key's name: the acceptors that may still have it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<int>? MissingAcceptors { get; init; }
+
     /// <summary>Creates a problem from its code.</summary>
     internal static Problem Of(string code, string detail) => new(Prefix + code, null, null, detail);
 

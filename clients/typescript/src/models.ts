@@ -723,6 +723,8 @@ export interface Problem {
   processes?: string[] | null;
   /** With already-replaced: the transaction that replaced the pending one. */
   replacedBy?: string | null;
+  /** With key-not-found or key-conflict for the erasure of a name: the acceptors that may still have it. */
+  missingAcceptors?: number[] | null;
 }
 
 /** One line of an account's statement. The four amounts are the entry's changes of the four totals. */

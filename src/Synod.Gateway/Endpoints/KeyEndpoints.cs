@@ -164,10 +164,10 @@ internal static class KeyEndpoints
         var left = missing is [_, ..]
             ? $" Acceptor {string.Join(", ", missing)} did not respond, and may still have the name. Repeat the request when it is back."
             : "";
-        return KeysOf(call).Named(key) is not null
-            ? new ProblemAnswer(new Problem(
-                ProblemType.KeyConflict, $"The key '{key}' is not revoked. Revoke it, then erase its name.{left}"))
-            : Answers.NotFound(ProblemType.KeyNotFound, $"There was no key '{key}', or its name is erased.{left}");
+        var problem = KeysOf(call).Named(key) is not null
+            ? new Problem(ProblemType.KeyConflict, $"The key '{key}' is not revoked. Revoke it, then erase its name.{left}")
+            : new Problem(ProblemType.KeyNotFound, $"There was no key '{key}', or its name is erased.{left}");
+        return new ProblemAnswer(problem with { MissingAcceptors = missing is [] ? null : missing });
     }
 
     // An erasure may be a legal duty, so it does not wait for an upgrade.

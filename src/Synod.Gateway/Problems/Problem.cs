@@ -25,6 +25,9 @@ internal sealed record Problem(ProblemType Type, string Detail, IReadOnlyList<In
     /// <summary>For a replaced reservation, its successor; null for other problems.</summary>
     public TransactionId? ReplacedBy { get; init; }
 
+    /// <summary>For a repeated erasure of a key's name, the acceptors that may still have it; null for none.</summary>
+    public IReadOnlyList<int>? MissingAcceptors { get; init; }
+
     /// <summary>If waiting helps, for how long. The default is enough for a failed leader to be replaced.</summary>
     public int RetryAfterSeconds { get; init; } = 1;
 

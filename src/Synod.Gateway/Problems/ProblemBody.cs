@@ -23,4 +23,7 @@ internal sealed record ProblemBody(
     IReadOnlyList<string>? Processes,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     [property: Description("With already-replaced: the transaction that replaced the pending one.")]
-    string? ReplacedBy);
+    string? ReplacedBy,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [property: Description("With key-not-found or key-conflict for the erasure of a name: the acceptors that may still have it.")]
+    IReadOnlyList<int>? MissingAcceptors);

@@ -86,7 +86,8 @@ public sealed class KeyLogTests : IDisposable
         var first = await RunAsync("erase author ann --json", ExitCode.Unavailable);
         var lost = Assert.Single(first.Json.GetProperty("missingAcceptors").EnumerateArray()).GetInt32();
         Assert.Contains($"acceptor {lost} did not respond", first.Error, StringComparison.Ordinal);
-        Assert.Matches(@"cceptor \d did not respond", (await RunAsync("erase author ann", ExitCode.Refused)).Error);
+        var repeat = (await RunAsync("erase author ann --json", ExitCode.Refused)).Json.GetProperty("error").GetProperty("problem");
+        Assert.Equal(lost, Assert.Single(repeat.GetProperty("missingAcceptors").EnumerateArray()).GetInt32());
     }
 
     [Fact]

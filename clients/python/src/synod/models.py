@@ -849,6 +849,8 @@ class Problem:
     """With upgrade-incomplete: the processes that are older, or do not answer."""
     replaced_by: str | None = None
     """With already-replaced: the transaction that replaced the pending one."""
+    missing_acceptors: list[int] | None = None
+    """With key-not-found or key-conflict for the erasure of a name: the acceptors that may still have it."""
 
 
 @dataclass(kw_only=True, slots=True)
