@@ -22,8 +22,10 @@ public static partial class TableServices
     private static readonly TimeSpan SocketLifetime = TimeSpan.FromMinutes(5);
 
     // An emulator accepts a new connection only between two rounds of requests, which are slow once it has many rows. Connections that time
-    // out stay in its queue. Without a limit, a silo that joins under load would not get through for a minute.
-    private const int ConnectionsToEmulator = 8;
+    // out stay in its queue. Without a limit, a silo that joins under load would not get through for a minute. The benchmark
+    // raises it for its proxy, which stands for Azure.
+    private static readonly int ConnectionsToEmulator =
+        int.TryParse(Environment.GetEnvironmentVariable("SYNOD_EMULATOR_CONNECTIONS"), out var set) && set > 0 ? set : 8;
 
     // A request whose answer is lost must not hold one of those connections for ever.
     private static readonly TimeSpan EmulatorGrace = TimeSpan.FromSeconds(30);

@@ -72,7 +72,9 @@ internal sealed class BenchCluster : IAsyncDisposable
     /// <summary>Starts a silo with other options than the first.</summary>
     public async Task AddAsync(ClusterPlan plan, CancellationToken cancellationToken)
     {
-        (_processes.Program, _processes.Stores, _processes.Launcher) = (Path.GetFullPath(plan.Silo), [Store], _ => plan.Launcher);
+        // A silo limits its connections to a loopback address, and not those to Azure.
+        string[] launcher = plan.IsLate ? [.. plan.Launcher, "env", $"SYNOD_EMULATOR_CONNECTIONS={int.MaxValue}"] : plan.Launcher;
+        (_processes.Program, _processes.Stores, _processes.Launcher) = (Path.GetFullPath(plan.Silo), [Store], _ => launcher);
         _processes.Options =
         [
             "--acceptors", $"{plan.Acceptors}",

@@ -14,8 +14,11 @@ internal sealed class TablesProxy : IAsyncDisposable
 {
     private const string Busy = """{"odata.error":{"code":"ServerBusy","message":{"lang":"en-US","value":"The server is busy."}}}""";
 
-    // The emulator closes idle connections after five seconds.
-    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false, PooledConnectionIdleTimeout = new(0, 0, 1) });
+    // The emulator closes idle connections after five seconds, and is slow to accept new ones under load. Only the delayed requests
+    // wait for these connections, so any number of delays can overlap.
+    private readonly HttpClient _http = new(
+        new SocketsHttpHandler { UseProxy = false, PooledConnectionIdleTimeout = new(0, 0, 1), MaxConnectionsPerServer = 24 });
+
     private readonly WebApplication _app;
     private readonly string _emulator;
     private int _requests;
