@@ -104,9 +104,11 @@ public sealed class ServerCommand
             SetUnlessSet("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT", "1");
         }
 
+        using var profile = StartupProfile.Begin(options.Data ?? (options.Stores.Count == 0 ? DirectoryStore.DefaultPath : null));
         try
         {
             await using var server = await SynodServer.StartAsync(options, output, stop);
+            profile?.Keep();
             await server.RunUntilStoppedAsync(stop);
         }
         catch (OperationCanceledException)

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Synod.Storage.Postgres;
+using Synod.Storage.Sqlite;
 
 namespace Synod.Silo;
 
@@ -51,9 +52,11 @@ public static class SiloCommand
 
     private static async Task ServeToEndAsync(SiloOptions options, TextWriter output, Action onStopping, CancellationToken stop)
     {
+        using var profile = StartupProfile.Begin(options.Data ?? (options.Stores.Count == 0 ? DirectoryStore.DefaultPath : null));
         try
         {
             await using var silo = await SynodSilo.StartAsync(options, output, ownsProcess: true, onStopping, stop);
+            profile?.Keep();
             await silo.RunUntilStoppedAsync(stop);
         }
         catch (OperationCanceledException)
