@@ -63,6 +63,7 @@ const (
 	ErrAmbiguousRequest        Code = "ambiguous-request"
 	ErrAlreadyReplaced         Code = "already-replaced"
 	ErrNotReplaceable          Code = "not-replaceable"
+	ErrRemainingChanged        Code = "remaining-changed"
 	ErrChartChanged            Code = "chart-changed"
 	ErrOverloaded              Code = "overloaded"
 	ErrHeadersTooLarge         Code = "headers-too-large"

@@ -236,6 +236,9 @@ type ItemProblem struct {
 
 	// With already-replaced: the transaction that replaced the pending one.
 	ReplacedBy string `json:"replacedBy,omitzero"`
+
+	// With remaining-changed: the amounts that remain of the pending transaction now.
+	Remaining []Amount `json:"remaining,omitzero"`
 }
 
 // AccountBalance: The balance of an account, in minor units.
@@ -446,8 +449,12 @@ type MovedTransaction struct {
 	// The event's effects on grants; omitted for none, and for a caller who may not read the ledger.
 	GrantChanges []GrantChange `json:"grantChanges,omitzero"`
 
-	// If the event voids it by a replacement, and so is no cancellation: its successor. Otherwise omitted.
+	// If the event voids it by a replacement: its successor. Otherwise omitted.
 	ReplacedBy string `json:"replacedBy,omitzero"`
+
+	// If it was replaced: its accounts that the successor does not name, for which this is a cancellation. A caller sees only those
+	// that it may read. Otherwise omitted.
+	DroppedAccounts []string `json:"droppedAccounts,omitzero"`
 }
 
 // EventBalance: An event's effect on an account, in minor units on the account's normal side.
@@ -835,6 +842,9 @@ type Problem struct {
 	// With already-replaced: the transaction that replaced the pending one.
 	ReplacedBy string `json:"replacedBy,omitzero"`
 
+	// With remaining-changed: the amounts that remain of the pending transaction now.
+	Remaining []Amount `json:"remaining,omitzero"`
+
 	// With key-not-found or key-conflict for the erasure of a name: the acceptors that may still have it.
 	MissingAcceptors []int `json:"missingAcceptors,omitzero"`
 }
@@ -882,6 +892,10 @@ type StatementLine struct {
 
 	// If the entry voids a pending transaction by a replacement: its successor. Otherwise omitted.
 	ReplacedBy string `json:"replacedBy,omitzero"`
+
+	// If it was replaced: its accounts that the successor does not name, for which this is a cancellation. A caller sees only those
+	// that it may read. Otherwise omitted.
+	DroppedAccounts []string `json:"droppedAccounts,omitzero"`
 }
 
 // StatementPage: A page of a statement.
@@ -936,6 +950,10 @@ type Resolution struct {
 
 	// The transaction that replaced it; omitted unless it was voided by a replacement.
 	ReplacedBy string `json:"replacedBy,omitzero"`
+
+	// If it was replaced: its accounts that the successor does not name, for which this is a cancellation. A caller sees only those
+	// that it may read. Otherwise omitted.
+	DroppedAccounts []string `json:"droppedAccounts,omitzero"`
 }
 
 // Bound: The range in which a transaction has to leave one of its accounts.
@@ -1279,6 +1297,9 @@ type TransactionRequest struct {
 
 	// True if frozen accounts count as open for this transaction. They stay frozen.
 	PastFreeze bool `json:"pastFreeze,omitzero"`
+
+	// With replaces: that transaction's remaining, as you have read it. If a capture has changed it, nothing happens.
+	IfRemaining []Amount `json:"ifRemaining,omitzero"`
 }
 
 // WebhookRequest: A webhook to create.

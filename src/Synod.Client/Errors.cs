@@ -101,6 +101,10 @@ public sealed record Problem(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TransactionId? ReplacedBy { get; init; }
 
+    /// <summary>With <c>remaining-changed</c>: the amounts that remain of the pending transaction now.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Amount>? Remaining { get; init; }
+
     /// <summary>For a repeated erasure of a key's name: the acceptors that may still have it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<int>? MissingAcceptors { get; init; }

@@ -64,7 +64,7 @@ public interface ILedgerGrain : IGrainWithStringKey
     /// <param name="commands">The items. Without a switch they are independent.</param>
     /// <param name="atomic">True if all take effect, or none.</param>
     /// <param name="preview">True to change nothing: an accepted item is <see cref="CommandResult.Previewed"/>.</param>
-    /// <exception cref="UpgradeIncompleteException">An item needs a store format that an older silo or a limit forbids.</exception>
+    /// <exception cref="UpgradeIncompleteException">An item needs a newer silo, or a store format that a limit forbids.</exception>
     [Alias("submit-batch")]
     [Takes(Right.Write)]
     Task<IReadOnlyList<CommandResult>> SubmitBatchAsync(

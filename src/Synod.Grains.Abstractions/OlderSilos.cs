@@ -18,6 +18,10 @@ internal sealed class OlderSilos : IOutgoingGrainCallFilter
         {
             throw new NotSupportedException(Explain(context.MethodName), e);
         }
+        catch (ArgumentException) when (IsValidBatch(context, ExtendedOptions.HaveIfRemaining))
+        {
+            throw UpgradeIncompleteException.OfIfRemaining("the silo that took the call");
+        }
         catch (ArgumentException e) when (IsValidBatch(context, ExtendedOptions.HaveReplacements))
         {
             throw new NotSupportedException(Explain(nameof(SubmitTransaction.Replaces)), e);

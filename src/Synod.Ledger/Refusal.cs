@@ -29,6 +29,9 @@ public sealed record Refusal(RefusalCode Code, string Detail)
 
     /// <summary>The successor of a reservation that is <see cref="RefusalCode.AlreadyReplaced"/>. Null for other refusals.</summary>
     public TransactionId? ReplacedBy { get; init; }
+
+    /// <summary>With <see cref="RefusalCode.RemainingChanged"/>: the reservation's remaining amounts. Null for other refusals.</summary>
+    public ValueList<Amount>? Remaining { get; init; }
 }
 
 /// <summary>The ledger's rules, named as in the API's problem types (docs/reference/api/README.md).</summary>
@@ -168,4 +171,7 @@ public enum RefusalCode
 
     /// <summary>The reservation is a refund, or has another home shard than its successor.</summary>
     NotReplaceable,
+
+    /// <summary>The reservation has other remaining amounts than <see cref="SubmitTransaction.IfRemaining"/>.</summary>
+    RemainingChanged,
 }

@@ -25,6 +25,7 @@ internal static class Commands
         EffectiveAt = json.Get<DateTimeOffset?>("effectiveAt") is { } time ? Timestamp.From(time) : null,
         Expiries = ExpiriesOf(json!["transfers"]!.AsArray()),
         Replaces = json.Get<TransactionId?>("replaces"),
+        IfRemaining = json.Get<Amount[]?>("ifRemaining"),
         PastFreeze = json.Get<bool>("pastFreeze"),
     };
 

@@ -66,6 +66,7 @@ export type ProblemCode =
   | 'ambiguous-request'
   | 'already-replaced'
   | 'not-replaceable'
+  | 'remaining-changed'
   | 'chart-changed'
   | 'overloaded'
   | 'headers-too-large'
@@ -256,6 +257,8 @@ export interface ItemProblem {
   errors?: InputError[] | null;
   /** With already-replaced: the transaction that replaced the pending one. */
   replacedBy?: string | null;
+  /** With remaining-changed: the amounts that remain of the pending transaction now. */
+  remaining?: bigint[] | null;
 }
 
 /** An amount moved from one account to another of the same asset. */
@@ -427,8 +430,11 @@ export interface MovedTransaction {
   sides?: Side[] | null;
   /** The event's effects on grants; omitted for none, and for a caller who may not read the ledger. */
   grantChanges?: GrantChange[] | null;
-  /** If the event voids it by a replacement, and so is no cancellation: its successor. Otherwise omitted. */
+  /** If the event voids it by a replacement: its successor. Otherwise omitted. */
   replacedBy?: string | null;
+  /** If it was replaced: its accounts that the successor does not name, for which this is a cancellation. A caller sees only those
+   * that it may read. Otherwise omitted. */
+  droppedAccounts?: string[] | null;
 }
 
 /** An event's effect on an account, in minor units on the account's normal side. */
@@ -723,6 +729,8 @@ export interface Problem {
   processes?: string[] | null;
   /** With already-replaced: the transaction that replaced the pending one. */
   replacedBy?: string | null;
+  /** With remaining-changed: the amounts that remain of the pending transaction now. */
+  remaining?: bigint[] | null;
   /** With key-not-found or key-conflict for the erasure of a name: the acceptors that may still have it. */
   missingAcceptors?: number[] | null;
 }
@@ -757,6 +765,9 @@ export interface StatementLine {
   balance: bigint;
   /** If the entry voids a pending transaction by a replacement: its successor. Otherwise omitted. */
   replacedBy?: string | null;
+  /** If it was replaced: its accounts that the successor does not name, for which this is a cancellation. A caller sees only those
+   * that it may read. Otherwise omitted. */
+  droppedAccounts?: string[] | null;
 }
 
 /** A page of a statement. */
@@ -797,6 +808,9 @@ export interface Resolution {
   grantChanges?: GrantChange[] | null;
   /** The transaction that replaced it; omitted unless it was voided by a replacement. */
   replacedBy?: string | null;
+  /** If it was replaced: its accounts that the successor does not name, for which this is a cancellation. A caller sees only those
+   * that it may read. Otherwise omitted. */
+  droppedAccounts?: string[] | null;
 }
 
 /** The range in which a transaction has to leave one of its accounts. */
@@ -1064,6 +1078,8 @@ export interface TransactionRequest {
   replaces?: string | null;
   /** True if frozen accounts count as open for this transaction. They stay frozen. */
   pastFreeze?: boolean | null;
+  /** With replaces: that transaction's remaining, as you have read it. If a capture has changed it, nothing happens. */
+  ifRemaining?: readonly bigint[] | null;
 }
 
 /** A webhook to create. */

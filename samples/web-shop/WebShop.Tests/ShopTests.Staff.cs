@@ -48,6 +48,7 @@ public sealed partial class ShopTests
         await _ledger.Client.SubmitAsync(Books.Name, new(TransactionId.Parse("raised"), raised)
         {
             Replaces = Payment,
+            IfRemaining = first.Remaining,
             Pending = isPending ? new PendingTerms(null) : null,
             Reference = Reference.Parse(first.Reference),
         });

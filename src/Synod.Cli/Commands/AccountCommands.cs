@@ -311,7 +311,8 @@ internal static class AccountCommands
         StatementKind.Posted => "posted",
         StatementKind.Reserved => "reserved",
         StatementKind.PendingPosted => "pending posted",
-        StatementKind.PendingVoided => line.ReplacedBy is { } successor ? $"replaced by {successor}" : "pending voided",
+        StatementKind.PendingVoided when line.ReplacedBy is { } successor => Texts.ReplacedBy(successor, line.DroppedAccounts),
+        StatementKind.PendingVoided => "pending voided",
         StatementKind.Committed => "committed",
         _ => "pending expired",
     };

@@ -142,7 +142,7 @@ internal static class TransactionCommands
             {
                 var assets = new AccountAssets(session);
                 var (reservation, date) = (session.Get(id), await TypedDate.InAsync(session, session.Get(effective)));
-                var posted = await PartAsync(session, assets, reservation, session.Get(amounts));
+                var posted = await PartAsync(session, assets, reservation, amounts);
                 Amount? sum = session.Get(total) is not [var typed] ? null
                     : posted is not null ? throw CliException.Usage("Give either --amounts or --total, not both.")
                     : typed.Minor
@@ -166,10 +166,11 @@ internal static class TransactionCommands
         return amounts;
     }
 
-    /// <summary>The amount to post or refund of each transfer, in minor units; null for the full amounts.</summary>
-    private static async Task<IReadOnlyList<Amount>?> PartAsync(
-        CommandSession session, AccountAssets assets, TransactionId id, TypedAmount[]? typed)
+    /// <summary>An option's amount for each transfer of a transaction, in minor units; null if it is not given.</summary>
+    public static async Task<IReadOnlyList<Amount>?> PartAsync(
+        CommandSession session, AccountAssets assets, TransactionId id, Option<TypedAmount[]> option)
     {
+        var typed = session.Get(option);
         if (typed is null or [])
         {
             return null;
@@ -185,7 +186,7 @@ internal static class TransactionCommands
         {
             var plural = transfers.Count == 1 ? "" : "s";
             throw CliException.Usage(
-                $"'{id}' has {transfers.Count} transfer{plural}, but --amounts has {typed.Length}. Give one amount per transfer.");
+                $"'{id}' has {transfers.Count} transfer{plural}, but {option.Name} has {typed.Length}. Give one amount per transfer.");
         }
 
         var part = new List<Amount>();
@@ -236,7 +237,7 @@ internal static class TransactionCommands
             }
 
             var assets = new AccountAssets(session);
-            var part = await PartAsync(session, assets, session.Get(reverses), session.Get(amounts));
+            var part = await PartAsync(session, assets, session.Get(reverses), amounts);
             var reversal = new ReverseTransaction(
                 session.Get(id), session.Get(reverses), session.MetadataOf(metadata), session.Get(reference))
             {
@@ -278,7 +279,9 @@ internal static class TransactionCommands
 
     /// <summary>A transaction's status for a person, who must not take a replacement for a cancellation.</summary>
     public static string StatusOf(TransactionDetails transaction) =>
-        transaction.Resolution?.ReplacedBy is { } successor ? $"replaced by {successor}" : Texts.Of(transaction.Status);
+        transaction.Resolution is { ReplacedBy: { } successor } end
+            ? Texts.ReplacedBy(successor, end.DroppedAccounts)
+            : Texts.Of(transaction.Status);
 
     /// <summary><c>ID</c></summary>
     public static Argument<TransactionId> IdArgument() =>

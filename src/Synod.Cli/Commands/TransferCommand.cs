@@ -20,11 +20,11 @@ internal static class TransferCommand
         var metadata = MetadataOption.Create();
         var pastOverdraft = TransactionCommands.PastOverdraftOption();
         var pastFreeze = TransactionCommands.PastFreezeOption();
-        var replaces = ReplacesOption();
+        var (replaces, ifRemaining) = (ReplacesOption(), IfRemainingOption());
         var (terms, preview) = (new TransferTerms(), BatchCommand.PreviewOption());
         var command = new Command("transfer", "Transfer an amount between two accounts, at once or as a pending transaction.")
         {
-            options.Ledger, debit, credit, id, pending, replaces, effective, pastOverdraft, pastFreeze, reference, metadata,
+            options.Ledger, debit, credit, id, pending, replaces, ifRemaining, effective, pastOverdraft, pastFreeze, reference, metadata,
         };
         foreach (var option in amount.Options.Concat(terms.Options).Append(preview))
         {
@@ -56,6 +56,7 @@ internal static class TransferCommand
                 PastOverdraft = session.Get(pastOverdraft),
                 PastFreeze = session.Get(pastFreeze),
                 Replaces = session.Get(replaces),
+                IfRemaining = await ReadRemainingAsync(session, assets, session.Get(replaces), ifRemaining),
                 Formulas = formulas,
             };
             transaction = await terms.AddToAsync(transaction, session, assets);
@@ -83,6 +84,16 @@ internal static class TransferCommand
     private static Option<TransactionId?> ReplacesOption() => Parsed.Option<TransactionId?>(
         "--replaces", "ID", "Replace this pending transaction: raise, lower or prolong it with --pending, or else post the final bill.",
         text => TransactionId.Parse(text));
+
+    private static Option<TypedAmount[]> IfRemainingOption() => AmountsOption.Create(
+        "--if-remaining", "With --replaces: refuse unless these amounts remain of its transfers, since a capture may come first.",
+        Transfer.MaxPerTransaction);
+
+    private static Task<IReadOnlyList<Amount>?> ReadRemainingAsync(
+        CommandSession session, AccountAssets assets, TransactionId? replaced, Option<TypedAmount[]> option) =>
+        replaced is null && session.Get(option) is [_, ..]
+            ? throw CliException.Usage("--if-remaining needs --replaces, which names the pending transaction that it is about.")
+            : TransactionCommands.PartAsync(session, assets, replaced.GetValueOrDefault(), option);
 
     private static PendingTerms? ParsePending(string text) =>
         text == "never" ? new PendingTerms(null)

@@ -66,7 +66,7 @@ internal static class WatchCommand
         var moved = transaction.Assets ?? await assets.TryOfAsync(transaction.Transfers);
         var transfers = transaction.Sides?.Select(Describe) ?? transaction.Transfers.Select((one, i) => Texts.Of(one, moved?[i]));
         var reference = Texts.ReferenceOf(transaction.Reference, transaction.OriginalReference);
-        var replaced = transaction.ReplacedBy is { } successor ? $" replaced by {successor}" : "";
+        var replaced = transaction.ReplacedBy is { } successor ? " " + Texts.ReplacedBy(successor, transaction.DroppedAccounts) : "";
         return $"{what}{replaced}  {string.Join("; ", transfers)}  {reference}".TrimEnd();
     }
 

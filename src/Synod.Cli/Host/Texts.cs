@@ -47,6 +47,10 @@ internal static class Texts
         _ => string.Join(", ", metadata.Pairs.Select(p => $"{p.Key}={p.Value}")),
     };
 
+    /// <summary>A void by a replacement, with the accounts for which it is a cancellation.</summary>
+    public static string ReplacedBy(TransactionId successor, IReadOnlyList<AccountId>? dropped) =>
+        dropped is null or [] ? $"replaced by {successor}" : $"replaced by {successor} without {Few(dropped)}";
+
     /// <summary>Accounts in one cell of a table: the first ones, and how many more there are.</summary>
     public static string Few(IReadOnlyList<AccountId> accounts)
     {

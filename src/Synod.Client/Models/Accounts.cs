@@ -204,6 +204,13 @@ public sealed record StatementItem(
     /// <summary>If the entry voids a pending transaction by a replacement: its successor. Otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TransactionId? ReplacedBy { get; init; }
+
+    /// <summary>
+    /// If it was replaced: its accounts that the successor does not name, for which this is a cancellation. A caller sees only those that
+    /// it may read. Otherwise null.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<AccountId>? DroppedAccounts { get; init; }
 }
 
 /// <summary>In which order a statement is read.</summary>

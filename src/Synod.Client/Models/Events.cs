@@ -154,9 +154,16 @@ public sealed record MovedTransaction(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<GrantChangeDetails>? GrantChanges { get; init; }
 
-    /// <summary>If the event voids it by a replacement, and so is no cancellation: its successor. Otherwise null.</summary>
+    /// <summary>If the event voids it by a replacement: its successor. Otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TransactionId? ReplacedBy { get; init; }
+
+    /// <summary>
+    /// If it was replaced: its accounts that the successor does not name, for which this is a cancellation. A caller sees only those that
+    /// it may read. Otherwise null.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<AccountId>? DroppedAccounts { get; init; }
 }
 
 /// <summary>One side of a transfer.</summary>

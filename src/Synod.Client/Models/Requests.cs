@@ -43,6 +43,7 @@ internal sealed record TransactionRequest(
     Amount? Total,
     IReadOnlyList<Bound>? Bounds,
     TransactionId? Replaces,
+    IReadOnlyList<Amount>? IfRemaining,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool PastFreeze)
 {
     public static TransactionRequest From(SubmitTransaction command)
@@ -66,6 +67,7 @@ internal sealed record TransactionRequest(
             command.Total,
             command.Bounds,
             command.Replaces,
+            command.IfRemaining,
             command.PastFreeze);
     }
 

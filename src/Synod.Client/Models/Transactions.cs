@@ -109,6 +109,13 @@ public sealed record ResolutionDetails(
     /// <summary>The transaction that replaced it; null unless it was voided by a replacement.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TransactionId? ReplacedBy { get; init; }
+
+    /// <summary>
+    /// If it was replaced: its accounts that the successor does not name, for which this is a cancellation. A caller sees only those that
+    /// it may read. Otherwise null.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<AccountId>? DroppedAccounts { get; init; }
 }
 
 /// <summary>The status of a transaction.</summary>

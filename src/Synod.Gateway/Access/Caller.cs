@@ -64,6 +64,10 @@ internal sealed class Caller(string name, ValueList<Permission> may, CallerKind 
     public bool MayRead(LedgerName ledger, AccountId account) =>
         may.Any(permission => permission.Covers(Right.Read, ledger, account.Value));
 
+    /// <summary>Those of the accounts that the caller may read; null for null.</summary>
+    public ValueList<AccountId>? OnlyReadable(LedgerName ledger, IReadOnlyList<AccountId>? accounts) =>
+        accounts is null ? null : new([.. accounts.Where(account => MayRead(ledger, account))]);
+
     /// <summary>The problem for a missing permission.</summary>
     public Problem Lacks(Permission permission)
     {

@@ -217,7 +217,9 @@ internal static class AccountEndpoints
         var page = await call.ReadStatementAsync(name, account, order, dates, query.Place(cursors), query.Limit(), query.Consistency());
         if (!call.Caller.May(Right.Read, name))
         {
-            page = page with { Lines = [.. page.Lines.Select(line => line with { OtherSide = [] })] };
+            var lines = page.Lines.Select(
+                line => line with { OtherSide = [], DroppedAccounts = call.Caller.OnlyReadable(name, line.DroppedAccounts) });
+            page = page with { Lines = [.. lines] };
         }
 
         var next = cursors.After(page);

@@ -43,7 +43,7 @@ internal static class TransactionEndpoints
                     ProblemType.ShardFull, ProblemType.LedgerConflict, ProblemType.Undecided, ProblemType.OutcomeUnknown,
                     ProblemType.AgainstGrant, ProblemType.LimitReached, ProblemType.UpgradeIncomplete, ProblemType.AmbiguousRequest,
                     ProblemType.TransactionNotFound, ProblemType.NotPending, ProblemType.AlreadyPosted, ProblemType.AlreadyVoided,
-                    ProblemType.AlreadyExpired, ProblemType.AlreadyReplaced, ProblemType.NotReplaceable,
+                    ProblemType.AlreadyExpired, ProblemType.AlreadyReplaced, ProblemType.NotReplaceable, ProblemType.RemainingChanged,
                 ],
             });
         routes.MapGet(Route, ListAsync).Produces<TransactionPage>().Document(new()
@@ -155,7 +155,8 @@ internal static class TransactionEndpoints
         var body = Details.Of(view);
         if (!caller.May(Right.Read, ledger))
         {
-            var resolution = body.Resolution is { } ended ? ended with { GrantChanges = null } : null;
+            var dropped = caller.OnlyReadable(ledger, view.DroppedAccounts);
+            var resolution = body.Resolution is { } ended ? ended with { GrantChanges = null, DroppedAccounts = dropped } : null;
             body = body with { Assets = null, Balances = null, GrantChanges = null, Resolution = resolution };
 
             // Only the first version of the metadata is the caller's own.

@@ -52,7 +52,11 @@ internal static class Failures
 
     private static ItemResult Item(string id, Gateway.Problem problem) => new(
         id, problem.Type.Status,
-        Problem: new Problem(problem.Type.Urn, problem.Type.Title, null, problem.Detail) { ReplacedBy = problem.ReplacedBy });
+        Problem: new Problem(problem.Type.Urn, problem.Type.Title, null, problem.Detail)
+        {
+            ReplacedBy = problem.ReplacedBy,
+            Remaining = problem.Remaining,
+        });
 
     /// <summary>The exception for a problem.</summary>
     public static SynodProblemException Of(Gateway.Problem problem) => new(
@@ -63,5 +67,6 @@ internal static class Failures
             After = problem.After,
             Processes = problem.Processes,
             ReplacedBy = problem.ReplacedBy,
+            Remaining = problem.Remaining,
         });
 }

@@ -191,7 +191,7 @@ internal static class ObjectInput
         return amounts;
     }
 
-    private static Amount ReadAmount(ref Utf8JsonReader json, InputErrors errors)
+    public static Amount ReadAmount(ref Utf8JsonReader json, InputErrors errors)
     {
         var amount = default(Amount);
         if (json.TokenType != JsonTokenType.String)

@@ -44,6 +44,10 @@ internal sealed record TransactionRequestBody
 
     [Description(ObjectInput.PastFreezeDescription)]
     public bool? PastFreeze { get; init; }
+
+    [MinLength(1), MaxLength(Transfer.MaxPerTransaction)]
+    [Description("With replaces: that transaction's remaining, as you have read it. If a capture has changed it, nothing happens.")]
+    public IReadOnlyList<Amount>? IfRemaining { get; init; }
 }
 
 [Description("An amount to move from one account to another of the same asset.")]

@@ -23,12 +23,14 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
     private const int Bounds = 8;
     private const int Replaces = 9;
     private const int PastFreeze = 10;
+    private const int IfRemaining = 11;
     private const int Debit = 0;
     private const int Credit = 1;
     private const int Amount = 2;
     private const int ExpiresAt = 3;
     private static readonly FieldNames Names = new(
-        "id", "transfers", "pending", "metadata", "reference", "effectiveAt", "pastOverdraft", "total", "bounds", "replaces", "pastFreeze");
+        "id", "transfers", "pending", "metadata", "reference", "effectiveAt", "pastOverdraft", "total", "bounds", "replaces", "pastFreeze",
+        "ifRemaining");
 
     private static readonly FieldNames TransferNames = new("debit", "credit", "amount", "expiresAt");
     private static readonly FieldNames FormulaNames = new("share", "of", "atMost");
@@ -154,6 +156,10 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
             Replaces =>
                 read with { Replaces = fields.Read<TransactionId>(ref json, field, TransactionId.TryParse, FieldRules.TransactionId) },
             PastFreeze => read with { PastFreeze = fields.Flag(ref json, field) },
+            IfRemaining => read with
+            {
+                IfRemaining = new(fields.Items(ref json, field, Transfer.MaxPerTransaction, FieldRules.Amounts, ObjectInput.ReadAmount)),
+            },
             _ => throw new UnreachableException(),
         };
 
@@ -204,12 +210,16 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
         var newest = _transactions.Build()[Count - 1];
         if (CommandSyntax.Problem(newest) is { } problem)
         {
-            var isOfBounds = CommandSyntax.Problem(newest with { Bounds = null }) is null;
-            var isOfReplaces = CommandSyntax.Problem(newest with { Replaces = null }) is null;
-            fields.Refuse(isOfReplaces ? Replaces : isOfBounds ? Bounds : fields.Has(Total) ? Total : Transfers, problem);
+            fields.Refuse(FieldAtFault(newest, fields.Has(Total)), problem);
             Undo(Count - 1);
         }
     }
+
+    private static int FieldAtFault(SubmitTransaction malformed, bool hasTotal) =>
+        CommandSyntax.Problem(malformed with { IfRemaining = null }) is null ? IfRemaining
+        : CommandSyntax.Problem(malformed with { IfRemaining = null, Replaces = null }) is null ? Replaces
+        : CommandSyntax.Problem(malformed with { Bounds = null }) is null ? Bounds
+        : hasTotal ? Total : Transfers;
 
     private void ReadTransfers(ref Utf8JsonReader json, ref JsonFields fields, InputErrors errors)
     {

@@ -11,6 +11,7 @@ internal static class Outcomes
         {
             Item = refusal.Item,
             ReplacedBy = refusal.ReplacedBy,
+            Remaining = refusal.Remaining,
         };
 
     /// <summary>The result that ends an atomic batch or a preview as a whole; null if each item has its own.</summary>
@@ -165,6 +166,7 @@ internal static class Outcomes
         RefusalCode.AlreadyExpired => ProblemType.AlreadyExpired,
         RefusalCode.AlreadyReplaced => ProblemType.AlreadyReplaced,
         RefusalCode.NotReplaceable => ProblemType.NotReplaceable,
+        RefusalCode.RemainingChanged => ProblemType.RemainingChanged,
         RefusalCode.AmountExceedsPending => ProblemType.AmountExceedsPending,
         RefusalCode.NotPosted => ProblemType.NotPosted,
         RefusalCode.AlreadyReversed => ProblemType.AlreadyReversed,

@@ -25,6 +25,9 @@ internal sealed record Problem(ProblemType Type, string Detail, IReadOnlyList<In
     /// <summary>For a replaced reservation, its successor; null for other problems.</summary>
     public TransactionId? ReplacedBy { get; init; }
 
+    /// <summary>For a reservation that a capture has changed, its remaining amounts; null for other problems.</summary>
+    public IReadOnlyList<Amount>? Remaining { get; init; }
+
     /// <summary>For a repeated erasure of a key's name, the acceptors that may still have it; null for none.</summary>
     public IReadOnlyList<int>? MissingAcceptors { get; init; }
 
@@ -100,6 +103,7 @@ internal sealed record ProblemType(int Status, string Name, string Title, bool W
     public static ProblemType AlreadyExpired { get; } = new(422, "already-expired", "The reservation has expired.");
     public static ProblemType AlreadyReplaced { get; } = new(422, "already-replaced", "The reservation was replaced.");
     public static ProblemType NotReplaceable { get; } = new(422, "not-replaceable", "This transaction cannot replace the reservation.");
+    public static ProblemType RemainingChanged { get; } = new(422, "remaining-changed", "The reservation has other remaining amounts.");
     public static ProblemType AmountExceedsPending { get; } = new(
         422, "amount-exceeds-pending", "The amounts do not fit what was reserved.");
     public static ProblemType NotPosted { get; } = new(422, "not-posted", "Only a posted transaction can be reversed.");
@@ -161,7 +165,7 @@ internal sealed record ProblemType(int Status, string Name, string Title, bool W
         AlreadyExpired, AmountExceedsPending, NotPosted, AlreadyReversed, AmountExceedsOriginal, EffectiveInFuture, PeriodClosed,
         AccountChanged, AccountFrozen, AccountClosed, AccountNotEmpty, NothingToMove, FormulasApart, ShardFull, MetadataChanged,
         LimitReached, EffectiveBeforeOriginal, BooksOpen, OutOfBounds, BatchApart, AgainstChart, AgainstGrant, AmbiguousRequest,
-        AlreadyReplaced, NotReplaceable, ChartChanged, Overloaded,
+        AlreadyReplaced, NotReplaceable, RemainingChanged, ChartChanged, Overloaded,
         HeadersTooLarge, InternalError, NoQuorum, Fenced, Standby, Starting, Draining, Stopped, Clock, Follower, Undecided, NotWitnessed,
         OutcomeUnknown,
     ];

@@ -25,5 +25,8 @@ internal sealed record ProblemBody(
     [property: Description("With already-replaced: the transaction that replaced the pending one.")]
     string? ReplacedBy,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [property: Description("With remaining-changed: the amounts that remain of the pending transaction now.")]
+    IReadOnlyList<Amount>? Remaining,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     [property: Description("With key-not-found or key-conflict for the erasure of a name: the acceptors that may still have it.")]
     IReadOnlyList<int>? MissingAcceptors);

@@ -11,10 +11,13 @@ internal sealed record ItemProblemBody(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyList<InputError>? Errors,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     [property: Description("With already-replaced: the transaction that replaced the pending one.")]
-    string? ReplacedBy)
+    string? ReplacedBy,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [property: Description("With remaining-changed: the amounts that remain of the pending transaction now.")]
+    IReadOnlyList<Amount>? Remaining)
 {
     public static ItemProblemBody From(Problem problem) =>
-        new(problem.Type.Urn, problem.Type.Title, problem.Detail, problem.Errors, problem.ReplacedBy?.Value);
+        new(problem.Type.Urn, problem.Type.Title, problem.Detail, problem.Errors, problem.ReplacedBy?.Value, problem.Remaining);
 }
 
 [Description("The outcome of one item: its entry's position, or its problem.")]

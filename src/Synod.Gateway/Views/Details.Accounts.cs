@@ -90,6 +90,7 @@ internal static partial class Details
             EffectiveAt = EffectiveDates.Find(line.Entry),
             OtherSide = line.OtherSide,
             ReplacedBy = (line.Entry as PendingVoided)?.ReplacedBy,
+            DroppedAccounts = line.DroppedAccounts,
         };
     }
 

@@ -49,6 +49,7 @@ internal static partial class Details
             Assets = null,
             Metadata = null,
             GrantChanges = null,
+            DroppedAccounts = moved.DroppedAccounts?.Where(mayRead).ToArray(),
             Sides = [.. sides.Where(side => mayRead(side.Account))],
         };
         var balances = happened.Data.Balances?.Where(balance => mayRead(balance.Account)).ToArray();
@@ -100,6 +101,7 @@ internal static partial class Details
                 OriginalReference = happened.OriginalReference?.Value,
                 GrantChanges = GrantChangesOf(happened.Entry),
                 ReplacedBy = (happened.Entry as PendingVoided)?.ReplacedBy,
+                DroppedAccounts = happened.DroppedAccounts,
             });
         }
 

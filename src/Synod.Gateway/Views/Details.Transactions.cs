@@ -10,7 +10,7 @@ internal static partial class Details
     {
         var (creation, place) = (view.Creation, view.CreatedIn);
         var reserved = creation as TransactionReserved;
-        var resolution = view is { Resolution: { } entry, ResolvedIn: { } end } ? Of(entry, end) : null;
+        var resolution = view is { Resolution: { } entry, ResolvedIn: { } end } ? Of(entry, end, view.DroppedAccounts) : null;
         return new TransactionDetails(
             creation.Id, resolution?.Kind ?? (reserved is null ? TransactionStatus.Posted : TransactionStatus.Pending), creation.Transfers,
             creation.Reference.Value, view.Metadata, SaltOf(view.MetadataSalt), place.Shard, place.Height, place.Index, place.Timestamp,
@@ -53,7 +53,7 @@ internal static partial class Details
     public static LapseDetails[]? LapsesOf(CommandResult.Previewed preview) => preview.Lapses
         ?.Select(due => new LapseDetails(due.Account, due.Grant.Giver, due.Asset, due.Grant.Transaction, due.Grant.Left)).ToArray();
 
-    private static ResolutionDetails Of(ResolutionEntry entry, EntryPlace place)
+    private static ResolutionDetails Of(ResolutionEntry entry, EntryPlace place, IReadOnlyList<AccountId>? dropped)
     {
         (TransactionStatus Kind, IReadOnlyList<Transfer> Transfers) end = entry switch
         {
@@ -66,6 +66,7 @@ internal static partial class Details
         {
             GrantChanges = GrantChangesOf(entry),
             ReplacedBy = (entry as PendingVoided)?.ReplacedBy,
+            DroppedAccounts = dropped,
         };
     }
 

@@ -7,11 +7,12 @@ internal record struct OpenAccountSurrogate(
 // A transaction with expiries has its transfers in Granting, and none in Transfers. A silo of 1.4 skips the field that it does not know,
 // and so refuses the transaction as malformed. With a field for the expiries alone, it would post permanent money.
 // Likewise a replacement has its transfers only in Successor, since a silo of 1.7 would reserve the amounts a second time.
+// With IfRemaining they are only in ConditionalSuccessor, since a silo of 1.8 would replace without the condition.
 [GenerateSerializer, Immutable, Alias("synod.SubmitTransaction")]
 internal record struct SubmitTransactionSurrogate(
     TransactionId Id, Transfer[] Transfers, PendingTerms? Pending, Metadata Metadata, Reference Reference, Timestamp? EffectiveAt,
     bool PastOverdraft, Formula[]? Formulas, ulong[]? Reserved, Amount? Total, Bound[]? Bounds, GrantingTransfers? Granting,
-    TransactionId? Replaces, Transfer[]? Successor, bool PastFreeze);
+    TransactionId? Replaces, Transfer[]? Successor, bool PastFreeze, Amount[]? IfRemaining, Transfer[]? ConditionalSuccessor);
 
 [GenerateSerializer, Immutable, Alias("synod.Bound")]
 internal record struct BoundSurrogate(AccountId Account, Amount? AtLeast, Amount? AtMost);
@@ -97,17 +98,29 @@ internal sealed class CommandConverters :
             Bounds = surrogate.Bounds,
             Expiries = surrogate.Granting?.Expiries,
             Replaces = surrogate.Replaces,
+            IfRemaining = surrogate.IfRemaining,
             PastFreeze = surrogate.PastFreeze,
         };
 
-    public SubmitTransactionSurrogate ConvertToSurrogate(in SubmitTransaction value) => new(
-        value.Id, value is { Expiries: null, Replaces: null } ? [.. value.Transfers] : [], value.Pending, value.Metadata, value.Reference,
-        value.EffectiveAt, value.PastOverdraft, value.Formulas?.ToArray(), value.Reserved?.ToArray(), value.Total, value.Bounds?.ToArray(),
-        value.Expiries is { } expiries ? new(value.Replaces is null ? [.. value.Transfers] : [], [.. expiries]) : null,
-        value.Replaces, value.Replaces is null ? null : [.. value.Transfers], value.PastFreeze);
+    public SubmitTransactionSurrogate ConvertToSurrogate(in SubmitTransaction value)
+    {
+        Transfer[] transfers = [.. value.Transfers];
+        var sent = new SubmitTransactionSurrogate(
+            value.Id, [], value.Pending, value.Metadata, value.Reference, value.EffectiveAt, value.PastOverdraft, value.Formulas?.ToArray(),
+            value.Reserved?.ToArray(), value.Total, value.Bounds?.ToArray(),
+            value.Expiries is { } expiries ? new([], [.. expiries]) : null, value.Replaces, Successor: null, value.PastFreeze,
+            value.IfRemaining?.ToArray(), ConditionalSuccessor: null);
+        return value switch
+        {
+            { IfRemaining: not null } => sent with { ConditionalSuccessor = transfers },
+            { Replaces: not null } => sent with { Successor = transfers },
+            { Expiries: { } given } => sent with { Granting = new(transfers, [.. given]) },
+            _ => sent with { Transfers = transfers },
+        };
+    }
 
     private static Transfer[] TransfersOf(in SubmitTransactionSurrogate surrogate) =>
-        surrogate.Successor ?? surrogate.Granting?.Transfers ?? surrogate.Transfers;
+        surrogate.ConditionalSuccessor ?? surrogate.Successor ?? surrogate.Granting?.Transfers ?? surrogate.Transfers;
 
     public Bound ConvertFromSurrogate(in BoundSurrogate surrogate) => new(surrogate.Account, surrogate.AtLeast, surrogate.AtMost);
 

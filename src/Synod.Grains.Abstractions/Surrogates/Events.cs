@@ -12,7 +12,7 @@ internal record struct BalanceChangeSurrogate(AccountId Account, Asset Asset, by
 [GenerateSerializer, Immutable, Alias("synod.LedgerEvent")]
 internal record struct LedgerEventSurrogate(
     EntryPlace Place, Entry Entry, TransactionEntry? Creation, Metadata? Metadata, Reference? OriginalReference, Asset[]? Assets,
-    BalanceChange[]? Balances, uint Timeline, Transfer[]? Rest);
+    BalanceChange[]? Balances, uint Timeline, Transfer[]? Rest, AccountId[]? DroppedAccounts);
 
 [GenerateSerializer, Immutable, Alias("synod.EventPage")]
 internal record struct EventPageSurrogate(ulong[] From, LedgerEvent[] Events, ulong[] Next);
@@ -75,11 +75,12 @@ internal sealed class EventConverters :
             Assets = surrogate.Assets is { } assets ? new ValueList<Asset>(assets) : null,
             Balances = surrogate.Balances is { } balances ? new ValueList<BalanceChange>(balances) : null,
             Rest = surrogate.Rest is { } rest ? new TransferList(rest) : null,
+            DroppedAccounts = surrogate.DroppedAccounts is { } dropped ? new ValueList<AccountId>(dropped) : null,
         };
 
     public LedgerEventSurrogate ConvertToSurrogate(in LedgerEvent value) => new(
         value.Place, value.Entry, value.Creation, value.Metadata, value.OriginalReference, value.Assets?.ToArray(),
-        value.Balances?.ToArray(), value.Timeline.Value, value.Rest?.ToArray());
+        value.Balances?.ToArray(), value.Timeline.Value, value.Rest?.ToArray(), value.DroppedAccounts?.ToArray());
 
     public EventPage ConvertFromSurrogate(in EventPageSurrogate surrogate) => new(surrogate.From, surrogate.Events, surrogate.Next);
 

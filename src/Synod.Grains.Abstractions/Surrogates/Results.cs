@@ -7,7 +7,8 @@ internal record struct EntryPlaceSurrogate(int Shard, ulong Height, ulong Index,
 
 [GenerateSerializer, Immutable, Alias("synod.Refusal")]
 internal record struct RefusalSurrogate(
-    RefusalCode Code, string Detail, AccountId? Held, int? Item, string? Explanation, AccountId? Lacking, TransactionId? ReplacedBy);
+    RefusalCode Code, string Detail, AccountId? Held, int? Item, string? Explanation, AccountId? Lacking, TransactionId? ReplacedBy,
+    Amount[]? Remaining);
 
 [GenerateSerializer, Immutable, Alias("synod.Done")]
 internal record struct DoneSurrogate(EntryPlace Place, bool IsRepeat, Hash256 Leaf, TransactionView? Transaction);
@@ -56,10 +57,11 @@ internal sealed class ResultConverters :
         Explanation = surrogate.Explanation,
         Lacking = surrogate.Lacking,
         ReplacedBy = surrogate.ReplacedBy,
+        Remaining = surrogate.Remaining is { } remaining ? new ValueList<Amount>(remaining) : null,
     };
 
-    public RefusalSurrogate ConvertToSurrogate(in Refusal value) =>
-        new(value.Code, value.Detail, value.Held, value.Item, value.Explanation, value.Lacking, value.ReplacedBy);
+    public RefusalSurrogate ConvertToSurrogate(in Refusal value) => new(
+        value.Code, value.Detail, value.Held, value.Item, value.Explanation, value.Lacking, value.ReplacedBy, value.Remaining?.ToArray());
 
     public CommandResult.Done ConvertFromSurrogate(in DoneSurrogate surrogate) =>
         new(surrogate.Place, surrogate.IsRepeat) { Leaf = surrogate.Leaf, Transaction = surrogate.Transaction };

@@ -48,7 +48,8 @@ internal record struct ShardCutSurrogate(ulong First, ulong Size, ulong Last, ui
 
 [GenerateSerializer, Immutable, Alias("synod.StatementEntry")]
 internal record struct StatementEntrySurrogate(
-    EntryPlace Place, Entry Entry, Totals Before, Totals After, Reference Reference, AccountId[]? OtherSide, int? Home);
+    EntryPlace Place, Entry Entry, Totals Before, Totals After, Reference Reference, AccountId[]? OtherSide, int? Home,
+    AccountId[]? DroppedAccounts);
 
 [GenerateSerializer, Immutable, Alias("synod.TransactionView")]
 internal record struct TransactionViewSurrogate(
@@ -67,7 +68,8 @@ internal record struct TransactionViewSurrogate(
     int Revision,
     Amount[]? RefundedAmounts,
     Reference? OriginalReference,
-    Amount[]? Remaining);
+    Amount[]? Remaining,
+    AccountId[]? DroppedAccounts);
 
 [GenerateSerializer, Immutable, Alias("synod.Refund")]
 internal record struct RefundSurrogate(Transfer[] Original, Amount[] Before, Amount[] Now, ulong? Previous);
@@ -193,12 +195,13 @@ internal sealed class ViewConverters :
             Reference = surrogate.Reference,
             OtherSide = surrogate.OtherSide ?? [],
             Home = surrogate.Home,
+            DroppedAccounts = surrogate.DroppedAccounts is { } dropped ? new ValueList<AccountId>(dropped) : null,
         };
 
     public StatementEntrySurrogate ConvertToSurrogate(in StatementEntry value) =>
         new(
             value.Place, value.Entry, value.Before, value.After, value.Reference,
-            value.OtherSide.Count == 0 ? null : [.. value.OtherSide], value.Home);
+            value.OtherSide.Count == 0 ? null : [.. value.OtherSide], value.Home, value.DroppedAccounts?.ToArray());
 
     public TransactionView ConvertFromSurrogate(in TransactionViewSurrogate surrogate) => new(
         surrogate.Creation, surrogate.CreatedIn, surrogate.Resolution, surrogate.ResolvedIn, surrogate.ReversedBy,
@@ -210,6 +213,7 @@ internal sealed class ViewConverters :
         OriginalReference = surrogate.OriginalReference,
         Refunded = surrogate.Refunded,
         Remaining = surrogate.Remaining is { } remaining ? new ValueList<Amount>(remaining) : null,
+        DroppedAccounts = surrogate.DroppedAccounts is { } dropped ? new ValueList<AccountId>(dropped) : null,
         Revision = surrogate.Revision,
         RefundedAmounts = surrogate.RefundedAmounts is { } refunded ? new ValueList<Amount>(refunded) : null,
     };
@@ -218,7 +222,7 @@ internal sealed class ViewConverters :
         value.Creation, value.CreatedIn, value.Resolution, value.ResolvedIn, value.ReversedBy,
         value.Metadata, value.MetadataSalt?.ToArray(), value.Seen, value.Assets?.ToArray(),
         value.Reversals.Count == 0 ? null : [.. value.Reversals], value.Refunded, value.Accounts?.ToArray(), value.Revision,
-        value.RefundedAmounts?.ToArray(), value.OriginalReference, value.Remaining?.ToArray());
+        value.RefundedAmounts?.ToArray(), value.OriginalReference, value.Remaining?.ToArray(), value.DroppedAccounts?.ToArray());
 
     public Refund ConvertFromSurrogate(in RefundSurrogate surrogate) => new(
         new TransferList(surrogate.Original), new ValueList<Amount>(surrogate.Before), new ValueList<Amount>(surrogate.Now),

@@ -144,11 +144,21 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
             Times?.Forget(_name);
             return null;
         }
+        catch (ArgumentException) when (ExtendedOptions.HaveIfRemaining(sent) && AreWellFormed(sent))
+        {
+            // A leader of 1.8 finds no transfers in such a command, and so executes none of the call: see SubmitTransactionSurrogate.
+            var older = UpgradeIncompleteException.OfIfRemaining(
+                places.LeaderOf(_name) is { } leader ? LedgerSilos.NameOf(leader) : $"the leader of shard {key}");
+            return [.. commands.Select(_ => new CommandResult.Failed(older))];
+        }
     }
 
     // A malformed command may have no serialized form, and would fail its whole message.
-    private static bool MayShareMessage(IReadOnlyList<Command> commands) => commands.Count is > 0 and <= CallBatcher.Few
-        && (commands is TransactionBatch or StepBatch || commands.All(command => CommandSyntax.Problem(command) is null));
+    private static bool MayShareMessage(IReadOnlyList<Command> commands) =>
+        commands.Count is > 0 and <= CallBatcher.Few && AreWellFormed(commands);
+
+    private static bool AreWellFormed(IReadOnlyList<Command> commands) =>
+        commands is TransactionBatch or StepBatch || commands.All(command => CommandSyntax.Problem(command) is null);
 
     private Task<CallOutcome[]> CallAllAsync(ShardCall[] calls) => CallAsync(_ => Local?.TryCallAll(_name, calls) ?? SendAllAsync(calls));
 

@@ -68,7 +68,16 @@ public static class CommandSyntax
         ?? (submit.Expiries is { } expiries ? ProblemOf(submit, expiries) : null)
         ?? ProblemOf(submit.Id) ?? ProblemOf(submit.Metadata)
         ?? (submit.Replaces == submit.Id ? ReplacesItself : null)
-        ?? (submit.Replaces is { } replaced ? ProblemOf(replaced) : null);
+        ?? (submit.Replaces is { } replaced ? ProblemOf(replaced) : null)
+        ?? ProblemOfCondition(submit);
+
+    private static string? ProblemOfCondition(SubmitTransaction submit) => submit switch
+    {
+        { IfRemaining: not null, Replaces: null } => "ifRemaining needs replaces, which names the pending transaction that it is about.",
+        { IfRemaining.Count: 0 or > Transfer.MaxPerTransaction } =>
+            $"ifRemaining must have 1 to {Transfer.MaxPerTransaction} amounts, one for each transfer of the replaced transaction.",
+        _ => null,
+    };
 
     private static string? ProblemOf(SubmitTransaction submit, IReadOnlyList<TransferExpiry> expiries) =>
         submit.Pending is not null ? ExpiringReservation

@@ -21,6 +21,10 @@ public static class ExtendedOptions
         ? !batch.ArePostings && HaveReplacements(batch)
         : commands.Any(one => one is SubmitTransaction { Replaces: not null });
 
+    /// <summary>True if any of the commands has <see cref="SubmitTransaction.IfRemaining"/>, which a silo of 1.8 does not know.</summary>
+    public static bool HaveIfRemaining(IReadOnlyList<Command> commands) =>
+        commands.Any(one => ((one as DecideTransaction)?.Transaction ?? one) is SubmitTransaction { IfRemaining: not null });
+
     internal static bool AreIn(Command command) => command switch
     {
         SubmitTransaction submit => AreInEntryOf(submit) || submit.Replaces is not null || submit.PastFreeze,

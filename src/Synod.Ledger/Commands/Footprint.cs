@@ -46,7 +46,7 @@ public static class Footprint
 
         return commands[index] switch
         {
-            SubmitTransaction submit => Of(submit.Transfers) + Of(submit.Metadata),
+            SubmitTransaction submit => Of(submit.Transfers) + Of(submit.Metadata) + Of(submit.IfRemaining),
             ReverseTransaction reverse => Of(reverse.Amounts) + Of(reverse.Metadata),
             PostPending post => Of(post.Amounts),
             CapturePending capture => Of(capture.Amounts),

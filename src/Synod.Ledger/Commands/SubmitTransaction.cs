@@ -72,6 +72,17 @@ public sealed record SubmitTransaction(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TransactionId? Replaces { get; init; }
 
+    /// <summary>
+    /// With <see cref="Replaces"/>: that reservation's remaining amounts as the caller has read them; null for any. If a capture has
+    /// changed them, the refusal is <see cref="RefusalCode.RemainingChanged"/>. It is not stored, and a retry does not compare it.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Amount>? IfRemaining
+    {
+        get;
+        init => field = value is null or ValueList<Amount> ? value : new ValueList<Amount>(value);
+    }
+
     /// <summary>True if frozen accounts count as open for this transaction.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool PastFreeze { get; init; }
@@ -114,6 +125,7 @@ public sealed record SubmitTransaction(
             Bounds = options?.Bounds,
             Expiries = options?.Expiries,
             Replaces = options?.Replaces,
+            IfRemaining = options?.IfRemaining,
             PastFreeze = options?.PastFreeze ?? false,
         };
 
@@ -143,6 +155,9 @@ public sealed record TransactionOptions(PendingTerms? Pending, Metadata Metadata
 
     /// <inheritdoc cref="SubmitTransaction.Replaces"/>
     public TransactionId? Replaces { get; init; }
+
+    /// <inheritdoc cref="SubmitTransaction.IfRemaining"/>
+    public ValueList<Amount>? IfRemaining { get; init; }
 
     /// <inheritdoc cref="SubmitTransaction.PastFreeze"/>
     public bool PastFreeze { get; init; }

@@ -64,6 +64,12 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
             return Decision.Refused(Refusals.ReplacedRefund(replaced));
         }
 
+        // The home decides every capture too, so none can come between this check and the release.
+        if (submit.IfRemaining is { } read && !read.SequenceEqual(reservation.Transfers.Select(transfer => transfer.Amount)))
+        {
+            return Decision.Refused(Refusals.RemainingChanged(reservation, read, [.. reservation.Transfers.Select(overlay.AssetOf)]));
+        }
+
         // Formulas and totals read the balances after the release.
         var release = VoidOf(reservation) with { ReplacedBy = submit.Id };
         try

@@ -72,6 +72,19 @@ internal static class Explanations
             : null;
     }
 
+    /// <summary>Names the first remaining amount that differs from what the caller has read.</summary>
+    public static string RemainingChanged(TransactionId id, TransferList left, IReadOnlyList<Amount> read, Asset?[] assets)
+    {
+        if (read.Count != left.Count)
+        {
+            return AmountCount(id, left.Count, read.Count);
+        }
+
+        var i = Enumerable.Range(0, left.Count).First(number => left[number].Amount != read[number]);
+        return $"{Subject(id, i, left.Count)} has {Money(left[i].Amount.Value, assets[i])} remaining, "
+            + $"and this request expects {Money(read[i].Value, assets[i])}. Leave its captures out of the new amounts, and try again.";
+    }
+
     public static string AmountCount(TransactionId id, int transfers, int amounts) =>
         $"Give one amount for each transfer: transaction '{id}' has {transfers}, and this request gives {amounts}.";
 

@@ -72,6 +72,13 @@ internal static class Refusals
     public static Refusal ReplacedRefund(TransactionId id) =>
         new(RefusalCode.NotReplaceable, $"The reservation '{id}' is a refund, which cannot be replaced. Void it, and refund again.");
 
+    public static Refusal RemainingChanged(Reservation reservation, IReadOnlyList<Amount> read, Asset?[] assets) =>
+        new(RefusalCode.RemainingChanged, $"The reservation '{reservation.Id}' has other remaining amounts than ifRemaining.")
+        {
+            Remaining = new([.. reservation.Transfers.Select(transfer => transfer.Amount)]),
+            Explanation = Explanations.RemainingChanged(reservation.Id, reservation.Transfers, read, assets),
+        };
+
     public static Refusal AlreadyExpired(TransactionId id) =>
         new(RefusalCode.AlreadyExpired, $"The reservation '{id}' has expired.");
 

@@ -108,6 +108,9 @@ public sealed record LedgerEvent(EntryPlace Place, Entry Entry, TransactionEntry
     /// <summary>For a void or an expiry after captures, the amounts that they left; else null, as from a silo of 1.3.</summary>
     public TransferList? Rest { get; init; }
 
+    /// <summary>For a void by a replacement, its accounts that the successor does not name; else null, as from a silo of 1.8.</summary>
+    public ValueList<AccountId>? DroppedAccounts { get; init; }
+
     /// <summary>The asset of each of the <see cref="Transfers"/>; null if there are none, and from a silo of an older version.</summary>
     public ValueList<Asset>? Assets { get; init; }
 

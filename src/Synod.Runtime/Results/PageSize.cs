@@ -20,7 +20,8 @@ internal static class PageSize
     public static long Of(LedgerEvent happened) => Footprint.Of(happened.Entry) + Footprint.Of(happened.Metadata)
         + (happened.Entry is TransactionEntry ? 0 : Footprint.Of(happened.Creation)) + (OfRow * (happened.Balances?.Count ?? 0));
 
-    public static long Of(StatementEntry line) => Math.Max(Footprint.Of(line.Entry), OfRow * line.OtherSide.Count);
+    public static long Of(StatementEntry line) =>
+        Math.Max(Footprint.Of(line.Entry), OfRow * (line.OtherSide.Count + (line.DroppedAccounts?.Count ?? 0)));
 
     // Each transfer makes two lines, and both repeat the metadata.
     public static long Of(JournalEntry entry) => Footprint.Of(entry.Transfers) + (2 * entry.Transfers.Count * Footprint.Of(entry.Metadata));

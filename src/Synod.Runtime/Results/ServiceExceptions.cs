@@ -67,7 +67,7 @@ public sealed class RefusedException(Refusal why) : Exception(why.Detail)
     public Refusal Why { get; } = why;
 }
 
-/// <summary>A feature needs a store format that some processes may not read, or do not allow. The feature was not used.</summary>
+/// <summary>Some processes may be too old for a feature, or do not allow its store format. The feature was not used.</summary>
 public sealed class UpgradeIncompleteException(int format, IReadOnlyList<string> processes, int? maxFormat)
     : Exception(Describe(format, string.Join(", ", processes), maxFormat))
 {
@@ -77,7 +77,7 @@ public sealed class UpgradeIncompleteException(int format, IReadOnlyList<string>
     {
     }
 
-    /// <summary>The store format that is needed.</summary>
+    /// <summary>The store format that is needed; 0 if the feature needs none.</summary>
     public int Format { get; } = format;
 
     /// <summary>The processes.</summary>
@@ -92,11 +92,19 @@ public sealed class UpgradeIncompleteException(int format, IReadOnlyList<string>
     /// <summary>The name of the feature that needs the format; null if it is not known.</summary>
     public string? Feature { get; init; }
 
-    private static string Describe(int format, string processes, int? maxFormat) => maxFormat is null
-        ? $"This needs store format {format}, and these processes may be too old to read it: {processes}. "
-            + "In a cluster, upgrade and start every node. Without one, stop the other servers of this store. Then try again."
-        : $"This needs store format {format}, and --max-format {maxFormat} (MaxFormat in .NET) forbids that on {processes}. "
-            + "Once you no longer need to roll back, raise or remove the option there.";
+    /// <summary>A silo has refused <see cref="SubmitTransaction.IfRemaining"/>, which it does not know.</summary>
+    /// <param name="silo">Names that silo for an operator.</param>
+    public static UpgradeIncompleteException OfIfRemaining(string silo) =>
+        new(0, [silo]) { Feature = "the condition of a replacement (ifRemaining)" };
+
+    private static string Describe(int format, string processes, int? maxFormat) => (format, maxFormat) switch
+    {
+        (0, _) => $"These processes are too old for this request: {processes}. Upgrade every silo, and then try again.",
+        (_, null) => $"This needs store format {format}, and these processes may be too old to read it: {processes}. "
+            + "In a cluster, upgrade and start every node. Without one, stop the other servers of this store. Then try again.",
+        _ => $"This needs store format {format}, and --max-format {maxFormat} (MaxFormat in .NET) forbids that on {processes}. "
+            + "Once you no longer need to roll back, raise or remove the option there.",
+    };
 }
 
 /// <summary>There is no ledger of that name.</summary>

@@ -231,6 +231,9 @@ public sealed record StatementEntry(EntryPlace Place, Entry Entry, Totals Before
     /// <summary>The accounts that the transaction moves money to or from, as seen from the statement's account.</summary>
     public IReadOnlyList<AccountId> OtherSide { get; init; } = [];
 
+    /// <summary>For a void by a replacement, its accounts that the successor does not name; else null, as from a silo of 1.8.</summary>
+    public ValueList<AccountId>? DroppedAccounts { get; init; }
+
     /// <summary>The number of the shard that decided the transaction, and has its reference; null if it is the account's own.</summary>
     public int? Home { get; init; }
 
@@ -271,6 +274,9 @@ public sealed record TransactionView(
 
     /// <summary>While it is pending, the amount of each transfer that captures have left. Otherwise null, as from an older silo.</summary>
     public ValueList<Amount>? Remaining { get; init; }
+
+    /// <summary>For a void by a replacement, its accounts that the successor does not name; else null, as from a silo of 1.8.</summary>
+    public ValueList<AccountId>? DroppedAccounts { get; init; }
 
     /// <summary>For a capture or a refund, the reference of the first transaction; null for all other transactions.</summary>
     public Reference? OriginalReference { get; init; }

@@ -36,6 +36,33 @@ public sealed class RefusalAdviceTests : IAsyncLifetime, IDisposable
     [Theory]
     [InlineData(1)]
     [InlineData(4)]
+    public async Task An_order_that_is_prolonged_during_a_capture_costs_its_amount_once(int shards)
+    {
+        const string Prolong = $"{Order} --id longer --pending 9d";
+        await ReserveAsync(shards);
+        await DoAsync("transaction post order --id parcel --amount 15.00");
+
+        Assert.Contains("needs --replaces", await RefusalAsync($"{Prolong} --amount 20.00 --if-remaining 20.00"), Ordinal);
+        Assert.Contains(
+            "has 5.00 EUR remaining, and this request expects 20.00 EUR",
+            await RefusalAsync($"{Prolong} --replaces order --amount 20.00 --if-remaining 20.00"), Ordinal);
+        await DoAsync($"{Prolong} --replaces order --amount 5.00 --if-remaining 5.00", "transaction post longer");
+
+        Assert.Equal("2000", (await DoAsync("account show hotel --json")).Json.GetProperty("balance").GetString());
+    }
+
+    [Fact]
+    public async Task A_replacement_shows_the_accounts_that_it_drops()
+    {
+        await ReserveAsync(shards: 1);
+        await DoAsync("account open inn --asset EUR/2", "transfer --id other --replaces order --debit ada --credit inn --amount 9.00");
+
+        Assert.Contains("replaced by other without hotel", (await DoAsync("transaction show order")).Out, Ordinal);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(4)]
     public async Task The_refund_of_an_order_is_led_to_its_captures_and_its_bill(int shards)
     {
         const string Refund = "transaction reverse order --id refund";

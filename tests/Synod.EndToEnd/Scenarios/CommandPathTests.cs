@@ -90,6 +90,11 @@ public sealed class CommandPathTests(RecordedApplication application) : IClassFi
                 sent = computed with { Transfers = computed.Total is null ? [open] : [open, open] };
             }
 
+            if (sent is SubmitTransaction { IfRemaining: not null } conditional)
+            {
+                sent = conditional with { Replaces = TransactionId.Parse("r") };
+            }
+
             Func<Task>[] asItem = BatchSyntax.Problem([sent]) is null ? [() => client.SubmitBatchAsync(Ledger, [sent])] : [];
             foreach (var send in WaysOf(sent, client).Concat(asItem))
             {

@@ -21,7 +21,7 @@ public partial class Scenario
         var accounts = await bank.GetAsync("accounts?id=my:ada&id=my:bob")
             .Is(200, "accounts.0.debitsPending=" + won[3..], "accounts.1.creditsPending=" + won[3..]);
         Assert.True(bank.Shards < 4 || accounts["accounts.0.seen.shard"] != accounts["accounts.1.seen.shard"]);
-        await bank.GetAsync(Order).Is(200, "status=voided", "resolution.replacedBy=" + won);
+        await bank.GetAsync(Order).Is(200, "status=voided", "resolution.replacedBy=" + won, "resolution.droppedAccounts=[]");
         await bank.PostAsync(Order + "/void").Refuses("422 already-replaced").Is(422, "replacedBy=" + won);
         await bank.PostAsync(Order + "/post").Refuses("422 already-replaced");
         await bank.PostAsync(Order + "/post", """{"id": "my:part"}""").Refuses("422 already-replaced");
@@ -51,6 +51,68 @@ public partial class Scenario
         await bank.SubmitAsync(Raise("my:b", 999)).Is(200, "resolution.replacedBy=my:c");
         await bank.SubmitAsync($"[{Raise("my:d", 7)}]").Is(207, "results.0.problem.replacedBy=my:b");
         await bank.GetAsync("accounts/my:bob?consistency=strong").Is(200, "creditsPending=5");
+    });
+
+    [ContractFact]
+    public Task A_replacement_is_refused_if_a_capture_came_after_its_read() => RunAsync(Feature.Rules, async bank =>
+    {
+        await AuthorizeAsync(bank);
+        await bank.SubmitAsync(Bill("my:b", 1, null, """ "ifRemaining": ["200"]""")).IsMalformed("$.ifRemaining");
+        await bank.SubmitAsync(RaiseIf(1, "[]")).IsMalformed("$.ifRemaining");
+        await bank.SubmitAsync(RaiseIf(1, "\"200\"")).IsMalformed("$.ifRemaining");
+        await bank.SubmitAsync(RaiseIf(1, "[200]")).IsMalformed("$.ifRemaining[0]");
+        await bank.SubmitAsync(RaiseIf(1, """["200", "0"]""")).Refuses("422 remaining-changed");
+        await bank.PostAsync(Order + "/post", """{"id": "my:part", "amounts": ["150"]}""").Is(201);
+
+        var stale = RaiseIf(200, """["200"]""");
+        await bank.SubmitAsync(stale).Refuses("422 remaining-changed").Is(422, "remaining.*=50");
+        await bank.SubmitAsync($"[{stale}]").Is(207, "results.0.problem.remaining.*=50");
+        await BatchAsync(bank, "", Submit(stale)).Is(200, "results.0.problem.remaining.*=50");
+        await bank.GetAsync(Order).Is(200, "status=pending", "remaining.*=50");
+
+        await bank.SubmitAsync(RaiseIf(50, """["50"]""")).Is(201);
+        await bank.SubmitAsync(RaiseIf(50, """["200"]""")).Is(200);
+        await bank.GetAsync("accounts/my:bob?consistency=strong").Is(200, "creditsPosted=150", "creditsPending=50");
+    });
+
+    [ContractFact]
+    public Task A_condition_sees_the_captures_of_its_own_batch() => RunAsync(Feature.Rules, Together, async bank =>
+    {
+        await AuthorizeAsync(bank);
+        var capture = Item("post", "my:order", """, "id": "my:part", "amounts": ["150"]""");
+
+        await BatchAsync(bank, "preview", capture, Submit(RaiseIf(200, """["200"]"""))).Is(200, "results.1.problem.remaining.*=50");
+        await BatchAsync(bank, "atomic", capture, Submit(RaiseIf(200, """["200"]"""))).Is(422, "item=1", "remaining.*=50");
+        await bank.GetAsync(Order).Is(200, "remaining.*=200");
+        await BatchAsync(bank, "atomic", capture, Submit(RaiseIf(50, """["50"]"""))).Is(200, "failed=0");
+    });
+
+    [ContractFact]
+    public Task A_void_names_the_seller_that_its_successor_drops() => RunAsync(Feature.Rules, async bank =>
+    {
+        await DropBobAsync(bank);
+
+        await bank.GetAsync(Order).Is(200, "resolution.droppedAccounts.*=my:bob");
+        await bank.GetAsync("transactions?status=voided").Is(200, "transactions.*.resolution.droppedAccounts.*=my:bob");
+        await bank.GetAsync(Ada + "/entries?limit=2").Is(200, "entries.1.droppedAccounts.*=my:bob");
+        foreach (var seller in new[] { "my:bob", "my:cash" })
+        {
+            await bank.UntilAsync($"events?prefix={seller}&kind=pending-voided", page => page.At("events.*").Any())
+                .Is(200, "events.*.data.transaction.replacedBy=my:less", "events.*.data.transaction.droppedAccounts.*=my:bob");
+        }
+    });
+
+    [ContractFact]
+    public Task The_webhook_of_a_dropped_seller_names_its_account() => RunAsync(Feature.Webhooks, async bank =>
+    {
+        await using var receiver = await WebhookReceiver.StartAsync();
+        await bank.PutAsync(Hook, $$"""{"url": "{{receiver.Url}}", "prefix": "my:bob", "kinds": ["pending-voided"]}""").Is(201);
+        await DropBobAsync(bank);
+
+        var voided = (await receiver.NextAsync()).Json.GetProperty("data").GetProperty("transaction");
+
+        Assert.Equal("""["my:bob"]""", voided.GetProperty("droppedAccounts").GetRawText());
+        await bank.DeleteAsync(Hook).Is(200);
     });
 
     [ContractFact]
@@ -124,6 +186,16 @@ public partial class Scenario
         await bank.PayAsync("my:in", 1000).Is(201);
         await bank.PayAsync("my:order", 200, Pending, "my:ada", "my:bob").Is(201);
     }
+
+    private static async Task DropBobAsync(Bank bank)
+    {
+        var (kept, dropped) = (Transfer("my:ada", "my:cash", "\"70\""), Transfer("my:ada", "my:bob", "\"10\""));
+        await bank.PayAsync("my:in", 1000).Is(201);
+        await bank.SubmitAsync(Transaction("my:order", Pending, kept, dropped)).Is(201);
+        await bank.SubmitAsync(Transaction("my:less", $"{Pending}, \"replaces\": \"my:order\"", kept)).Is(201);
+    }
+
+    private static string RaiseIf(int amount, string remaining) => Bill("my:b", amount, more: $"{Pending}, \"ifRemaining\": {remaining}");
 
     private static string Raise(string id, int amount, string replaces = "my:order") => Bill(id, amount, replaces, Pending);
 

@@ -35,4 +35,19 @@ public class GrantsOnTheWireTests
         Assert.Equal([transfer], converter.ConvertFromSurrogate(sent).Transfers);
         Assert.Empty(converter.ConvertFromSurrogate(sent with { Replaces = null, Successor = null }).Transfers);
     }
+
+    [Fact]
+    public void A_silo_that_drops_the_condition_of_a_replacement_finds_no_transfers()
+    {
+        var converter = new CommandConverters();
+        var transfer = new Transfer(AccountId.Parse("giver"), AccountId.Parse("holder"), new Amount(1));
+        var sent = converter.ConvertToSurrogate(new SubmitTransaction(TransactionId.Parse("t"), transfer)
+        {
+            Replaces = TransactionId.Parse("r"),
+            IfRemaining = [new(1)],
+        });
+
+        Assert.Equal([transfer], converter.ConvertFromSurrogate(sent).Transfers);
+        Assert.Empty(converter.ConvertFromSurrogate(sent with { IfRemaining = null, ConditionalSuccessor = null }).Transfers);
+    }
 }

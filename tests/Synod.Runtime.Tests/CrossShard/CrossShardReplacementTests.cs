@@ -11,6 +11,7 @@ public class CrossShardReplacementTests
     private static readonly AccountId Hotel = On(1, 1);
     private static readonly AccountId Tax = On(2, 1);
     private static readonly SubmitTransaction Stay = Pay("stay", Pending, (Guest, Hotel, 20), (Guest, Tax, 2));
+    private static readonly CapturePending Part = new(TransactionId.Parse("part"), Stay.Id, [new Amount(5), Amount.Zero]);
 
     // The steps: two prepares, the decision, and the releases of two old legs. A bill has two commits more.
     public static TheoryData<int, bool> Crashes
@@ -86,12 +87,46 @@ public class CrossShardReplacementTests
     public async Task A_replacement_keeps_its_place_among_the_actions_of_a_batch()
     {
         await using var bank = await StartAsync();
-        var part = new CapturePending(TransactionId.Parse("part"), Stay.Id, [new Amount(5), Amount.Zero]);
 
-        var results = await bank.Ledger.SubmitAsync([Stay, part, Raise("next", 30), new VoidPending(Stay.Id)], default);
+        var results = await bank.Ledger.SubmitAsync([Stay, Part, Raise("next", 30), new VoidPending(Stay.Id)], default);
 
         Assert.Equal(RefusalCode.AlreadyReplaced, Assert.IsType<CommandResult.Refused>(results[3]).Why.Code);
         Assert.Equal("38 35 3", await AmountsAsync(bank));
+    }
+
+    [Fact]
+    public async Task A_capture_between_the_prepares_and_the_decision_refuses_the_successor_and_frees_its_legs()
+    {
+        await using var bank = await StartAsync();
+        await bank.SubmitAsync(Stay);
+        var decide = new TaskCompletionSource();
+        bank.Shards[0].Before = _ => decide.Task;
+        var raise = bank.SubmitAsync(Raise("next", 30) with { IfRemaining = [new(20), new(2)] });
+        await Simulated.RunUntilIdleAsync();
+        Assert.Equal(4, (await bank.HoldsAsync()).Count);
+
+        bank.Shards[0].Before = _ => Task.CompletedTask;
+        Assert.Null(await CodeAsync(bank, Part));
+        decide.SetResult();
+
+        Assert.Equal([new(15), new(2)], Assert.IsType<CommandResult.Refused>(await raise).Why.Remaining!);
+        await Simulated.RunUntilIdleAsync();
+        Assert.All(await bank.HoldsAsync(), hold => Assert.Equal(Stay.Id, hold.Id));
+        Assert.Equal("22 20 2", await AmountsAsync(bank));
+        Assert.Null(await CodeAsync(bank, Raise("next", 25) with { IfRemaining = [new(15), new(2)] }));
+        Assert.Equal("32 30 2", await AmountsAsync(bank));
+    }
+
+    [Fact]
+    public async Task A_changed_rest_goes_before_the_funds_of_a_payer_on_another_shard()
+    {
+        await using var bank = await StartAsync();
+        await bank.SubmitAsync(Stay);
+        await bank.SubmitAsync(Part);
+        var unfunded = Pay("next", Pending, (Guest, Tax, 1), (Hotel, Tax, 99)) with { Replaces = Stay.Id };
+
+        Assert.Equal(RefusalCode.RemainingChanged, await CodeAsync(bank, unfunded with { IfRemaining = [new(20), new(2)] }));
+        Assert.Equal(RefusalCode.InsufficientFunds, await CodeAsync(bank, unfunded with { IfRemaining = [new(15), new(2)] }));
     }
 
     [Fact]

@@ -69,6 +69,31 @@ public sealed partial class AccessTests
     }
 
     [Fact]
+    public async Task A_key_for_some_accounts_sees_only_its_own_among_the_dropped_accounts()
+    {
+        const string Bank = "/v1/ledgers/bank/";
+        const string Order = """{"id":"o","pending":{},"transfers":[{"debit":"sellers:1","credit":"till","amount":"5"}]}""";
+        await AssertAsync(HttpStatusCode.Created, "writer", HttpMethod.Post, Bank + "accounts", """
+            [{"id":"other","asset":"USD/2","overdraft":"unlimited"}]
+            """);
+        await AssertAsync(HttpStatusCode.Created, "sellers", HttpMethod.Post, Bank + "transactions", Order);
+        await AssertAsync(
+            HttpStatusCode.Created, "writer", HttpMethod.Post, Bank + "transactions",
+            """{"id":"b","replaces":"o","transfers":[{"debit":"other","credit":"vault","amount":"5"}]}""");
+
+        foreach (var (key, dropped) in new[] { ("sellers", """["sellers:1"]"""), ("writer", """["sellers:1","till"]""") })
+        {
+            string[] responses =
+            [
+                await AnswerAsync(key, HttpMethod.Get, Bank + "events?prefix=sellers:"),
+                await AnswerAsync(key, HttpMethod.Get, Bank + "accounts/sellers:1/entries"),
+                await AnswerAsync(key, HttpMethod.Post, Bank + "transactions", Order),
+            ];
+            Assert.All(responses, response => Assert.Contains("\"droppedAccounts\":" + dropped, response, StringComparison.Ordinal));
+        }
+    }
+
+    [Fact]
     public async Task A_key_for_some_accounts_gives_no_grant_that_it_could_not_take_back_and_sees_no_grant_changes()
     {
         const string Bank = "/v1/ledgers/bank/";

@@ -313,6 +313,8 @@ class ItemProblem:
     errors: list[InputError] | None = None
     replaced_by: str | None = None
     """With already-replaced: the transaction that replaced the pending one."""
+    remaining: list[Amount] | None = None
+    """With remaining-changed: the amounts that remain of the pending transaction now."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -509,7 +511,10 @@ class MovedTransaction:
     grant_changes: list[GrantChange] | None = None
     """The event's effects on grants; omitted for none, and for a caller who may not read the ledger."""
     replaced_by: str | None = None
-    """If the event voids it by a replacement, and so is no cancellation: its successor. Otherwise omitted."""
+    """If the event voids it by a replacement: its successor. Otherwise omitted."""
+    dropped_accounts: list[str] | None = None
+    """If it was replaced: its accounts that the successor does not name, for which this is a cancellation. A caller sees only those
+    that it may read. Otherwise omitted."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -849,6 +854,8 @@ class Problem:
     """With upgrade-incomplete: the processes that are older, or do not answer."""
     replaced_by: str | None = None
     """With already-replaced: the transaction that replaced the pending one."""
+    remaining: list[Amount] | None = None
+    """With remaining-changed: the amounts that remain of the pending transaction now."""
     missing_acceptors: list[int] | None = None
     """With key-not-found or key-conflict for the erasure of a name: the acceptors that may still have it."""
 
@@ -885,6 +892,9 @@ class StatementLine:
     """The posted balance after the entry."""
     replaced_by: str | None = None
     """If the entry voids a pending transaction by a replacement: its successor. Otherwise omitted."""
+    dropped_accounts: list[str] | None = None
+    """If it was replaced: its accounts that the successor does not name, for which this is a cancellation. A caller sees only those
+    that it may read. Otherwise omitted."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -929,6 +939,9 @@ class Resolution:
     """The draws from grants that the posting used; omitted for none, and for a caller who may not read the ledger."""
     replaced_by: str | None = None
     """The transaction that replaced it; omitted unless it was voided by a replacement."""
+    dropped_accounts: list[str] | None = None
+    """If it was replaced: its accounts that the successor does not name, for which this is a cancellation. A caller sees only those
+    that it may read. Otherwise omitted."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -1322,6 +1335,8 @@ class TransactionRequest:
     """An open pending transaction to replace. The ledger releases it and accepts this one, or does neither."""
     past_freeze: bool | None = None
     """True if frozen accounts count as open for this transaction. They stay frozen."""
+    if_remaining: Sequence[Amount] | None = None
+    """With replaces: that transaction's remaining, as you have read it. If a capture has changed it, nothing happens."""
 
 
 class TransactionOptions(TypedDict, total=False):
@@ -1345,6 +1360,8 @@ class TransactionOptions(TypedDict, total=False):
     """An open pending transaction to replace. The ledger releases it and accepts this one, or does neither."""
     past_freeze: bool | None
     """True if frozen accounts count as open for this transaction. They stay frozen."""
+    if_remaining: Sequence[Amount] | None
+    """With replaces: that transaction's remaining, as you have read it. If a capture has changed it, nothing happens."""
 
 
 @dataclass(kw_only=True, slots=True)

@@ -55,6 +55,7 @@ __all__ = [
     "OutOfBounds",
     "Overflow",
     "PeriodClosed",
+    "RemainingChanged",
     "ShardFull",
     "ShardNotFound",
     "TooLarge",
@@ -300,6 +301,10 @@ class NotReplaceable(Refused):
     """The problem `not-replaceable`."""
 
 
+class RemainingChanged(Refused):
+    """The problem `remaining-changed`."""
+
+
 class ChartChanged(Refused):
     """The problem `chart-changed`."""
 
@@ -367,6 +372,7 @@ BY_CODE: dict[str, type[Refused]] = {
     "ambiguous-request": AmbiguousRequest,
     "already-replaced": AlreadyReplaced,
     "not-replaceable": NotReplaceable,
+    "remaining-changed": RemainingChanged,
     "chart-changed": ChartChanged,
     "headers-too-large": HeadersTooLarge,
 }

@@ -86,6 +86,7 @@ internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit
                 Rest = happened.Entry is (PendingVoided or PendingExpired) and { Additions.Capture.Previous: { } last }
                     ? await RestAsync(creation.Transfers, last, shard, cancellationToken)
                     : null,
+                DroppedAccounts = await shard.DroppedAccountsAsync(creation, happened.Entry, happened.Place.Index, cancellationToken),
                 Assets = happened.Transfers.Count == 0 ? null : await shard.AssetsOfAsync(creation, cancellationToken),
                 OriginalReference = creation.Parent is null ? null : await originals.OfAsync(creation, cancellationToken),
             },

@@ -137,7 +137,10 @@ internal sealed partial class ShardReads
                 described.Add(line.Entry switch
                 {
                     TransactionEntry creation => Describe(line, account, creation.Transfers, references[creation.Id]),
-                    ResolutionEntry { Id: var id } => Describe(line, account, creations[id].Transfers, references[id]),
+                    ResolutionEntry { Id: var id } => Describe(line, account, creations[id].Transfers, references[id]) with
+                    {
+                        DroppedAccounts = await DroppedAccountsAsync(creations[id], line.Entry, line.Place.Index, cancellationToken),
+                    },
                     HoldCommitted committed => Describe(line, account, committed.Transfers, default),
                     _ => line,
                 });

@@ -81,7 +81,28 @@ internal sealed partial class ShardReads
             Remaining = known is { Creation: TransactionReserved, Resolution: null }
                 ? await RemainingAsync(known.Creation, size, cancellationToken)
                 : null,
+            DroppedAccounts = place.Resolution is { } end
+                ? await DroppedAccountsAsync(known.Creation, known.Resolution, end, cancellationToken)
+                : null,
         };
+    }
+
+    /// <summary>The accounts of a replaced reservation that its successor does not name; null unless the entry replaces it.</summary>
+    /// <param name="creation">The transaction's own entry.</param>
+    /// <param name="entry">An entry about that transaction.</param>
+    /// <param name="index">The position of that entry.</param>
+    /// <param name="cancellationToken">Stops the reading.</param>
+    public async ValueTask<ValueList<AccountId>?> DroppedAccountsAsync(
+        TransactionEntry creation, Entry? entry, ulong index, CancellationToken cancellationToken)
+    {
+        if (entry is not PendingVoided { ReplacedBy: not null })
+        {
+            return null;
+        }
+
+        // The successor is the next entry of the same block.
+        var successor = (TransactionEntry)await EntryAtAsync(index + 1, cancellationToken);
+        return new([.. BlockAnswers.IdsOf(creation.Transfers).Except(BlockAnswers.IdsOf(successor.Transfers))]);
     }
 
     /// <summary>The places of a transaction's entries at a given size of the tree.</summary>

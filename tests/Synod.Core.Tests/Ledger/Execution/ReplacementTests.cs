@@ -59,6 +59,24 @@ public sealed class ReplacementTests : IDisposable
     }
 
     [Fact]
+    public void A_capture_since_the_read_refuses_the_successor_and_a_retry_is_not_compared()
+    {
+        var prolonged = For("r", Hold("s", 60)) with { IfRemaining = [new(60)] };
+        _shard.Have(new CapturePending(Make.Id("part"), Make.Id("r"), [new(45)]));
+
+        var refusal = Assert.IsType<Outcome.Refused>(_shard.Do(prolonged)).Why;
+
+        Assert.Equal((RefusalCode.RemainingChanged, new Amount(15)), (refusal.Code, Assert.Single(refusal.Remaining!)));
+        Assert.Equal(RefusalCode.RemainingChanged, _shard.Refusal(prolonged with { IfRemaining = [new(15), new(15)] }));
+        Assert.Single(Entries);
+        var rest = For("r", Hold("s", 15)) with { IfRemaining = refusal.Remaining };
+        _shard.Have(rest);
+        Assert.Equal((15, 9), (Reserved, _shard.Draft.StoreFormat));
+        Assert.IsType<Outcome.Repeated>(_shard.Next(4).Do(rest with { IfRemaining = [new(1)] }));
+        Assert.Equal(RefusalCode.AlreadyReplaced, _shard.Refusal(For("r", Hold("t", 1)) with { IfRemaining = [new(1)] }));
+    }
+
+    [Fact]
     public void A_due_reservation_ends_first_and_a_new_timeout_counts_from_the_successor()
     {
         _shard.Next(50).Have(For("r", Hold("s", 70, timeout: 5)), Hold("dated", 1) with { Pending = new(null) { PostAt = Make.At(55) } });

@@ -19,7 +19,7 @@ public class ModelJsonTests
     [InlineData(typeof(ServiceDetails), "status reason warnings processes shards lastBackup mending copies witnessed followers following "
         + "format sleep missingVotes")]
     [InlineData(typeof(StatementItem), "index height timestamp effectiveAt kind transaction reference otherSide debitPosted creditPosted "
-        + "debitPending creditPending balance replacedBy")]
+        + "debitPending creditPending balance replacedBy droppedAccounts")]
     [InlineData(typeof(TransactionDetails), "id status transfers reference metadata metadataSalt revision shard height index timestamp "
         + "effectiveAt expiresAt reverses reversedBy reversals pastOverdraft partOf resolution seen assets balances originalReference "
         + "total bounds postAt grantChanges remaining")]

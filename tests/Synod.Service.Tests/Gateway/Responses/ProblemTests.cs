@@ -24,6 +24,7 @@ public class ProblemTests(QuietHost quiet, SharedBank refusing) : IClassFixture<
     [InlineData(
         RefusalCode.AlreadyReplaced, 422, "already-replaced", "Read that transaction, and use its id if your request still applies.")]
     [InlineData(RefusalCode.NotReplaceable, 422, "not-replaceable")]
+    [InlineData(RefusalCode.RemainingChanged, 422, "remaining-changed")]
     [InlineData(RefusalCode.AlreadyVoided, 422, "already-voided", "Its amounts were released. To pay, submit a new transaction.")]
     [InlineData(RefusalCode.AlreadyExpired, 422, "already-expired", "Its amounts were released. To pay, submit a new transaction.")]
     [InlineData(RefusalCode.AmountExceedsPending, 422, "amount-exceeds-pending")]
