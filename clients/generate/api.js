@@ -39,6 +39,7 @@ const NAMES = {
   'TransactionRequest.pending': 'Pending', 'TransactionRequest.bounds': 'Bound', 'ReverseRequest.pending': 'PendingRefund',
   'BatchRequest.items': 'BatchItem', 'BatchItem.open': 'AccountRequest', 'BatchItem.submit': 'TransactionRequest',
   'BatchItem.post': 'PostItem', 'BatchItem.void': 'VoidItem', 'BatchItem.reverse': 'ReverseItem', 'ReverseItem.pending': 'PendingRefund',
+  'AccountChangeRequest.debitLimits': 'DebitLimit',
 };
 
 // Parameters that a client's user sees differently.

@@ -64,6 +64,7 @@ const (
 	ErrAlreadyReplaced         Code = "already-replaced"
 	ErrNotReplaceable          Code = "not-replaceable"
 	ErrRemainingChanged        Code = "remaining-changed"
+	ErrDebitLimitExceeded      Code = "debit-limit-exceeded"
 	ErrChartChanged            Code = "chart-changed"
 	ErrOverloaded              Code = "overloaded"
 	ErrHeadersTooLarge         Code = "headers-too-large"

@@ -43,6 +43,21 @@ type Grant struct {
 	OriginalExpiresAt time.Time `json:"originalExpiresAt,omitzero"`
 }
 
+// DebitLimitUsage: A debit limit of an account, and how much of it is used.
+type DebitLimitUsage struct {
+	// The period, in the ledger's time zone. Values: day, month.
+	Per string `json:"per"`
+
+	// The limit in minor units.
+	Amount Amount `json:"amount"`
+
+	// The debits accepted in the present period, pending and held ones included. It may be above the limit.
+	Used Amount `json:"used"`
+
+	// The end of the present period.
+	ResetsAt time.Time `json:"resetsAt"`
+}
+
 // Account: An account as it is read: settings, totals in minor units, and the block as of which they were read.
 type Account struct {
 	// The account.
@@ -102,6 +117,9 @@ type Account struct {
 
 	// The available amount without the amounts left of its grants; negative if the account owes. Omitted without grants.
 	Permanent *Amount `json:"permanent,omitzero"`
+
+	// Its debit limits with their use, that of the day first; omitted for none, and in a read of the past.
+	DebitLimits []DebitLimitUsage `json:"debitLimits,omitzero"`
 
 	// True if this call made the change. False in a read, and for a repeat. A first call can be a repeat too, since the client and
 	// the service resend it after a lost answer. So do not tie side effects to this value.
@@ -1120,6 +1138,15 @@ type WebhookList struct {
 	Webhooks []Webhook `json:"webhooks"`
 }
 
+// DebitLimit: The most that may be debited from an account in each day or month.
+type DebitLimit struct {
+	// The period, in the ledger's time zone. Values: day, month.
+	Per string `json:"per"`
+
+	// The limit in minor units. 0 refuses every debit.
+	Amount Amount `json:"amount"`
+}
+
 // AccountChangeRequest: A change of an account. Each given field is replaced as a whole, and the others stay.
 type AccountChangeRequest struct {
 	// How far its balance may go below zero. A limit below the account's debt applies to later transactions.
@@ -1133,6 +1160,9 @@ type AccountChangeRequest struct {
 
 	// The revision that the client has read. If it has changed since, the request is refused.
 	Revision *int `json:"revision,omitzero"`
+
+	// The most that may be debited per day and per month; [] for no limits. A changed limit keeps what is used.
+	DebitLimits []DebitLimit `json:"debitLimits,omitzero"`
 }
 
 // AccountRequest: An account to open. Repeating the request is harmless.

@@ -33,14 +33,14 @@ public sealed partial class SynodClient
             cancellationToken);
 
     /// <summary>
-    /// Changes an account's overdraft, status or metadata. If it is not at the revision that the change names, nothing changes (409
-    /// <c>account-changed</c>).
+    /// Changes an account's overdraft, status, debit limits or metadata. If it is not at the revision that the change names, nothing
+    /// changes (409 <c>account-changed</c>).
     /// </summary>
     public async Task<AccountDetails> ChangeAccountAsync(
         LedgerName ledger, ChangeAccount change, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(change);
-        var request = new ChangeRequest(change.Overdraft, change.Status, change.Metadata, change.Revision);
+        var request = new ChangeRequest(change.Overdraft, change.Status, change.Metadata, change.Revision, change.DebitLimits);
         return await _sender.AskAsync(
             ApiRequest.Patch(ApiPath.Account(ledger, change.Id), request, WireJson.Default.ChangeRequest),
             SynodJson.Default.AccountDetails,

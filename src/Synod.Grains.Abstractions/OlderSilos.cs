@@ -30,9 +30,13 @@ internal sealed class OlderSilos : IOutgoingGrainCallFilter
         {
             throw new NotSupportedException(Explain("credits that expire"), e);
         }
+        catch (ArgumentException e) when (IsValidBatch(context, ExtendedOptions.HaveDebitLimits))
+        {
+            throw new NotSupportedException(Explain(nameof(ChangeAccount.DebitLimits)), e);
+        }
     }
 
-    // An earlier version finds no transfers in a replacement, or in a transaction with expiries: see SubmitTransactionSurrogate.
+    // An earlier version finds such commands empty: see SubmitTransactionSurrogate and ChangeAccountSurrogate.
     private static bool IsValidBatch(IOutgoingGrainCallContext context, Func<IReadOnlyList<Command>, bool> usesFeature) =>
         context.InterfaceMethod.DeclaringType == typeof(ILedgerGrain) && context.MethodName == nameof(ILedgerGrain.SubmitBatchAsync)
         && context.Request.GetArgument(0) is IReadOnlyList<Command> { Count: <= BatchSyntax.MaxItemsTogether } commands

@@ -81,6 +81,17 @@ public sealed class LedgerCalendar
     /// <summary>The day of the time zone that a moment is in.</summary>
     public DateOnly DayOf(Timestamp moment) => DateOnly.FromDateTime(ToLocal(moment).DateTime);
 
+    /// <summary>The first midnight after a moment, and the first one that begins a month. Neither is after the last timestamp.</summary>
+    internal (Timestamp Day, Timestamp Month) EndsAfter(Timestamp moment)
+    {
+        // Where clocks go back across midnight, the next date has begun once already.
+        var date = DayOf(moment).AddDays(1);
+        date = BeginOf(date) > moment ? date : date.AddDays(1);
+        return (BeginOf(date), BeginOf(date.Day == 1 ? date : date.AddDays(1 - date.Day).AddMonths(1)));
+
+        Timestamp BeginOf(DateOnly day) => TryFind(day.ToDateTime(TimeOnly.MinValue), out var begin) ? begin : default;
+    }
+
     /// <summary>True if a text has the syntax of a time zone's name.</summary>
     internal static bool IsName([NotNullWhen(true)] string? text) => text?.Length is > 0 and <= MaxLength
         && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '/' or '_' or '-' or '+') && char.IsAsciiLetter(text[0]);

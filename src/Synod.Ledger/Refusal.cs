@@ -24,7 +24,7 @@ public sealed record Refusal(RefusalCode Code, string Detail)
     /// </summary>
     public string? Explanation { get; init; }
 
-    /// <summary>The account that lacks funds. Null for other refusals, and from an older silo.</summary>
+    /// <summary>The account that lacks funds, or would pass its debit limit. Null for other refusals, and from an older silo.</summary>
     public AccountId? Lacking { get; init; }
 
     /// <summary>The successor of a reservation that is <see cref="RefusalCode.AlreadyReplaced"/>. Null for other refusals.</summary>
@@ -174,4 +174,10 @@ public enum RefusalCode
 
     /// <summary>The reservation has other remaining amounts than <see cref="SubmitTransaction.IfRemaining"/>.</summary>
     RemainingChanged,
+
+    /// <summary>An account would pass its debit limit for the day or the month.</summary>
+    DebitLimitExceeded,
+
+    /// <summary>A limited account is debited after the shard's day. The leader begins the next; clients never see this code.</summary>
+    DayNotBegun,
 }

@@ -67,6 +67,7 @@ export type ProblemCode =
   | 'already-replaced'
   | 'not-replaceable'
   | 'remaining-changed'
+  | 'debit-limit-exceeded'
   | 'chart-changed'
   | 'overloaded'
   | 'headers-too-large'
@@ -115,6 +116,18 @@ export interface Grant {
   originalExpiresAt?: Time | null;
 }
 
+/** A debit limit of an account, and how much of it is used. */
+export interface DebitLimitUsage {
+  /** The period, in the ledger's time zone. */
+  per: 'day' | 'month';
+  /** The limit in minor units. */
+  amount: bigint;
+  /** The debits accepted in the present period, pending and held ones included. It may be above the limit. */
+  used: bigint;
+  /** The end of the present period. */
+  resetsAt: Time;
+}
+
 /** An account as it is read: settings, totals in minor units, and the block as of which they were read. */
 export interface Account {
   /** The account. */
@@ -156,6 +169,8 @@ export interface Account {
   grants?: Grant[] | null;
   /** The available amount without the amounts left of its grants; negative if the account owes. Omitted without grants. */
   permanent?: bigint | null;
+  /** Its debit limits with their use, that of the day first; omitted for none, and in a read of the past. */
+  debitLimits?: DebitLimitUsage[] | null;
 }
 
 /** An account as a list shows it, with its totals in minor units. */
@@ -927,6 +942,14 @@ export interface WebhookList {
   webhooks: Webhook[];
 }
 
+/** The most that may be debited from an account in each day or month. */
+export interface DebitLimit {
+  /** The period, in the ledger's time zone. */
+  per: 'day' | 'month';
+  /** The limit in minor units. 0 refuses every debit. */
+  amount: bigint;
+}
+
 /** A change of an account. Each given field is replaced as a whole, and the others stay. */
 export interface AccountChangeRequest {
   /** How far its balance may go below zero. A limit below the account's debt applies to later transactions. */
@@ -937,6 +960,8 @@ export interface AccountChangeRequest {
   metadata?: Record<string, string> | null;
   /** The revision that the client has read. If it has changed since, the request is refused. */
   revision?: number | null;
+  /** The most that may be debited per day and per month; [] for no limits. A changed limit keeps what is used. */
+  debitLimits?: readonly DebitLimit[] | null;
 }
 
 /** An account to open. Repeating the request is harmless. */

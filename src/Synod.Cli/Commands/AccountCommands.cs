@@ -55,9 +55,10 @@ internal static class AccountCommands
         var metadata = MetadataOption.Create();
         var without = new Option<bool>("--no-metadata") { Description = "Remove the account's metadata." };
         var revision = MetadataOption.CreateRevision();
-        var command = new Command("change", "Change an account's overdraft, status or metadata.")
+        var limits = new DebitLimitOptions();
+        var command = new Command("change", "Change an account's overdraft, status, debit limits or metadata.")
         {
-            id, options.Ledger, overdraft, status, metadata, without, revision,
+            id, options.Ledger, overdraft, status, limits.Limits, limits.None, metadata, without, revision,
         };
         return options.Online(command).Does(options, async session =>
         {
@@ -73,6 +74,7 @@ internal static class AccountCommands
                     ? limit(await new AccountAssets(session).OfAsync(account, session.Cancel), session.Output)
                     : null,
                 Status = session.Get(status),
+                DebitLimits = await limits.ReadAsync(session, account),
                 Metadata = session.Get(without) ? Metadata.None : session.Get(metadata),
             };
             if (CommandSyntax.Problem(change) is { } problem)
@@ -273,6 +275,7 @@ internal static class AccountCommands
             ("asset", account.Asset.Value),
             ("normal side", Texts.Side(account.NormalSide)),
             ("overdraft", account.Overdraft.Limit is { } limit ? Texts.Money(limit, account.Asset) : "unlimited"),
+            .. (account.DebitLimits ?? []).Select(usage => (Texts.Period(usage.Per) + " limit", (string?)UseOf(usage))),
             ("status", account.Status == AccountStatus.Open ? null : Texts.Status(account.Status)),
             ("revision", account.Revision == 0 ? null : Texts.Number(account.Revision)),
             ("balance", Texts.Money(account.Balance, account.Asset)),
@@ -289,6 +292,9 @@ internal static class AccountCommands
             ("opened", calendar.Show(account.OpenedAt)),
             ("seen", $"shard {account.Seen.Shard}, block {account.Seen.Height} {account.Seen.Hash}"),
         ]));
+
+        string UseOf(DebitLimitUsage usage) => $"{Texts.Money(usage.Amount, account.Asset)}, "
+            + $"{Texts.Money(usage.Used, account.Asset)} used, resets {calendar.Show(usage.ResetsAt)}";
 
         string TextOf(GrantDetails grant) =>
             $"{grant.Transaction}, expiry {calendar.Show(grant.ExpiresAt)}: {Texts.Money(grant.Left, account.Asset)} left"

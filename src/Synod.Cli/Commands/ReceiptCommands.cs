@@ -258,7 +258,9 @@ internal static class ReceiptText
         TransactionAborted aborted => $"attempt {aborted.Attempt} at transaction {aborted.Id} was aborted: nothing moved",
         TimePassed passed => $"nothing else happened up to {passed.Timestamp}",
         AccountChanged changed => $"account {changed.Id} was changed: {Texts.Status(changed.Status)}, overdraft "
-            + $"{changed.Overdraft}, revision {changed.Revision}",
+            + $"{changed.Overdraft}, revision {changed.Revision}"
+            + string.Concat(changed.DebitLimits?.Select(limit => $", at most {limit.Amount} a {Texts.Period(limit.Per)}") ?? []),
+        DayBegun day => $"a day for debit limits begins, and ends at {day.DayEndsAt}",
         BooksClosed closed => $"the books were closed before {closed.Before}",
         SettingChanged changed => $"the setting {changed.Name} was changed",
         ChartSet set => $"the chart of accounts was set: revision {set.Chart.Revision}",

@@ -87,7 +87,7 @@ internal sealed class SealedBooks(CommandSession session, LedgerName ledger)
     private static CliException Refusal(string why, string advice) => new(ExitCode.Refused, $"{why}. Nothing was purged. {advice}");
 
     private static bool ChangesBooks(Entry entry) => entry is not (TimePassed or SettingChanged or SignerChanged or AcceptorsChanged
-        or ShardStateChanged or AuthorsNamed or BalanceStated or ClosedBalanceStated);
+        or ShardStateChanged or AuthorsNamed or BalanceStated or ClosedBalanceStated or DayBegun);
 
     private ValueTask<List<Timestamp>> ScheduledAsync() => session.Client
         .ListTransactionsAsync(ledger, new TransactionQuery { Status = TransactionStatus.Pending }, cancellationToken: session.Cancel)

@@ -14,6 +14,10 @@ internal sealed record MirroredAccount(AccountOpened Entry, ulong Position, stri
 /// <param name="Metadata">The new metadata as JSON; null for none.</param>
 internal sealed record MirroredChange(AccountChanged Entry, ulong? MetadataPosition, string? Metadata)
 {
+    /// <summary>The account's debit limit for a period; null for none.</summary>
+    public Amount? LimitPer(LimitPeriod period) =>
+        Entry.DebitLimits?.Where(limit => limit.Per == period).Select(limit => (Amount?)limit.Amount).SingleOrDefault();
+
     /// <summary>This change and an earlier one together.</summary>
     public MirroredChange After(MirroredChange? earlier) => MetadataPosition is not null || earlier is null
         ? this

@@ -30,7 +30,9 @@ internal static class MirrorSchema
         new("metadata", ColumnType.Json, "A map of strings; null for none.", row => row.Metadata),
         new("opened_at", ColumnType.Time, "When it was opened.", row => row.Entry.Timestamp),
         new("metadata_position", ColumnType.Number, "The index of the entry that set its metadata; null if an older version wrote the row.",
-            row => (long)row.Position));
+            row => (long)row.Position),
+        new("day_limit", ColumnType.Amount, "The most that may be debited in a day; null for no limit.", _ => null),
+        new("month_limit", ColumnType.Amount, "The most that may be debited in a month; null for no limit.", _ => null));
 
     public static readonly MirrorTable<MirroredTransaction> Transactions = new(
         "transactions", "shard, position", "A transaction.",
@@ -75,7 +77,9 @@ internal static class MirrorSchema
         new("overdraft", ColumnType.Amount, "Its overdraft; null for unlimited.", row => row.Entry.Overdraft.Limit),
         new("status", ColumnType.Text, "Its status.", row => Texts.Status(row.Entry.Status)),
         new("metadata_position", ColumnType.Number, "The entry of its new metadata; null for none.", row => (long?)row.MetadataPosition),
-        new("metadata", ColumnType.Json, "Its new metadata.", row => row.Metadata));
+        new("metadata", ColumnType.Json, "Its new metadata.", row => row.Metadata),
+        new("day_limit", ColumnType.Amount, "Its limit for a day.", row => row.LimitPer(LimitPeriod.Day)),
+        new("month_limit", ColumnType.Amount, "Its limit for a month.", row => row.LimitPer(LimitPeriod.Month)));
 
     /// <summary>The staging table for <see cref="MarkTransactions"/>.</summary>
     public static readonly MirrorTable<MirroredMark> Marked = new(
@@ -175,6 +179,7 @@ internal static class MirrorSchema
     /// <summary>Changes the accounts that are in <see cref="Changed"/>.</summary>
     public const string ChangeAccounts = """
         update accounts set overdraft = changed.overdraft, status = changed.status,
+            day_limit = changed.day_limit, month_limit = changed.month_limit,
             metadata = case when changed.metadata_position is null then accounts.metadata else changed.metadata end,
             metadata_position = coalesce(changed.metadata_position, accounts.metadata_position)
         from changed where accounts.id = changed.id;

@@ -46,6 +46,10 @@ public sealed record AccountDetails(
     /// <summary>The available amount without the amounts left of its grants; negative if the account owes. Null without grants.</summary>
     [JsonConverter(typeof(SignedAmountConverter)), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public BigInteger? Permanent => Grants?.Aggregate(Available, (rest, grant) => rest - grant.Left.Value);
+
+    /// <summary>Its debit limits with their use, that of the day first; null for none, and in a read of the past.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<DebitLimitUsage>? DebitLimits { get; init; }
 }
 
 /// <summary>The amounts of an account that are held for transactions of other shards (docs/internals/cross-shard.md).</summary>

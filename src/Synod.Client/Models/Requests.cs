@@ -28,7 +28,8 @@ internal sealed record AccountRequest(AccountId Id, Asset Asset, NormalSide Norm
     }
 }
 
-internal sealed record ChangeRequest(Overdraft? Overdraft, AccountStatus? Status, Metadata? Metadata, int? Revision);
+internal sealed record ChangeRequest(
+    Overdraft? Overdraft, AccountStatus? Status, Metadata? Metadata, int? Revision, IReadOnlyList<DebitLimit>? DebitLimits);
 
 internal readonly record struct TransferRequest(AccountId Debit, AccountId Credit, RequestedAmount? Amount, Timestamp? ExpiresAt = null);
 

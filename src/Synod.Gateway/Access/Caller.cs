@@ -98,7 +98,7 @@ internal sealed class Caller(string name, ValueList<Permission> may, CallerKind 
         }
     }
 
-    /// <summary>Removes from refusals the balance, asset and overdraft of accounts that the caller may not read.</summary>
+    /// <summary>Removes from refusals the balance, asset, overdraft and limits of accounts that the caller may not read.</summary>
     public IReadOnlyList<CommandResult> WithoutTerms(
         LedgerName ledger, IReadOnlyList<SubmitTransaction> transactions, IReadOnlyList<CommandResult> results)
     {
@@ -113,6 +113,7 @@ internal sealed class Caller(string name, ValueList<Permission> may, CallerKind 
         static string? Redacted(RefusalCode code) => code switch
         {
             RefusalCode.InsufficientFunds => "An account has insufficient funds. Only a caller that may read it is shown its balance.",
+            RefusalCode.DebitLimitExceeded => "An account would pass its debit limit. Only a caller that may read it is shown the limit.",
             RefusalCode.AssetMismatch => "The accounts have different assets.",
             _ => null,
         };

@@ -84,12 +84,12 @@ internal static class AccountEndpoints
             Id = "ChangeAccount",
             Right = Right.Write,
             Tag = Tag,
-            Summary = "Changes an account's overdraft, status or metadata",
+            Summary = "Changes an account's overdraft, status, debit limits or metadata",
             Body = ("AccountChangeRequest", () => AccountInput.Change),
             Problems =
             [
                 ProblemType.LedgerNotFound, ProblemType.AccountNotFound, ProblemType.AccountChanged, ProblemType.AccountNotEmpty,
-                ProblemType.OutcomeUnknown,
+                ProblemType.ShardFull, ProblemType.UpgradeIncomplete, ProblemType.OutcomeUnknown,
             ],
         });
         routes.MapGet("/v1/ledgers/{ledger}/accounts/{id}/entries", StatementAsync).Produces<StatementSlice>().Document(new()
@@ -188,7 +188,7 @@ internal static class AccountEndpoints
         if (await call.AskAsync(name, question) is { } view)
         {
             // Holds and reservations that other shards decide can change without a new block here, so the ETag does not cover them.
-            var known = Answers.IfKnown(call.Http, view.Seen);
+            var known = Answers.IfKnown(call.Http, view.Seen, view.DebitLimits is [var first, ..] ? first.ResetsAt : null);
             return known is not null && view.Holds.Count + view.Reserved.Count == 0 ? known : Answers.Json(Details.Of(view));
         }
 

@@ -12,10 +12,11 @@ internal static class Answers
     public static IResult Json<T>(T body, int status = 200) => new JsonAnswer<T>(body, status);
 
     /// <summary>Sets the ETag to the block that was read, and answers 304 if the client already has that version.</summary>
+    /// <param name="until">The time at which the answer changes even without a block; null for never.</param>
     /// <returns>The 304 answer; null if the client needs the body.</returns>
-    public static IResult? IfKnown(HttpContext httpContext, Seen seen)
+    public static IResult? IfKnown(HttpContext httpContext, Seen seen, Timestamp? until = null)
     {
-        var tag = $"\"{seen.Shard}.{seen.Height}.{seen.Hash}\"";
+        var tag = $"\"{seen.Shard}.{seen.Height}.{seen.Hash}{(until is { } end ? $".{end.Microseconds}" : "")}\"";
         httpContext.Response.Headers.ETag = tag;
 
         // A cache must ask whether a stored answer still holds.

@@ -52,7 +52,7 @@ internal static class PendingEndpoints
                 Problems =
                 [
                     ProblemType.LedgerNotFound, ProblemType.TransactionNotFound, ProblemType.TransactionConflict,
-                    ProblemType.InsufficientFunds, ProblemType.Overflow, ProblemType.NotPosted,
+                    ProblemType.InsufficientFunds, ProblemType.DebitLimitExceeded, ProblemType.Overflow, ProblemType.NotPosted,
                     ProblemType.AlreadyReversed, ProblemType.AmountExceedsOriginal, ProblemType.AccountFrozen, ProblemType.AccountClosed,
                     ProblemType.EffectiveInFuture, ProblemType.PeriodClosed, ProblemType.LimitReached, ProblemType.Undecided,
                     ProblemType.EffectiveBeforeOriginal, ProblemType.AgainstGrant, ProblemType.ShardFull, ProblemType.OutcomeUnknown,

@@ -37,7 +37,7 @@ internal static class TransactionEndpoints
                 Problems =
                 [
                     ProblemType.LedgerNotFound, ProblemType.TransactionConflict, ProblemType.UnknownAccount,
-                    ProblemType.AssetMismatch, ProblemType.InsufficientFunds, ProblemType.Overflow,
+                    ProblemType.AssetMismatch, ProblemType.InsufficientFunds, ProblemType.DebitLimitExceeded, ProblemType.Overflow,
                     ProblemType.NothingToMove, ProblemType.FormulasApart, ProblemType.AccountFrozen, ProblemType.AccountClosed,
                     ProblemType.EffectiveInFuture, ProblemType.PeriodClosed, ProblemType.OutOfBounds, ProblemType.AgainstChart,
                     ProblemType.ShardFull, ProblemType.LedgerConflict, ProblemType.Undecided, ProblemType.OutcomeUnknown,

@@ -25,6 +25,8 @@ internal static class FieldRules
     public const string Asset =
         "An asset must be a string with a code and its number of decimal places, such as \"USD/2\"";
     public const string NormalSide = "The normal side must be the string \"credit\" or \"debit\"";
+    public const string DebitLimits = "The limits must be an array like [{\"per\": \"day\", \"amount\": \"10000\"}]";
+    public const string Per = "The period of a limit must be the string \"day\" or \"month\"";
     public const string Status = "A status must be the string \"open\", \"frozen\" or \"closed\"";
     public const string Revision = "A revision must be a whole number, 0 or more";
     public const string Overdraft =
@@ -61,6 +63,12 @@ internal static class FieldRules
     {
         side = text == "debit" ? Ledger.NormalSide.Debit : Ledger.NormalSide.Credit;
         return text is "debit" or "credit";
+    }
+
+    public static bool TryParsePer(string? text, out LimitPeriod period)
+    {
+        period = text == "month" ? LimitPeriod.Month : LimitPeriod.Day;
+        return text is "day" or "month";
     }
 
     public static bool TryParseStatus(string? text, out AccountStatus status)

@@ -157,6 +157,7 @@ internal static class Outcomes
         RefusalCode.AccountConflict => ProblemType.AccountConflict,
         RefusalCode.AssetMismatch => ProblemType.AssetMismatch,
         RefusalCode.InsufficientFunds => ProblemType.InsufficientFunds,
+        RefusalCode.DebitLimitExceeded => ProblemType.DebitLimitExceeded,
         RefusalCode.Overflow => ProblemType.Overflow,
         RefusalCode.TransactionNotFound => ProblemType.TransactionNotFound,
         RefusalCode.TransactionConflict => ProblemType.TransactionConflict,

@@ -96,6 +96,7 @@ internal sealed record ProblemType(int Status, string Name, string Title, bool W
     public static ProblemType UnknownAccount { get; } = new(422, "account-not-found", "There is no such account.");
     public static ProblemType AssetMismatch { get; } = new(422, "asset-mismatch", "The accounts count different assets.");
     public static ProblemType InsufficientFunds { get; } = new(422, "insufficient-funds", "An account would pass its overdraft.");
+    public static ProblemType DebitLimitExceeded { get; } = new(422, "debit-limit-exceeded", "An account would pass its debit limit.");
     public static ProblemType Overflow { get; } = new(422, "overflow", "A total would pass 2^128 - 1.");
     public static ProblemType NotPending { get; } = new(422, "not-pending", "The transaction reserved nothing.");
     public static ProblemType AlreadyPosted { get; } = new(422, "already-posted", "The reservation is posted already.");
@@ -165,7 +166,7 @@ internal sealed record ProblemType(int Status, string Name, string Title, bool W
         AlreadyExpired, AmountExceedsPending, NotPosted, AlreadyReversed, AmountExceedsOriginal, EffectiveInFuture, PeriodClosed,
         AccountChanged, AccountFrozen, AccountClosed, AccountNotEmpty, NothingToMove, FormulasApart, ShardFull, MetadataChanged,
         LimitReached, EffectiveBeforeOriginal, BooksOpen, OutOfBounds, BatchApart, AgainstChart, AgainstGrant, AmbiguousRequest,
-        AlreadyReplaced, NotReplaceable, RemainingChanged, ChartChanged, Overloaded,
+        AlreadyReplaced, NotReplaceable, RemainingChanged, DebitLimitExceeded, ChartChanged, Overloaded,
         HeadersTooLarge, InternalError, NoQuorum, Fenced, Standby, Starting, Draining, Stopped, Clock, Follower, Undecided, NotWitnessed,
         OutcomeUnknown,
     ];

@@ -80,6 +80,7 @@ internal sealed record BlockBody(
 [JsonDerivedType(typeof(LedgerStateChangedBody), "ledger-state-changed")]
 [JsonDerivedType(typeof(ShardStateChangedBody), "shard-state-changed")]
 [JsonDerivedType(typeof(GrantExpiryChangedBody), "grant-expiry-changed")]
+[JsonDerivedType(typeof(DayBegunBody), "day-begun")]
 [Description("An entry: one leaf of the shard's Merkle tree. Its timestamp is its block's.")]
 internal abstract record EntryBody
 {
@@ -161,7 +162,11 @@ internal abstract record EntryBody
             TransactionAborted e => new TransactionAbortedBody(e.Id.Value, e.Attempt),
             AccountChanged e => new AccountChangedBody(
                 e.Id.Value, e.Revision, e.Before, e.Overdraft, WireNames.Of(e.Status), e.Metadata is not null,
-                e.Metadata?.Commitment?.ToString(), e.Metadata is { } words ? MetadataOf(words.Commitment, attachment) : null, salt),
+                e.Metadata?.Commitment?.ToString(), e.Metadata is { } words ? MetadataOf(words.Commitment, attachment) : null, salt)
+            {
+                DebitLimits = e.DebitLimits,
+            },
+            DayBegun e => new DayBegunBody(e.DayEndsAt, e.MonthEndsAt),
             BooksClosed e => new BooksClosedBody(e.Before, e.IsSettled),
             TimePassed => new TimePassedBody(),
             SettingChanged e => new SettingChangedBody(e.Name, e.Value),
@@ -333,7 +338,16 @@ internal sealed record AccountChangedBody(
     [property: Description("False if the metadata is unchanged.")] bool HasNewMetadata,
     [property: Description("The salted hash of the new metadata; null for none.")] string? MetadataCommitment,
     [property: Description("Null if it was erased, or is not new.")] IReadOnlyDictionary<string, string>? Metadata,
-    string? MetadataSalt) : EntryBody;
+    string? MetadataSalt) : EntryBody
+{
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull), Description("Its debit limits; left out for none.")]
+    public IReadOnlyList<DebitLimit>? DebitLimits { get; init; }
+}
+
+[Description("The shard began a day for its debit limits.")]
+internal sealed record DayBegunBody(
+    [property: Description("The first moment after the day.")] Timestamp DayEndsAt,
+    [property: Description("The first moment after the month.")] Timestamp MonthEndsAt) : EntryBody;
 
 [Description("Marks the passing of time: a read of the past found no block that was recent enough.")]
 internal sealed record TimePassedBody : EntryBody;

@@ -17,6 +17,7 @@ internal static partial class Details
             Status = account.Status,
             Revision = account.Revision,
             Grants = view.Grants.Count == 0 ? null : [.. view.Grants.Select(Of)],
+            DebitLimits = view.DebitLimits.Count == 0 ? null : view.DebitLimits,
         };
     }
 

@@ -48,8 +48,10 @@ internal record struct StateBalanceSurrogate(AccountId Id);
 [GenerateSerializer, Immutable, Alias("synod.StateClosedBalance")]
 internal record struct StateClosedBalanceSurrogate(AccountId Id, Timestamp Before, Amount Debits, Amount Credits);
 
+// With debit limits, all changes are only in Limiting. A silo of 1.8 then finds nothing to change and refuses the whole command.
 [GenerateSerializer, Immutable, Alias("synod.ChangeAccount")]
-internal record struct ChangeAccountSurrogate(AccountId Id, int? Revision, Overdraft? Overdraft, AccountStatus? Status, Metadata? Metadata);
+internal record struct ChangeAccountSurrogate(
+    AccountId Id, int? Revision, Overdraft? Overdraft, AccountStatus? Status, Metadata? Metadata, LimitingChange? Limiting);
 
 [GenerateSerializer, Immutable, Alias("synod.CapturePending")]
 internal record struct CapturePendingSurrogate(
@@ -79,13 +81,15 @@ internal sealed class CommandConverters :
 
     public ChangeAccount ConvertFromSurrogate(in ChangeAccountSurrogate surrogate) => new(surrogate.Id, surrogate.Revision)
     {
-        Overdraft = surrogate.Overdraft,
-        Status = surrogate.Status,
-        Metadata = surrogate.Metadata,
+        Overdraft = surrogate.Limiting?.Overdraft ?? surrogate.Overdraft,
+        Status = surrogate.Limiting?.Status ?? surrogate.Status,
+        Metadata = surrogate.Limiting?.Metadata ?? surrogate.Metadata,
+        DebitLimits = surrogate.Limiting?.DebitLimits,
     };
 
-    public ChangeAccountSurrogate ConvertToSurrogate(in ChangeAccount value) =>
-        new(value.Id, value.Revision, value.Overdraft, value.Status, value.Metadata);
+    public ChangeAccountSurrogate ConvertToSurrogate(in ChangeAccount value) => value.DebitLimits is { } limits
+        ? new(value.Id, value.Revision, null, null, null, new(value.Overdraft, value.Status, value.Metadata, [.. limits]))
+        : new(value.Id, value.Revision, value.Overdraft, value.Status, value.Metadata, Limiting: null);
 
     public SubmitTransaction ConvertFromSurrogate(in SubmitTransactionSurrogate surrogate) =>
         new(surrogate.Id, TransfersOf(surrogate), surrogate.Pending, surrogate.Metadata, surrogate.Reference)

@@ -66,6 +66,9 @@ internal sealed class TransactionAbortedConverter : EntryConverter<TransactionAb
 internal sealed class TimePassedConverter : EntryConverter<TimePassed>;
 
 [RegisterConverter]
+internal sealed class DayBegunConverter : EntryConverter<DayBegun>;
+
+[RegisterConverter]
 internal sealed class AuthorsNamedConverter : EntryConverter<AuthorsNamed>;
 
 [RegisterConverter]

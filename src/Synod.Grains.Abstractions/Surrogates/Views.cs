@@ -31,7 +31,7 @@ internal record struct AccountChangeSurrogate(int Revision, ulong Index, ulong M
 [GenerateSerializer, Immutable, Alias("synod.AccountView")]
 internal record struct AccountViewSurrogate(
     Account Account, Timestamp OpenedAt, Metadata? Metadata, byte[]? MetadataSalt, Seen Seen, Hold[]? Holds,
-    Hold[]? Reserved, Grant[]? Grants);
+    Hold[]? Reserved, Grant[]? Grants, DebitLimitUsage[]? DebitLimits);
 
 [GenerateSerializer, Immutable, Alias("synod.StatementPage")]
 internal record struct StatementPageSurrogate(
@@ -159,11 +159,13 @@ internal sealed class ViewConverters :
         Holds = surrogate.Holds ?? [],
         Reserved = surrogate.Reserved ?? [],
         Grants = surrogate.Grants ?? [],
+        DebitLimits = surrogate.DebitLimits ?? [],
     };
 
     public AccountViewSurrogate ConvertToSurrogate(in AccountView value) => new(
         value.Account, value.OpenedAt, value.Metadata, value.MetadataSalt?.ToArray(), value.Seen, HoldConverters.Sent(value.Holds),
-        HoldConverters.Sent(value.Reserved), value.Grants.Count == 0 ? null : [.. value.Grants]);
+        HoldConverters.Sent(value.Reserved), value.Grants.Count == 0 ? null : [.. value.Grants],
+        value.DebitLimits.Count == 0 ? null : [.. value.DebitLimits]);
 
     public StatementPage ConvertFromSurrogate(in StatementPageSurrogate surrogate) =>
         new(surrogate.Account, surrogate.Lines, surrogate.Next, surrogate.Seen)

@@ -42,7 +42,8 @@ internal abstract class LedgerGrain : FrontGrain, ILedgerGrain
         if (ExtendedOptions.AreIn(commands))
         {
             throw new ArgumentException(
-                $"Totals, bounds, expiries, PostAt, Replaces and PastFreeze need {nameof(SubmitBatchAsync)}.", nameof(commands));
+                $"Totals, bounds, expiries, PostAt, Replaces, PastFreeze and DebitLimits need {nameof(SubmitBatchAsync)}.",
+                nameof(commands));
         }
 
         var name = Name;

@@ -12,6 +12,9 @@ internal sealed record AccountTerms(Asset Asset, NormalSide NormalSide, Overdraf
     /// <summary>Whether the account is open, frozen or closed.</summary>
     public AccountStatus Status { get; init; }
 
+    /// <summary>True if the account has counters in the <see cref="LimitBook"/>. Other accounts need no lookup there.</summary>
+    public bool HasDebitLimits { get; init; }
+
     /// <summary>
     /// True if the totals respect the overdraft. Pending amounts that would lower the balance count; those that would raise it do
     /// not.

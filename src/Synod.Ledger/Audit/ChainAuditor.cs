@@ -298,11 +298,20 @@ public sealed partial class ChainAuditor
             }
         }
 
+        if (draft.Overlay.TouchedLimits is { } limits && CompareLimits(limits.Select(touched => touched.Key)) is { } other)
+        {
+            throw Fault(height, null, other);
+        }
+
         if (_books.Imbalance() is { } imbalance)
         {
             throw Fault(height, null, imbalance);
         }
     }
+
+    private string? CompareLimits(IEnumerable<int> places) => places
+        .Select(place => _books.Compare(_state.AccountBook.IdAt(place), _state.LimitBook.Of(place), _state.HeadTimestamp))
+        .FirstOrDefault(difference => difference is not null);
 
     private void CheckSums()
     {
@@ -322,6 +331,11 @@ public sealed partial class ChainAuditor
             throw Fault(null, null, "The executed state has other accounts than the entries opened.");
         }
 
+        if (_books.LimitedAccounts != _state.LimitBook.ByPlace.Count)
+        {
+            throw Fault(null, null, "The executed state has debit limits on other accounts than the entries do.");
+        }
+
         foreach (var account in _state.Accounts)
         {
             if ((_books.Compare(account) ?? _books.Compare(account.Id, _state.GrantsOf(account.Id))) is { } difference)
@@ -330,9 +344,9 @@ public sealed partial class ChainAuditor
             }
         }
 
-        if (_books.Compare(_state.Holds) is { } otherHolds)
+        if ((_books.Compare(_state.Holds) ?? CompareLimits(_state.LimitBook.ByPlace.Keys)) is { } other)
         {
-            throw Fault(null, null, otherHolds);
+            throw Fault(null, null, other);
         }
 
         if ((_books.History.FindFault() ?? _books.RecountClosedBalances()) is { } fault)

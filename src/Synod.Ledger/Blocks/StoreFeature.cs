@@ -60,6 +60,9 @@ public sealed record StoreFeature(int Format, string Name)
     /// <summary>A transaction that replaces a reservation.</summary>
     public static StoreFeature Replacement { get; } = new(StoreFormats.WithReplacements, "the replacement of a reservation (replaces)");
 
+    /// <summary>A change that gives an account a debit limit.</summary>
+    public static StoreFeature DebitLimit { get; } = new(StoreFormats.WithDebitLimits, "a limit on an account's debits (debitLimits)");
+
     /// <summary>An index whose runs are split.</summary>
     public static StoreFeature SplitIndex { get; } = new(StoreFormats.WithSplitIndex, "the index of a large ledger");
 

@@ -66,6 +66,9 @@ public static class StoreFormats
     /// <summary>The first format whose programs read an index whose runs are split.</summary>
     internal const int WithSplitIndex = 10;
 
+    /// <summary>The first format whose programs know debit limits.</summary>
+    internal const int WithDebitLimits = 10;
+
     /// <summary>
     /// The format whose rules a consortium ledger keeps. Its members upgrade independently, and must all compute the same block.
     /// </summary>
@@ -89,6 +92,7 @@ public static class StoreFormats
     /// <param name="entry">The decoded entry; null for a posting or a plain step, whose only addition is a date.</param>
     internal static int Of(ReadOnlySpan<byte> bytes, Entry? entry) => (EntryKind)bytes[1] switch
     {
+        EntryKind.LimitedAccountChanged or EntryKind.DayBegun => WithDebitLimits,
         EntryKind.PendingReplaced => WithReplacements,
         EntryKind.GrantExpiryChanged => WithChangedGrants,
         EntryKind.LedgerStateChanged or EntryKind.ShardStateChanged => WithDeletion,

@@ -39,6 +39,10 @@ public sealed record ChangeAccount(AccountId Id, int? Revision) : Command
 
     /// <summary>The client's metadata for it.</summary>
     public Metadata? Metadata { get; init; }
+
+    /// <summary>Its debit limits from now on, at most one for each period; empty for none. A changed limit keeps what is used.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<DebitLimit>? DebitLimits { get; init; }
 }
 
 /// <summary>Posts a reservation, in full or in part. The rest is released.</summary>

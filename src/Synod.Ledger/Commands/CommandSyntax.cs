@@ -19,7 +19,7 @@ public static class CommandSyntax
     public const string ComputedGrant = "A transfer with an expiry needs a given amount, not a formula or a total.";
 
     /// <summary>The message for a change that changes nothing.</summary>
-    public const string NothingToChange = "It names nothing to change: an overdraft, a status or metadata.";
+    public const string NothingToChange = "It names nothing to change: an overdraft, a status, debit limits or metadata.";
 
     private const string ReplacesItself = "A transaction cannot replace itself. If a retry has looked up this id as the pending one, "
         + "its first attempt has succeeded. Otherwise give the replacement an id of its own.";
@@ -175,7 +175,7 @@ public static class CommandSyntax
             return "The account id is missing.";
         }
 
-        if (change is { Overdraft: null, Status: null, Metadata: null })
+        if (change is { Overdraft: null, Status: null, Metadata: null, DebitLimits: null })
         {
             return NothingToChange;
         }
@@ -183,6 +183,11 @@ public static class CommandSyntax
         if (change.Revision < 0)
         {
             return "A revision must be 0 or more.";
+        }
+
+        if (change.DebitLimits is { } limits && !DebitLimit.AreValid(limits))
+        {
+            return DebitLimit.Rule;
         }
 
         return change.Status is { } status && !Enum.IsDefined(status) ? "The status must be open, frozen or closed." : null;

@@ -1,8 +1,8 @@
 namespace Synod.Ledger;
 
 /// <summary>
-/// Totals, bounds, expiries, dates of posting, replacements and overrides of freezes. Bulk transactions and a consortium's orders have no
-/// bytes for these options, and an older silo would drop them without a word.
+/// Totals, bounds, expiries, dates of posting, replacements, overrides of freezes and debit limits. Bulk transactions and a consortium's
+/// orders have no bytes for these options, and an older silo would drop them without a word.
 /// </summary>
 public static class ExtendedOptions
 {
@@ -25,9 +25,14 @@ public static class ExtendedOptions
     public static bool HaveIfRemaining(IReadOnlyList<Command> commands) =>
         commands.Any(one => ((one as DecideTransaction)?.Transaction ?? one) is SubmitTransaction { IfRemaining: not null });
 
+    /// <summary>True if any of the commands sets or removes debit limits.</summary>
+    public static bool HaveDebitLimits(IReadOnlyList<Command> commands) =>
+        commands is not TransactionBatch && commands.Any(one => one is ChangeAccount { DebitLimits: not null });
+
     internal static bool AreIn(Command command) => command switch
     {
         SubmitTransaction submit => AreInEntryOf(submit) || submit.Replaces is not null || submit.PastFreeze,
+        ChangeAccount change => change.DebitLimits is not null,
         _ => command is PostPending { Total: not null } or CapturePending { Total: not null } or ReverseTransaction { PastFreeze: true },
     };
 

@@ -4,7 +4,7 @@ namespace Synod.Ledger;
 internal static class CommandCodec
 {
     private const string NoExtendedOptions =
-        "A consortium ledger does not support totals, bounds, expiries, postAt, replaces or pastFreeze.";
+        "A consortium ledger does not support totals, bounds, expiries, postAt, replaces, pastFreeze or debitLimits.";
 
     /// <summary>Writes a transaction of a batch.</summary>
     public static void Write(ref ByteWriter writer, TransactionBatch batch, int number, Func<Metadata, Metadata> seal)

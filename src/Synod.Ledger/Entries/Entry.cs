@@ -47,7 +47,7 @@ public sealed record AccountOpened(
     Timestamp Timestamp, AccountId Id, Asset Asset, NormalSide NormalSide, Overdraft Overdraft, Hash256? MetadataCommitment)
     : Entry(Timestamp);
 
-/// <summary>An account was changed: its overdraft, its status, or its metadata.</summary>
+/// <summary>An account was changed: its overdraft, its status, its debit limits or its metadata.</summary>
 /// <param name="Timestamp">The timestamp of its block.</param>
 /// <param name="Id">The account.</param>
 /// <param name="Revision">The number of the change, from 1.</param>
@@ -57,7 +57,11 @@ public sealed record AccountOpened(
 /// <param name="Metadata">The account's new metadata; null if unchanged.</param>
 public sealed record AccountChanged(
     Timestamp Timestamp, AccountId Id, int Revision, ulong Before, Overdraft Overdraft, AccountStatus Status, NewMetadata? Metadata)
-    : Entry(Timestamp);
+    : Entry(Timestamp)
+{
+    /// <summary>Its debit limits from now on, that of the day first; null for none.</summary>
+    public ValueList<DebitLimit>? DebitLimits { get; init; }
+}
 
 /// <summary>Metadata that replaces earlier metadata.</summary>
 /// <param name="Commitment">The commitment to the metadata; null for no metadata.</param>

@@ -117,6 +117,10 @@ public static partial class EntryCodec
             case OrderTaken taken:
                 Write(ref writer, taken);
                 break;
+            case DayBegun day:
+                writer.Time(day.DayEndsAt);
+                writer.Time(day.MonthEndsAt);
+                break;
             case TimePassed:
                 // It has no body.
                 break;
@@ -159,6 +163,8 @@ public static partial class EntryCodec
             EntryKind.HoldReleased => new HoldReleased(time, reader.TransactionId(), reader.U64(), ReadReference(ref reader)),
             EntryKind.TransactionAborted => new TransactionAborted(time, reader.TransactionId(), ReadOrdinal(ref reader, "attempt")),
             EntryKind.AccountChanged => ReadAccountChanged(ref reader, time),
+            EntryKind.LimitedAccountChanged => ReadAccountChanged(ref reader, time) with { DebitLimits = ReadDebitLimits(ref reader) },
+            EntryKind.DayBegun => new DayBegun(time, reader.Time(), reader.Time()),
             EntryKind.BooksClosed => new BooksClosed(time, reader.Time(), reader.Flag()),
             EntryKind.TimePassed => new TimePassed(time),
             EntryKind.SettingChanged => ReadSettingChanged(ref reader, time),
@@ -209,7 +215,8 @@ public static partial class EntryCodec
         HoldCommitted => EntryKind.HoldCommitted,
         HoldReleased => EntryKind.HoldReleased,
         TransactionAborted => EntryKind.TransactionAborted,
-        AccountChanged => EntryKind.AccountChanged,
+        AccountChanged changed => changed.DebitLimits is null ? EntryKind.AccountChanged : EntryKind.LimitedAccountChanged,
+        DayBegun => EntryKind.DayBegun,
         BooksClosed => EntryKind.BooksClosed,
         TimePassed => EntryKind.TimePassed,
         SettingChanged => EntryKind.SettingChanged,
@@ -247,6 +254,11 @@ public static partial class EntryCodec
         if (changed.Metadata is { } metadata)
         {
             writer.Commitment(metadata.Commitment);
+        }
+
+        if (changed.DebitLimits is { } limits)
+        {
+            Write(ref writer, limits);
         }
     }
 
@@ -402,4 +414,9 @@ internal enum EntryKind
 
     /// <summary><see cref="Ledger.PendingVoided"/> with a successor.</summary>
     PendingReplaced = 35,
+
+    /// <summary><see cref="Ledger.AccountChanged"/> with debit limits.</summary>
+    LimitedAccountChanged = 36,
+
+    DayBegun = 37,
 }

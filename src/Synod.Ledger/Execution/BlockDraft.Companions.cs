@@ -38,7 +38,10 @@ public sealed partial class BlockDraft
     private AccountChanged ChangeOfStatus(AccountId id, AccountStatus status)
     {
         var account = Overlay.Existing(id);
-        return new(Timestamp, id, account.Revision + 1, account.Change?.Index ?? account.OpenedAt, account.Overdraft, status, null);
+        return new(Timestamp, id, account.Revision + 1, account.Change?.Index ?? account.OpenedAt, account.Overdraft, status, null)
+        {
+            DebitLimits = Overlay.LimitsOf(id),
+        };
     }
 
     private void AppendAccepted(Entry entry)

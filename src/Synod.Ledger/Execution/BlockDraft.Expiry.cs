@@ -109,15 +109,21 @@ public sealed partial class BlockDraft
     }
 
     /// <summary>
-    /// Stages an entry. While an account lacks funds that due reservations hold, expires some of them and tries again.
+    /// Stages an entry. Begins a day if the entry needs one. While an account lacks funds or room in its limits that due reservations
+    /// hold, expires some of them and tries again.
     /// </summary>
     /// <param name="refusal">The rule that refuses it; null if it is accepted.</param>
-    /// <returns>False if more reservations would have to expire than this block still allows.</returns>
+    /// <returns>False if the block has no room for that, or allows no more expiries.</returns>
     private bool TryStage(Entry entry, PendingVoided? release, List<AccountId>? frozen, out Refusal? refusal)
     {
         for (var limit = 1; ; limit *= 2)
         {
             refusal = Overlay.StageOnTrial(entry, release, frozen);
+            if (refusal?.Code == RefusalCode.DayNotBegun && StageNextDay() is { } day)
+            {
+                return TryAppendWithoutAuthor(day) && TryStage(entry, release, frozen, out refusal);
+            }
+
             if (refusal is null || _isNothingDue || Overlay.Lacking is not { } side)
             {
                 return true;
@@ -140,6 +146,13 @@ public sealed partial class BlockDraft
                 return true;
             }
         }
+    }
+
+    /// <summary>Stages the entry that begins the block's day; null without a calendar, and at the end of time.</summary>
+    private DayBegun? StageNextDay()
+    {
+        var day = Overlay.Ends.At(Timestamp, Calendar) is { } ends ? new DayBegun(Timestamp, ends.Day, ends.Month) : null;
+        return day is not null && Overlay.Stage(day) is null ? day : null;
     }
 
     private bool TryExpire(Reservation reservation)

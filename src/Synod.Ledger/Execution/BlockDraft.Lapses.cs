@@ -134,12 +134,7 @@ public sealed partial class BlockDraft
             throw new InvalidOperationException($"The lapse of the grant '{due.Transaction}' is refused. {refusal.Detail}");
         }
 
-        // The lapse is the ledger's own entry, even if a command has triggered it.
-        var author = Author;
-        ActFor(AuthorId.None);
-        var isAppended = TryAppend(lapse, Metadata.None, default, out _);
-        ActFor(author);
-        return isAppended;
+        return TryAppendWithoutAuthor(lapse);
     }
 
     /// <summary>True if a transaction of a batch debits an account that has grants, and so is not a plain posting.</summary>

@@ -84,7 +84,8 @@ public sealed partial class BlockDraft
             _baseHash,
             NextIndex,
             Frontier.Root(),
-            StateDigest.After(_state.Digest, Overlay.Accounts, Overlay.Pendings.Touched, Overlay.Holds.Touched, Overlay.Grants),
+            StateDigest.After(
+                _state.Digest, Overlay.Accounts, Overlay.Pendings.Touched, Overlay.Holds.Touched, Overlay.Grants, Overlay.TouchedLimits),
             Timestamp,
             _proposer);
     }

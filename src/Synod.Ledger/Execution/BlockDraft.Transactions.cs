@@ -141,8 +141,10 @@ public sealed partial class BlockDraft
                 return TryExecuteWhole(transactions[number], history, salted.Salt, out index, out other);
             }
 
-            if (refusal.Code == RefusalCode.AccountNotFound && Overlay.OpenedBy(transactions[number]) is not [])
+            if (refusal.Code == RefusalCode.DayNotBegun
+                || (refusal.Code == RefusalCode.AccountNotFound && Overlay.OpenedBy(transactions[number]) is not []))
             {
+                // Other entries must precede it.
                 return _before is null && TryExecuteWhole(transactions[number], history, salted.Salt, out index, out other);
             }
 
@@ -207,6 +209,7 @@ public sealed partial class BlockDraft
         }
 
         NoteStagedFeature();
+        Overlay.CommitLimits();
         accounts = Overlay.Accounts.Commit();
         return null;
     }

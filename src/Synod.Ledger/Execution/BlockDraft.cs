@@ -42,7 +42,7 @@ public sealed partial class BlockDraft
     /// <summary>The block's time.</summary>
     public Timestamp Timestamp { get; }
 
-    /// <summary>The calendar by which commands are checked against <see cref="RefundDates"/>; null for no check.</summary>
+    /// <summary>The ledger's calendar. If it is null, <see cref="RefundDates"/> are not checked, and no day is begun.</summary>
     public LedgerCalendar? Calendar { get; set; }
 
     /// <summary>A command that uses a <see cref="StoreFeature"/> of a higher format is refused, as older programs refuse it.</summary>
@@ -185,7 +185,8 @@ public sealed partial class BlockDraft
     }
 
     /// <summary>
-    /// Executes a command. A command that is refused or repeated leaves nothing in the block, except the expiries that it triggered.
+    /// Executes a command. A command that is refused or repeated leaves nothing in the block, except the expiries that it triggered,
+    /// and the day that it began.
     /// </summary>
     /// <param name="history">The facts of earlier blocks about the ids that the command needs: see <see cref="History"/>.</param>
     /// <param name="salt">32 random bytes, used only if the command has metadata, and then never again.</param>
@@ -225,7 +226,7 @@ public sealed partial class BlockDraft
 
         refusal ??= RefusalOfOpening(missing);
         entry = refusal is null ? Overlay.WithDraws(entry) : entry;
-        var addedBytes = StateSize.BytesAddedBy(command, entry, missing);
+        var addedBytes = StateSize.BytesAddedBy(command, entry, missing, Overlay.BytesAddedToLimits());
         refusal ??= RefusalOfGrowth(addedBytes);
         if (refusal is not null)
         {
@@ -375,6 +376,16 @@ public sealed partial class BlockDraft
         var writer = new ByteWriter(stackalloc byte[EntryCodec.UsualSize]);
         EntryCodec.Write(ref writer, entry);
         return TryAppend(entry, Store(writer.Written), metadata, salt, out index);
+    }
+
+    /// <summary>Commits a staged entry that is the ledger's own, even if a command has triggered it.</summary>
+    private bool TryAppendWithoutAuthor(Entry entry)
+    {
+        var author = Author;
+        ActFor(AuthorId.None);
+        var isAppended = TryAppend(entry, Metadata.None, default, out _);
+        ActFor(author);
+        return isAppended;
     }
 
     private ArraySegment<byte> Store(ReadOnlySpan<byte> entry)

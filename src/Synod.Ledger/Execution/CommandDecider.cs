@@ -360,7 +360,9 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
         var before = account.Change?.Index ?? account.OpenedAt;
         var overdraft = change.Overdraft ?? account.Overdraft;
         var status = change.Status ?? account.Status;
-        var isSame = overdraft == account.Overdraft && status == account.Status
+        var presentLimits = overlay.LimitsOf(change.Id);
+        var limits = change.DebitLimits is { } given ? DebitLimit.InOrder(given) : presentLimits;
+        var isSame = overdraft == account.Overdraft && status == account.Status && Equals(limits, presentLimits)
             && (change.Metadata is null || (change.Metadata.Seal is null && change.Metadata.Equals(metadata)));
 
         // A retry names the revision from before its own change, so it is one behind.
@@ -376,7 +378,10 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
         }
 
         NewMetadata? newMetadata = change.Metadata is null ? null : new NewMetadata(Commit(change.Metadata));
-        var entry = new AccountChanged(Time, change.Id, account.Revision + 1, before, overdraft, status, newMetadata);
+        var entry = new AccountChanged(Time, change.Id, account.Revision + 1, before, overdraft, status, newMetadata)
+        {
+            DebitLimits = limits,
+        };
         return Decision.Try(entry, change.Metadata ?? Metadata.None);
     }
 

@@ -69,7 +69,7 @@ internal static class BatchOrder
     private static bool IsOpenToOthers(CommandResult result) => result is CommandResult.Refused
     {
         Why.Code: RefusalCode.InsufficientFunds or RefusalCode.AccountNotFound or RefusalCode.TransactionNotFound
-            or RefusalCode.AccountNotEmpty,
+            or RefusalCode.AccountNotEmpty or RefusalCode.DebitLimitExceeded,
     };
 
     // The ids of accounts and transactions. If an account and a transaction share an id, that only costs a needless retry.

@@ -306,7 +306,8 @@ internal sealed class CrossShardTransaction(
     {
         await AbortAsync();
         var isOfStatus = why.Code is RefusalCode.AccountClosed or RefusalCode.AccountFrozen;
-        if (_total is not null && (isOfStatus || why.Code == RefusalCode.InsufficientFunds) && await TryEstimateAgainAsync())
+        var isOfAmount = why.Code is RefusalCode.InsufficientFunds or RefusalCode.DebitLimitExceeded;
+        if (_total is not null && (isOfStatus || isOfAmount) && await TryEstimateAgainAsync())
         {
             return _contention.IsOver ? (false, Contention.GivenUp(why)) : (true, null);
         }

@@ -34,8 +34,7 @@ public sealed record FindAccount(AccountId Id, AsOf? AsOf = null, ReadConsistenc
         }
 
         await shard.ReadyAsync(Consistency, cancellationToken);
-        var (account, seen, holds, grants) = shard.Read(
-            state => (state.TryGetAccount(Id, out var found) ? found : null, shard.SeenIn(state), state.HoldsOf([Id]), state.GrantsOf(Id)));
-        return account is null ? null : await shard.ViewAsync(account, seen, cancellationToken) with { Holds = holds, Grants = grants };
+        var (account, seen) = shard.Read(state => (PresentAccount.FindIn(state, Id), shard.SeenIn(state)));
+        return account is null ? null : await shard.ViewAsync(account, seen, cancellationToken);
     }
 }

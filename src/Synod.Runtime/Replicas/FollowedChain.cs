@@ -32,7 +32,7 @@ internal sealed partial class FollowedChain
         _gate = new FormatGate(ports.Format, ports.Time) { MaxFormat = options.MaxFormat, Log = log };
         var key = new ShardKey(ledger.Name, number);
         Shard = new Shard(
-            key, new ShardIdentity(ledger.Shards, Origin: "") { Together = ledger.Together },
+            key, new ShardIdentity(ledger.Shards, Origin: "") { Together = ledger.Together, TimeZone = ledger.TimeZone },
             new ShardPorts([new StoredAcceptor(key, ports.Votes)], ports.Index, ports.Signer, ports.Entropy, ports.Time)
             {
                 Cache = ports.Cache,

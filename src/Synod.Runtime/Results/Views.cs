@@ -141,6 +141,9 @@ public sealed record AccountView(
     /// <summary>Its credits that expire, in the order in which debits draw from them. None in a read of the past.</summary>
     public IReadOnlyList<Grant> Grants { get; init; } = [];
 
+    /// <summary>Its debit limits, that of the day first. None in a read of the past.</summary>
+    public IReadOnlyList<DebitLimitUsage> DebitLimits { get; init; } = [];
+
     /// <summary>The account, with its reserved holds counted as pending.</summary>
     internal AccountView WithReserved(IReadOnlySet<(int Shard, ulong Position)> reserved)
     {

@@ -313,6 +313,11 @@ public abstract partial class LedgerService : ILedgerService
     /// <summary>The newest feature for which an older leader could not read one of the commands; null for none.</summary>
     private static StoreFeature? FeatureOf(IReadOnlyList<Command> commands)
     {
+        if (ExtendedOptions.HaveDebitLimits(commands))
+        {
+            return StoreFeature.DebitLimit;
+        }
+
         if (ExtendedOptions.HaveReplacements(commands))
         {
             return StoreFeature.Replacement;
@@ -326,14 +331,14 @@ public abstract partial class LedgerService : ILedgerService
         return ExtendedOptions.HaveExpiries(commands) ? StoreFeature.Grant : null;
     }
 
-    /// <summary>Finds a ledger, and checks that the store may get the format of grants and replacements among the commands.</summary>
+    /// <summary>Finds a ledger, and checks that the store may get the format that the commands need.</summary>
     /// <remarks>An older leader must never see such a command. The leader raises the format once it has accepted the command.</remarks>
     private async ValueTask<LedgerShards> PrepareForAsync(
         LedgerName name, IReadOnlyList<Command> commands, CancellationToken cancellationToken)
     {
         var ledger = await FindBooksAsync(name, cancellationToken);
 
-        // A consortium refuses both.
+        // A consortium refuses these features.
         if (Format is { } gate && FeatureOf(commands) is { } feature && ledger.Info.Members is null)
         {
             try

@@ -20,9 +20,17 @@ internal sealed partial class PendingBlock
         }
     }
 
-    private CommandResult ResultOf(Refusal why) => Limit is not null && why with { Item = null } == StoreFeature.BeyondMaxFormat
-        ? new CommandResult.Failed(Limit.Why)
-        : new CommandResult.Refused(why);
+    private CommandResult ResultOf(Refusal why)
+    {
+        if (why.Code == RefusalCode.DayNotBegun)
+        {
+            return new CommandResult.Failed(LedgerCalendars.MissingForLimits());
+        }
+
+        return Limit is not null && why with { Item = null } == StoreFeature.BeyondMaxFormat
+            ? new CommandResult.Failed(Limit.Why)
+            : new CommandResult.Refused(why);
+    }
 }
 
 /// <summary>The highest format that a block may have.</summary>

@@ -64,7 +64,11 @@ public sealed partial class Shard : IShard, ILeadership
         _blocks = new ChosenBlocks(key, _acceptors, _chain.Index, ports.Cache, ports.Time);
         _earlier = new EarlierTransactions(key, _chain.Index, _blocks);
         var pauses = new ShardPauses(ports.Time);
-        _reads = new ShardReads(key, _chain, _blocks, _earlier, this, pauses, ports.Time) { EntriesPerSearch = options.EntriesPerSearch };
+        _reads = new ShardReads(key, _chain, _blocks, _earlier, this, pauses, ports.Time)
+        {
+            EntriesPerSearch = options.EntriesPerSearch,
+            Calendar = LedgerCalendar.TryFind(identity.TimeZone, out var calendar) ? calendar : null,
+        };
 
         var parts = new ShardParts(identity, ports, options, log, _life, _mailbox, _acceptors, _chain, _blocks, _earlier, _reads);
         _alarm = NewAlarm();

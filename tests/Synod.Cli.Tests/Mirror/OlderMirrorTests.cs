@@ -4,7 +4,7 @@ namespace Synod.Cli.Tests;
 [Trait("Tier", "Thorough")]
 public sealed class OlderMirrorTests : IDisposable
 {
-    // It has no grants, its tables lack three more columns, and two of its views are these.
+    // It has no grants, its tables lack some columns, and two of its views are these.
     private const string AsItWas = MirroredGrantTests.WithoutGrants + """
         drop view entries;
         drop view balances;
@@ -12,6 +12,8 @@ public sealed class OlderMirrorTests : IDisposable
         alter table transactions drop column effective_day;
         alter table transactions drop column author;
         alter table transactions drop column replaced_by;
+        alter table accounts drop column day_limit;
+        alter table accounts drop column month_limit;
         alter table mirror drop column authors_height;
         create view entries as
         select a.debit_account as account, t.effective_at, t.id as transaction_id, t.reference, a.credit_account as other_account,

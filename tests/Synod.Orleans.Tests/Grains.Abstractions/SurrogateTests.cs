@@ -138,6 +138,8 @@ public class SurrogateTests
         new Grant(Id, Noon, Account.Id, new Amount(4), new Amount(5)) { OriginalExpiresAt = new(5) }, ChangeGrant.End(Id),
         new GrantChange(3, GrantChangeKind.Lapsed, Id, Noon, Account.Id, new(4)), new ChangeGrant(Id, Noon) { Account = Account.Id },
         new GrantExpiryChanged(Noon, Id, Noon, new([new(Account.Id, new(5), Account.Id)])), new GrantPlace(Noon, Account.Id, Id, 7),
+        new DebitLimit(LimitPeriod.Month, new(7)), new DebitLimitUsage(LimitPeriod.Month, new(7), new(9), Noon),
+        new DayBegun(new(5), Noon, Noon),
         new GrantFilter("a:", Account.Asset, new Timestamp(5), Noon), Listed,
         new TransactionView(Posted, Place, null, null, null, null, null, Seen) { Remaining = new([new(5)]) },
         new Refusal(RefusalCode.BatchApart, "No.") { Item = 3 },
@@ -225,6 +227,8 @@ public class SurrogateTests
         Assert.Equal(new(default, Totals), Travelled(page with { Period = new(default, Totals) }).Period);
         Assert.Equal([Hold, Hold], Travelled(new StatementPage(Account, [], null, Seen) { Holds = [Hold, Hold] }).Holds);
         Assert.Equal([Hold], Travelled(new AccountView(Account, Noon, null, null, Seen) { Holds = [Hold] }).Holds);
+        DebitLimitUsage[] usages = [new(LimitPeriod.Day, new(7), new(3), Noon)];
+        Assert.Equal(usages, Travelled(new AccountView(Account, Noon, null, null, Seen) { DebitLimits = usages }).DebitLimits);
         Assert.Equal([Hold], Travelled(new AccountView(Account, Noon, null, null, Seen) { Reserved = [Hold] }).Reserved);
 
         var heights = new ValueList<ulong>([7, ulong.MaxValue]);

@@ -18,11 +18,11 @@ internal sealed class ShardedBank : IAsyncDisposable
 
     private readonly TimeProvider _clock;
 
-    private ShardedBank(TimeProvider? clock, ShardOptions? options)
+    private ShardedBank(TimeProvider? clock, ShardOptions? options, string timeZone)
     {
         _clock = clock ?? Time;
         Options = options ?? (clock is null ? new ShardOptions { HoldTimeout = TimeSpan.FromSeconds(10) } : Machine.Patient);
-        _shards = [.. Enumerable.Range(0, Count).Select(NewShard)];
+        _shards = [.. Enumerable.Range(0, Count).Select(number => NewShard(number, timeZone))];
         _loops = [.. _shards.Select(s => s.RunAsync(_end.Token))];
         Shards = [.. _shards.Select(s => new InterceptedShard(s))];
         Ledger = NewLedger();
@@ -50,9 +50,10 @@ internal sealed class ShardedBank : IAsyncDisposable
     /// <summary>Opens, on every shard, account 0, which may owe, and accounts 1 to 3, which may not.</summary>
     /// <param name="clock">The clock; null for <see cref="Time"/>, which stands still.</param>
     /// <param name="options">How the shards behave; null for a hold's time-out of ten seconds, or long ones with a clock.</param>
-    public static async Task<ShardedBank> StartAsync(TimeProvider? clock = null, ShardOptions? options = null)
+    public static async Task<ShardedBank> StartAsync(
+        TimeProvider? clock = null, ShardOptions? options = null, string timeZone = LedgerCalendar.Utc)
     {
-        var bank = new ShardedBank(clock, options);
+        var bank = new ShardedBank(clock, options, timeZone);
         await Task.WhenAll(bank._shards.Select(s => s.Recovered));
         var openings = Enumerable.Range(0, Count).SelectMany(shard => Enumerable.Range(0, 4).Select(number =>
             Machine.Open(On(shard, number).Value, number == 0 ? Overdraft.Unlimited : Overdraft.None)));
@@ -127,12 +128,12 @@ internal sealed class ShardedBank : IAsyncDisposable
         _signer.Dispose();
     }
 
-    private Shard NewShard(int number)
+    private Shard NewShard(int number, string timeZone)
     {
         var key = new ShardKey(Machine.Bank, number);
         return new Shard(
             key,
-            new ShardIdentity(Count, $"test.example/{key}"),
+            new ShardIdentity(Count, $"test.example/{key}") { TimeZone = timeZone },
             new ShardPorts([new StoredAcceptor(key, new MemorySlotStore())], Index, _signer, new SeededEntropy(number), _clock),
             Options,
             NullLogger.Instance);

@@ -36,6 +36,8 @@ __all__ = [
     "ChartOptions",
     "ChartRequest",
     "ChartRule",
+    "DebitLimit",
+    "DebitLimitUsage",
     "EntryFilter",
     "Erasure",
     "EventBalance",
@@ -151,6 +153,20 @@ class Grant:
 
 
 @dataclass(kw_only=True, slots=True)
+class DebitLimitUsage:
+    """A debit limit of an account, and how much of it is used."""
+
+    per: Literal["day", "month"]
+    """The period, in the ledger's time zone."""
+    amount: Amount
+    """The limit in minor units."""
+    used: Amount
+    """The debits accepted in the present period, pending and held ones included. It may be above the limit."""
+    resets_at: datetime
+    """The end of the present period."""
+
+
+@dataclass(kw_only=True, slots=True)
 class Account:
     """An account as it is read: settings, totals in minor units, and the block as of which they were read."""
 
@@ -193,6 +209,8 @@ class Account:
     """Its credits that expire, in the order in which debits draw from them; omitted for none, and in a read of the past."""
     permanent: Amount | None = None
     """The available amount without the amounts left of its grants; negative if the account owes. Omitted without grants."""
+    debit_limits: list[DebitLimitUsage] | None = None
+    """Its debit limits with their use, that of the day first; omitted for none, and in a read of the past."""
     is_new: bool = False
     """True if this call made the change. False in a read, and for a repeat. A first call can be a repeat too, since the client and
     the service resend it after a lost answer. So do not tie side effects to this value."""
@@ -1075,6 +1093,16 @@ class WebhookList:
 
 
 @dataclass(kw_only=True, slots=True)
+class DebitLimit:
+    """The most that may be debited from an account in each day or month."""
+
+    per: Literal["day", "month"]
+    """The period, in the ledger's time zone."""
+    amount: Amount
+    """The limit in minor units. 0 refuses every debit."""
+
+
+@dataclass(kw_only=True, slots=True)
 class AccountChangeRequest:
     """A change of an account. Each given field is replaced as a whole, and the others stay."""
 
@@ -1086,6 +1114,8 @@ class AccountChangeRequest:
     """At most 64 pairs and 4,096 bytes; {} for none."""
     revision: int | None = None
     """The revision that the client has read. If it has changed since, the request is refused."""
+    debit_limits: Sequence[DebitLimit] | None = None
+    """The most that may be debited per day and per month; [] for no limits. A changed limit keeps what is used."""
 
 
 class AccountChangeOptions(TypedDict, total=False):
@@ -1099,6 +1129,8 @@ class AccountChangeOptions(TypedDict, total=False):
     """At most 64 pairs and 4,096 bytes; {} for none."""
     revision: int | None
     """The revision that the client has read. If it has changed since, the request is refused."""
+    debit_limits: Sequence[DebitLimit] | None
+    """The most that may be debited per day and per month; [] for no limits. A changed limit keeps what is used."""
 
 
 @dataclass(kw_only=True, slots=True)

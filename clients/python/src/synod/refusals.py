@@ -26,6 +26,7 @@ __all__ = [
     "BlockNotFound",
     "BooksOpen",
     "ChartChanged",
+    "DebitLimitExceeded",
     "EffectiveBeforeOriginal",
     "EffectiveInFuture",
     "EventNotFound",
@@ -305,6 +306,10 @@ class RemainingChanged(Refused):
     """The problem `remaining-changed`."""
 
 
+class DebitLimitExceeded(Refused):
+    """The problem `debit-limit-exceeded`."""
+
+
 class ChartChanged(Refused):
     """The problem `chart-changed`."""
 
@@ -373,6 +378,7 @@ BY_CODE: dict[str, type[Refused]] = {
     "already-replaced": AlreadyReplaced,
     "not-replaceable": NotReplaceable,
     "remaining-changed": RemainingChanged,
+    "debit-limit-exceeded": DebitLimitExceeded,
     "chart-changed": ChartChanged,
     "headers-too-large": HeadersTooLarge,
 }

@@ -61,7 +61,8 @@ internal sealed partial class AccountOverlay
         after = default;
         return account.Row >= 0
             && _drafts[account.Row] is { Totals: { IsPosted: true } totals, Terms: { Status: AccountStatus.Open } terms }
-            && totals.Posted.TryDebit(amount, out after) && Permits(terms, after, NormalSide.Credit, holds, account.Place);
+            && !terms.HasDebitLimits && totals.Posted.TryDebit(amount, out after)
+            && Permits(terms, after, NormalSide.Credit, holds, account.Place);
     }
 
     /// <summary>True if no rule about the account can refuse a credit, whether it is to be posted or held.</summary>

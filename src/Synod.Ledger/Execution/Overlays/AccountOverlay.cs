@@ -52,6 +52,9 @@ internal sealed partial class AccountOverlay(AccountBook accounts, AccountOverla
     /// <summary>The accounts that the current entry touches, in the order of first touch.</summary>
     public ReadOnlySpan<StagedAccount> Staged => CollectionsMarshal.AsSpan(_staged)[.._stagedCount];
 
+    /// <summary>True if one of the <see cref="Staged"/> accounts has debit limits.</summary>
+    public bool StagesLimits { get; private set; }
+
     /// <summary>Makes room for entries of about this many transactions.</summary>
     public void EnsureCapacity(int transactions) => _rows.EnsureCapacity(transactions);
 
@@ -129,6 +132,7 @@ internal sealed partial class AccountOverlay(AccountBook accounts, AccountOverla
     public void Begin()
     {
         _entry++;
+        StagesLimits = false;
         _stagedCount = 0;
     }
 
@@ -145,6 +149,7 @@ internal sealed partial class AccountOverlay(AccountBook accounts, AccountOverla
         }
 
         draft.Staging = (_entry, _stagedCount);
+        StagesLimits |= draft.Terms.HasDebitLimits;
         var staged = NextStaged();
         staged.Begin(row, place, draft.Terms, draft.Totals.Unpack(), held);
         return staged;

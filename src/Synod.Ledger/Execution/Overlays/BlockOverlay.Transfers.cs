@@ -261,6 +261,11 @@ internal sealed partial class BlockOverlay
             Apply(transfer, transfer.Amount, transfer.Amount);
         }
 
+        if (capture.IsLast)
+        {
+            StageRelease(reservation.Id, left, part);
+        }
+
         _ending = StageDraws(reservation, part, releasedAt: null);
         return null;
     }
@@ -343,6 +348,12 @@ internal sealed partial class BlockOverlay
             Apply(reserved[i], reserved[i].Amount, posted is null ? Amount.Zero : posted[i].Amount);
         }
 
+        // The successor of a replaced reservation settles it with the limits.
+        if (entry is not PendingVoided { ReplacedBy: not null })
+        {
+            StageRelease(reservation.Id, reserved, posted);
+        }
+
         _ending = StageDraws(reservation, posted, entry.EffectiveAt);
         return null;
     }
@@ -383,7 +394,8 @@ internal sealed partial class BlockOverlay
             return Refusals.Undecided(entry.Id, $"attempt {hold.Attempt} is held");
         }
 
-        return StageTransfers(entry.Transfers.AsSpan(), null, entry.Assets, Staging.Hold, entry.IsPending, IsPastOverdraft(entry));
+        return StageTransfers(entry.Transfers.AsSpan(), null, entry.Assets, Staging.Hold, entry.IsPending, IsPastOverdraft(entry))
+            ?? StageDebits(entry.Transfers.AsSpan(), entry.Id, IsPastOverdraft(entry));
     }
 
     private Refusal? StageAbort(TransactionAborted entry)
@@ -423,6 +435,11 @@ internal sealed partial class BlockOverlay
         for (var i = 0; i < posted?.Count; i++)
         {
             Apply(posted[i], Amount.Zero, posted[i].Amount);
+        }
+
+        if (capture is not { IsLast: false })
+        {
+            StageRelease(hold.Id, hold.Transfers, posted);
         }
 
         _endingHold = placed;

@@ -7,7 +7,7 @@ namespace Synod.Ledger;
 internal sealed partial class BlockOverlay
 {
     // What remained of the reservation that the previous entry replaced; null after any other entry.
-    private TransferList? _replaced;
+    private Reservation? _replaced;
 
     // In a trial past freezes, it collects the accounts whose freezes would refuse; otherwise null.
     private List<AccountId>? _frozen;
@@ -45,7 +45,7 @@ internal sealed partial class BlockOverlay
             return refusal;
         }
 
-        _replaced = _ending!.Transfers;
+        _replaced = _ending;
         Accounts.BeginTrial();
         Grants.BeginTrial();
         return null;
@@ -79,7 +79,7 @@ internal sealed partial class BlockOverlay
         return Use(StoreFeature.Replacement, StoreFeature.BeyondMaxFormat);
     }
 
-    private bool MayDrawExpired(AccountId holder) => _replaced?.Any(released => released.Debit == holder) == true;
+    private bool MayDrawExpired(AccountId holder) => _replaced?.Transfers.Any(released => released.Debit == holder) == true;
 
     private static bool Covers(TransferList remained, TransferList successor)
     {

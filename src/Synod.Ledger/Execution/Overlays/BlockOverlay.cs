@@ -76,7 +76,7 @@ internal sealed partial class BlockOverlay(
     /// <summary>True if the block only changes the totals of accounts, and adds accounts and transactions.</summary>
     public bool IsSimple => Signers.Newest?.Position < firstIndex && !IsDirectory && Pendings.Touched.Count == 0 && Holds.Touched.Count == 0
         && _reversed.Count == 0 && _changed.Count == 0 && _aborted.Count == 0 && _closing is null && !Accounts.HasChanges
-        && !_changesSettings && _acceptors is null && Grants.AreUntouched;
+        && !_changesSettings && _acceptors is null && Grants.AreUntouched && _limits is null && _ends is null;
 
     /// <summary>Call this when the block before has become part of the state.</summary>
     public void Rebase()
@@ -132,7 +132,8 @@ internal sealed partial class BlockOverlay(
             AccountOpened opened => RefusalOfChart(opened),
             ChartSet set when set.Chart.Revision <= Chart.Revision => Refusals.ChartChanged(Chart),
             ClosedBalanceStated stated when stated.Before > Closing.SettledBefore => Refusals.BooksOpen(stated.Before),
-            AccountChanged changed => StageChange(changed),
+            AccountChanged changed => StageChange(changed) ?? StageLimits(changed),
+            DayBegun day when !day.Ends.MayFollow(Ends, time) => LimitRefusals.NoDay(day),
             GrantExpiryChanged changed => StageExpiry(changed),
             BooksClosed closed => StageClosing(closed),
             LedgerStateChanged changed => RefusalOfStep(changed),
@@ -154,6 +155,11 @@ internal sealed partial class BlockOverlay(
     /// <summary>Commits the staged entry, and returns the new totals of the accounts that it touched.</summary>
     public ArraySegment<AccountTotals> Commit(Entry entry, ulong index, Metadata metadata)
     {
+        if (entry is TransactionEntry or ResolutionEntry or TransactionPrepared or HoldEnded or AccountChanged)
+        {
+            CommitLimits();
+        }
+
         switch (entry)
         {
             case TransactionEntry transaction:
@@ -162,7 +168,7 @@ internal sealed partial class BlockOverlay(
                 Grants.Commit();
                 return Accounts.Commit();
             case ResolutionEntry resolution:
-                _replaced = resolution is PendingVoided { ReplacedBy: not null } ? _ending!.Transfers : null;
+                _replaced = resolution is PendingVoided { ReplacedBy: not null } ? _ending : null;
                 Pendings.End(_ending!, resolution, index);
                 Grants.Commit();
                 return Accounts.Commit();
@@ -217,6 +223,9 @@ internal sealed partial class BlockOverlay(
                 break;
             case TimePassed or BalanceStated or ClosedBalanceStated or AuthorsNamed:
                 break;
+            case DayBegun day:
+                _ends = day.Ends;
+                break;
             case BooksClosed closed:
                 _closing = Closing.After(closed, index);
                 break;
@@ -259,12 +268,14 @@ internal sealed partial class BlockOverlay(
     public bool IsInBlockBefore(TransactionId id, int hash) => _before?.Concerns(id, hash) == true;
 
     /// <summary>
-    /// Stages a new posting that debits no account with grants. Returns the refusal, or null if the accounts may be committed.
+    /// Stages a new posting that debits no account with grants. Returns the refusal, or null if the accounts and their limits may be
+    /// committed.
     /// </summary>
     public Refusal? StageNew(ReadOnlySpan<Transfer> transfers)
     {
         Begin();
-        return StageTransfers(transfers, null, null, Staging.Post, isPending: false, isPastOverdraft: false);
+        return StageTransfers(transfers, null, null, Staging.Post, isPending: false, isPastOverdraft: false)
+            ?? StageDebits(transfers, opened: null, mayExceed: false);
     }
 
     /// <summary>Notes that an entry of the block gives a transaction its id.</summary>
@@ -379,6 +390,7 @@ internal sealed partial class BlockOverlay(
         Pendings.MergeInto(target.PendingBook);
         Holds.MergeInto(target.HoldBook);
         Grants.MergeInto(target.GrantBook);
+        MergeLimitsInto(target.LimitBook);
         target.Closing = Closing;
         target.Settings = Settings;
         target.Chart = Chart;
@@ -447,7 +459,11 @@ internal sealed partial class BlockOverlay(
             _newMetadata[entry.Id] = metadata;
         }
 
-        var terms = new AccountTerms(account!.Asset, account.NormalSide, entry.Overdraft) { Status = entry.Status };
+        var terms = new AccountTerms(account!.Asset, account.NormalSide, entry.Overdraft)
+        {
+            Status = entry.Status,
+            HasDebitLimits = entry.DebitLimits is not null,
+        };
         Accounts.Change(entry.Id, new ChangedAccount(terms, new AccountChange(entry.Revision, index, metadataIndex)));
     }
 
@@ -470,6 +486,7 @@ internal sealed partial class BlockOverlay(
     {
         Accounts.Begin();
         Grants.Begin();
+        _stagedLimits = null;
         Lacking = null;
         StagedFeature = null;
         _isCovered = false;
@@ -498,14 +515,15 @@ internal sealed partial class BlockOverlay(
             return Refusals.MixedTotal();
         }
 
-        _isCovered = _replaced is not null && Covers(_replaced, entry.Transfers);
+        _isCovered = _replaced is not null && Covers(_replaced.Transfers, entry.Transfers);
         var ignoresFunds = _isCovered || IsPastOverdraft(entry);
         if (StageTransfers(transfers, entry, entry.Agreement?.Assets, staging, isPending: false, ignoresFunds) is { } refusal)
         {
             return refusal;
         }
 
-        return entry.Additions?.Bounds is { } bounds ? RefusalOfBounds(bounds) : null;
+        return StageDebits(transfers, staging == Staging.Reserve ? entry.Id : null, IsPastOverdraft(entry))
+            ?? (entry.Additions?.Bounds is { } bounds ? RefusalOfBounds(bounds) : null);
     }
 
     private Refusal? RefusalOfId(TransactionEntry entry)

@@ -174,6 +174,8 @@ public sealed class ShardState
 
     internal GrantBook GrantBook { get; } = new();
 
+    internal LimitBook LimitBook { get; } = new();
+
     internal DirectoryBook DirectoryBook { get; } = new();
 
     internal MerkleFrontier Frontier => _frontier;
@@ -247,6 +249,10 @@ public sealed class ShardState
     /// <summary>Each expiry and account that has <see cref="GrantsLeftAt"/>, in that order, from the given pair on.</summary>
     public IEnumerable<(Timestamp Expiry, AccountId Holder)> GrantHoldersFrom(Timestamp expiry, AccountId holder) =>
         GrantBook.ByExpiryFrom(new DueHolder(expiry, holder)).Select(due => (due.Expiry, due.Holder));
+
+    /// <summary>An account's debit limits; null if it has none.</summary>
+    public AccountLimits? LimitsOf(AccountId id) =>
+        LimitBook.ByPlace.Count > 0 && LimitBook.Of(PlaceOf(id)) is [_, ..] counters ? new(counters, LimitBook.Ends) : null;
 
     /// <summary>Finds the hold of a transaction.</summary>
     public bool TryGetHold(TransactionId id, [NotNullWhen(true)] out Hold? hold)

@@ -62,7 +62,7 @@ public static partial class SnapshotCodec
         }
 
         var needsVersion = version >= WithNotes
-            ? ReadNotes(ref reader, state) > 0 || book.ByHolder.Any(holder => holder.Value.ChangedCount > 0)
+            ? ReadNotes(ref reader, state) > 0 || version > WithNotes || book.ByHolder.Any(holder => holder.Value.ChangedCount > 0)
             : !book.AreNone;
 
         // Otherwise the end of a reservation could release more than a grant has reserved.

@@ -10,8 +10,8 @@ public static partial class SnapshotCodec
 {
     // Version 1 has no list of holds, version 2 no closing, no changed accounts, no parts of reservations and no settings, version 3 no
     // changes of the signer, version 4 no "together", version 5 no consortium among its ledgers, and version 6 no change of the acceptors.
-    // Version 7 has no reservations that are posted at a date, version 8 no deletions, version 9 no grants, and version 10 no changed
-    // grants and no notes. The lowest version that can hold the state is written.
+    // Version 7 has no reservations that are posted at a date, version 8 no deletions, version 9 no grants, version 10 no changed
+    // grants and no notes, and version 11 no debit limits. The lowest version that can hold the state is written.
     private const byte WithoutHolds = 1;
     private const byte WithHolds = 2;
     private const byte WithChanges = 3;
@@ -23,6 +23,7 @@ public static partial class SnapshotCodec
     private const byte WithDeletions = 9;
     private const byte WithGrants = 10;
     private const byte WithNotes = 11;
+    private const byte WithLimits = 12;
 
     // A snapshot is written in pieces: for a million accounts it is larger than the accounts in memory.
     private const int PieceBytes = 1 << 16;
@@ -99,6 +100,11 @@ public static partial class SnapshotCodec
             WriteGrants(ref writer, state, version);
         }
 
+        if (version >= WithLimits)
+        {
+            WriteLimits(ref writer, state);
+        }
+
         writer.Flush();
 
         // The checksum comes last.
@@ -119,7 +125,7 @@ public static partial class SnapshotCodec
     {
         using var input = new SnapshotInput(snapshot);
         var reader = new ByteReader(default, "a snapshot", input);
-        var version = reader.Version(WithoutHolds, WithNotes);
+        var version = reader.Version(WithoutHolds, WithLimits);
 
         var head = BlockHeader.Decode(reader.Bytes16());
         var state = new ShardState(head.Shard);
@@ -162,6 +168,11 @@ public static partial class SnapshotCodec
             ReadGrants(ref reader, state, version);
         }
 
+        if (version >= WithLimits)
+        {
+            ReadLimits(ref reader, state);
+        }
+
         reader.End();
         input.End();
         return state;
@@ -169,6 +180,11 @@ public static partial class SnapshotCodec
 
     private static byte VersionOf(StateCopy state)
     {
+        if (state.LimitedCount > 0 || state.Ends != default)
+        {
+            return WithLimits;
+        }
+
         if (state.NoteCount > 0 || state.HasChangedGrants)
         {
             return WithNotes;

@@ -11,6 +11,7 @@ public sealed class StateCopy
     private readonly (ulong Number, Reservation Reservation)[] _pendings;
     private readonly KeyValuePair<AccountId, AccountGrants>[] _grants;
     private readonly KeyValuePair<GrantKey, GrantNote>[] _notes;
+    private readonly KeyValuePair<int, LimitCounter[]>[] _limits;
 
     /// <exception cref="ArgumentException">The state is before block 1.</exception>
     internal StateCopy(ShardState state, StateCopy? used)
@@ -24,6 +25,8 @@ public sealed class StateCopy
         _pendings = [.. state.PendingBook.Numbered];
         _grants = [.. state.GrantBook.ByHolder];
         _notes = [.. state.GrantBook.Notes.CountingAt(Head.Timestamp)];
+        _limits = [.. state.LimitBook.ByPlace];
+        Ends = state.LimitBook.Ends;
         Ledgers = [.. state.DirectoryBook.InOrder];
         Holds = [.. state.Holds];
         Closing = state.Closing;
@@ -61,6 +64,13 @@ public sealed class StateCopy
 
     /// <summary>The notes of grants that still count, in the order of their keys.</summary>
     internal IEnumerable<KeyValuePair<GrantKey, GrantNote>> Notes => _notes.OrderBy(note => note.Key);
+
+    internal PeriodEnds Ends { get; }
+
+    internal int LimitedCount => _limits.Length;
+
+    /// <summary>The counters of each account that has debit limits, in the order of their places.</summary>
+    internal IEnumerable<KeyValuePair<int, LimitCounter[]>> Limits => _limits.OrderBy(account => account.Key);
 
     /// <summary>True if a grant has another expiry than it was given with.</summary>
     internal bool HasChangedGrants => Array.Exists(_grants, holder => holder.Value.ChangedCount > 0);

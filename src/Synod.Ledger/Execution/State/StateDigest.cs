@@ -15,6 +15,7 @@ internal static class StateDigest
     private const byte GrantTag = 0x47;
     private const byte OriginalExpiryTag = 0x4F;
     private const byte NoteTag = 0x4E;
+    private const byte LimitTag = 0x4C;
 
     // The input of the hash is not kept, and may have a megabyte. It goes through a buffer that fits the CPU cache.
     private const int PieceBytes = 1 << 14;
@@ -27,8 +28,10 @@ internal static class StateDigest
     /// <param name="pendings">The reservations that it touched, in the same order.</param>
     /// <param name="holds">The holds that it touched, in the same order.</param>
     /// <param name="grants">Its changes to grants and their notes.</param>
+    /// <param name="limits">The counters of the accounts whose debit limits it touched, by place; null for none.</param>
     public static Hash256 After(
-        Hash256 before, AccountOverlay accounts, IReadOnlyList<PendingDraft> pendings, ChunkedList<HoldDraft> holds, GrantOverlay grants)
+        Hash256 before, AccountOverlay accounts, IReadOnlyList<PendingDraft> pendings, ChunkedList<HoldDraft> holds, GrantOverlay grants,
+        OrderedDictionary<int, LimitCounter[]>? limits)
     {
         using var output = new HashedOutput(Stream.Null);
         var buffer = ArrayPool<byte>.Shared.Rent(PieceBytes);
@@ -64,6 +67,11 @@ internal static class StateDigest
         }
 
         WriteGrants(ref writer, grants);
+        if (limits is not null)
+        {
+            WriteLimits(ref writer, limits, accounts);
+        }
+
         writer.Flush();
         ArrayPool<byte>.Shared.Return(buffer);
         return output.End();
@@ -133,6 +141,21 @@ internal static class StateDigest
             : new AccountTerms(asset, side, overdraft);
         totals = reader.Totals();
         return length;
+    }
+
+    private static void WriteLimits(ref ByteWriter writer, OrderedDictionary<int, LimitCounter[]> limits, AccountOverlay accounts)
+    {
+        foreach (var (place, counters) in limits)
+        {
+            foreach (var counter in counters)
+            {
+                writer.U8(LimitTag);
+                writer.Name(accounts.IdAt(place).AsSpan());
+                writer.U8((byte)counter.Limit.Per);
+                writer.Time(counter.EndsAt);
+                writer.Amount(new Amount(counter.Used));
+            }
+        }
     }
 
     private static void WriteGrants(ref ByteWriter writer, GrantOverlay grants)

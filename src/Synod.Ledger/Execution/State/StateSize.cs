@@ -4,8 +4,8 @@ namespace Synod.Ledger;
 /// The estimated bytes of heap that state takes, with a snapshot's copy and the spare room of its tables. All estimates are in this file.
 /// They decide no outcome of a replay, so a release may change them.
 /// </summary>
-/// <param name="Accounts">Accounts, with their changed terms.</param>
-/// <param name="Pending">Open reservations, their legs on other shards, and the pending totals of their accounts.</param>
+/// <param name="Accounts">Accounts, with their changed terms and debit limits.</param>
+/// <param name="Pending">Open reservations, their legs on other shards, and their part of their accounts' totals and limits.</param>
 /// <param name="Grants">Grants and their notes.</param>
 /// <param name="Ledgers">Open shards, the list of ledgers, and API keys.</param>
 public readonly record struct StateSize(long Accounts, long Pending, long Grants, long Ledgers)
@@ -14,12 +14,14 @@ public readonly record struct StateSize(long Accounts, long Pending, long Grants
     private const int PerAccount = 160;
     private const int PerChangedAccount = 192;
     private const int PerDistinctTerms = 160;
+    private const int PerLimit = 208;
 
     // An account with anything pending has wide totals, and lists of its reservations.
     private const int PerWideTotals = 384;
     private const int PerReservation = 288;
     private const int PerTransfer = 160;
     private const int PerDraw = 160;
+    private const int PerCountedDebit = 128;
     private const int PerGrant = 416;
     private const int PerHolder = 224;
     private const int PerGrantNote = 512;
@@ -48,14 +50,18 @@ public readonly record struct StateSize(long Accounts, long Pending, long Grants
     /// <summary>Takes constant time.</summary>
     internal static StateSize Of(ShardState state)
     {
-        var (accounts, grants) = (state.AccountBook, state.GrantBook);
+        var (accounts, grants, limits) = (state.AccountBook, state.GrantBook, state.LimitBook.Size);
         return new(
             ((long)accounts.Count * PerAccount) + accounts.NameBytes + ((long)accounts.ChangedCount * PerChangedAccount)
-                + ((long)accounts.TermCount * PerDistinctTerms),
-            state.PendingBook.Bytes + state.HoldBook.PendingBytes + ((long)accounts.WideTotals.Count * PerWideTotals),
+                + ((long)accounts.TermCount * PerDistinctTerms) + limits.Accounts,
+            state.PendingBook.Bytes + state.HoldBook.PendingBytes + ((long)accounts.WideTotals.Count * PerWideTotals) + limits.Pending,
             (grants.Count * PerGrant) + ((long)grants.ByHolder.Count * PerHolder) + ((long)grants.Notes.Count * PerGrantNote),
             PerShard + ((long)state.Ledgers.Count * PerListedLedger));
     }
+
+    /// <summary>The size of one account's debit limits.</summary>
+    internal static StateSize Of(LimitCounter[] counters) =>
+        new(counters.Length * PerLimit, counters.Sum(counter => (long)counter.Open.Count) * PerCountedDebit, 0, 0);
 
     internal static long BytesOf(Reservation reservation) =>
         BytesOfReservation(reservation.Id, reservation.Transfers) + (PerDraw * (reservation.Draws?.Count ?? 0));
@@ -67,7 +73,8 @@ public readonly record struct StateSize(long Accounts, long Pending, long Grants
     /// <param name="command">The command.</param>
     /// <param name="entry">Its entry, with its changes of grants.</param>
     /// <param name="opened">The accounts that the chart opens for it.</param>
-    internal static long BytesAddedBy(Command command, Entry entry, Account[] opened)
+    /// <param name="inLimits">The bytes that it adds to debit limits.</param>
+    internal static long BytesAddedBy(Command command, Entry entry, Account[] opened, long inLimits)
     {
         var bytes = opened is [] ? 0 : opened.Sum(account => BytesOfAccount(account.Id));
         if (((command as DecideTransaction)?.Transaction ?? command) is SubmitTransaction { Replaces: not null })
@@ -79,9 +86,10 @@ public readonly record struct StateSize(long Accounts, long Pending, long Grants
         return bytes + (given * PerGrant) + entry switch
         {
             AccountOpened account => BytesOfAccount(account.Id),
-            TransactionReserved reserved => BytesOfReservation(reserved.Id, reserved.Transfers),
+            AccountChanged => inLimits,
+            TransactionReserved reserved => BytesOfReservation(reserved.Id, reserved.Transfers) + inLimits,
             TransactionPrepared leg when command is PrepareTransaction { AddsReservation: true } =>
-                BytesOfReservation(leg.Id, leg.Transfers),
+                BytesOfReservation(leg.Id, leg.Transfers) + inLimits,
             LedgerCreated ledger => PerListedLedger + ((long)ledger.Shards * PerShard),
             _ => 0,
         };

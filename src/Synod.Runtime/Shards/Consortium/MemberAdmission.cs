@@ -56,6 +56,7 @@ internal sealed class MemberAdmission(Shard shard)
     {
         SubmitTransaction { Replaces: not null } => "replaces",
         SubmitTransaction { PastFreeze: true } or ReverseTransaction { PastFreeze: true } => "pastFreeze",
+        ChangeAccount => "debitLimits",
         _ => "totals, bounds, grants or postAt",
     };
 

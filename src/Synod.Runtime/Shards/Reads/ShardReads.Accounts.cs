@@ -32,27 +32,36 @@ internal sealed partial class ShardReads
         IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken)
     {
         await ReadyAsync(ReadConsistency.Strong, cancellationToken);
-        var (found, seen, size) = _chain.Read(s => (
-            accounts.Select(id => s.TryGetAccount(id, out var a) ? (Account: a, s.PlaceOf(id), s.HoldsOf([id]), s.GrantsOf(id)) : default)
-                .ToArray(),
-            SeenIn(s), s.TreeSize));
-        await PrefetchAsync(found.Select(one => one.Account), cancellationToken);
+        var (found, seen, size) = _chain.Read(s => (accounts.Select(id => PresentAccount.FindIn(s, id)).ToArray(), SeenIn(s), s.TreeSize));
+        await PrefetchAsync(found.Select(one => one?.Account), cancellationToken);
         var versions = new List<AccountVersion>(accounts.Count);
-        foreach (var (account, place, holds, grants) in found)
+        foreach (var present in found)
         {
-            if (account is null)
+            if (present is not { Account: var account, Place: var place })
             {
                 versions.Add(new AccountVersion(null, 0));
                 continue;
             }
 
             var lines = await _chain.Index.StatementAsync(Key, new AccountRef(account.Id, place), size, 1, cancellationToken);
-            var view = await ViewAsync(account, seen, cancellationToken) with { Holds = holds, Grants = grants };
+            var view = await ViewAsync(present, seen, cancellationToken);
             var changed = account.Change?.Index ?? account.OpenedAt;
             versions.Add(new AccountVersion(view, lines is [var last] ? Math.Max(last.Index, changed) : changed));
         }
 
         return versions;
+    }
+
+    /// <summary>An account as it is now. Its limits depend on the shard's time too, since they reset without a block.</summary>
+    public async ValueTask<AccountView> ViewAsync(PresentAccount present, Seen seen, CancellationToken cancellationToken)
+    {
+        var limits = present.Limits is null ? [] : present.Limits.At(_leadership.Role.ReadClock().Time, Calendar);
+        return await ViewAsync(present.Account, seen, cancellationToken) with
+        {
+            Holds = present.Holds,
+            Grants = present.Grants,
+            DebitLimits = limits ?? throw LedgerCalendars.MissingForLimits(),
+        };
     }
 
     /// <summary>An account, completed with its data from disk.</summary>
@@ -108,4 +117,13 @@ internal sealed partial class ShardReads
         var opened = (AccountOpened)(await _blocks.OfEntryAsync(index, cancellationToken)).Entry(index);
         return account with { Overdraft = opened.Overdraft, Status = AccountStatus.Open, Change = null };
     }
+}
+
+/// <summary>All that a state has of one account, to be read after the state has moved on.</summary>
+internal sealed record PresentAccount(
+    Account Account, int Place, IReadOnlyList<Hold> Holds, IReadOnlyList<Grant> Grants, AccountLimits? Limits)
+{
+    public static PresentAccount? FindIn(ShardState state, AccountId id) => state.TryGetAccount(id, out var account)
+        ? new(account, state.PlaceOf(id), state.HoldsOf([id]), state.GrantsOf(id), state.LimitsOf(id))
+        : null;
 }

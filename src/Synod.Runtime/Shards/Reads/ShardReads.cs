@@ -34,6 +34,9 @@ internal sealed partial class ShardReads
     /// <inheritdoc cref="ShardOptions.EntriesPerSearch"/>
     public required ulong EntriesPerSearch { get; init; }
 
+    /// <summary>The ledger's calendar; null if this machine does not know its time zone.</summary>
+    public required LedgerCalendar? Calendar { get; init; }
+
     /// <summary>The sums of the shard's accounts.</summary>
     public AccountSums Sums { get; }
 

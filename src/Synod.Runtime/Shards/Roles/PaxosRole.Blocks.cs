@@ -75,7 +75,7 @@ internal sealed partial class PaxosRole
     {
         var taken = Take(count);
         var pending = new PendingBlock(_chain.State.Draft(TimeFor(taken), _proposer.Self.Value), taken);
-        pending.Draft.Calendar = _calendar;
+        pending.Draft.Calendar = _reads.Calendar;
         pending.Draft.Entropy = _ports.Entropy.Fill;
         pending.Draft.StateLimit = _chain.Counted;
         pending.Limit = limit;

@@ -35,9 +35,6 @@ internal sealed partial class PaxosRole(Shard shard, ShardParts parts, ShardProp
     private readonly ExpiryBacklog _backlog = new(shard);
     private readonly CheckpointGuard _guard = new(shard.Key, parts.Identity.Origin, parts.Ports, parts.Log);
 
-    // Null if this node does not know the ledger's time zone. It cannot tell the days apart then, and takes a refund of any date.
-    private readonly LedgerCalendar? _calendar = LedgerCalendar.TryFind(parts.Identity.TimeZone, out var calendar) ? calendar : null;
-
     // 1 from a sign of a rival until it is taken.
     private int _hasMetRival;
 

@@ -33,8 +33,16 @@ internal sealed class TestShard
     public BlockDraft Draft
     {
         get;
-        private set => (field = value).Entropy = _random.NextBytes;
+        private set
+        {
+            field = value;
+            value.Entropy = _random.NextBytes;
+            value.Calendar = Calendar;
+        }
     }
+
+    /// <summary>The calendar of the drafts that begin from now on; null for none.</summary>
+    public LedgerCalendar? Calendar { get; set; }
 
     public List<byte[]> Blocks { get; } = [];
 

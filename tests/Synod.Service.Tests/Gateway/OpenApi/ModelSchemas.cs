@@ -11,7 +11,8 @@ namespace Synod.Gateway.Tests;
 internal static class ModelSchemas
 {
     // The ledger's own types that are parts of models.
-    private static readonly Type[] OfLedger = [typeof(Transfer), typeof(Bound), typeof(ChartRule)];
+    private static readonly Type[] OfLedger =
+        [typeof(Transfer), typeof(Bound), typeof(ChartRule), typeof(DebitLimit), typeof(DebitLimitUsage)];
 
     /// <summary>Completes the schema of a model. Returns false for other types.</summary>
     public static bool TryDescribe(OpenApiSchema schema, Type model)

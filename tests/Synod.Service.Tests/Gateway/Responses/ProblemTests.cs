@@ -16,6 +16,7 @@ public class ProblemTests(QuietHost quiet, SharedBank refusing) : IClassFixture<
     [InlineData(RefusalCode.AccountConflict, 409, "account-conflict")]
     [InlineData(RefusalCode.AssetMismatch, 422, "asset-mismatch", "To exchange assets, use separate transfers for each asset.")]
     [InlineData(RefusalCode.InsufficientFunds, 422, "insufficient-funds")]
+    [InlineData(RefusalCode.DebitLimitExceeded, 422, "debit-limit-exceeded")]
     [InlineData(RefusalCode.Overflow, 422, "overflow")]
     [InlineData(RefusalCode.TransactionNotFound, 404, "transaction-not-found")]
     [InlineData(RefusalCode.TransactionConflict, 409, "transaction-conflict", "Use a new id, or retry the first request unchanged.")]
@@ -80,7 +81,7 @@ public class ProblemTests(QuietHost quiet, SharedBank refusing) : IClassFixture<
         var tested = typeof(ProblemTests).GetMethod(nameof(Refusals_have_a_type_each))!
             .GetCustomAttributesData().Count(data => data.AttributeType == typeof(InlineDataAttribute));
         // These refusals are internal: a shard returns them to its ledger, and no client sees them.
-        RefusalCode[] inner = [RefusalCode.CrossShard, RefusalCode.Unsettled, RefusalCode.EstimateTooLow];
+        RefusalCode[] inner = [RefusalCode.CrossShard, RefusalCode.Unsettled, RefusalCode.EstimateTooLow, RefusalCode.DayNotBegun];
         Assert.Equal(Enum.GetValues<RefusalCode>().Except(inner).Count(), tested);
     }
 

@@ -1,0 +1,49 @@
+namespace Synod.Ledger;
+
+/// <summary>
+/// A shard began a day for its debit limits. It precedes the day's first debit that counts. Machines differ in their time zone data, so
+/// the leader's calendar is recorded here, and a replay needs none.
+/// </summary>
+/// <param name="Timestamp">The timestamp of its block.</param>
+/// <param name="DayEndsAt">The first moment after the day.</param>
+/// <param name="MonthEndsAt">The first moment after the month.</param>
+public sealed record DayBegun(Timestamp Timestamp, Timestamp DayEndsAt, Timestamp MonthEndsAt) : Entry(Timestamp)
+{
+    internal PeriodEnds Ends => new(DayEndsAt, MonthEndsAt);
+}
+
+/// <summary>The ends of a shard's newest day and month. Both are the beginning of time until it begins its first day.</summary>
+internal readonly record struct PeriodEnds(Timestamp Day, Timestamp Month)
+{
+    // Some zones have repeated a whole day.
+    private const long LongestDay = 48 * 3_600_000_000L;
+    private const long LongestMonth = 33 * 24 * 3_600_000_000L;
+
+    public Timestamp Of(LimitPeriod period) => period == LimitPeriod.Day ? Day : Month;
+
+    /// <summary>The ends of the periods that contain a time; null if the day has ended and there is no calendar.</summary>
+    /// <param name="time">A time that is not before the newest day.</param>
+    /// <param name="calendar">The ledger's calendar; null if this machine does not know its time zone.</param>
+    public PeriodEnds? At(Timestamp time, LedgerCalendar? calendar)
+    {
+        if (time < Day)
+        {
+            return this;
+        }
+
+        if (calendar is null)
+        {
+            return null;
+        }
+
+        // An earlier leader's calendar may end the running month sooner than this one ends the day.
+        var (day, month) = calendar.EndsAfter(time);
+        return time < Month ? new(day < Month ? day : Month, Month) : new(day, month);
+    }
+
+    /// <summary>True if these ends may follow earlier ones at a time, in any time zone.</summary>
+    public bool MayFollow(PeriodEnds before, Timestamp time) => before.Day <= time && time < Day && Day <= Month
+        && Day.Microseconds - time.Microseconds <= LongestDay
+        && Month.Microseconds - time.Microseconds <= LongestMonth
+        && (before.Month <= time || Month == before.Month);
+}

@@ -1,0 +1,49 @@
+namespace Synod.Ledger;
+
+/// <summary>The debit limits of a shard's accounts. An account's array never changes, so other threads may read it.</summary>
+internal sealed class LimitBook
+{
+    private readonly Dictionary<int, LimitCounter[]> _byPlace = [];
+
+    /// <summary>The ends of the newest <see cref="DayBegun"/>.</summary>
+    public PeriodEnds Ends { get; set; }
+
+    /// <summary>The counters of each account that has limits, by its place.</summary>
+    public IReadOnlyDictionary<int, LimitCounter[]> ByPlace => _byPlace;
+
+    /// <summary>Their part of the <see cref="StateSize"/>.</summary>
+    public StateSize Size { get; private set; }
+
+    /// <summary>The counters of the account at a place, the day's first; empty if it has no limits.</summary>
+    public LimitCounter[] Of(int place) => _byPlace.GetValueOrDefault(place) ?? [];
+
+    public void Set(int place, LimitCounter[] counters)
+    {
+        Size = Size.Replace(StateSize.Of(Of(place)), StateSize.Of(counters));
+        if (counters is [])
+        {
+            _byPlace.Remove(place);
+        }
+        else
+        {
+            _byPlace[place] = counters;
+        }
+    }
+}
+
+/// <summary>The debit limits of one account after a block. Later blocks do not change it.</summary>
+public sealed class AccountLimits
+{
+    private readonly LimitCounter[] _counters;
+    private readonly PeriodEnds _ends;
+
+    internal AccountLimits(LimitCounter[] counters, PeriodEnds ends) => (_counters, _ends) = (counters, ends);
+
+    /// <summary>The limits as a debit at a time would find them; null if that needs the calendar, and there is none.</summary>
+    /// <param name="time">A time that is not before the block.</param>
+    /// <param name="calendar">The ledger's calendar; null if this machine does not know its time zone.</param>
+    public IReadOnlyList<DebitLimitUsage>? At(Timestamp time, LedgerCalendar? calendar) => _ends.At(time, calendar) is { } ends
+        ? Array.ConvertAll(
+            _counters, one => new DebitLimitUsage(one.Limit.Per, one.Limit.Amount, new Amount(one.At(time).Used), ends.Of(one.Limit.Per)))
+        : null;
+}

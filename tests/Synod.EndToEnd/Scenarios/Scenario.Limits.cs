@@ -1,0 +1,68 @@
+using Synod.Storage.Contract;
+
+namespace Synod.Scenarios;
+
+// docs/reference/api/accounts.md, "Debit limits". A scenario runs on the real clock, so each fact also holds if midnight passes.
+public partial class Scenario
+{
+    private const string BothLimits = """{"debitLimits": [{"per": "month", "amount": "500"}, {"per": "day", "amount": "100"}]}""";
+
+    [ContractFact]
+    public Task A_debit_limit_counts_refuses_and_can_be_removed() => RunAsync(Feature.Rules, async bank =>
+    {
+        await bank.PayAsync("my:in", 1000).Is(201);
+        var set = await bank.PatchAsync(Ada, BothLimits)
+            .Is(200, "revision=1", "debitLimits.*.per=day month", "debitLimits.*.amount=100 500", "debitLimits.*.used=0 0");
+        await bank.PatchAsync(Ada, BothLimits).Is(200, "revision=1");
+
+        await bank.PayAsync("my:1", 60, debit: "my:ada", credit: "my:bob").Is(201);
+        await bank.PayAsync("my:2", 101, debit: "my:ada", credit: "my:bob").Refuses("422 debit-limit-exceeded");
+        await bank.PayAsync("my:2", 941, debit: "my:ada", credit: "my:bob").Refuses("422 insufficient-funds");
+        await bank.PostAsync("transactions/my:in/reverse", """{"id": "my:3", "amounts": ["101"]}""").Refuses("422 debit-limit-exceeded");
+
+        var read = await bank.GetAsync("accounts?id=my:ada").Is(200);
+        var isSameDay = read["accounts.0.debitLimits.0.resetsAt"] == set["debitLimits.0.resetsAt"];
+        Assert.True(!isSameDay || read["accounts.0.debitLimits.*.used"] == "60 60", read.ToString());
+        foreach (var without in new[] { $"{Ada}?at={set["seen.height"]}", "accounts?prefix=my:" })
+        {
+            Assert.DoesNotContain("debitLimits", (await bank.GetAsync(without).Is(200)).Text, StringComparison.Ordinal);
+        }
+
+        var removed = await bank.PatchAsync(Ada, """{"debitLimits": [], "revision": 1}""").Is(200, "revision=2");
+        Assert.DoesNotContain("debitLimits", removed.Text, StringComparison.Ordinal);
+        await bank.PayAsync("my:2", 101, debit: "my:ada", credit: "my:bob").Is(201);
+    });
+
+    [ContractFact]
+    public Task Blocks_show_debit_limits_and_the_day_before_its_first_debit() => RunAsync(Feature.Rules, async bank =>
+    {
+        await bank.PayAsync("my:in", 1000).Is(201);
+        var set = await bank.PatchAsync(Ada, BothLimits).Is(200);
+        var paid = await bank.PayAsync("my:1", 60, debit: "my:ada", credit: "my:bob").Is(201);
+
+        var blocks = new List<Answer>();
+        for (var height = int.Parse(paid["height"], null); height > 0; height--)
+        {
+            blocks.Add(await bank.GetAsync($"shards/{set["seen.shard"]}/blocks/{height}").Is(200));
+        }
+
+        Assert.Contains("day-begun transaction-posted", blocks[0]["entries.*.kind"], StringComparison.Ordinal);
+        var entries = blocks.SelectMany(block => block.At("entries.*"));
+        var change = Assert.Single(entries, entry => entry.Contains("debitLimits", StringComparison.Ordinal));
+        Assert.Contains("""[{"per":"day","amount":"100"},{"per":"month","amount":"500"}]""", change, StringComparison.Ordinal);
+    });
+
+    [ContractFact]
+    public Task Malformed_debit_limits_are_refused_with_their_paths() => RunAsync(async bank =>
+    {
+        await LimitAsync("""[{"per": "day", "amount": "1"}, {"per": "day", "amount": "2"}]""").IsMalformed("$.debitLimits");
+        await LimitAsync("""[{"per": "week", "amount": "1"}]""").IsMalformed("$.debitLimits[0].per");
+        await LimitAsync("""[{"per": "day", "amount": "1.00"}, {"amount": "1"}]""")
+            .IsMalformed("$.debitLimits[0].amount $.debitLimits[1].per");
+        await LimitAsync("""[{"per": "day"}]""").IsMalformed("$.debitLimits[0].amount");
+        await LimitAsync("""{"per": "day", "amount": "1"}""").IsMalformed("$.debitLimits");
+        await LimitAsync("null").IsMalformed("$");
+
+        Task<Answer> LimitAsync(string limits) => bank.PatchAsync(Ada, $$"""{"debitLimits": {{limits}}}""");
+    });
+}
