@@ -28,9 +28,16 @@ internal sealed class HistoryBench(string program, int blocks, string? parent, T
     /// <summary>Those of the <see cref="OptionalSteps"/> that are left out.</summary>
     public required string[] Skipped { get; init; }
 
+    /// <summary>The folder in which the backup to restore is kept for later runs; null to make one for this run alone.</summary>
+    public string? Keep { get; init; }
+
     private string Data => PathOf("data");
 
-    private string Key => PathOf("seed/signing.key");
+    private string Key => KeptPathOf("seed/signing.key");
+
+    private string Made => KeptPathOf("made");
+
+    private string Trust => KeptPathOf("trust");
 
     public async Task<HistoryRun> RunAsync()
     {
@@ -38,7 +45,7 @@ internal sealed class HistoryBench(string program, int blocks, string? parent, T
         {
             await MakeBackupAsync();
             await MeasureAsync(
-                "restore", () => CommandAsync("restore", PathOf("made"), "--data", Data, "--replace", "--nothing-lost", "--key", Key));
+                "restore", () => CommandAsync("restore", Made, "--data", Data, "--replace", "--nothing-lost", "--key", Key));
             await MeasureAsync("rebuild", () => ServeAsync(0, $"{Bench}/transactions/{IdOf(blocks - 1)}", "--data", Data));
             await _programs[^1].StopAsync();
             var bytes = new DirectoryInfo(Data).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);
@@ -69,14 +76,26 @@ internal sealed class HistoryBench(string program, int blocks, string? parent, T
 
     private async Task MakeBackupAsync()
     {
-        var server = await ServeAsync(0, "/health/ready", "--data", PathOf("seed"));
+        var (seed, done) = (KeptPathOf("seed"), KeptPathOf("done"));
+        if (File.Exists(done))
+        {
+            return;
+        }
+
+        if (Directory.Exists(seed))
+        {
+            throw new BenchmarkException($"An interrupted run has left '{KeptPathOf("")}'. Delete it.", ExitCode.Usage);
+        }
+
+        var server = await ServeAsync(0, "/health/ready", "--data", seed);
         var client = new SynodClient(_http, new SynodClientOptions { Addresses = [new Uri(UrlOf(0))] });
         await client.CreateLedgerAsync(Shard.Ledger, 1, stop);
         await client.OpenAccountsAsync(Shard.Ledger, [.. _mix.Accounts.Names.Select(BenchAccount.Open)], stop);
-        await CommandAsync("signing-key", "history", "--server", UrlOf(0), "--ledger", "synod", "-o", PathOf("trust"));
+        await CommandAsync("signing-key", "history", "--server", UrlOf(0), "--ledger", "synod", "-o", Trust);
         await server.StopAsync();
-        await CommandAsync("backup", "--data", PathOf("seed"), "-o", PathOf("made"));
-        PaymentBlocks.Append(PathOf("made"), Shard, _mix, blocks, stop);
+        await CommandAsync("backup", "--data", seed, "-o", Made);
+        PaymentBlocks.Append(Made, Shard, _mix, blocks, stop);
+        await File.WriteAllTextAsync(done, "", stop);
     }
 
     private async Task MeasureServerAsync()
@@ -91,7 +110,7 @@ internal sealed class HistoryBench(string program, int blocks, string? parent, T
             answer.EnsureSuccessStatusCode();
         });
         await MeasureAsync(
-            "follower", () => ServeAsync(1, last, "--data", PathOf("copy"), "--follow", UrlOf(0), "--trust", PathOf("trust")));
+            "follower", () => ServeAsync(1, last, "--data", PathOf("copy"), "--follow", UrlOf(0), "--trust", Trust));
         foreach (var running in _programs.Where(one => !one.HasEnded).Reverse())
         {
             await running.StopAsync();
@@ -138,7 +157,8 @@ internal sealed class HistoryBench(string program, int blocks, string? parent, T
             return;
         }
 
-        var (peak, cpu, start) = (_programs.Max(Sample), _cpuSeconds.Values.Sum(), TimeProvider.System.GetTimestamp());
+        var peak = _programs.Select(Sample).DefaultIfEmpty().Max();
+        var (cpu, start) = (_cpuSeconds.Values.Sum(), TimeProvider.System.GetTimestamp());
         var running = work();
         do
         {
@@ -226,4 +246,6 @@ internal sealed class HistoryBench(string program, int blocks, string? parent, T
     private string UrlOf(int machine) => $"http://{_addresses[machine]}:21280";
 
     private string PathOf(string name) => Path.Combine(_directory.Root, name);
+
+    private string KeptPathOf(string name) => Keep is null ? PathOf(name) : Path.GetFullPath(Path.Combine(Keep, $"{blocks}", name));
 }

@@ -13,10 +13,11 @@ internal static class HistoryCommand
         var directory = LoadOptions.Of<string?>("--directory", "Where stores are made, on a disk. They are deleted afterwards.", null);
         var skip = LoadOptions.Of<string[]>("--skip", "Steps to leave out.", []).AcceptOnlyFromAmong(HistoryBench.OptionalSteps);
         skip.AllowMultipleArgumentsPerToken = true;
+        var keep = LoadOptions.Of<string?>("--keep", "A folder that keeps the generated backups, for later runs to restore.", null);
         var json = LoadOptions.Of<string?>("--json", "A file for the result.", null);
         var command = new Command("history", "Restore, rebuild, audit, backup and other copies of a store with one payment in each block.")
         {
-            blocks, program, directory, skip, json,
+            blocks, program, directory, skip, keep, json,
         };
         command.SetAction(async (parsed, stop) =>
         {
@@ -30,7 +31,11 @@ internal static class HistoryCommand
             foreach (var size in sizes)
             {
                 await output.WriteLineAsync($"{size:N0} blocks");
-                using var bench = new HistoryBench(synod, size, parent, output, stop) { Skipped = parsed.GetValue(skip)! };
+                using var bench = new HistoryBench(synod, size, parent, output, stop)
+                {
+                    Skipped = parsed.GetValue(skip)!,
+                    Keep = parsed.GetValue(keep),
+                };
                 runs.Add(await bench.RunAsync());
                 await output.WriteLineAsync($"  {runs[^1].Bytes:N0} bytes on disk, {runs[^1].Bytes / size:N0} a block");
             }
