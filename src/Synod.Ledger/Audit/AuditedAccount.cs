@@ -124,12 +124,15 @@ internal readonly record struct AuditSums(
     public bool IsBalanced => DebitsPosted == CreditsPosted && DebitsPending == CreditsPending;
 
     public static AuditSums operator +(AuditSums left, AuditSums right) => new(
-        left.DebitsPosted + right.DebitsPosted,
-        left.CreditsPosted + right.CreditsPosted,
-        left.DebitsPending + right.DebitsPending,
-        left.CreditsPending + right.CreditsPending);
+        Add(left.DebitsPosted, right.DebitsPosted),
+        Add(left.CreditsPosted, right.CreditsPosted),
+        Add(left.DebitsPending, right.DebitsPending),
+        Add(left.CreditsPending, right.CreditsPending));
 
     /// <summary>True if an account's totals say the same.</summary>
     public bool Equal(Totals totals) => DebitsPosted == totals.DebitsPosted.Value && CreditsPosted == totals.CreditsPosted.Value
         && DebitsPending == totals.DebitsPending.Value && CreditsPending == totals.CreditsPending.Value;
+
+    // A transfer adds to only one of the four, and the sum of a large number and 0 would be a copy of it.
+    private static BigInteger Add(BigInteger left, BigInteger right) => right.IsZero ? left : left + right;
 }

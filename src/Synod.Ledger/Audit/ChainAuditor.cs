@@ -212,7 +212,7 @@ public sealed partial class ChainAuditor
 
         if (header.Previous == _state.HeadHash)
         {
-            Accept(Execute(frame));
+            CheckBooks(Apply(Execute(frame)));
             return;
         }
 
@@ -249,9 +249,9 @@ public sealed partial class ChainAuditor
         }
     }
 
-    private void Accept(BlockDraft draft)
+    private AppliedBlock Apply(BlockDraft draft)
     {
-        var (block, height) = (draft.Block, draft.Height);
+        var block = draft.Block;
         foreach (var dependency in Dependency.Of(block, _state))
         {
             var kind = (dependency.Shard, dependency.Named is null);
@@ -263,6 +263,13 @@ public sealed partial class ChainAuditor
 
         _state.Commit(draft);
         StoreFormat = Math.Max(StoreFormat, draft.StoreFormat);
+        return new AppliedBlock(draft, _state);
+    }
+
+    // It must not read the state, which may be further on.
+    private void CheckBooks(AppliedBlock applied)
+    {
+        var (draft, block, height) = (applied.Draft, applied.Block, applied.Block.Header.Height);
         var commitments = 0;
         for (var i = 0; i < block.Entries.Count; i++)
         {
@@ -279,26 +286,23 @@ public sealed partial class ChainAuditor
             throw Fault(height, block.Entries.Count - 1, unfinished);
         }
 
-        CheckTouched(draft, height);
+        CheckTouched(applied, height);
         _first = height == 1 ? block.Header.Timestamp : _first;
         _erased += (ulong)(commitments - block.Attachments.Count);
-        _blocks.Add(new AuditedBlock(_state.TreeSize, _state.TreeRoot, _state.HeadHash));
+        _blocks.Add(new AuditedBlock(block.Header.TreeSize, block.Header.TreeRoot, draft.BlockHash));
     }
 
-    private void CheckTouched(BlockDraft draft, ulong height)
+    private void CheckTouched(AppliedBlock applied, ulong height)
     {
-        for (var i = 0; i < draft.Effects.Count; i++)
+        foreach (var (entry, account) in applied.Touched)
         {
-            foreach (var touched in draft.Effects[i].Accounts)
+            if (_books.Compare(account) is { } difference)
             {
-                if (_state.TryGetAccount(touched.Id, out var account) && _books.Compare(account) is { } difference)
-                {
-                    throw Fault(height, i, difference);
-                }
+                throw Fault(height, entry, difference);
             }
         }
 
-        if (draft.Overlay.TouchedLimits is { } limits && CompareLimits(limits.Select(touched => touched.Key)) is { } other)
+        if (applied.Limits is { } limits && CompareLimits(limits, applied.Block.Header.Timestamp) is { } other)
         {
             throw Fault(height, null, other);
         }
@@ -309,9 +313,8 @@ public sealed partial class ChainAuditor
         }
     }
 
-    private string? CompareLimits(IEnumerable<int> places) => places
-        .Select(place => _books.Compare(_state.AccountBook.IdAt(place), _state.LimitBook.Of(place), _state.HeadTimestamp))
-        .FirstOrDefault(difference => difference is not null);
+    private string? CompareLimits(IEnumerable<(AccountId Id, LimitCounter[] Counters)> limits, Timestamp time) =>
+        limits.Select(one => _books.Compare(one.Id, one.Counters, time)).FirstOrDefault(difference => difference is not null);
 
     private void CheckSums()
     {
@@ -344,7 +347,8 @@ public sealed partial class ChainAuditor
             }
         }
 
-        if ((_books.Compare(_state.Holds) ?? CompareLimits(_state.LimitBook.ByPlace.Keys)) is { } other)
+        var limits = AppliedBlock.LimitsOf(_state, _state.LimitBook.ByPlace.Keys);
+        if ((_books.Compare(_state.Holds) ?? CompareLimits(limits, _state.HeadTimestamp)) is { } other)
         {
             throw Fault(null, null, other);
         }

@@ -51,7 +51,7 @@ public static class BlockCodec
     }
 
     /// <summary>
-    /// Reads a block. It is only parsed: <see cref="ShardState.Replay"/> verifies its content. The entries' bytes are slices of
+    /// Reads a block. It is only parsed: <see cref="ShardState.Replay(Block)"/> verifies its content. The entries' bytes are slices of
     /// <paramref name="bytes"/>, which must not change.
     /// </summary>
     /// <exception cref="FormatException">The bytes are not a valid block: the message says what is wrong.</exception>
@@ -127,6 +127,27 @@ public static class BlockCodec
             return null;
         }
     }
+
+    /// <summary>True if an entry changes the signing key or the timeline. It reads only the entries' lengths and kinds.</summary>
+    /// <exception cref="FormatException">The bytes end too early.</exception>
+    public static bool ChangesSigner(ReadOnlySpan<byte> block)
+    {
+        var reader = new ByteReader(block, "a block");
+        reader.Version(BlockFrame.Version);
+        _ = reader.Bytes16();
+        for (var left = reader.U32(); left > 0; left--)
+        {
+            if (reader.Bytes((int)Math.Min(reader.U32(), Block.MaxBytes)) is [_, (byte)EntryKind.SignerChanged, ..])
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>The bytes of a valid block's header.</summary>
+    internal static ReadOnlyMemory<byte> HeaderBytesOf(ReadOnlyMemory<byte> block) => block.Slice(3, HeaderOf(block.Span).Length);
 
     private static ReadOnlySpan<byte> HeaderOf(ReadOnlySpan<byte> block)
     {

@@ -43,9 +43,6 @@ public sealed class StoredBlock
     /// <summary>The entries' canonical bytes, in order, which the tree's leaves hash.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> EntryBytes => _entries;
 
-    /// <summary>True if an entry changes the signing key or the timeline.</summary>
-    public bool ChangesSigner => Array.Exists(_entries, entry => entry.Span is [_, (byte)EntryKind.SignerChanged, ..]);
-
     /// <summary>Reads a block.</summary>
     /// <exception cref="FormatException">The block's frame is invalid. The entries are not checked.</exception>
     public static StoredBlock Read(ReadOnlyMemory<byte> bytes) => new(WithArray(bytes));

@@ -269,22 +269,31 @@ internal ref struct ByteWriter(Span<byte> start, HashedOutput? output = null)
 /// <summary>Writes bytes to a stream, and computes their hash.</summary>
 internal sealed class HashedOutput(Stream stream) : IDisposable
 {
-    private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+    // Created on demand, since that costs more than hashing a short message.
+    private IncrementalHash? _hash;
 
     /// <summary>Writes the next bytes.</summary>
     public void Write(ReadOnlySpan<byte> bytes)
     {
+        _hash ??= IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         _hash.AppendData(bytes);
         stream.Write(bytes);
     }
 
-    /// <summary>The hash of all bytes so far. Later bytes begin a new hash.</summary>
-    public Hash256 End()
+    /// <summary>Writes the last bytes, and returns the hash of all. Later bytes begin a new hash.</summary>
+    public Hash256 End(ReadOnlySpan<byte> last = default)
     {
+        if (_hash is null)
+        {
+            stream.Write(last);
+            return Hash256.Of(last);
+        }
+
+        Write(last);
         Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
         _hash.GetHashAndReset(hash);
         return new Hash256(hash);
     }
 
-    public void Dispose() => _hash.Dispose();
+    public void Dispose() => _hash?.Dispose();
 }

@@ -60,15 +60,16 @@ public sealed partial class BlockDraft
             throw new InvalidOperationException($"Shard {Key} has ended: every replica would refuse another block.");
         }
 
-        Seal(new Block(Close(), _entries.Bytes, _entries, _attachments));
+        var header = Close();
+        Seal(new Block(header, _entries.Bytes, _entries, _attachments), header.Hash());
         return Block;
     }
 
     /// <summary>Seals the draft with a block that was made or replayed here.</summary>
-    internal void Seal(Block block)
+    internal void Seal(Block block, Hash256 hash)
     {
         _block = block;
-        BlockHash = block.Header.Hash();
+        BlockHash = hash;
     }
 
     /// <summary>Appends the entries to the tree, and returns the resulting header. Call it once, after the last entry.</summary>
@@ -78,17 +79,26 @@ public sealed partial class BlockDraft
         _leafHashes = HashLeaves();
         Frontier = _state.Frontier.Clone();
         _tiles = Frontier.Append(_leafHashes);
-        return new(
-            _state.Key,
-            _baseHeight + 1,
-            _baseHash,
-            NextIndex,
-            Frontier.Root(),
-            StateDigest.After(
-                _state.Digest, Overlay.Accounts, Overlay.Pendings.Touched, Overlay.Holds.Touched, Overlay.Grants, Overlay.TouchedLimits),
-            Timestamp,
-            _proposer);
+        return HeaderWith(Frontier.Root());
     }
+
+    /// <summary>The same, with hashes that were computed from these entries and the state's tree.</summary>
+    internal BlockHeader Close(in BlockHashes hashes)
+    {
+        (_leafHashes, Frontier, _tiles) = (hashes.Leaves, hashes.Frontier, hashes.Tiles);
+        return HeaderWith(hashes.Root);
+    }
+
+    private BlockHeader HeaderWith(Hash256 root) => new(
+        _state.Key,
+        _baseHeight + 1,
+        _baseHash,
+        NextIndex,
+        root,
+        StateDigest.After(
+            _state.Digest, Overlay.Accounts, Overlay.Pendings.Touched, Overlay.Holds.Touched, Overlay.Grants, Overlay.TouchedLimits),
+        Timestamp,
+        _proposer);
 
     private Hash256[] HashLeaves()
     {

@@ -7,8 +7,8 @@ namespace Synod.Ledger;
 /// <see cref="ShardState"/> without changing it, so dropping the draft undoes it.
 /// </summary>
 /// <remarks>
-/// A draft from <see cref="ShardState.Draft"/> takes commands until it is sealed; one from <see cref="ShardState.Replay"/> is already
-/// sealed. Once the state has advanced, a draft on the old head throws.
+/// A draft from <see cref="ShardState.Draft"/> takes commands until it is sealed; one from <see cref="ShardState.Replay(Block)"/> is
+/// already sealed. Once the state has advanced, a draft on the old head throws.
 /// </remarks>
 public sealed partial class BlockDraft
 {

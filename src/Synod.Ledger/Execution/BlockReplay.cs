@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Synod.Ledger;
 
-/// <summary>Executes and verifies a block from another source: see <see cref="ShardState.Replay"/>.</summary>
+/// <summary>Executes and verifies a block from another source: see <see cref="ShardState.Replay(Block)"/>.</summary>
 internal sealed class BlockReplay
 {
     private readonly ShardState _state;
@@ -12,12 +12,12 @@ internal sealed class BlockReplay
     private readonly Hash256[] _commitments;
     private int _nextAttachment;
 
-    private BlockReplay(ShardState state, Block block)
+    private BlockReplay(ShardState state, Block block, Hash256[]? commitments)
     {
         _state = state;
         _block = block;
         _draft = new BlockDraft(state, block.Header.Timestamp, block.Header.Proposer);
-        _commitments = CommitmentsTo(block.Attachments);
+        _commitments = commitments ?? Hash256.OfEach(BlockHasher.InputsOf(block.Attachments));
         if (Overlay is { IsOpen: true, IsDirectory: false }
             && block.Entries is BlockEntries entries && ReferenceEquals(entries.Bytes, block.EntryBytes))
         {
@@ -31,7 +31,22 @@ internal sealed class BlockReplay
     {
         var replay = Execute(state, block);
         replay.CheckResult(replay._draft.Close());
-        replay._draft.Seal(block);
+        replay._draft.Seal(block, block.Header.Hash());
+        return replay._draft;
+    }
+
+    public static BlockDraft Run(ShardState state, HashedBlock hashed)
+    {
+        if (hashed.Block is not { } block || hashed.Hashes.RootBefore != state.TreeRoot)
+        {
+            // The block is unreadable, or the hasher was given other blocks before it than the state has.
+            return Run(state, BlockCodec.Decode(hashed.Bytes));
+        }
+
+        var hashes = hashed.Hashes;
+        var replay = Execute(state, block, hashes.Commitments);
+        replay.CheckResult(replay._draft.Close(hashes));
+        replay._draft.Seal(block, hashes.Header);
         return replay._draft;
     }
 
@@ -39,9 +54,9 @@ internal sealed class BlockReplay
     /// <exception cref="BlockRefusedException">An entry breaks a rule, or the block does not belong here.</exception>
     public static BlockHeader HeaderOf(ShardState state, Block block) => Execute(state, block)._draft.Close();
 
-    private static BlockReplay Execute(ShardState state, Block block)
+    private static BlockReplay Execute(ShardState state, Block block, Hash256[]? commitments = null)
     {
-        var replay = new BlockReplay(state, block);
+        var replay = new BlockReplay(state, block, commitments);
         replay.CheckPlace();
         replay._draft.EnsureCapacity(block.Entries.Count);
         for (var i = 0; i < block.Entries.Count; i++)
@@ -58,23 +73,6 @@ internal sealed class BlockReplay
         }
 
         return replay;
-    }
-
-    /// <summary>The commitments to a block's attachments, hashed together.</summary>
-    private static Hash256[] CommitmentsTo(IReadOnlyList<Attachment> attachments)
-    {
-        var inputs = new ReadOnlyMemory<byte>[attachments.Count];
-        Span<byte> buffer = stackalloc byte[512];
-        Span<byte> salt = stackalloc byte[MetadataSalt.Size];
-        for (var i = 0; i < inputs.Length; i++)
-        {
-            var writer = new ByteWriter(buffer);
-            attachments[i].Salt.CopyTo(salt);
-            MetadataCommitment.WriteInput(ref writer, attachments[i].Metadata, salt);
-            inputs[i] = writer.Written.ToArray();
-        }
-
-        return Hash256.OfEach(inputs);
     }
 
     /// <summary>Checks the fields of the header that do not depend on execution.</summary>

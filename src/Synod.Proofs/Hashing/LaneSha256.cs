@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics.X86;
 
 namespace Synod.Proofs;
 
@@ -11,8 +12,8 @@ internal static class LaneSha256<TLanes, TVector>
     where TLanes : ILanes<TVector>
     where TVector : unmanaged
 {
-    // For longer messages the platform's SHA-256 is as fast.
-    private const int MaxBlocks = 8;
+    // For longer messages the platform's SHA-256 is as fast. AVX-512 has a rotation, so its lanes stay ahead for longer.
+    private static int MaxBlocks => Avx512F.IsSupported ? 16 : 8;
 
     private static int LaneCount => Unsafe.SizeOf<TVector>() / sizeof(uint);
 

@@ -90,13 +90,100 @@ public sealed class MerkleFrontier
         return runs;
     }
 
+    /// <summary>Appends groups of leaves to a copy, and hashes the nodes of all groups together. This tree does not change.</summary>
+    /// <param name="leafHashes">The leaves of all groups.</param>
+    /// <param name="counts">How many leaves each group has.</param>
+    /// <returns>For each group, the tree after it, and what <see cref="Append"/> returns for it.</returns>
+    public (MerkleFrontier Tree, IReadOnlyList<TileRun> Tiles)[] After(Hash256[] leafHashes, ReadOnlySpan<int> counts)
+    {
+        // By height: the roots of the subtrees that the leaves complete.
+        var added = new List<Hash256[]>();
+        var scratch = Grown(checked(Size + (ulong)leafHashes.Length));
+        scratch.Size = Size;
+        for (var hashes = leafHashes; hashes.Length > 0; hashes = scratch.AppendAt(added.Count - 1, hashes))
+        {
+            added.Add(hashes);
+        }
+
+        var trees = new (MerkleFrontier Tree, IReadOnlyList<TileRun> Tiles)[counts.Length];
+        var before = this;
+        for (var i = 0; i < counts.Length; i++)
+        {
+            var (tree, runs) = (before.Grown(before.Size + (ulong)counts[i]), new List<TileRun>(1));
+            for (var height = 0; height < added.Count && tree.Size >> height > before.Size >> height; height++)
+            {
+                var (first, start, end) = (Size >> height, before.Size >> height, tree.Size >> height);
+                var hashes = added[height].AsSpan((int)(start - first), (int)(end - start));
+                tree._roots[height] = hashes[^1];
+                if (height % TileId.Height == 0)
+                {
+                    TileRun.Add(runs, height / TileId.Height, start, hashes);
+                }
+            }
+
+            trees[i] = (tree, runs);
+            before = tree;
+        }
+
+        return trees;
+    }
+
     /// <summary>The root of the tree.</summary>
     public Hash256 Root() => MerkleHash.RightEdgeRoot(Hashes);
+
+    /// <summary>The roots of many trees, in order: many times faster than one by one.</summary>
+    public static Hash256[] Roots(ReadOnlySpan<MerkleFrontier> trees)
+    {
+        // For each tree: the root over its smallest subtrees, and the bits of its size whose subtrees are not under that root yet.
+        var roots = new Hash256[trees.Length];
+        var left = new ulong[trees.Length];
+        for (var i = 0; i < trees.Length; i++)
+        {
+            var size = trees[i].Size;
+            roots[i] = size == 0 ? MerkleHash.EmptyRoot : trees[i]._roots[BitOperations.TrailingZeroCount(size)];
+            left[i] = size & (size - 1);
+        }
+
+        // Each round joins one more subtree in all trees at once.
+        var children = new Hash256[2 * trees.Length];
+        while (left.AsSpan().ContainsAnyExcept(0UL))
+        {
+            var count = 0;
+            for (var i = 0; i < trees.Length; i++)
+            {
+                if (left[i] != 0)
+                {
+                    children[count++] = trees[i]._roots[BitOperations.TrailingZeroCount(left[i])];
+                    children[count++] = roots[i];
+                }
+            }
+
+            var nodes = MerkleHash.Nodes(children.AsSpan(0, count));
+            for (var (i, next) = (0, 0); i < trees.Length; i++)
+            {
+                if (left[i] != 0)
+                {
+                    roots[i] = nodes[next++];
+                    left[i] &= left[i] - 1;
+                }
+            }
+        }
+
+        return roots;
+    }
 
     /// <summary>An independent copy.</summary>
     public MerkleFrontier Clone() => new(Size, [.. _roots]);
 
     private static int HeightsOf(ulong size) => 64 - BitOperations.LeadingZeroCount(size);
+
+    // A copy with a larger size, whose new roots the caller sets.
+    private MerkleFrontier Grown(ulong size)
+    {
+        var roots = new Hash256[HeightsOf(size)];
+        _roots.CopyTo(roots.AsSpan());
+        return new MerkleFrontier(size, roots);
+    }
 
     /// <summary>Appends the roots of complete subtrees of one height. Returns the roots that this completes one height above.</summary>
     private Hash256[] AppendAt(int height, ReadOnlySpan<Hash256> hashes)

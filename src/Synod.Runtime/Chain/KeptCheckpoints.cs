@@ -33,7 +33,7 @@ internal static class KeptCheckpoints
     {
         try
         {
-            return block.Length < LargeBytes && !StoredBlock.Read(block).ChangesSigner;
+            return block.Length < LargeBytes && !BlockCodec.ChangesSigner(block.Span);
         }
         catch (FormatException)
         {

@@ -323,6 +323,15 @@ public sealed class ShardState
         return BlockReplay.Run(this, block);
     }
 
+    /// <summary>The same with the same checks, and faster for small blocks: see <see cref="BlockHasher"/>.</summary>
+    /// <exception cref="FormatException">The bytes are not a valid block.</exception>
+    /// <exception cref="BlockRefusedException">The block does not follow from this state.</exception>
+    public BlockDraft Replay(HashedBlock block)
+    {
+        ArgumentNullException.ThrowIfNull(block);
+        return BlockReplay.Run(this, block);
+    }
+
     /// <summary>A copy of the current state, to be read while this one changes.</summary>
     /// <param name="used">An older copy that is no longer read: its arrays are reused. Null for none.</param>
     /// <exception cref="ArgumentException">The state is before block 1.</exception>

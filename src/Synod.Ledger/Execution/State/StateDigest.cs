@@ -72,9 +72,9 @@ internal static class StateDigest
             WriteLimits(ref writer, limits, accounts);
         }
 
-        writer.Flush();
+        var digest = output.End(writer.Written);
         ArrayPool<byte>.Shared.Return(buffer);
-        return output.End();
+        return digest;
     }
 
     /// <summary>Writes an account record, as digests and snapshots have it.</summary>
