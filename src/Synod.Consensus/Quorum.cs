@@ -19,6 +19,11 @@ public static class Quorum
     /// <param name="states">One state for each acceptor, in their order; null for one that did not answer.</param>
     public static Vote? FindChosen(IReadOnlyList<SlotState?> states)
     {
+        if (states is [var only])
+        {
+            return only?.Vote;
+        }
+
         foreach (var candidate in states)
         {
             if (candidate?.Vote is { } vote

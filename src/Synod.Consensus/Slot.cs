@@ -47,6 +47,14 @@ public static class SlotRecord
     /// <summary>The record's bytes.</summary>
     public static byte[] Encode(SlotState state)
     {
+        var record = EncodeWithoutChecksum(state);
+        SHA256.HashData(record.AsSpan(..^SHA256.HashSizeInBytes), record.AsSpan(^SHA256.HashSizeInBytes));
+        return record;
+    }
+
+    /// <summary>The record's bytes, whose last 32 the caller must set to the SHA-256 of the others.</summary>
+    public static byte[] EncodeWithoutChecksum(SlotState state)
+    {
         var value = state.Vote?.Value ?? default;
         var record = new byte[state.Vote is null ? EmptySize : EmptySize + VoteSize + value.Length];
         var rest = record.AsSpan();
@@ -59,16 +67,19 @@ public static class SlotRecord
             rest = WriteBallot(rest, vote.Ballot);
             BinaryPrimitives.WriteUInt32BigEndian(rest, (uint)value.Length);
             value.Span.CopyTo(rest[4..]);
-            rest = rest[(4 + value.Length)..];
         }
 
-        SHA256.HashData(record.AsSpan(0, record.Length - rest.Length), rest);
         return record;
     }
 
     /// <summary>Reads a record. The vote's value is a slice of <paramref name="record"/>, which must not change.</summary>
     /// <exception cref="FormatException">The bytes are not a valid record: the message says what is wrong.</exception>
-    public static SlotState Decode(ReadOnlyMemory<byte> record)
+    public static SlotState Decode(ReadOnlyMemory<byte> record) =>
+        Decode(record, SHA256.HashData(record.Span[..Math.Max(0, record.Length - SHA256.HashSizeInBytes)]));
+
+    /// <summary>The same, given the SHA-256 of all but the record's last 32 bytes.</summary>
+    /// <exception cref="FormatException">The bytes are not a valid record: the message says what is wrong.</exception>
+    public static SlotState Decode(ReadOnlyMemory<byte> record, ReadOnlySpan<byte> checksum)
     {
         var bytes = record.Span;
         if (bytes.Length < EmptySize)
@@ -78,7 +89,7 @@ public static class SlotRecord
 
         // The checksum is checked first: if it matches, any other fault comes from the program that wrote the record, not from the disk.
         var body = bytes[..^SHA256.HashSizeInBytes];
-        if (!SHA256.HashData(body).AsSpan().SequenceEqual(bytes[body.Length..]))
+        if (!checksum.SequenceEqual(bytes[body.Length..]))
         {
             throw new FormatException("The slot record's checksum does not match its bytes.");
         }

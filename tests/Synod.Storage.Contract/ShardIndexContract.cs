@@ -57,6 +57,33 @@ public abstract class ShardIndexContract : StoreContract<IShardIndex>
     }
 
     [Fact]
+    public async Task Blocks_that_are_appended_together_are_found_as_if_appended_one_by_one()
+    {
+        var index = await OpenAsync();
+        var blocks = Enumerable.Range(1, 70).Select(height => Sample.Empty((ulong)height)).Select((block, i) => block with
+        {
+            Transactions = [new(Sample.Transaction($"t-{i}"), TransactionFactKind.Created, block.Row.FirstIndex)],
+            Lines = [Sample.Line("cash", block.Row.FirstIndex, (uint)i, 0)],
+            Tiles = [new(new TileId(0, 0), 3 * i, Sample.Hashes("leaf", 3 * i, 3))],
+        }).ToArray();
+
+        // The second batch overlaps the first, as after a failure.
+        await index.AppendManyAsync(Shard, blocks[..40], default);
+        await index.AppendManyAsync(Shard, blocks[30..], default);
+        await index.SaveSnapshotAsync(Shard, 70, stream => stream.WriteByte(1), default);
+
+        Assert.Equal(70ul, await index.HeightAsync(Shard, default));
+        Assert.Equal(Sample.Hashes("leaf", 0, 210), await index.TileAsync(Shard, new TileId(0, 0), default));
+        var lines = await index.StatementAsync(Shard, Sample.Ref("cash"), ulong.MaxValue, 100, default);
+        Assert.Equal(blocks.SelectMany(block => block.AccountLines, (_, one) => one.Line).Reverse(), lines);
+        foreach (var (row, facts, _, _) in blocks)
+        {
+            Assert.Equal(row, await index.BlockOfEntryAsync(Shard, row.FirstIndex + 2, default));
+            Assert.Equal(row.FirstIndex, (await index.FindTransactionsAsync(Shard, [facts[0].Id], default))[facts[0].Id].Creation);
+        }
+    }
+
+    [Fact]
     public async Task A_block_that_is_there_is_appended_again_without_effect()
     {
         var index = await OpenAsync();

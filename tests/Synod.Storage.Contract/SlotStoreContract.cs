@@ -25,6 +25,38 @@ public abstract class SlotStoreContract : StoreContract<ISlotStore>
     }
 
     [ContractFact]
+    public async Task An_insert_of_many_ends_before_the_first_slot_that_has_a_record()
+    {
+        var store = await OpenAsync();
+        foreach (var (number, taken) in new[] { 0, 31, 32, 40, 70 }.Index())
+        {
+            var shard = Shard with { Number = number };
+            NewSlot[] slots = [.. Enumerable.Range(1, 70).Select(i => new NewSlot(shard, new Slot((ulong)i), Sample.Voted((uint)i)))];
+            await store.WriteAsync(shard, new Slot((ulong)taken + 1), Sample.Promise(99), SlotVersion.None, default);
+
+            Assert.Equal(taken, await store.InsertAsync(slots, default));
+
+            var stored = await store.ReadRangeAsync(shard, One, 100, default);
+            Assert.Equal([.. slots[..taken].Select(one => one.State), Sample.Promise(99)], stored.Select(one => one.State));
+        }
+    }
+
+    [ContractFact]
+    public async Task A_damaged_record_is_found_anywhere_in_a_long_range()
+    {
+        var store = await OpenAsync();
+        foreach (var (number, damaged) in new ulong[] { 1, 9, 20 }.Index())
+        {
+            var shard = Shard with { Number = number };
+            NewSlot[] slots = [.. Enumerable.Range(1, 20).Select(i => new NewSlot(shard, new Slot((ulong)i), Sample.Voted(1, 500)))];
+            await store.InsertAsync(slots, default);
+            await FlipBitAsync(shard, new Slot(damaged), -40);
+
+            await Assert.ThrowsAsync<CorruptRecordException>(async () => await store.ReadRangeAsync(shard, One, 20, default));
+        }
+    }
+
+    [ContractFact]
     public async Task A_record_is_read_as_it_was_written()
     {
         var store = await OpenAsync();

@@ -44,6 +44,8 @@ internal sealed class StandbyGrain(SiloShards silo) : Grain, IStandbyGrain
 /// </summary>
 internal sealed class FeedingAcceptor(IAcceptor acceptor, StandbyFeed feed) : IAcceptor
 {
+    public bool HasBoundedRanges => acceptor.HasBoundedRanges;
+
     public ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken)
     {
         feed.Tell(request);

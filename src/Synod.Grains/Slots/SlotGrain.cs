@@ -111,6 +111,8 @@ internal sealed class GrainAcceptor(IGrainFactory grains, ShardKey shard, int nu
     private readonly VoteReader _votes = new(shard, votes);
     private GrainReference? _first;
 
+    public bool HasBoundedRanges => _votes.HasBoundedRanges;
+
     public async ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken)
     {
         try

@@ -13,6 +13,9 @@ public sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, Tim
     /// <summary>How many acceptors there are, lost ones included.</summary>
     public int Count => acceptors.Count;
 
+    /// <inheritdoc cref="ISlotStore.HasBoundedRanges"/>
+    internal bool HasBoundedRanges => acceptors.All(acceptor => acceptor?.HasBoundedRanges != false);
+
     /// <summary>The number of the set in its store.</summary>
     internal int Number { get; init; }
 

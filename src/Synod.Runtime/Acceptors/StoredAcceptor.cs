@@ -77,6 +77,9 @@ public sealed class StoredAcceptor(ShardKey shard, ISlotStore store) : IAcceptor
     }
 
     /// <inheritdoc/>
+    public bool HasBoundedRanges => store.HasBoundedRanges;
+
+    /// <inheritdoc/>
     public async ValueTask<IReadOnlyList<SlotState>> ReadAsync(Slot first, int limit, CancellationToken cancellationToken)
     {
         var stored = await store.ReadRangeAsync(shard, first, limit, cancellationToken);
@@ -143,6 +146,9 @@ public sealed class StoredAcceptor(ShardKey shard, ISlotStore store) : IAcceptor
 /// <param name="votes">The acceptor's votes.</param>
 public sealed class VoteReader(ShardKey shard, ISlotStore votes) : IAcceptor
 {
+    /// <inheritdoc/>
+    public bool HasBoundedRanges => votes.HasBoundedRanges;
+
     /// <inheritdoc/>
     public ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken) =>
         throw new InvalidOperationException($"The votes of {shard} are open for reading only.");

@@ -3,8 +3,8 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Signs a shard's blocks and appends them to its index. Appends run one at a time, in order; a block that failed is appended again
-/// before any other.
+/// Signs a shard's blocks, and makes their records for its index. The records are appended in order; a block that failed is appended
+/// again before any other.
 /// </summary>
 /// <param name="signer">The store's keys.</param>
 /// <param name="decisionOf">Finds the members' signature of a block, in a consortium ledger; otherwise null.</param>
@@ -19,15 +19,14 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
     /// <summary>True if the index takes late checkpoints. Read replicas and members cannot sign a block again.</summary>
     public bool TakesLateCheckpoints => decisionOf is null && index is ILateCheckpoints;
 
-    /// <summary>Appends a chosen block atomically. It may have been appended before.</summary>
+    /// <summary>The records of a chosen block, which may have been appended before.</summary>
     /// <param name="draft">The block.</param>
     /// <param name="lookUp">The index's answer about the block's transactions; null if it was not asked.</param>
     /// <param name="next">The next block, if it is known to be chosen.</param>
     /// <param name="hasRow">True if the index has kept the block's row, and lost the rest. The row's checkpoint is used again.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <returns>The block's checkpoint; empty if it is not signed.</returns>
-    /// <exception cref="StoreException">Whether it is appended is unknown.</exception>
-    public async Task<string> AppendAsync(
+    /// <exception cref="StoreException">The key cannot sign now, or the kept row cannot be read.</exception>
+    public async ValueTask<IndexedBlock> RecordsOfAsync(
         BlockDraft draft, IReadOnlyDictionary<TransactionId, TransactionPlace>? lookUp, ReadOnlyMemory<byte>? next, bool hasRow,
         CancellationToken cancellationToken)
     {
@@ -49,15 +48,13 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
         }
 
         var row = new BlockRow(header.Height, draft.BlockHash, draft.FirstIndex, draft.EntryCount, header.Timestamp, checkpoint);
-        var block = IndexEntries.Of(row, draft, lookUp, (index as ISharedIndex)?.Erasures) with
+        return IndexEntries.Of(row, draft, lookUp, (index as ISharedIndex)?.Erasures) with
         {
             IsUntrusted = decisionOf is not null,
             IsCheckpointOptional = isOptional,
             IsCheckpointDeferred = isDeferred,
             SignLater = isDeferred ? SigningOf(header, draft.Signers.Newest!) : null,
         };
-        await index.AppendAsync(shard, block, cancellationToken);
-        return row.Checkpoint;
     }
 
     /// <summary>Signs an appended block and stores its checkpoint, if that was deferred.</summary>

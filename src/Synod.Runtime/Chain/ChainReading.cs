@@ -11,6 +11,9 @@ internal sealed class ChainReading(AcceptorSet acceptors, Slot first, ShardOptio
     // Full blocks may follow many small ones. Including the read-ahead, this many full blocks take a quarter of a gigabyte.
     private const int MaxSlotsAtOnce = 128;
 
+    // For stores that end a range by its bytes.
+    private const int MaxSlotsOfBoundedRange = 1_000;
+
     // One answered request, and the next one in flight.
     private const int MaxAhead = 2;
 
@@ -32,9 +35,30 @@ internal sealed class ChainReading(AcceptorSet acceptors, Slot first, ShardOptio
 
         var (limit, asked) = _asked.Dequeue();
         var answers = await asked;
-        var slots = Enumerable.Range(0, answers.Max(answer => answer?.Count ?? 0))
-            .Select(i => answers.Select(answer => i < answer?.Count ? answer[i] : null).ToArray())
-            .ToArray();
+        var slots = new SlotState?[answers.Max(answer => answer?.Count ?? 0)][];
+        var bytes = 0L;
+        for (var i = 0; i < slots.Length; i++)
+        {
+            var largest = 0;
+            slots[i] = new SlotState?[answers.Count];
+            for (var acceptor = 0; acceptor < answers.Count; acceptor++)
+            {
+                slots[i][acceptor] = i < answers[acceptor]?.Count ? answers[acceptor]![i] : null;
+                largest = Math.Max(largest, slots[i][acceptor]?.Vote?.Value.Length ?? 0);
+            }
+
+            bytes += largest;
+        }
+
+        // Small blocks are read many at a time, since a request costs more than they do. The number grows slowly, since large ones may
+        // follow.
+        if (slots.Length == limit || bytes >= options.CatchUpBytes)
+        {
+            var maxSlots = Math.Min(acceptors.HasBoundedRanges ? MaxSlotsOfBoundedRange : MaxSlotsAtOnce, 2 * limit);
+            var fitting = options.CatchUpBytes * slots.Length / (bytes + 1);
+            _limit = Math.Max(options.CatchUpSlots, (int)Math.Min(fitting, maxSlots));
+        }
+
         if (slots.Length < limit)
         {
             _beyond = _next - (ulong)_asked.Sum(later => later.Limit);
@@ -43,12 +67,6 @@ internal sealed class ChainReading(AcceptorSet acceptors, Slot first, ShardOptio
             return (slots, false);
         }
 
-        // Small blocks are read many at a time, since a request costs more than they do. The number grows slowly, since large ones may
-        // follow.
-        var bytes = slots.Sum(states => states.Max(state => (long?)state?.Vote?.Value.Length)) ?? 0;
-        var maxSlots = Math.Min(MaxSlotsAtOnce, 2 * limit);
-        var fitting = options.CatchUpBytes * limit / (bytes + 1);
-        _limit = Math.Max(options.CatchUpSlots, (int)Math.Min(fitting, maxSlots));
         while (_asked.Count < MaxAhead)
         {
             Ask();

@@ -13,6 +13,7 @@ internal sealed class ProgressLog(string work, ulong first, TimeProvider time, s
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
     private (ulong Done, long At) _last = (first, time.GetTimestamp());
+    private volatile string? _line;
 
     /// <summary>Counts blocks, and logs warnings: a shard is unavailable meanwhile, or a copy is incomplete.</summary>
     public ProgressLog(string work, ulong first, TimeProvider time, ILogger log)
@@ -23,6 +24,22 @@ internal sealed class ProgressLog(string work, ulong first, TimeProvider time, s
     /// <summary>The fewest items between two lines, since the total may cost some fifty reads.</summary>
     public ulong MinItems { get; init; } = 1024;
 
+    /// <summary>The newest line, for a status; null before the first, and once the work is done. Any thread may read it.</summary>
+    public string? Line => _line;
+
+    /// <summary>Words such as <c>about 3 min left</c>, for work that has done some items in a time.</summary>
+    public static string TimeLeft(TimeSpan taken, ulong done, ulong left)
+    {
+        var seconds = taken.TotalSeconds * left / done;
+        var (count, unit) = seconds switch
+        {
+            < 120 => (seconds, "s"),
+            < 18_000 => (seconds / 60, "min"),
+            _ => (seconds / 3600, "h"),
+        };
+        return string.Create(CultureInfo.InvariantCulture, $"about {count:N0} {unit} left");
+    }
+
     /// <summary>True if it is time for a line.</summary>
     public bool IsDue(ulong done) => done >= _last.Done + MinItems && time.GetElapsedTime(_last.At) >= Period;
 
@@ -31,14 +48,13 @@ internal sealed class ProgressLog(string work, ulong first, TimeProvider time, s
     {
         if (total > done)
         {
-            var seconds = time.GetElapsedTime(_last.At).TotalSeconds * (total - done) / (done - _last.Done);
-            var (left, unit) = seconds switch
-            {
-                < 120 => (seconds, "s"),
-                < 18_000 => (seconds / 60, "min"),
-                _ => (seconds / 3600, "h"),
-            };
-            write(string.Create(CultureInfo.InvariantCulture, $"{work}: {done:N0} of {total:N0} {items}, about {left:N0} {unit} left."));
+            var left = TimeLeft(time.GetElapsedTime(_last.At), done - _last.Done, total - done);
+            _line = string.Create(CultureInfo.InvariantCulture, $"{work}: {done:N0} of {total:N0} {items}, {left}.");
+            write(_line);
+        }
+        else
+        {
+            _line = null;
         }
 
         _last = (done, time.GetTimestamp());

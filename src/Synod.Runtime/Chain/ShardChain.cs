@@ -23,8 +23,8 @@ internal sealed partial class ShardChain(
     private const int MinBlocksBetweenSnapshots = 1_024;
     private const int SnapshotBytesPerBlock = 4_096;
 
-    // A catch-up indexes such a block itself: the hand-over to another thread would cost more.
-    private const int MaxEntriesInline = 16;
+    // A catch-up appends such blocks in batches: one hand-over to another thread costs more than one of them.
+    private const int MaxEntriesInBatch = 16;
 
     // Fewer new blocks and entries than these are replayed in less time than a snapshot's files would take to write and open.
     private const int BlocksWorthSnapshot = 256;
@@ -49,6 +49,12 @@ internal sealed partial class ShardChain(
 
     // Used by the loop only: the newest block of a snapshot, while its votes cannot be read.
     private (ulong Height, Hash256 Hash)? _unreadHead;
+
+    // Written by the loop, read by any thread: that of the catch-up under way.
+    private volatile ProgressLog? _progress;
+
+    /// <summary>How far a long catch-up is, and the time left; otherwise null. Any thread may ask.</summary>
+    public string? Progress => _progress?.Line;
 
     /// <inheritdoc cref="TrailingSnapshots.Trouble"/>
     public string? SnapshotTrouble => _snapshots.Trouble;
@@ -191,13 +197,20 @@ internal sealed partial class ShardChain(
     /// <param name="cancellationToken">Cancels at any point.</param>
     public async ValueTask<Ballot> CatchUpAsync(ReadUntil until, CancellationToken stop, CancellationToken cancellationToken)
     {
-        while (true)
+        try
         {
-            var set = await acceptors.FindAsync(_state, stop);
-            if (await CatchUpAsync(set, until, stop, cancellationToken) is { } seen)
+            while (true)
             {
-                return seen;
+                var set = await acceptors.FindAsync(_state, stop);
+                if (await CatchUpAsync(set, until, stop, cancellationToken) is { } seen)
+                {
+                    return seen;
+                }
             }
+        }
+        finally
+        {
+            _progress = null;
         }
     }
 
@@ -207,7 +220,7 @@ internal sealed partial class ShardChain(
     {
         var reading = new ChainReading(set, new Slot(_state.Height + 1), options, stop);
         var start = _state.Height;
-        var progress = new ProgressLog($"Replaying {shard}", start, clock, log);
+        var progress = _progress = new ProgressLog($"Replaying {shard}", start, clock, log);
 
         // The slot after the newest block, if its votes show no majority. A vote in the slot after it may name its block.
         SlotState?[]? open = null;
@@ -224,15 +237,17 @@ internal sealed partial class ShardChain(
                 throw UnavailableException.Deleted(shard.Ledger);
             }
 
+            using var hashed = HashChosen(slots).GetEnumerator();
             foreach (var (i, states) in slots.Index())
             {
-                if (open is not null && !await TryApplyAsync(NamedBlock.Find(open, states), states))
+                if (open is not null && !await TryApplyAsync(NamedBlock.Find(open, states), null, states))
                 {
                     return HighestOf(open);
                 }
 
                 var next = i + 1 < slots.Length ? slots[i + 1] : await reading.PeekAsync();
-                var isPassed = HasMoved() || await TryApplyAsync(Quorum.FindChosen(states), next);
+                var block = hashed.MoveNext() ? hashed.Current : null;
+                var isPassed = HasMoved() || await TryApplyAsync(Quorum.FindChosen(states), block, next);
                 open = isPassed ? null : states;
                 if (HasMoved())
                 {
@@ -256,7 +271,7 @@ internal sealed partial class ShardChain(
 
         bool HasMoved() => acceptors.NamedIn(_state) > set.Number;
 
-        async ValueTask<bool> TryApplyAsync(Vote? vote, SlotState?[]? next)
+        async ValueTask<bool> TryApplyAsync(Vote? vote, HashedBlock? hashed, SlotState?[]? next)
         {
             if (vote is null)
             {
@@ -265,10 +280,15 @@ internal sealed partial class ShardChain(
 
             stop.ThrowIfCancellationRequested();
             var successor = next is null ? null : Quorum.FindChosen(next);
-            await CommitAsync(_state.Replay(BlockCodec.Decode(vote.Value)), null, successor?.Value, cancellationToken);
+            var draft = hashed is null ? _state.Replay(BlockCodec.Decode(vote.Value)) : _state.Replay(hashed);
+            await CommitAsync(draft, null, successor?.Value, cancellationToken);
             return true;
         }
     }
+
+    // The blocks up to the first slot whose votes show no majority.
+    private IEnumerable<HashedBlock> HashChosen(SlotState?[][] slots) => new BlockHasher(_state)
+        .Hash(slots.Select(Quorum.FindChosen).TakeWhile(vote => vote is not null), vote => vote!.Value).Select(one => one.Block);
 
     private static Ballot HighestOf(SlotState?[] states) => states.Max(s => s?.Promised) ?? Ballot.None;
 
@@ -311,35 +331,23 @@ internal sealed partial class ShardChain(
         if (header.Height > _indexHeight)
         {
             _indexing.CheckSigner(draft.SignerKey);
-            var erasures = Index.Recent.Erasures;
-            var hasRow = header.Height <= _newestRow;
-            var isNewestRow = header.Height == _newestRow;
-            var previous = _state.Head;
-            var previousSigner = _state.Signers.Newest;
-            if (next is not null && draft.EntryCount <= MaxEntriesInline)
+
+            // The newest row is always read, since its hash shows whether all rows belong to this chain.
+            var successor = header.Height == _newestRow ? null : next;
+            if (successor is not null && draft.EntryCount <= MaxEntriesInBatch && !KeptCheckpoints.BeginsSigner(draft))
             {
-                await Index.DrainAsync();
-                await AppendAsync();
+                var erasures = Index.Recent.Erasures;
+                var hasRow = header.Height <= _newestRow;
+                var block = await _indexing.RecordsOfAsync(draft, lookUp, successor, hasRow, cancellationToken);
+                await Index.AddToBatchAsync(block, draft.Bytes, cancellationToken);
+                Index.Recent.Add(draft.Block, block.Row.Checkpoint, erasures);
             }
             else
             {
-                await Index.AppendBehindAsync(draft, AppendAsync);
+                await AppendBehindAsync(draft, lookUp, successor, cancellationToken);
             }
 
             _indexHeight = header.Height;
-
-            async Task AppendAsync()
-            {
-                // The old key may be forgotten later. Its last checkpoint then proves its blocks.
-                if (previous is not null && KeptCheckpoints.BeginsSigner(draft))
-                {
-                    await _indexing.KeepCheckpointAsync(previous, previousSigner!, cancellationToken);
-                }
-
-                // The newest row is always read, since its hash shows whether all rows belong to this chain.
-                var checkpoint = await _indexing.AppendAsync(draft, lookUp, isNewestRow ? null : next, hasRow, cancellationToken);
-                Index.Recent.Add(draft.Block, checkpoint, erasures);
-            }
         }
         else if (header.Height == _indexHeight)
         {
@@ -444,6 +452,28 @@ internal sealed partial class ShardChain(
             // The index is derived data, and the next start writes the rest again.
             log.LogWarning("The index of {Shard} was not closed cleanly: {Reason}", shard, e.Message);
         }
+    }
+
+    private ValueTask AppendBehindAsync(
+        BlockDraft draft, IReadOnlyDictionary<TransactionId, TransactionPlace>? lookUp, ReadOnlyMemory<byte>? next,
+        CancellationToken cancellationToken)
+    {
+        var erasures = Index.Recent.Erasures;
+        var hasRow = draft.Height <= _newestRow;
+        var previous = _state.Head;
+        var previousSigner = _state.Signers.Newest;
+        return Index.AppendBehindAsync(draft, async () =>
+        {
+            // The old key may be forgotten later. Its last checkpoint then proves its blocks.
+            if (previous is not null && KeptCheckpoints.BeginsSigner(draft))
+            {
+                await _indexing.KeepCheckpointAsync(previous, previousSigner!, cancellationToken);
+            }
+
+            var block = await _indexing.RecordsOfAsync(draft, lookUp, next, hasRow, cancellationToken);
+            await index.AppendAsync(shard, block, cancellationToken);
+            Index.Recent.Add(draft.Block, block.Row.Checkpoint, erasures);
+        });
     }
 
     private void WakeReaders()

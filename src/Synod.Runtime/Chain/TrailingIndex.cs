@@ -9,17 +9,25 @@ namespace Synod.Runtime;
 /// <remarks>
 /// Two appends may be in flight, so that one long write does not hold up the loop. They run in order, one at a time. A failed append is
 /// retried by the next user of the index, which may be the loop. If it fails again, that user gets the exception.
+/// A catch-up collects its small blocks in a batch, which is appended when it is full, or when any later call needs it.
 /// </remarks>
 internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardIndex
 {
     /// <summary>How many appends may be in flight.</summary>
-    private const int MaxBlocks = 2;
+    private const int MaxAppends = 2;
+
+    // A batch ends at either limit.
+    internal const int BatchBlocks = 512;
+    private const int BatchBytes = 512 << 10;
 
     private readonly LedgerName _ledger = shard.Ledger;
     private readonly Lock _lock = new();
 
     // Guarded by _lock: the appends in flight, in order. Empty when everything is written.
     private readonly List<Append> _behind = [];
+
+    // Guarded by _lock: the blocks after those of _behind, whose append has not begun.
+    private Batch? _batch;
 
     private readonly WorkCount _calls = new();
 
@@ -100,13 +108,34 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     /// <exception cref="StoreException">An earlier block could not be written. Nothing was begun.</exception>
     public async ValueTask AppendBehindAsync(BlockDraft draft, Func<Task> append)
     {
-        await DrainAsync(atMost: MaxBlocks - 1);
-        var newest = new Append(draft, append);
+        await DrainAsync(atMost: MaxAppends - 1);
         lock (_lock)
         {
-            var before = _behind.Count > 0 ? _behind[^1].Running : Task.CompletedTask;
-            _behind.Add(newest);
-            newest.Running = RunAsync(newest, before);
+            Begin(new Append(draft, append));
+        }
+    }
+
+    /// <summary>Appends a block in the background, after the earlier ones, and together with the next ones.</summary>
+    /// <param name="block">The block.</param>
+    /// <param name="bytes">Its size.</param>
+    /// <param name="cancellationToken">Ends the append.</param>
+    /// <exception cref="StoreException">An earlier block could not be written. This one was not added.</exception>
+    public async ValueTask AddToBatchAsync(IndexedBlock block, int bytes, CancellationToken cancellationToken)
+    {
+        lock (_lock)
+        {
+            if (_batch is { Blocks.Count: < BatchBlocks, Bytes: < BatchBytes })
+            {
+                _batch.Add(block, bytes);
+                return;
+            }
+        }
+
+        await DrainAsync(atMost: MaxAppends);
+        lock (_lock)
+        {
+            _batch = new Batch(cancellationToken);
+            _batch.Add(block, bytes);
         }
     }
 
@@ -123,6 +152,7 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         Task? running;
         lock (_lock)
         {
+            BeginBatch();
             running = _behind.Count > 0 ? _behind[^1].Running : null;
         }
 
@@ -299,9 +329,10 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
 
     private ValueTask DrainIfAnyAsync(Predicate<BlockDraft> matters)
     {
-        BlockDraft[] drafts;
+        BlockDraft?[] drafts;
         lock (_lock)
         {
+            BeginBatch();
             if (_behind.Count == 0)
             {
                 return default;
@@ -310,7 +341,7 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
             drafts = [.. _behind.Select(append => append.Draft)];
         }
 
-        return Array.Exists(drafts, matters) ? DrainAsync() : default;
+        return Array.Exists(drafts, draft => draft is null || matters(draft)) ? DrainAsync() : default;
     }
 
     private async ValueTask<T> UseAsync<T>(Func<ValueTask<T>> read)
@@ -354,8 +385,25 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         lock (_lock)
         {
             RetryFailed();
+            BeginBatch();
             return _behind.Count > atMost ? _behind[^(atMost + 1)].Running : Task.CompletedTask;
         }
+    }
+
+    private void BeginBatch()
+    {
+        if (_batch is { } batch)
+        {
+            _batch = null;
+            Begin(new Append(null, async () => await index.AppendManyAsync(shard, batch.Blocks, batch.Cancellation)));
+        }
+    }
+
+    private void Begin(Append append)
+    {
+        var before = _behind.Count > 0 ? _behind[^1].Running : Task.CompletedTask;
+        _behind.Add(append);
+        append.Running = RunAsync(append, before);
     }
 
     private void RetryFailed()
@@ -402,9 +450,25 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         }
     }
 
-    private sealed class Append(BlockDraft draft, Func<Task> run)
+    private sealed class Batch(CancellationToken cancellation)
     {
-        public BlockDraft Draft => draft;
+        public List<IndexedBlock> Blocks { get; } = [];
+
+        public int Bytes { get; private set; }
+
+        public CancellationToken Cancellation => cancellation;
+
+        public void Add(IndexedBlock block, int bytes)
+        {
+            Blocks.Add(block);
+            Bytes += bytes;
+        }
+    }
+
+    private sealed class Append(BlockDraft? draft, Func<Task> run)
+    {
+        /// <summary>The block; null for a batch, for which every read waits.</summary>
+        public BlockDraft? Draft => draft;
 
         public Func<Task> Run => run;
 

@@ -84,6 +84,9 @@ internal sealed class HeardVotes
 /// <param name="written">Called when a record is durable.</param>
 internal sealed class WatchedVotes(Func<ISlotStore> votes, Action<ShardKey, Slot, SlotState> written) : ISlotStore
 {
+    // Every node keeps its votes in SQLite.
+    public bool HasBoundedRanges => true;
+
     public ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken) =>
         votes().ReadAsync(shard, slot, cancellationToken);
 

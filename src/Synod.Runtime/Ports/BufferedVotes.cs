@@ -28,6 +28,9 @@ public sealed class BufferedVotes(ISlotStore store) : ISlotStore
     /// <inheritdoc/>
     public IAlarmStore? Alarms => store.Alarms;
 
+    /// <inheritdoc/>
+    public bool HasBoundedRanges => store.HasBoundedRanges;
+
     /// <summary>Makes all blocks durable that were added before the call.</summary>
     /// <exception cref="StoreException">Some may not be. The next call tries again.</exception>
     public async ValueTask FlushAsync()

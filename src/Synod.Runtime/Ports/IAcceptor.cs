@@ -11,6 +11,9 @@ namespace Synod.Runtime;
 /// </remarks>
 public interface IAcceptor
 {
+    /// <inheritdoc cref="ISlotStore.HasBoundedRanges"/>
+    bool HasBoundedRanges => false;
+
     /// <summary>Sends a request and returns the acceptor's answer.</summary>
     /// <exception cref="StoreException">The outcome is unknown.</exception>
     ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken);

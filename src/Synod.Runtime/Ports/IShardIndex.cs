@@ -37,6 +37,17 @@ public interface IShardIndex
     /// <exception cref="StoreException">The block may or may not have been appended; append it again.</exception>
     ValueTask AppendAsync(ShardKey shard, IndexedBlock block, CancellationToken cancellationToken);
 
+    /// <summary>Appends consecutive chosen blocks, faster than one by one. Readers see each block wholly or not at all.</summary>
+    /// <exception cref="StoreException">Some of the blocks may have been appended; append them again.</exception>
+    async ValueTask AppendManyAsync(ShardKey shard, IReadOnlyList<IndexedBlock> blocks, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(blocks);
+        foreach (var block in blocks)
+        {
+            await AppendAsync(shard, block, cancellationToken);
+        }
+    }
+
     /// <summary>
     /// The places of the known transactions among <paramref name="ids"/>, which may have duplicates. The caller may pass the result back
     /// with the block that creates the transactions (<see cref="IndexedBlock.LookUp"/>), so that the append reuses its work. Otherwise a

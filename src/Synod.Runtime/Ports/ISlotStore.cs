@@ -24,6 +24,9 @@ public interface ISlotStore
     /// <summary>The acceptor's alarms; null if it keeps none, so that its ledgers cannot sleep.</summary>
     IAlarmStore? Alarms => null;
 
+    /// <summary>True if <see cref="ReadRangeAsync"/> ends a range after a few megabytes, so that a high limit is safe.</summary>
+    bool HasBoundedRanges => false;
+
     /// <summary>Reads a slot's record; null if the slot was never written.</summary>
     /// <exception cref="CorruptRecordException">The record is there and its bytes are wrong.</exception>
     /// <exception cref="StoreException">The store cannot be read now.</exception>

@@ -49,7 +49,16 @@ internal sealed class ShardLife(
     public bool IsRecovered => _unavailable is null || _recovered.Task.IsCompletedSuccessfully;
 
     /// <summary>Null while the shard answers; otherwise why it does not. A shard that only fails to write still answers reads.</summary>
-    public UnavailableException? Unavailable => _unavailable;
+    public UnavailableException? Unavailable
+    {
+        get
+        {
+            var why = _unavailable;
+            return why is { Reason: UnavailableReason.Starting, InnerException: null } && chain.Progress is { } progress
+                ? new UnavailableException(why.Reason, $"{why.Message} {progress}")
+                : why;
+        }
+    }
 
     /// <summary>The head of a suspended shard that still answers reads; otherwise null.</summary>
     public ReadOnlyHead? ReadOnly => _unavailable is null ? null : _readOnly;

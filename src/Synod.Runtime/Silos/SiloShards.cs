@@ -286,7 +286,8 @@ internal sealed partial class SiloShards : IDisposable
             cancellationToken.ThrowIfCancellationRequested();
             var late = all.Where(followed => !followed.FirstRead.IsCompleted).ToArray();
             var heights = late.Take(4).Select(
-                one => string.Create(CultureInfo.InvariantCulture, $"{one.Standby.Key} is at block {one.Standby.Height}"));
+                one => one.Standby.Chain.Progress?.TrimEnd('.')
+                    ?? string.Create(CultureInfo.InvariantCulture, $"{one.Standby.Key} is at block {one.Standby.Height}"));
             var stall = late.Select(one => one.Stall).FirstOrDefault(why => why is not null);
             var progress = $"{string.Join(", ", heights)}. {stall}".TrimEnd();
             _cluster.ReportStart($"The silo reads {late.Length} of {all.Length} shards before it joins: {progress}");

@@ -15,6 +15,8 @@ internal sealed class NodeSlotStore(NodeLink link, string store, int acceptor) :
 {
     private readonly VoteBatcher _gathered = new(link, store, acceptor);
 
+    public bool HasBoundedRanges => true;
+
     public async ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken) =>
         await ReadRangeAsync(shard, slot, 1, cancellationToken) is [var only] ? only : null;
 

@@ -1,5 +1,6 @@
 using Synod.Consensus;
 using Synod.Ledger;
+using Synod.Proofs;
 
 namespace Synod.Storage.Postgres;
 
@@ -12,6 +13,8 @@ internal sealed class PostgresSlotStore(GuardedDatabase database, int acceptor) 
     private readonly string _range = $"from {database.Schema}.vote where acceptor = $1 and chain = $2 and slot between $3 and $4";
     private readonly DamagedRecords _damaged = new();
 
+    public bool HasBoundedRanges => true;
+
     public async ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken) =>
         await ReadRangeAsync(shard, slot, 1, cancellationToken) is [var only] ? only : null;
 
@@ -22,7 +25,9 @@ internal sealed class PostgresSlotStore(GuardedDatabase database, int acceptor) 
             select slot, version, record from (select *, sum(length(record)) over (order by slot) - length(record) as before {_range}) sized
             where before < {MaxBytes} order by slot
             """;
-        return [.. (await RowsAsync(sql, shard, first, limit, cancellationToken)).Select(row => Decode(shard, row))];
+        var rows = (await RowsAsync(sql, shard, first, limit, cancellationToken)).ToArray();
+        var checksums = SlotRecords.ChecksumsOf(rows.Select(row => new ReadOnlyMemory<byte>((byte[])row[2])));
+        return [.. rows.Select((row, i) => Decode(shard, row, checksums[i]))];
     }
 
     public async ValueTask<int> CountAsync(ShardKey shard, Slot first, int limit, CancellationToken cancellationToken) =>
@@ -49,12 +54,12 @@ internal sealed class PostgresSlotStore(GuardedDatabase database, int acceptor) 
         return rows.TakeWhile((row, i) => (long)row[0] == from + i);
     }
 
-    private StoredSlot Decode(ShardKey shard, object[] row)
+    private StoredSlot Decode(ShardKey shard, object[] row, Hash256 checksum)
     {
         var (slot, version) = (new Slot((ulong)(long)row[0]), new SlotVersion(RowVersions.TextOf((long)row[1])));
         try
         {
-            return new StoredSlot(SlotRecord.Decode((byte[])row[2]), version);
+            return new StoredSlot(SlotRecords.Decode((byte[])row[2], checksum), version);
         }
         catch (FormatException error)
         {

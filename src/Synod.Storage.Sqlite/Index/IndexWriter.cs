@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Synod.Ledger;
 
 namespace Synod.Storage.Sqlite;
@@ -15,11 +16,14 @@ internal static class IndexWriter
         ON CONFLICT (shard) DO UPDATE SET content = excluded.content
         """;
 
-    private const string InsertBlock = """
-        INSERT INTO block (shard, height, hash, first_index, entry_count, timestamp, checkpoint)
-        VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)
-        ON CONFLICT (shard, height) DO NOTHING
-        """;
+    private const string IntoBlock = "INSERT INTO block (shard, height, hash, first_index, entry_count, timestamp, checkpoint) VALUES ";
+    private const string BlockValues = "(?1, ?, ?, ?, ?, ?, ?)";
+    private const string UnlessThere = " ON CONFLICT (shard, height) DO NOTHING";
+    private const string InsertBlock = IntoBlock + BlockValues + UnlessThere;
+
+    // A statement costs about as much as a row.
+    private const int RowsAtOnce = 32;
+    private static readonly string InsertBlocks = IntoBlock + string.Join(", ", Enumerable.Repeat(BlockValues, RowsAtOnce)) + UnlessThere;
 
     private const string UpdateCheckpoint = "UPDATE block SET checkpoint = ?3 WHERE shard = ?1 AND height = ?2 AND checkpoint = ''";
     private const string SelectHash = "SELECT hash FROM block WHERE shard = ?1 AND height = ?2";
@@ -60,27 +64,41 @@ internal static class IndexWriter
     public static void RaiseHeight(SqliteSession session, long shard, ulong height) =>
         session.Run(UpdateHeight, shard, Integer(height));
 
-    /// <summary>Appends a block's row. It may exist already, from an earlier process or a concurrent one.</summary>
-    /// <exception cref="FormatException">There is another block at this height.</exception>
-    public static void AppendRow(SqliteSession session, long shard, BlockRow row)
+    /// <summary>Appends the rows of blocks. They may exist already, from an earlier process or a concurrent one.</summary>
+    /// <exception cref="FormatException">There is another block at one of these heights.</exception>
+    public static void AppendRows(SqliteSession session, long shard, IEnumerable<BlockRow> rows)
     {
-        var hash = row.Hash.ToArray();
-        var inserted = session.Run(
-            InsertBlock,
-            shard,
-            Integer(row.Height),
-            hash,
-            Integer(row.FirstIndex),
-            row.EntryCount,
-            row.Timestamp.Microseconds,
-            row.Checkpoint);
-        if (inserted == 0)
+        var values = new List<SqlValue>();
+        foreach (var some in rows.Chunk(RowsAtOnce))
         {
-            using var there = session.Query(SelectHash, shard, Integer(row.Height));
-            if (!there.Read() || !there.Bytes(0).SequenceEqual(hash))
+            if (some.Length < RowsAtOnce || Insert(InsertBlocks, some) < RowsAtOnce)
             {
-                throw new FormatException($"It has another block {row.Height}.");
+                Array.ForEach(some, Append);
             }
+        }
+
+        void Append(BlockRow row)
+        {
+            if (Insert(InsertBlock, row) == 0)
+            {
+                using var there = session.Query(SelectHash, shard, Integer(row.Height));
+                if (!there.Read() || !there.Bytes(0).SequenceEqual(row.Hash.ToArray()))
+                {
+                    throw new FormatException($"It has another block {row.Height}.");
+                }
+            }
+        }
+
+        int Insert(string sql, params ReadOnlySpan<BlockRow> some)
+        {
+            values.Clear();
+            values.Add(shard);
+            foreach (var (height, hash, first, count, time, checkpoint) in some)
+            {
+                values.AddRange(Integer(height), hash.ToArray(), Integer(first), count, time.Microseconds, checkpoint);
+            }
+
+            return session.Run(sql, CollectionsMarshal.AsSpan(values));
         }
     }
 

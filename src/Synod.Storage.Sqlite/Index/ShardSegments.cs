@@ -19,6 +19,9 @@ internal sealed partial class ShardSegments : ShardContents
     private readonly UnsavedRows _rows;
     private uint _sequence;
 
+    // The blocks that the append under way has joined; null if it has only one.
+    private IndexedBlock[]? _joined;
+
     private ShardSegments(
         SegmentDirectory directory,
         long shard,
@@ -168,6 +171,22 @@ internal sealed partial class ShardSegments : ShardContents
         });
     }
 
+    /// <summary>Adds consecutive blocks atomically, at the cost of one large block.</summary>
+    /// <exception cref="FormatException">A block contradicts earlier ones.</exception>
+    /// <exception cref="StoreException">The disk is full, or failed.</exception>
+    public void AppendMany(IndexedBlock[] blocks)
+    {
+        _joined = blocks;
+        try
+        {
+            Append(Join(blocks));
+        }
+        finally
+        {
+            _joined = null;
+        }
+    }
+
     /// <summary>True if the rows that are not in the tables yet should be written before more are added.</summary>
     public bool HasManyRows => _rows.IsFull;
 
@@ -192,7 +211,31 @@ internal sealed partial class ShardSegments : ShardContents
     protected override void Stage(IndexedBlock block, ReadOnlySpan<FactRecord> facts) => UnsavedRows.Check(block);
 
     /// <inheritdoc/>
-    protected override void CountStaged(IndexedBlock block) => _rows.Add(block);
+    protected override void CountStaged(IndexedBlock block)
+    {
+        foreach (var one in _joined ?? [block])
+        {
+            _rows.Add(one);
+        }
+    }
+
+    private static IndexedBlock Join(IndexedBlock[] blocks)
+    {
+        var row = blocks[^1].Row with { FirstIndex = blocks[0].Row.FirstIndex };
+        return new IndexedBlock(row, All(block => block.Transactions), All(block => block.Lines), All(block => block.Tiles))
+        {
+            Terms = All(block => block.Terms),
+            Corrections = All(block => block.Corrections),
+            IsUntrusted = Array.Exists(blocks, block => block.IsUntrusted),
+        };
+
+        List<T> All<T>(Func<IndexedBlock, IReadOnlyList<T>> part)
+        {
+            var all = new List<T>(blocks.Sum(block => part(block).Count));
+            Array.ForEach(blocks, block => all.AddRange(Items.Of(part(block))));
+            return all;
+        }
+    }
 
     // The caller holds the read lock for all threads.
     private FoundFacts[] FindFacts(IdKey[] keys)

@@ -131,11 +131,7 @@ public sealed partial class SqliteShardIndex : IShardIndex, ILateCheckpoints, IA
             return;
         }
 
-        if (segments.HasManyRows)
-        {
-            await BeforeSave();
-            await WriteAsync(session => SaveRows(session, segments), cancellationToken);
-        }
+        await SaveManyRowsAsync(segments, cancellationToken);
 
         // An append may wait for the disk, so it must not run in a grain's turn or on the thread that polls the sockets.
         _ = block.Row.EntryCount <= FewEntries && Thread.CurrentThread.IsThreadPoolThread && TaskScheduler.Current == TaskScheduler.Default
@@ -145,6 +141,27 @@ public sealed partial class SqliteShardIndex : IShardIndex, ILateCheckpoints, IA
         bool Append() => Describe(() =>
         {
             segments.Append(block);
+            return true;
+        });
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask AppendManyAsync(ShardKey shard, IReadOnlyList<IndexedBlock> blocks, CancellationToken cancellationToken)
+    {
+        var segments = await SegmentsAsync(shard, cancellationToken);
+        using var writing = await segments.BeginWriteAsync(cancellationToken);
+        var rest = blocks.SkipWhile(block => !IsNext(segments, shard, block.Row.Height)).ToArray();
+        if (rest.Length == 0)
+        {
+            return;
+        }
+
+        await SaveManyRowsAsync(segments, cancellationToken);
+        await Task.Run(Append, cancellationToken);
+
+        bool Append() => Describe(() =>
+        {
+            segments.AppendMany(rest);
             return true;
         });
     }
@@ -409,6 +426,15 @@ public sealed partial class SqliteShardIndex : IShardIndex, ILateCheckpoints, IA
     {
         session.InTransaction(() => segments.WriteRows(session));
         segments.ForgetRows();
+    }
+
+    private async ValueTask SaveManyRowsAsync(ShardSegments segments, CancellationToken cancellationToken)
+    {
+        if (segments.HasManyRows)
+        {
+            await BeforeSave();
+            await WriteAsync(session => SaveRows(session, segments), cancellationToken);
+        }
     }
 
     // The rows of this process that are not in the tables yet. No other process has them.

@@ -61,12 +61,7 @@ internal sealed class UnsavedRows(AbortFilter? filter)
     /// <exception cref="FormatException">The rows contradict the tables.</exception>
     public void Write(SqliteSession session, long shard)
     {
-        foreach (var row in _blocks)
-        {
-            var isDropped = IsFull && _optionalCheckpoints.Contains(row.Height) && _optionalCheckpoints.Contains(row.Height + 1);
-            IndexWriter.AppendRow(session, shard, isDropped ? row with { Checkpoint = "" } : row);
-        }
-
+        IndexWriter.AppendRows(session, shard, _blocks.Select(row => LosesCheckpoint(row) ? row with { Checkpoint = "" } : row));
         foreach (var (id, entry) in _aborts)
         {
             IndexWriter.AppendAbort(session, shard, id, entry);
@@ -103,6 +98,9 @@ internal sealed class UnsavedRows(AbortFilter? filter)
 
     /// <summary>The newest aborted attempt at a transaction, if it is here.</summary>
     public ulong? Abort(TransactionId id) => _aborts.TryGetValue(id, out var entry) ? entry : null;
+
+    private bool LosesCheckpoint(BlockRow row) =>
+        row.Checkpoint.Length > 0 && IsFull && _optionalCheckpoints.Contains(row.Height) && _optionalCheckpoints.Contains(row.Height + 1);
 
     private BlockRow? Last(Predicate<BlockRow> fits) => _blocks.FindLast(fits);
 }

@@ -1,4 +1,5 @@
 using Synod.Consensus;
+using Synod.Proofs;
 
 namespace Synod.Storage.Sqlite;
 
@@ -23,11 +24,19 @@ internal sealed record RowRecord(SlotState State, ValueLocation? Location)
     public static byte[] Encode(SlotState state, Vote vote, in ValueLocation place) =>
         [OutsideMark, .. SlotRecord.Encode(state with { Vote = new Vote(vote.Ballot, place.ToBytes()) })];
 
+    /// <summary>True for the bytes of a row whose value is elsewhere.</summary>
+    public static bool IsOutside(ReadOnlySpan<byte> record) => record is [OutsideMark, ..];
+
+    /// <summary>Reads a row, given the result of <see cref="SlotRecords.ChecksumsOf"/> for its bytes.</summary>
+    /// <exception cref="FormatException">The bytes are not a valid record: the message says what is wrong.</exception>
+    public static RowRecord Decode(ReadOnlyMemory<byte> record, Hash256 checksum) =>
+        IsOutside(record.Span) ? Decode(record) : new RowRecord(SlotRecords.Decode(record, checksum), null);
+
     /// <summary>Reads a row. The state may keep a slice of <paramref name="record"/>, which must not change.</summary>
     /// <exception cref="FormatException">The bytes are not a valid record: the message says what is wrong.</exception>
     public static RowRecord Decode(ReadOnlyMemory<byte> record)
     {
-        if (record.Span is not [OutsideMark, ..])
+        if (!IsOutside(record.Span))
         {
             return new RowRecord(SlotRecord.Decode(record), null);
         }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Synod.Consensus;
 using Synod.Ledger;
+using Synod.Proofs;
 
 namespace Synod.Storage.Sqlite;
 
@@ -53,6 +54,12 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
         WHERE ledger = ?1 AND shard = ?2 AND number = ?3 AND version = ?4
         """;
 
+    // A statement costs about as much as a row.
+    private const int RowsAtOnce = 32;
+
+    private static readonly string InsertMany = "INSERT INTO slot (ledger, shard, number, version, record) VALUES "
+        + string.Join(", ", Enumerable.Repeat("(?1, ?2, ?, 1, ?)", RowsAtOnce));
+
     private const string RestoreIt = "Nothing repairs it by itself: restore it from a backup or have it examined.";
 
     // A checkpoint blocks writes, so it must be short. 4 MiB of log, some 500 votes, are copied in a few milliseconds.
@@ -81,6 +88,9 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
 
     /// <inheritdoc/>
     public IAlarmStore Alarms => _alarms;
+
+    /// <inheritdoc/>
+    public bool HasBoundedRanges => true;
 
     /// <summary>Creates an acceptor's file, with no votes in it. One process at a time creates a file.</summary>
     /// <exception cref="StoreException">The file cannot be created.</exception>
@@ -194,21 +204,21 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
     }
 
     /// <inheritdoc/>
-    public ValueTask<int> InsertAsync(IReadOnlyList<NewSlot> slots, CancellationToken cancellationToken) => _file.WriteAsync(
-        session =>
-        {
-            var (records, count) = (slots.Select(one => Record(session, one.State)).ToArray(), 0);
-            session.InTransaction(() =>
+    public async ValueTask<int> InsertAsync(IReadOnlyList<NewSlot> slots, CancellationToken cancellationToken)
+    {
+        // Before the file is taken, so that another caller can write meanwhile.
+        var inside = SlotRecords.Encode(slots.Select(one => one.State).Where(state => !IsOutside(state)));
+        return await _file.WriteAsync(
+            session =>
             {
-                while (count < slots.Count && slots[count] is var (shard, slot, _)
-                    && session.Run(Insert, shard.Ledger.Value, shard.Number, Number(slot), records[count]) == 1)
-                {
-                    count++;
-                }
-            });
-            return count;
-        },
-        cancellationToken);
+                var next = 0;
+                var records = slots.Select(one => IsOutside(one.State) ? Record(session, one.State) : inside[next++]).ToArray();
+                var count = 0;
+                session.InTransaction(() => count = InsertRows(session, slots, records));
+                return count;
+            },
+            cancellationToken);
+    }
 
     /// <inheritdoc/>
     public async ValueTask DestroyReplacedAsync(CancellationToken cancellationToken)
@@ -339,11 +349,58 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
         return count == 1 ? new SlotWrite(true, Version((change.Version ?? 0) + 1)) : SlotWrite.Conflict;
     }
 
+    // Returns how many were inserted before the first slot that has a row.
+    private static int InsertRows(SqliteSession session, IReadOnlyList<NewSlot> slots, byte[][] records)
+    {
+        var values = new SqlValue[2 + (2 * RowsAtOnce)];
+        var count = 0;
+        while (count < slots.Count)
+        {
+            var (shard, slot, _) = slots[count];
+            if (AreConsecutiveAndFree(session, slots, count))
+            {
+                (values[0], values[1]) = (shard.Ledger.Value, shard.Number);
+                for (var i = 2; i < values.Length; i += 2, count++)
+                {
+                    (values[i], values[i + 1]) = (Number(slots[count].Slot), records[count]);
+                }
+
+                session.Run(InsertMany, values);
+            }
+            else if (session.Run(Insert, shard.Ledger.Value, shard.Number, Number(slot), records[count]) == 1)
+            {
+                count++;
+            }
+            else
+            {
+                break;
+            }
+        }
+
+        return count;
+    }
+
+    private static bool AreConsecutiveAndFree(SqliteSession session, IReadOnlyList<NewSlot> slots, int first)
+    {
+        var (shard, slot, _) = slots[first];
+        for (var i = 1; i < RowsAtOnce; i++)
+        {
+            if (first + i == slots.Count || slots[first + i].Shard != shard || slots[first + i].Slot.Number != slot.Number + (ulong)i)
+            {
+                return false;
+            }
+        }
+
+        using var taken = session.Query(SelectNumbers, shard.Ledger.Value, shard.Number, Number(slot), 1);
+        return !taken.Read() || taken.Integer(0) - Number(slot) >= RowsAtOnce;
+    }
+
+    private bool IsOutside(SlotState state) => state.Vote?.Value.Length >= _minOutsideBytes;
+
     // A value outside is durable before its row is written: the other order could leave a vote without its value.
-    private byte[] Record(SqliteSession session, SlotState state) =>
-        state.Vote is { } vote && vote.Value.Length >= _minOutsideBytes
-            ? RowRecord.Encode(state, vote, _values.Append(session, vote.Value.Span))
-            : RowRecord.Encode(state);
+    private byte[] Record(SqliteSession session, SlotState state) => IsOutside(state)
+        ? RowRecord.Encode(state, state.Vote!, _values.Append(session, state.Vote!.Value.Span))
+        : RowRecord.Encode(state);
 
     private StoredSlot? One(SqliteSession session, ShardKey shard, Slot slot, long number) =>
         Find(session, shard, slot, number) is { } row ? Stored(session, shard, row) : null;
@@ -351,32 +408,36 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
     private Row? Find(SqliteSession session, ShardKey shard, Slot slot, long number)
     {
         using var row = session.Query(SelectOne, shard.Ledger.Value, shard.Number, number);
-        return row.Read() ? Parse(shard, slot, row.Integer(0), row.Bytes(1)) : null;
+        return row.Read() ? Parse(shard, slot, row.Integer(0), row.Bytes(1).ToArray()) : null;
     }
 
     private List<StoredSlot> Range(SqliteSession session, ShardKey shard, long first, int limit)
     {
         // The query ends before the values are read: a reader in the log keeps it from being emptied.
-        var rows = new List<Row>();
+        var found = new List<(long Version, byte[] Record)>();
         using (var row = session.Query(SelectRange, shard.Ledger.Value, shard.Number, first, limit))
         {
-            long bytes = 0;
-            while (bytes < MaxRangeBytes && row.Read() && row.Integer(0) == first + rows.Count)
+            for (long bytes = 0; bytes < MaxRangeBytes && row.Read() && row.Integer(0) == first + found.Count;)
             {
-                var found = Parse(shard, new Slot((ulong)row.Integer(0)), row.Integer(1), row.Bytes(2));
-                bytes += found.Record.ValueLength;
-                rows.Add(found);
+                found.Add((row.Integer(1), row.Bytes(2).ToArray()));
+                var (version, record) = found[^1];
+                bytes += RowRecord.IsOutside(record)
+                    ? Parse(shard, SlotAt(found.Count - 1), version, record).Record.ValueLength
+                    : record.Length;
             }
         }
 
-        return rows.ConvertAll(row => Stored(session, shard, row));
+        var checksums = SlotRecords.ChecksumsOf(found.Select(one => (ReadOnlyMemory<byte>)one.Record));
+        return [.. found.Select((one, i) => Stored(session, shard, Parse(shard, SlotAt(i), one.Version, one.Record, checksums[i])))];
+
+        Slot SlotAt(int offset) => new((ulong)(first + offset));
     }
 
-    private Row Parse(ShardKey shard, Slot slot, long version, ReadOnlySpan<byte> record)
+    private Row Parse(ShardKey shard, Slot slot, long version, byte[] record, Hash256? checksum = null)
     {
         try
         {
-            return new Row(slot, version, RowRecord.Decode(record.ToArray()));
+            return new Row(slot, version, checksum is { } known ? RowRecord.Decode(record, known) : RowRecord.Decode(record));
         }
         catch (FormatException error)
         {

@@ -33,6 +33,8 @@ internal sealed class LateVotes : ISlotStore
     /// <summary>True if the acceptor does not vote, and a later answer of its account may change that.</summary>
     public bool MayReturn => _loss is { } loss && (loss.IsSilent || (IsGuarded && !loss.IsMisplaced));
 
+    public bool HasBoundedRanges => Current.Verified?.HasBoundedRanges ?? false;
+
     // Shards and grains keep this object when its acceptor is renamed, and must not vote at the old address then.
     private LateVotes Current => _current?.Invoke() ?? this;
 

@@ -112,7 +112,7 @@ internal static class ChainBugs
             Checker = BooksBalance,
             MaxSeeds = 50,
             Harm = "An id is looked up while the block that made it is on its way to the index, and the transaction happens twice.",
-            Edits = [new(Trailing, "return Array.Exists(drafts, matters) ? DrainAsync() : default;", "return default;")],
+            Edits = [new(Trailing, "draft is null || matters(draft)", "draft is null")],
         },
         new()
         {

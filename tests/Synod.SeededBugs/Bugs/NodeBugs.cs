@@ -71,7 +71,7 @@ internal static class NodeBugs
                     "Synod.Runtime.ShardChain",
                     "return HighestOf(open ?? []);",
                     """
-                    await TryApplyAsync(open?.Select(s => s?.Vote).MaxBy(vote => vote?.Ballot), null);
+                    await TryApplyAsync(open?.Select(s => s?.Vote).MaxBy(vote => vote?.Ballot), null, null);
                     return HighestOf(open ?? []);
                     """),
             ],
