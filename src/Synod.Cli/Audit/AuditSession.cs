@@ -73,6 +73,9 @@ internal sealed class AuditSession(IReadOnlyList<VerifierKey> trusted, ScratchFi
     /// <summary>Adds the shard's next block. Returns false once the shard has a fault: further blocks are then pointless.</summary>
     public bool Add(ShardKey shard, ReadOnlyMemory<byte> block) => Guard(shard, audit => audit.Auditor.Add(block));
 
+    /// <summary>The same for a block that the shard's auditor has executed already.</summary>
+    public bool Book(ShardKey shard, AppliedBlock block) => Guard(shard, audit => audit.Auditor.Book(block));
+
     /// <summary>Adds a checkpoint of the shard; false as for <see cref="Add"/>.</summary>
     /// <param name="note">The signed note.</param>
     /// <param name="later">The headers of the blocks after the last that was added, up to the one that is signed.</param>

@@ -60,7 +60,8 @@ internal sealed class BackupAudit
         var notes = new List<string>();
         Action<string> note = notes.Add;
         var audit = await output.WithProgressAsync(
-            "audit", 0, progress => Task.FromResult(new BackupAudit(source, mayCut, trusted, scratch, text => note(text), progress)));
+            "audit", 0, progress => Task.FromResult(new BackupAudit(source, mayCut, trusted, scratch, text => note(text), progress)),
+            items: "bytes");
         note = output.Note;
         notes.ForEach(note);
         return audit;

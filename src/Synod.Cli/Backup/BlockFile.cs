@@ -9,6 +9,11 @@ namespace Synod.Cli;
 /// </summary>
 internal sealed class BlockFile : IDisposable
 {
+    private const int ReadBytes = 32 << 10;
+
+    // A backup keeps the files of many shards open.
+    private const int WriteBytes = 4 << 10;
+
     private static readonly byte[] Header = "synod blocks 1\n"u8.ToArray();
 
     private readonly FileStream _stream;
@@ -55,7 +60,7 @@ internal sealed class BlockFile : IDisposable
     public static BlockFile Open(string path, FileAccess access)
     {
         var mode = access == FileAccess.Read ? FileMode.Open : FileMode.OpenOrCreate;
-        var stream = new FileStream(path, mode, access, FileShare.Read);
+        var stream = new FileStream(path, mode, access, FileShare.Read, access == FileAccess.Read ? ReadBytes : WriteBytes);
         try
         {
             var header = new byte[Header.Length];
@@ -97,7 +102,8 @@ internal sealed class BlockFile : IDisposable
     /// <summary>The next block; null at the end, where more can be appended.</summary>
     public ReadOnlyMemory<byte>? ReadNext()
     {
-        var (place, length) = (_stream.Position, new byte[sizeof(int)]);
+        var place = _stream.Position;
+        Span<byte> length = stackalloc byte[sizeof(int)];
         if (_stream.ReadAtLeast(length, length.Length, throwOnEndOfStream: false) == length.Length
             && BinaryPrimitives.ReadInt32BigEndian(length) is > 0 and var size
             && (size <= Block.MaxBytes || size <= _stream.Length - _stream.Position))

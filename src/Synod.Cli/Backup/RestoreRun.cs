@@ -10,8 +10,8 @@ namespace Synod.Cli;
 /// <param name="folder">The backup.</param>
 internal sealed class RestoreRun(BackupFolder folder)
 {
-    private const int GroupBlocks = 1024;
-    private const int GroupBytes = 8 << 20;
+    private const int GroupBlocks = 4096;
+    private const int GroupBytes = 4 << 20;
 
     private readonly Dictionary<ShardKey, SignerHistory> _signers = [];
     private readonly Dictionary<ShardKey, ulong> _heights = [];
@@ -155,24 +155,42 @@ internal sealed class RestoreRun(BackupFolder folder)
     public async Task<long> WriteAsync(
         IReadOnlyList<ISlotStore> acceptors, int requests, IProgress<double> progress, CancellationToken cancellationToken)
     {
-        var written = 0L;
+        var (written, writing) = (0L, Task.CompletedTask);
         foreach (var (shard, positions) in _unrecorded)
         {
             await Task.WhenAll(acceptors.Select(acceptor => InsertAsync(acceptor, [UnrecordedErasures.ToSlot(shard, positions)])));
         }
 
-        // The list of ledgers comes last, and in order: earlier versions open unfinished tables, and must find no ledger with holes.
-        foreach (var shard in folder.Shards.OrderBy(shard => shard == ShardKey.Directory))
+        try
         {
-            foreach (var group in GroupsOf(shard))
+            // The list of ledgers comes last, and in order: earlier versions open unfinished tables, and must find no ledger with holes.
+            foreach (var group in folder.Shards.OrderBy(shard => shard == ShardKey.Directory).SelectMany(GroupsOf))
             {
-                var parts = group.Chunk(shard == ShardKey.Directory ? group.Count : (group.Count + requests - 1) / requests);
-                await Task.WhenAll(acceptors.SelectMany(_ => parts, InsertAsync));
-                progress.Report(written += group.Count);
+                var isList = group[0].Shard == ShardKey.Directory;
+                if (isList)
+                {
+                    await writing;
+                }
+
+                // A group is read and encoded while the one before it is written.
+                var before = writing;
+                writing = WriteGroupAsync(group, isList ? 1 : requests, before);
+                await before;
             }
+        }
+        finally
+        {
+            await writing;
         }
 
         return written;
+
+        async Task WriteGroupAsync(List<NewSlot> group, int count, Task before)
+        {
+            var parts = group.Chunk((group.Count + count - 1) / count);
+            await Task.WhenAll([before, .. acceptors.SelectMany(_ => parts, InsertAsync)]);
+            progress.Report(written += group.Count);
+        }
 
         async Task InsertAsync(ISlotStore acceptor, NewSlot[] slots)
         {
@@ -185,23 +203,36 @@ internal sealed class RestoreRun(BackupFolder folder)
 
     private IEnumerable<List<NewSlot>> GroupsOf(ShardKey shard)
     {
-        var (group, bytes) = (new List<NewSlot>(), 0);
-        foreach (var (block, _) in folder.Read(shard))
+        var slots = folder.Read(shard).Select(found =>
         {
-            var header = BlockCodec.FindHeader(block.Span)!;
+            var header = BlockCodec.FindHeader(found.Bytes.Span)!;
             var ballot = new Ballot(0, new ProposerId(header.Proposer));
-            group.Add(new NewSlot(shard, new Slot(header.Height), new SlotState(ballot, new Vote(ballot, block))));
-            bytes += block.Length;
-            if (group.Count == GroupBlocks || bytes >= GroupBytes)
-            {
-                yield return group;
-                (group, bytes) = ([], 0);
-            }
-        }
+            return new NewSlot(shard, new Slot(header.Height), new SlotState(ballot, new Vote(ballot, found.Bytes)));
+        });
+        return Batches.Of(slots, slot => slot.State.Vote!.Value.Length, GroupBlocks, GroupBytes);
+    }
 
-        if (group.Count > 0)
+    // The audit's first two stages, each on a thread of its own. From the first faulty block on, the blocks are not executed.
+    private IEnumerable<(FoundBlock Found, AppliedBlock? Applied)> AppliedBlocksOf(ShardKey shard, AuditSession session)
+    {
+        return ReadAhead.Of(Apply(), one => one.Found.Bytes.Length);
+
+        IEnumerable<(FoundBlock Found, AppliedBlock? Applied)> Apply()
         {
-            yield return group;
+            var hashed = ChainAuditor.CreateHasher(shard).Hash(folder.Read(shard), found => found.Bytes);
+            var (auditor, isSound) = (default(ChainAuditor), true);
+            foreach (var (found, block) in ReadAhead.Of(hashed, one => one.Item.Bytes.Length))
+            {
+                if (auditor is null)
+                {
+                    session.Begin(shard);
+                    auditor = session.AuditOf(shard)!;
+                }
+
+                var applied = isSound ? auditor.TryApply(block) : null;
+                isSound = applied is not null;
+                yield return (found, applied);
+            }
         }
     }
 
@@ -210,38 +241,40 @@ internal sealed class RestoreRun(BackupFolder folder)
     {
         var (height, signers) = (0UL, 1);
         var last = default(BlockHeader);
-        foreach (var (block, isInDoubt) in folder.Read(shard))
+        foreach (var ((block, isInDoubt), applied) in AppliedBlocksOf(shard, session))
         {
-            if (height++ == 0)
-            {
-                session.Begin(shard);
-            }
-
-            if (!session.Add(shard, block))
+            height++;
+            if (!(applied is null ? session.Add(shard, block) : session.Book(shard, applied)))
             {
                 return;
             }
 
+            if (applied is null)
+            {
+                // Its link is broken. The next block, or the end of the audit, says which of the two blocks was changed.
+                continue;
+            }
+
             session.Progress.Advance(sizeof(int) + block.Length);
             InDoubt += isInDoubt ? 1 : 0;
-            var (header, chain) = (BlockCodec.FindHeader(block.Span)!, session.AuditOf(shard)!);
+            var header = applied.Block.Header;
             last = header;
-            Format = Math.Max(Format, chain.StoreFormat);
+            Format = Math.Max(Format, applied.StoreFormat);
             NewestBlock = header.Timestamp > NewestBlock ? header.Timestamp : NewestBlock;
-            if (!chain.Stage.IsCoveredBy(deletion))
+            if (!applied.Stage.IsCoveredBy(deletion))
             {
                 _aheadOfList.TryAdd(shard, height - 1);
             }
 
-            if (chain.Signers.Count > signers)
+            if (applied.Signers.Count > signers)
             {
-                signers = chain.Signers.Count;
+                signers = applied.Signers.Count;
                 _signerChanges.Add(header);
             }
 
             if (shard == ShardKey.Directory)
             {
-                _listed.AddRange(BlockCodec.Decode(block).Entries.OfType<LedgerCreated>()
+                _listed.AddRange(applied.Block.Entries.OfType<LedgerCreated>()
                     .SelectMany(ledger => Enumerable.Range(0, ledger.Shards), (ledger, number) => new ShardKey(ledger.Name, number)));
             }
         }

@@ -196,7 +196,7 @@ internal static class RestoreCommand
         CommandSession session, RestoreRun run, IReadOnlyList<ISlotStore> votes, int requests, CancellationToken cancellationToken) =>
         session.Output.WithProgressAsync(
             "restore", run.Heights.Values.Sum(height => (double)height),
-            progress => run.WriteAsync(votes, requests, progress, cancellationToken));
+            progress => run.WriteAsync(votes, requests, progress, cancellationToken), items: "blocks");
 
     private static async Task<long> ToMachineAsync(RestoreRun run, NodeLocation machine, Timeline? begun, CommandSession session)
     {

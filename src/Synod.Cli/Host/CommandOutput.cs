@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Spectre.Console;
 using Synod.Client;
+using Synod.Runtime;
 using Synod.Storage.Postgres;
 
 namespace Synod.Cli;
@@ -61,11 +62,14 @@ internal sealed class CommandOutput(CliHost host, bool json)
     /// <param name="title">A name for the work.</param>
     /// <param name="total">The value of progress at which it is done; 0 if that is not known.</param>
     /// <param name="work">The work; it reports its progress from 0 to <paramref name="total"/>.</param>
-    public async Task<T> WithProgressAsync<T>(string title, double total, Func<ProgressBar, Task<T>> work)
+    /// <param name="items">What the progress counts. If it is given, long work writes lines where there is no terminal.</param>
+    public async Task<T> WithProgressAsync<T>(string title, double total, Func<ProgressBar, Task<T>> work, string? items = null)
     {
         if (!host.IsInteractive)
         {
-            return await work(new ProgressBar());
+            var lines = new ProgressBar { Lines = items is null ? null : new ProgressLog(title, 0, host.Clock, items, Note) };
+            lines.Expect(total);
+            return await work(lines);
         }
 
         var display = ConsoleOn(host.Error, host.Width).Progress().AutoClear(true)

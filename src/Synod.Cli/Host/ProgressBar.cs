@@ -1,4 +1,5 @@
 using Spectre.Console;
+using Synod.Runtime;
 
 namespace Synod.Cli;
 
@@ -12,6 +13,9 @@ internal sealed class ProgressBar(ProgressTask? task = null) : IProgress<double>
     private readonly Lock _lock = new();
     private double _total;
     private double _done;
+
+    /// <summary>Writes the progress as lines, in place of a bar; null for none.</summary>
+    public ProgressLog? Lines { get; init; }
 
     /// <summary>False if the total is not worth a request.</summary>
     public bool IsShown => task is not null;
@@ -36,6 +40,11 @@ internal sealed class ProgressBar(ProgressTask? task = null) : IProgress<double>
     public void Report(double value)
     {
         _done = value;
+        if (Lines?.IsDue((ulong)value) == true)
+        {
+            Lines.Write((ulong)value, (ulong)_total);
+        }
+
         if (task is not null && _total > 0 && Math.Abs(Math.Min(value, _total) - task.Value) >= _total / Steps)
         {
             task.Value = value;
