@@ -80,6 +80,29 @@ public class RebuildTests
         Assert.NotNull(await index.BlockAsync(BankShard, 3, default));
     }
 
+    [Fact]
+    public async Task The_status_of_a_long_rebuild_has_the_time_left()
+    {
+        await using var machine = await WithoutIndexAsync(payments: 1_600);
+        var (server, reasons) = (machine.NewServer(), new List<string>());
+        machine.Stores[0].AfterRange = async range =>
+        {
+            // The status reads short ranges itself.
+            if (range.Count == 128)
+            {
+                machine.Time.Advance(TimeSpan.FromSeconds(1.5));
+                reasons.AddRange((await server.StatusAsync(default)).Shards.Select(shard => shard.Unavailable?.Message).OfType<string>());
+            }
+
+            return range;
+        };
+
+        await server.StartAsync(default);
+
+        Assert.Matches(@"chain\. Replaying bank/0: 1,\d+ of 1,6\d+ blocks, about \d+ s left\.", string.Join('\n', reasons));
+        Assert.All((await server.StatusAsync(default)).Shards, shard => Assert.Null(shard.Unavailable));
+    }
+
     private static async Task<Machine> WithoutIndexAsync(int payments = Payments)
     {
         var machine = new Machine { Options = Patient };
