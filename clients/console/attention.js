@@ -5,7 +5,7 @@ import { ask, path, withQuery } from './api.js';
 import { isBackupUnknown, troublesOf } from './cluster/troubles.js';
 import { h } from './dom.js';
 import { counted, dayOf, monthAfter, period, today } from './format.js';
-import { toTransaction } from './links.js';
+import { toOrder } from './orders.js';
 import { toPending } from './pending.js';
 
 const DAY = 86_400_000;
@@ -41,7 +41,7 @@ export function attention({ ledger: { name: ledger }, rights, seesService, signa
 function ofPending(ledger, { transactions, next }) {
   /** @type {(all: Api.Transaction[], text: string) => Child} */
   const finding = (all, text) => all.length > 0
-    && [text, all.length === 1 ? toTransaction(ledger, all[0].id) : toPending(ledger, counted(all.length, 'transaction'))];
+    && [text, all.length === 1 ? toOrder(ledger, all[0]) : toPending(ledger, counted(all.length, 'transaction'))];
   return [
     finding(transactions.filter(one => one.expiresAt && Date.parse(one.expiresAt) < Date.now() + DAY), 'Expiring within a day: '),
     finding(transactions.filter(one => !one.expiresAt && !one.postAt && Date.parse(one.timestamp) < Date.now() - STALE_DAYS * DAY),

@@ -4,7 +4,8 @@
 import { ask, path, pause, withQuery } from './api.js';
 import { failure, h, isAbort, put } from './dom.js';
 import { amount, recent } from './format.js';
-import { kindTag, toAccount, toTransaction } from './links.js';
+import { kindTag, toAccount } from './links.js';
+import { foldSteps, toOrder } from './orders.js';
 import { total, totals } from './payment.js';
 
 const LINES = 10;
@@ -70,7 +71,7 @@ async function listen({ ledger: { name: ledger }, rights }, prefix, lines, probl
         after = next;
       } else {
         const { events, next } = await read(after, 30, AbortSignal.any([signal, visible.signal]));
-        events.slice(-LINES).forEach(event => add(lines, lineOf(ledger, event)));
+        events.forEach(event => add(lines, lineOf(ledger, event, lines)));
         [after, delay] = [events.length < PAGE ? next : null, 1_000];
       }
 
@@ -94,16 +95,21 @@ async function listen({ ledger: { name: ledger }, rights }, prefix, lines, probl
 async function newest(ledger, signal) {
   /** @type {Api.TransactionList} */
   const { transactions } = await ask(withQuery(path(ledger, 'transactions'), { limit: LINES }), signal);
-  return transactions.map(one => line(one.id, one.timestamp, toTransaction(ledger, one.id),
+  return foldSteps(transactions).map(one => line(one.id, one.timestamp, toOrder(ledger, one, one.earlier.length > 0),
     one.resolution?.replacedBy ? 'replaced' : WORDS[one.status], one, total(one)));
 }
 
 /**
  * @param {string} ledger
  * @param {Api.Events['events'][number]} event
+ * @param {HTMLElement} lines
  */
-function lineOf(ledger, { type, time, subject, data: { transaction } }) {
-  const name = !transaction ? toAccount(ledger, subject) : transaction.sides ? subject : toTransaction(ledger, subject);
+function lineOf(ledger, { type, time, subject, data: { transaction } }, lines) {
+  const isOrder = type === 'synod.reserved' || type.startsWith('synod.pending-')
+    || [...lines.children].some(one => one.getAttribute('data-successor') === subject);
+  const title = h('bdi', (isOrder && !transaction?.reverses && transaction?.reference) || subject);
+  const name = !transaction ? toAccount(ledger, subject)
+    : transaction.sides ? title : h('a', { href: path(ledger, 'transactions', subject) }, title);
   const word = transaction?.replacedBy ? 'replaced' : WORDS[type];
   return line(transaction ? subject : `account ${subject}`, time, name, word, transaction ?? { transfers: [] });
 }
@@ -113,26 +119,28 @@ function lineOf(ledger, { type, time, subject, data: { transaction } }) {
  * @param {string} time
  * @param {Child} name
  * @param {string | undefined} word
- * @param {Pick<Api.MovedTransaction, 'transfers' | 'assets' | 'sides' | 'grantChanges'> & {reverses?: string | null}} moved
+ * @param {Pick<Api.MovedTransaction, 'transfers' | 'assets' | 'sides' | 'grantChanges' | 'replacedBy'>
+ *   & {reverses?: string | null}} moved
  * @param {Child} [shownTotal] In place of the transfers' total: a listed transaction may have posted less than it reserved.
  */
-function line(id, time, name, word, { transfers, assets, sides, reverses, grantChanges }, shownTotal) {
+function line(id, time, name, word, { transfers, assets, sides, reverses, grantChanges, replacedBy }, shownTotal) {
   const whole = transfers.map((one, i) => ({ ...one, asset: assets?.[i] ?? 'minor units', text: `${one.debit} → ${one.credit}` }));
   const moves = sides?.map(one => ({ ...one, text: `${one.side} ${one.account}` })) ?? whole;
   const [first] = moves;
   const about = [word, first?.text, moves.length > 1 && `and ${moves.length - 1} more`].filter(Boolean).join(' · ');
-  return h('li', { 'data-id': id }, h('span.name', name, kindTag({ id, reverses, grantChanges })),
+  return h('li', { 'data-id': id, 'data-successor': replacedBy }, h('span.name', name, kindTag({ id, reverses, grantChanges })),
     h('span.number', sides && first ? amount(first.amount, first.asset ?? undefined) : shownTotal ?? totals(whole)),
     h('span.quiet.small.name', about), h('span.quiet.small.number', recent(time)));
 }
 
 /**
- * A transaction has one line, that of its newest event.
+ * A transaction has one line, that of its newest event. So has an order, whose successor's event follows that of the replacement.
  * @param {HTMLElement} lines
  * @param {HTMLElement} added
  */
 function add(lines, added) {
-  [...lines.children].find(one => one.getAttribute('data-id') === added.dataset.id)?.remove();
+  [...lines.children].filter(one => ['data-id', 'data-successor'].some(name => one.getAttribute(name) === added.dataset.id))
+    .forEach(one => one.remove());
   added.classList.add('new');
   lines.prepend(added);
   lines.children[LINES]?.remove();

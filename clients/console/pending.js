@@ -4,8 +4,9 @@
 import { ask, path, withQuery } from './api.js';
 import { fact, h } from './dom.js';
 import { amount, count } from './format.js';
-import { endOf, kindTag, toTransaction } from './links.js';
+import { endOf, kindTag } from './links.js';
 import { existingAccounts } from './lookup.js';
+import { titleOf, toOrder } from './orders.js';
 import { sum, textOf, total } from './payment.js';
 import { table } from './table.js';
 
@@ -38,8 +39,8 @@ export async function pending({ ledger }, { transactions, next }) {
         (next !== null || debited.length > MOST_READ) && atLeast(), amount(sum(all.map(one => one.debitsPending)), asset))),
       fact('Transactions', next !== null && atLeast(), count(transactions.length))),
     table('table.payments', [
-      ['Transaction', 'name', one => [toTransaction(ledger.name, one.id), kindTag(one)]],
-      ['Description', 'text', textOf],
+      ['Transaction', 'name', one => [toOrder(ledger.name, one), kindTag(one)]],
+      ['Description', 'text', one => textOf(titleOf(one) ? { metadata: one.metadata } : one)],
       ['Deadline', 'date', one => endOf(one) || 'No expiry'],
       ['Original amount', 'number', total],
     ], transactions.slice(0, MOST_SHOWN)),

@@ -8,6 +8,7 @@ import { h, isAbort, put } from './dom.js';
 import { amount, dateAndTime, namesAsset, parseMoney, splitMoney } from './format.js';
 import { tagsOf } from './links.js';
 import { namesOf } from './lookup.js';
+import { foldSteps, titleOf } from './orders.js';
 import { sidesOf, total } from './payment.js';
 
 const TYPING_MILLISECONDS = 150;
@@ -147,7 +148,7 @@ function questionsOf({ ledger: books, rights }, text, signal) {
   const transactions = async (filter, rest) => {
     /** @type {Api.TransactionList} */
     const page = await ask(withQuery(path(ledger, 'transactions'), { ...filter, limit: EACH }), signal);
-    const found = await paymentsOf(books, page.transactions);
+    const found = await paymentsOf(books, foldSteps(page.transactions));
     const all = { href: withQuery(path(ledger, 'transactions'), filter), name: ['All transactions with ', rest, ' …'] };
     return page.next !== null && rest ? [...found, all] : found;
   };
@@ -183,14 +184,18 @@ function questionsOf({ ledger: books, rights }, text, signal) {
 /**
  * Each transaction with its date, and the two sides of its first transfer.
  * @param {Api.Ledger} ledger
- * @param {Api.Transaction[]} transactions
+ * @param {import('./orders.js').Order[]} transactions
  * @returns {Promise<Found[]>}
  */
 async function paymentsOf(ledger, transactions) {
   const parties = transactions.map(one => sidesOf(one.transfers.slice(0, 1)));
   const nameOf = await namesOf(ledger, parties.flat());
-  return transactions.map((one, i) => ({
-    href: path(ledger.name, 'transactions', one.id), name: one.id, tags: tagsOf(one), about: total(one),
-    details: [dateAndTime(one.effectiveAt ?? one.timestamp), parties[i].map((id, to) => [to ? ' → ' : ' · ', h('bdi', nameOf(id) ?? id)])],
-  }));
+  return transactions.map((one, i) => {
+    const title = titleOf(one, one.earlier.length > 0);
+    const sides = parties[i].map((id, to) => [to ? ' → ' : ' · ', h('bdi', nameOf(id) ?? id)]);
+    return {
+      href: path(ledger.name, 'transactions', one.id), name: h('bdi', title ?? one.id), tags: tagsOf(one), about: total(one),
+      details: [dateAndTime(one.effectiveAt ?? one.timestamp), sides, title && ` · ${one.id}`],
+    };
+  });
 }

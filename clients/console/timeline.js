@@ -7,13 +7,16 @@ import { dateAndTime, moneyText } from './format.js';
 import { isExpired } from './grants.js';
 import { isRefund, toTransaction } from './links.js';
 import { allTransactions, existingAccounts, transactionsOf } from './lookup.js';
-import { isGrant, isLapse, movesOf, payersOf, refundedText, reversed, totalText } from './payment.js';
+import { wasReserved } from './orders.js';
+import { isGrant, isLapse, movesOf, payersOf, refundedText, reversed, sum, totalText } from './payment.js';
 
 // The API finds captures only by their reservation's reference. Without one, they are sought in the lists of the paying accounts.
 const MOST_PAYERS = 4;
 const PAGES = [50, 1000, 1000];
 
-const MOST_REPLACEMENTS = 20;
+// An order's steps come from one list if they share a reference, and otherwise one by one.
+const MOST_LISTED_STEPS = 1000;
+const MOST_FOLLOWED_STEPS = 50;
 
 // It sorts after every timestamp.
 const AHEAD = 'ahead';
@@ -23,19 +26,20 @@ const AHEAD = 'ahead';
 /**
  * @param {Page} page
  * @param {Api.Transaction} shown
+ * @param {Api.Transaction[]} order The result of {@link orderOf}.
  */
-export async function timeline(page, shown) {
+export async function timeline(page, shown, order) {
   const { name: ledger } = page.ledger;
-  const first = (await lineageOf(page, shown)).at(-1) ?? shown;
-  const chain = await Promise.all((await replacementsOf(page, first)).map(one => lifeOf(page, one)));
-  const [paid, isComplete] = [chain.flatMap(one => one.paid), chain.every(one => one.isComplete)];
+  const { captures, isComplete } = await capturesOf(page, order.filter(wasReserved));
+  const paid = [...order, ...captures];
   const reversals = await reversalsOf(ledger, paid);
   const corrections = await Promise.all(
     reversals.filter(one => !isRefund(one.id)).map(one => allTransactions(ledger, { 'metadata.corrects': one.reverses })));
   const byId = new Map([...paid, ...reversals].map(one => [one.id, one]));
   /** @type {Step[]} */
   const steps = [
-    ...chain.flatMap(one => one.steps),
+    ...orderSteps(order, captures, isComplete),
+    ...(await Promise.all(order.filter(isGrant).map(one => grantSteps(page, one)))).flat(),
     ...reversals.map(one => reversalStep(one, byId)),
     ...corrections.flat().map(one => stepOf(one, 'Corrected')),
   ];
@@ -50,54 +54,95 @@ export async function timeline(page, shown) {
       h('span.about', id && id !== shown.id && toTransaction(ledger, id), note && [' ', h('bdi.quiet', note)])))),
     isComplete && refunds.length > 0 && refunds.length === reversals.length
       && h('p', `Refunded ${refundedText(posted, refunds.flatMap(movesOf))} of ${totalText(posted)}.`),
+    order.length > MOST_LISTED_STEPS && h('p.quiet', 'This order has more steps than a timeline shows.'),
     !isComplete && h('p.quiet', 'Captures may be missing here: there are too many newer transactions to search.'),
   ];
 }
 
 /**
- * The steps of one transaction, without its refunds.
- * @param {Page} page
- * @param {Api.Transaction} first
+ * The steps of an order, without its refunds. A replacement is one step, and not an end and a beginning.
+ * @param {Api.Transaction[]} order
+ * @param {Api.Transaction[]} captures
+ * @param {boolean} isComplete False if captures may be missing, so that no rest is known.
+ * @returns {Step[]}
  */
-async function lifeOf(page, first) {
-  const { captures, isComplete } = wasReserved(first) ? await capturesOf(page, first) : { captures: [], isComplete: true };
-  /** @type {Step[]} */
-  const steps = [
-    wasReserved(first)
-      ? { recorded: first.timestamp, at: first.timestamp, title: 'Reserved', id: first.id, amount: totalText(reservedBy(first)) }
-      : stepOf(first, isLapse(first) ? 'Credit expired' : isGrant(first) ? 'Credit granted' : 'Posted'),
-    ...captures.map(one => stepOf(one, 'Captured')),
-    ...wasReserved(first) ? endOf(first, isComplete ? captures : null) : [],
-    ...isGrant(first) ? await grantSteps(page, first) : [],
-  ];
-  return { steps, paid: [first, ...captures], isComplete };
+function orderSteps(order, captures, isComplete) {
+  const own = order.map(one => captures.filter(part => part.partOf === one.id));
+  const rests = order.map((one, i) => isComplete && wasReserved(one) ? restOf(one, own[i]) : null);
+  return order.flatMap((one, i) => [
+    i === 0 ? beginningOf(one) : changeOf(order[i - 1], rests[i - 1], one, own.slice(0, i).some(some => some.length > 0)),
+    ...own[i].map(part => stepOf(part, 'Captured')),
+    ...wasReserved(one) && i === order.length - 1 ? endOf(one, rests[i]) : [],
+  ]);
+}
+
+/** @type {(first: Api.Transaction) => Step} */
+const beginningOf = first => wasReserved(first)
+  ? { recorded: first.timestamp, at: first.timestamp, title: 'Reserved', id: first.id, amount: totalText(reservedBy(first)) }
+  : stepOf(first, isLapse(first) ? 'Credit expired' : isGrant(first) ? 'Credit granted' : 'Posted');
+
+/**
+ * @param {Api.Transaction} before
+ * @param {Move[] | null} rest The part of `before` that was still reserved.
+ * @param {Api.Transaction} after
+ * @param {boolean} followsCaptures Then the amount is not that of the whole order.
+ * @returns {Step}
+ */
+function changeOf(before, rest, after, followsCaptures) {
+  const step = beginningOf(after);
+  if (!wasReserved(after)) {
+    return { ...step, note: rest && `instead of the ${totalText(rest)} reserved` };
+  }
+
+  const verb = rest ? verbOf(before, rest, after) : 'Changed to';
+  return { ...step, title: followsCaptures ? `Rest ${verb.toLowerCase()}` : verb };
+}
+
+/** @type {(before: Api.Transaction, rest: Move[], after: Api.Transaction) => string} */
+function verbOf(before, rest, after) {
+  const [old, now] = [rest, reservedBy(after)].map(payersOf);
+  if (new Set([...old, ...now].map(one => one.asset)).size > 1) {
+    return 'Changed to';
+  }
+
+  const rise = sum(now.map(one => one.net)) - sum(old.map(one => one.net));
+  if (rise !== 0n) {
+    return rise > 0n ? 'Raised to' : 'Lowered to';
+  }
+
+  const [from, to] = [before, after].map(({ postAt, expiresAt }) => postAt ?? expiresAt ?? AHEAD);
+  const hasSameAccounts = payersOf([...rest, ...reversed(reservedBy(after))]).length === 0;
+  return hasSameAccounts && to > from ? 'Prolonged' : 'Changed to';
 }
 
 /**
- * A transaction among its nearest predecessors and successors, oldest first. Only a shared reference leads to a predecessor.
+ * The order that a transaction belongs to, or that it captures or refunds: a transaction with its predecessors and successors, oldest
+ * first. Only a shared reference leads to a predecessor.
  * @param {Page} page
- * @param {Api.Transaction} one
+ * @param {Api.Transaction} shown
  */
-async function replacementsOf({ ledger, signal }, one) {
-  const chain = [one];
-  for (let id; (id = chain.at(-1)?.resolution?.replacedBy) && chain.length <= MOST_REPLACEMENTS;) {
-    chain.push(await ask(path(ledger.name, 'transactions', id), signal));
-  }
-
-  const voided = withQuery(path(ledger.name, 'transactions'), { reference: one.reference, status: 'voided', limit: MOST_REPLACEMENTS });
+export async function orderOf(page, shown) {
+  const { ledger: { name: ledger }, signal } = page;
+  const first = (await lineageOf(page, shown)).at(-1) ?? shown;
+  const voided = withQuery(path(ledger, 'transactions'), { reference: first.reference, status: 'voided', limit: MOST_LISTED_STEPS });
   /** @type {Api.Transaction[]} */
-  const newestFirst = one.reference ? (await ask(voided, signal)).transactions : [];
+  const newestFirst = first.reference ? (await ask(voided, signal)).transactions : [];
+  const order = [first];
   for (const earlier of newestFirst) {
-    if (earlier.resolution?.replacedBy === chain[0].id) {
-      chain.unshift(earlier);
+    if (earlier.resolution?.replacedBy === order[0].id) {
+      order.unshift(earlier);
     }
   }
 
-  return chain;
-}
+  // A service that lies could name a cycle, so each listed step is taken once.
+  const listed = new Map(newestFirst.map(one => [one.id, one]));
+  for (let id, followed = 0; (id = order.at(-1)?.resolution?.replacedBy) && followed < MOST_FOLLOWED_STEPS; listed.delete(id)) {
+    followed += listed.has(id) ? 0 : 1;
+    order.push(listed.get(id) ?? await ask(path(ledger, 'transactions', id), signal));
+  }
 
-/** @param {Api.Transaction} transaction */
-export const wasReserved = ({ status, resolution }) => status === 'pending' || resolution !== null;
+  return order;
+}
 
 /** @param {Api.Transaction} transaction */
 const reservedBy = transaction => movesOf({ ...transaction, resolution: null });
@@ -127,16 +172,22 @@ function reversalStep(reversal, byId) {
   };
 }
 
+/** @param {Api.Transaction} reservation The transfers that it has posted under its own id. */
+const postedBy = reservation => reservation.status === 'posted' ? movesOf(reservation).filter(one => one.amount !== '0') : [];
+
+/** @type {(reservation: Api.Transaction, captures: Api.Transaction[]) => Move[]} The part that was not posted. */
+const restOf = (reservation, captures) =>
+  [...reservedBy(reservation), ...reversed([...captures.flatMap(movesOf), ...postedBy(reservation)])];
+
 /**
  * How a reservation has ended, or will.
  * @param {Api.Transaction} reservation
- * @param {Api.Transaction[] | null} captures Null if some may be missing, so that the rest is not known.
+ * @param {Move[] | null} rest Null if it is not known.
  * @returns {Step[]}
  */
-function endOf(reservation, captures) {
+function endOf(reservation, rest) {
   const { resolution, status, expiresAt, postAt, effectiveAt } = reservation;
-  const last = status === 'posted' ? movesOf(reservation).filter(one => one.amount !== '0') : [];
-  const rest = captures && [...reservedBy(reservation), ...reversed([...captures.flatMap(movesOf), ...last])];
+  const last = postedBy(reservation);
   const amount = rest ? totalText(rest) : undefined;
   if (resolution === null) {
     const title = postAt ? 'Will be posted' : expiresAt ? 'Will expire' : 'Still reserved';
@@ -194,22 +245,23 @@ export async function lineageOf({ ledger, signal }, shown) {
 }
 
 /**
- * A reservation's captures, oldest first.
+ * The captures of an order's reservations, oldest first.
  * @param {Page} page
- * @param {Api.Transaction} reservation
+ * @param {Api.Transaction[]} reservations Oldest first.
  */
-async function capturesOf({ ledger, signal }, { id, reference, transfers, timestamp }) {
+async function capturesOf({ ledger, signal }, reservations) {
+  const ids = new Set(reservations.map(one => one.id));
   /** @type {Map<string, Api.Transaction>} */
   const found = new Map();
 
-  /** @type {(filter: Query) => Promise<boolean>} True if the list was read back to the reservation. */
+  /** @type {(filter: Query) => Promise<boolean>} True if the list was read back to the first reservation. */
   async function search(filter) {
     let cursor = null;
     for (const limit of PAGES) {
       /** @type {Api.TransactionList} */
       const { transactions, next } = await ask(withQuery(path(ledger.name, 'transactions'), { ...filter, limit, cursor }), signal);
-      transactions.filter(one => one.partOf === id).forEach(one => found.set(one.id, one));
-      if (next === null || transactions.some(one => one.timestamp < timestamp)) {
+      transactions.filter(one => ids.has(one.partOf ?? '')).forEach(one => found.set(one.id, one));
+      if (next === null || transactions.some(one => one.timestamp < reservations[0].timestamp)) {
         return true;
       }
 
@@ -219,8 +271,9 @@ async function capturesOf({ ledger, signal }, { id, reference, transfers, timest
     return false;
   }
 
-  const payers = [...new Set(transfers.map(one => one.debit))];
-  const filters = reference ? [{ originalReference: reference }] : payers.map(account => ({ account }));
+  const references = new Set(reservations.flatMap(one => one.reference || []));
+  const payers = new Set(reservations.flatMap(one => one.reference ? [] : one.transfers.map(transfer => transfer.debit)));
+  const filters = [...[...references].map(originalReference => ({ originalReference })), ...[...payers].map(account => ({ account }))];
   const ends = await Promise.all(filters.slice(0, MOST_PAYERS).map(search));
   return { captures: [...found.values()].reverse(), isComplete: filters.length <= MOST_PAYERS && ends.every(Boolean) };
 }

@@ -17,9 +17,10 @@ import { amount, count, counted, dateAndTime, keyName, time } from '../format.js
 import { grantChanges, keepsGrants } from '../grants.js';
 import { kindTag, named, reversalOf, statusOf, toAccount, toTransaction } from '../links.js';
 import { allTransactions, namesOf, transactionsOf } from '../lookup.js';
+import { titleOf, wasReserved } from '../orders.js';
 import { isLapse, movesOf, sidesOf, total } from '../payment.js';
 import { table } from '../table.js';
-import { lineageOf, timeline, wasReserved } from '../timeline.js';
+import { lineageOf, orderOf, timeline } from '../timeline.js';
 import { Alarm, proofPath, prove } from '../trust.js';
 import { contradiction, deviation, provenance, verified, verifying, witnessedBy } from '../verdict.js';
 import { way } from '../way.js';
@@ -31,15 +32,23 @@ const MOST_READS = 3;
 /** @param {Page} page */
 export function transaction(page) {
   const { ledger: { name: ledger }, id, done } = page;
-  const [head, said] = [h('div'), h('div')];
+  const [heading, head, said] = [h('h1', id), h('div'), h('div')];
 
   /** @param {Api.Transaction} shown */
   async function show(shown) {
     const buttons = page.rights.writes && await actions(page, shown);
     put(head,
       h('div.titled', h('p.big', total(shown), kindTag(shown), h('span.tag', statusOf(shown))), buttons),
-      later(timeline(page, shown)));
+      later(orderOf(page, shown).then(async order => [placeInOrder(shown, order), await timeline(page, shown, order)])));
     put(said, await details(page, shown));
+  }
+
+  /** @type {(shown: Api.Transaction, order: Api.Transaction[]) => Child} Titles the page, and leads from a replaced step to the newest. */
+  function placeInOrder(shown, order) {
+    const title = order.some(one => one.id === id) && titleOf(shown, order.length > 1);
+    put(heading, title ? named(h('bdi', title), id) : id);
+    return shown.resolution?.replacedBy && h('p', 'This step of the order was replaced. ',
+      h('a', { href: path(ledger, 'transactions', order[order.length - 1].id) }, 'Go to the newest step'), '.');
   }
 
   /** @param {Api.Transaction} first */
@@ -65,7 +74,7 @@ export function transaction(page) {
     return verdict;
   }
 
-  return [h('h1', id), later(readTransaction(page).then(async shown => {
+  return [heading, later(readTransaction(page).then(async shown => {
     await show(shown);
     return h('div.payment', head, verifying(() => verify(shown)), said);
   }))];

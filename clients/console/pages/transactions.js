@@ -6,8 +6,9 @@ import { assetsOf } from '../assets.js';
 import { downloading } from '../csv.js';
 import { choice, field, folded, form, h, put, titled } from '../dom.js';
 import { dateAndTime, money, readMoney } from '../format.js';
-import { endOf, named, reversalOf, tagsOf, toAccount, toTransaction } from '../links.js';
+import { endOf, named, reversalOf, toAccount, toTransaction } from '../links.js';
 import { namesOf } from '../lookup.js';
+import { drawOrder, foldSteps, titleOf } from '../orders.js';
 import { sidesOf, textOf, total } from '../payment.js';
 import { list } from '../table.js';
 
@@ -19,6 +20,8 @@ const IN_FORM = ['search', 'account', 'reference', 'effectiveFrom', 'effectiveBe
 export function transactions(page) {
   const { ledger: { name: ledger }, query, signal } = page;
   const [here, filters] = [path(ledger, 'transactions'), Object.fromEntries([...query.keys()].map(name => [name, query.getAll(name)]))];
+  /** @type {[Map<string, import('../orders.js').Order>, Map<string, HTMLElement>]} */
+  const [byStep, cells] = [new Map(), new Map()];
   /** @param {string | null} cursor */
   const read = async cursor => {
     /** @type {Api.TransactionList} */
@@ -27,7 +30,13 @@ export function transactions(page) {
     /** @type {(one: Api.Transaction, side: 'debit' | 'credit') => Child} */
     const each = ({ transfers }, side) =>
       transfers.slice(0, MOST_TRANSFERS).map(({ [side]: id }) => h('div', named(toAccount(ledger, id), nameOf(id))));
-    const items = answer.transactions.map(one => ({ ...one, debits: each(one, 'debit'), credits: each(one, 'credit') }));
+    const items = foldSteps(answer.transactions, byStep)
+      .map(one => ({ ...one, cell: h('div'), debits: each(one, 'debit'), credits: each(one, 'credit') }));
+    items.forEach(one => cells.set(one.id, one.cell));
+    for (const order of new Set(answer.transactions.flatMap(one => byStep.get(one.id) ?? []))) {
+      drawOrder(/** @type {HTMLElement} */ (cells.get(order.id)), ledger, order);
+    }
+
     return { items, next: answer.next };
   };
   return [
@@ -35,9 +44,12 @@ export function transactions(page) {
     filter(page),
     list('table.payments', [
       ['Date', 'date', one => dateAndTime(one.effectiveAt ?? one.timestamp)],
-      ['Transaction', 'name', one => [toTransaction(ledger, one.id), tagsOf(one)]],
-      ['Description', 'text', one => [textOf(one), [one.reverses && [reversalOf(one), ' ', toTransaction(ledger, one.reverses)], endOf(one)]
-        .map(remark => remark && h('div.quiet.small', remark))]],
+      ['Transaction', 'name', one => one.cell],
+      ['Description', 'text', one => [
+        textOf(titleOf(one, one.earlier.length > 0) ? { metadata: one.metadata } : one),
+        [one.reverses && [reversalOf(one), ' ', toTransaction(ledger, one.reverses)], endOf(one)]
+          .map(remark => remark && h('div.quiet.small', remark)),
+      ]],
       ['Debit', 'debit', one => one.debits],
       ['Credit', 'credit', ({ credits, transfers: { length } }) =>
         [credits, length > MOST_TRANSFERS && h('div.quiet', `and ${length - MOST_TRANSFERS} more`)]],

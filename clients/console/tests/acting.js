@@ -258,13 +258,13 @@ promise('a reservation is raised and prolonged, and each of its steps shows all 
   await user.fill('instead of', '8');
   await user.fill('Days until', '2');
   await user.press('Review');
-  has(await user.confirm('Reserve 8.00 EUR'), 'as you confirmed them', 'Replaced 5.00 EUR', 'Will expire 8.00 EUR');
+  has(await user.confirm('Reserve 8.00 EUR'), 'as you confirmed them', 'Raised to 8.00 EUR', 'Will expire 8.00 EUR');
 
   const { transactions: [{ id, timestamp, expiresAt, metadata }] } = await shop.send('GET', '/transactions?reference=STAY&status=pending');
   assert.deepEqual([Date.parse(expiresAt) - Date.parse(timestamp), metadata], [2 * 86_400_000, { room: '7' }]);
   await shop.send('POST', '/transactions', { ...stay, id: 'bill', replaces: id });
   const first = await read(page, `${shop.at}/transactions/stay`);
-  has(first, 'Verified in this browser', `Replaced by ${id}`, 'Replaced 8.00 EUR', 'Posted 5.00 EUR');
+  has(first, 'Verified in this browser', `Replaced by ${id}`, 'Raised to 8.00 EUR', 'Posted 5.00 EUR');
   assert.doesNotMatch(first, /voided/i);
 });
 

@@ -4,13 +4,9 @@ import assert from 'node:assert/strict';
 import { has, promise } from './harness.js';
 import { move } from './shop.js';
 import { plain } from './users.js';
-import { newLedger, open, read } from './world.js';
+import { newLedger, open, read, stepsOf } from './world.js';
 
 const PHONE = { viewport: { width: 390, height: 844 } };
-
-/** Each step of the timeline as its title, its amount and what follows its date. */
-const stepsOf = page => page.locator('.timeline li').evaluateAll(all =>
-  all.map(({ children: [title, amount, , about] }) => [title, amount, about].map(one => one.textContent).join(' ').trim()));
 
 promise('every transaction of a payment shows its reservation, captures and refunds, in one word each', async ({ visit }) => {
   const page = await visit(open);

@@ -31,7 +31,7 @@ promise('the search finds by parts of ids and texts, and no request fails for a 
   const [page, failed] = [await visit(open), []];
   page.on('response', answer => answer.status() >= 400 && failed.push(answer.url()));
   await read(page, '/ledgers/demo/accounts');
-  for (const [typed, found] of [['FLOWER', 'sellers:flowers'], ['tulip', 'order-today'], ['cargo bike', 'rental-deposit']]) {
+  for (const [typed, found] of [['FLOWER', 'sellers:flowers'], ['tulip', 'order-today'], ['cargo bike', 'Cargo bike']]) {
     await search(page, typed);
     assert.equal(await page.locator('[role=option] > :first-child').first().innerText(), found);
   }

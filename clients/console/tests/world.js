@@ -66,6 +66,10 @@ export async function search(page, text) {
   return textWhen(page, '.found:not([hidden], :has([aria-busy]))', '.found');
 }
 
+/** Each step of the timeline as its title, its amount and what follows its date. */
+export const stepsOf = page => page.locator('.timeline li').evaluateAll(all =>
+  all.map(({ children: [title, amount, , about] }) => [title, amount, about].map(one => one.textContent).join(' ').trim()));
+
 /** Loads an address, and returns the text of its content. */
 export async function read(page, address) {
   await page.goto(address);
