@@ -7,7 +7,7 @@ import { Problem, send, server } from './api.js';
 const ANSWER_MILLISECONDS = 60_000;
 const MARKS_AT_ONCE = 24;
 
-/** @typedef {{sent: number, refusals: Partial<Api.Problem>[]}} Progress */
+/** @typedef {{sent: number, refusals: (Partial<Api.Problem> & {paths?: string[]})[]}} Progress */
 
 let [deedKey, progressKey] = ['', ''];
 
@@ -70,13 +70,13 @@ function together(writes, from) {
  * @returns {Promise<{refusals: Progress['refusals'], secret?: string}>}
  */
 async function answerTo(write, isFirst, refusedBefore = Infinity) {
-  /** @type {Partial<Api.Results> & {secret?: string}} */
-  const { results = [], secret } = await send(write.method, write.address, write.body, AbortSignal.timeout(ANSWER_MILLISECONDS))
+  /** @type {Partial<Api.Results> & {secret?: string, paths?: string[]}} */
+  const { results = [], secret, paths } = await send(write.method, write.address, write.body, AbortSignal.timeout(ANSWER_MILLISECONDS))
     .catch(error => error instanceof Problem
-      ? { results: [{ status: error.status, problem: { type: error.type, title: error.title, detail: error.message } }] }
+      ? { results: [{ status: error.status, problem: { ...error, detail: error.message } }], paths: error.paths }
       : Promise.reject(new Error('No response arrived.')));
   const refusals = results.flatMap(({ status, problem }) => problem && !(problem.type && status === write.doneIf)
-    ? [{ status, type: problem.type, title: problem.title, detail: problem.detail }] : []);
+    ? [{ status, type: problem.type, title: problem.title, detail: problem.detail, paths }] : []);
   const unknown = refusals.find(refusal => !isDefinite(refusal, isFirst && results.length === 1));
   if (unknown) {
     throw new Problem(unknown.status, unknown);

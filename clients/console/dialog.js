@@ -9,6 +9,8 @@ import { table } from './table.js';
 
 const MOST_REFUSALS = 5;
 
+/** @typedef {{edit: () => void, reviewAgain: () => void, recheck?: Recheck}} Origin The form that a review came from. */
+
 const dialog = /** @type {HTMLDialogElement} */ (h('dialog', {
   'aria-labelledby': 'dialog-title', oncancel: (/** @type {Event} */ event) => isSending && event.preventDefault(),
 }));
@@ -69,20 +71,24 @@ async function begin(label, prepare, open) {
   step(label, loading, buttons(cancel()));
   try {
     const { title, fields, review } = await prepare(`console:${crypto.getRandomValues(new BigUint64Array(1))[0].toString(36)}`);
-    const edit = fields === undefined ? undefined : () => step(title, first);
+    const edit = () => step(title, first);
+    const reviewAgain = () => {
+      edit();
+      /** @type {HTMLFormElement} */ (first).requestSubmit();
+    };
 
     /** @type {(values: URLSearchParams, from: Element) => Promise<void>} */
     const showReview = async (values, from) => {
-      const { shown, ...rest } = await review(values);
+      const { shown, recheck, ...rest } = await review(values);
       const deed = { title, to: currentAddress(), ...rest };
       if (isShown(from)) {
-        step(title, shown, confirming(deed, open, edit));
+        step(title, shown, confirming(deed, open, fields === undefined ? undefined : { edit, reviewAgain, recheck }));
       }
     };
     /** @type {HTMLElement} */
     const first = form('form.stack', values => showReview(values, first), fields, buttons(h('button.primary', 'Review'), cancel()));
     if (isShown(loading)) {
-      await (edit ? edit() : showReview(new URLSearchParams(), loading));
+      await (fields === undefined ? showReview(new URLSearchParams(), loading) : edit());
     }
   } catch (error) {
     if (isShown(loading)) {
@@ -94,20 +100,33 @@ async function begin(label, prepare, open) {
 /**
  * @param {Deed} deed
  * @param {Page['open']} open
- * @param {() => void} [edit] Goes back to the form.
+ * @param {Origin} [origin]
  */
-const confirming = (deed, open, edit) => form('form.stack', () => {
-  keep(deed);
-  return run(deed, open, false, edit);
-}, buttons(h(deed.isGrave ? 'button.primary.grave' : 'button.primary', deed.label), edit && button('Back', edit), cancel()));
+function confirming(deed, open, origin) {
+  const main = h(deed.isGrave ? 'button.primary.grave' : 'button.primary', deed.label);
+  return form('form.stack', async () => {
+    const isOutdated = await origin?.recheck?.before();
+    if (!isShown(main)) {
+      return;
+    }
+
+    if (isOutdated) {
+      origin?.reviewAgain();
+      return;
+    }
+
+    keep(deed);
+    await run(deed, open, false, origin);
+  }, buttons(main, origin && button('Back', origin.edit), cancel()));
+}
 
 /**
  * @param {Deed} deed
  * @param {Page['open']} open
  * @param {boolean} isRepeat
- * @param {() => void} [edit]
+ * @param {Origin} [origin]
  */
-async function run(deed, open, isRepeat, edit) {
+async function run(deed, open, isRepeat, origin) {
   const { title, writes, to } = deed;
   const status = h('p', { role: 'status', 'aria-busy': 'true' });
   step(title, status);
@@ -129,10 +148,15 @@ async function run(deed, open, isRepeat, edit) {
   } else if (refusals.length > 0) {
     // The page behind the dialog is out of date if another user's change caused the refusal.
     await open(currentAddress());
+    if (origin?.recheck?.after(refusals[0])) {
+      origin.reviewAgain();
+      return;
+    }
+
     const isStale = refusals[0].status === 409;
-    const said = sent > 1 ? deed.inPart ?? 'Only some of the changes were made.'
+    const said = sent > 1 || deed.goesOn ? deed.inPart ?? 'Only some of the changes were made.'
       : isRepeat && isStale ? 'Someone else also changed this. The page shows the current state.' : 'Nothing was changed.';
-    step(title, h('p', said), refused(refusals), buttons(edit && !isStale && button('Back', edit), cancel('Close')));
+    step(title, h('p', said), refused(refusals), buttons(origin && !isStale && button('Back', origin.edit), cancel('Close')));
   } else if (secret) {
     // The secret comes first: loading the page may fail.
     dialog.addEventListener('close', () => open(to, { done: deed }), { once: true });

@@ -85,7 +85,14 @@ interface Action {
   review(values: URLSearchParams): Review | Promise<Review>;
 }
 
-type Review = Omit<Deed, 'title' | 'to'> & { shown: Child; to?: string };
+type Review = Omit<Deed, 'title' | 'to'> & { shown: Child; to?: string; recheck?: Recheck };
+
+/** The causes for which the dialog reviews its form again, after the user has confirmed. */
+interface Recheck {
+  /** Runs just before the requests are sent. If it returns true, none is. */
+  before(): Promise<boolean>;
+  after(refusal: { type?: string; paths?: string[] }): boolean;
+}
 
 /** An action as the user confirms it. It is stored as JSON. */
 interface Deed {

@@ -2,9 +2,9 @@
 // Changes a reservation's amounts and its end, by a successor with the same reference, metadata and bounds.
 
 import { path, Problem } from '../api.js';
-import { field, h } from '../dom.js';
+import { field, h, put } from '../dom.js';
 import { dateAndTime, moneyText, readMoney, typed } from '../format.js';
-import { movesOf, sum, totalText } from '../payment.js';
+import { movesOf, payersOf, reversed, sum, totalText } from '../payment.js';
 import { balances, batch, preview, summary } from './preview.js';
 import { stillReserved } from './settle.js';
 
@@ -17,40 +17,99 @@ const DAY = 86_400_000;
  * @returns {Promise<Action>}
  */
 export async function replace(ledger, reservation, id) {
-  const { id: replaces, reference, bounds, postAt, expiresAt } = reservation;
-  const [left, metadata, verb] = [await stillReserved(ledger, reservation), reservation.metadata ?? {}, postAt ? 'posts' : 'expires'];
-  const amounts = reservation.total ? byTotal(left) : byTransfer(left);
-  return {
-    title: `Change ${replaces}`,
-    fields: [
-      amounts.fields,
-      field(`Days until it ${verb} (default: unchanged)`, { name: 'days', type: 'number', min: 1, max: 3650 }),
-    ],
-    async review(values) {
-      const { transfers, total, moves: typedMoves } = amounts.read(values);
-      if (transfers.length === 0 || total === '0') {
-        throw new Error('Enter an amount above zero, or void the transaction.');
-      }
+  const [{ id: replaces, reference, bounds, postAt }, metadata] = [reservation, reservation.metadata ?? {}];
+  const [inputs, verb] = [h('div.stack'), postAt ? 'posts' : 'expires'];
+  let left = await stillReserved(ledger, reservation);
+  let amounts = showAmounts(inputs, reservation, left);
 
-      const [days, now] = [Number(values.get('days')), Date.now()];
-      const end = days > 0 ? new Date(now + days * DAY).toISOString() : postAt ?? expiresAt;
-      const timeout = end && !postAt ? Math.max(1, Math.ceil((Date.parse(end) - now) / 1000)) : null;
-      const pending = postAt ? { postAt: end } : { timeout };
-      const write = batch(ledger, [{ submit: { id, replaces, transfers, total, pending, reference, metadata, bounds } }]);
-      const results = await preview(write).catch(explainApart);
-      const moves = typedMoves ?? movesOf({ ...reservation, transfers: results[0].transfers ?? [] });
-      const successor = { id, moves, reference, metadata, pending };
-      return {
-        label: `Reserve ${totalText(moves)}`, writes: [write], to: path(ledger, 'transactions', id),
-        expected: [successor, { id: replaces, moves: left, isVoided: true, replacedBy: id }],
-        shown: [
-          h('p', `A pending transaction with a new id replaces ${replaces}. `,
-            end ? [`It ${verb} `, dateAndTime(end)] : 'It has no end', '.'),
-          summary(successor), await balances(ledger, left.map(one => ({ ...one, amount: '0' })), results),
-        ],
-      };
+  // False once the service has refused `ifRemaining`. Then only a read just before the request can notice a capture.
+  let isGuarded = true;
+  const differs = (/** @type {Move[]} */ now) => now.some((one, i) => one.amount !== left[i].amount);
+
+  async function requireUnchanged() {
+    const now = await stillReserved(ledger, reservation);
+    if (differs(now)) {
+      const detail = `Only ${totalText(now)} of ${totalText(left)} is still reserved. Nothing was changed. Check the amounts above.`;
+      [left, amounts] = [now, showAmounts(inputs, reservation, now)];
+      throw new Problem(422, { title: 'A part was captured meanwhile', detail });
+    }
+  }
+
+  /** @type {Recheck} */
+  const recheck = {
+    before: async () => !isGuarded && differs(await stillReserved(ledger, reservation)),
+    after(refusal) {
+      const [wasGuarded, isOld] = [isGuarded, lacksGuard(refusal)];
+      isGuarded &&= !isOld;
+      return wasGuarded && (isOld || refusal.type === 'urn:synod:problem:remaining-changed');
     },
   };
+
+  /** @type {(values: URLSearchParams, isLastTry?: boolean) => Promise<Review>} */
+  async function review(values, isLastTry = false) {
+    await requireUnchanged();
+    const { transfers, total, moves: typedMoves } = amounts.read(values);
+    if (transfers.length === 0 || total === '0') {
+      throw new Error('Enter an amount above zero, or void the transaction.');
+    }
+
+    const { end, pending } = termsOf(reservation, Number(values.get('days')));
+    const ifRemaining = isGuarded ? left.map(one => one.amount) : undefined;
+    const write = batch(ledger, [{ submit: { id, replaces, ifRemaining, transfers, total, pending, reference, metadata, bounds } }]);
+    const results = await preview(write).catch(error => !isLastTry && recheck.after(error) ? null : explainApart(error));
+    if (results === null) {
+      return review(values, true);
+    }
+
+    const moves = typedMoves ?? movesOf({ ...reservation, transfers: results[0].transfers ?? [] });
+    const successor = { id, moves, reference, metadata, pending };
+    return {
+      label: `Reserve ${totalText(moves)}`, writes: [write], to: path(ledger, 'transactions', id), recheck,
+      expected: [successor, { id: replaces, moves: left, isVoided: true, replacedBy: id }],
+      shown: [
+        !isGuarded && unguarded(),
+        h('p', `A pending transaction with a new id replaces ${replaces}. `,
+          end ? [`It ${verb} `, dateAndTime(end)] : 'It has no end', '.'),
+        summary(successor), await balances(ledger, left.map(one => ({ ...one, amount: '0' })), results),
+      ],
+    };
+  }
+
+  const days = field(`Days until it ${verb} (default: unchanged)`, { name: 'days', type: 'number', min: 1, max: 3650 });
+  return { title: `Change ${reference || replaces}`, fields: [inputs, days], review };
+}
+
+/** @type {Recheck['after']} A leader of 1.8 refuses `ifRemaining` with 409, and a gateway of 1.8 as an unknown field. */
+const lacksGuard = ({ type, paths = [] }) =>
+  type === 'urn:synod:problem:upgrade-incomplete' || paths.some(one => one.endsWith('ifRemaining'));
+
+const unguarded = () => h('div.note.warning', h('strong', 'The service is not fully upgraded'),
+  h('p', 'It cannot refuse this change if a part is captured at the same moment. That part would be reserved again, so check the '
+    + 'timeline afterwards.'));
+
+/**
+ * @param {Api.Transaction} reservation
+ * @param {number} days Zero keeps the end.
+ */
+function termsOf({ postAt, expiresAt }, days) {
+  const now = Date.now();
+  const end = days > 0 ? new Date(now + days * DAY).toISOString() : postAt ?? expiresAt;
+  const timeout = end ? Math.max(1, Math.ceil((Date.parse(end) - now) / 1000)) : null;
+  return { end, pending: postAt ? { postAt: end } : { timeout } };
+}
+
+/**
+ * @param {HTMLElement} place
+ * @param {Api.Transaction} reservation
+ * @param {Move[]} left
+ */
+function showAmounts(place, reservation, left) {
+  const amounts = reservation.total ? byTotal(left) : byTransfer(left);
+  const captured = [...movesOf(reservation), ...reversed(left)];
+  put(place, payersOf(captured).length > 0
+    && h('p', h('strong', totalText(captured)), ' is captured and stays posted. Enter only the amount to reserve beyond that.'),
+  amounts.fields);
+  return amounts;
 }
 
 /**
