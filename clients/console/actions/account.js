@@ -1,5 +1,5 @@
 // @ts-check
-// Actions on accounts: open, name, freeze and unfreeze.
+// Actions on accounts: open and name.
 
 import { ask, path } from '../api.js';
 import { assetsOf } from '../assets.js';
@@ -22,25 +22,6 @@ export const ruleOf = ({ rules }, id) => rules.find(({ accounts }) => {
   return (pattern.at(-1) === '*' ? parts.length >= pattern.length : parts.length === pattern.length)
     && pattern.every((part, i) => part === '*' || part === parts[i]);
 });
-
-/**
- * @param {string} ledger
- * @param {Api.Account} account
- * @returns {Action}
- */
-export function toggleFrozen(ledger, { id, status: before, revision }) {
-  const [label, status] = before === 'frozen' ? [`Unfreeze ${id}`, 'open'] : [`Freeze ${id}`, 'frozen'];
-  return {
-    title: label,
-    review: () => ({
-      label, writes: [{ method: 'PATCH', address: path(ledger, 'accounts', id), body: { status, revision } }],
-      shown: [
-        h('p', 'A frozen account cannot pay. It can still receive money, and you can capture or void its pending transactions.'),
-        beforeAndAfter([['Status', before, status]]),
-      ],
-    }),
-  };
-}
 
 /**
  * @param {string} ledger

@@ -2,8 +2,9 @@
 // One account: its balance, how it got there, and the proof.
 
 import { verifyStatement } from '../../verify/verify.js';
-import { editName, toggleFrozen } from '../actions/account.js';
+import { editName } from '../actions/account.js';
 import { giveCredit, newTransaction } from '../actions/book.js';
+import { freeze, stillPaying, unfreeze } from '../actions/freeze.js';
 import { grantActions } from '../actions/grant.js';
 import { ask, askText, path, withQuery } from '../api.js';
 import { chart } from '../chart.js';
@@ -39,6 +40,7 @@ export function account(page) {
   });
   return [heading, later(read.then(shown => [
     head(page, shown),
+    stillPaying(page, shown),
     grants(page, shown, grant => grantActions(page, grant)),
     decline(page, shown),
     later(history(here, dates, signal), 'Loading the chart …'),
@@ -72,7 +74,8 @@ function head(page, shown) {
         normalSide === 'credit' && action(page, 'Give credit', made => giveCredit(ledger, shown, made), 'button.primary'),
         action(page, 'New transaction', made => newTransaction(ledger, id, made), normalSide === 'credit' ? 'button' : 'button.primary'),
         action(page, 'Edit name', () => editName(ledger, shown)),
-        action(page, status === 'frozen' ? 'Unfreeze' : 'Freeze', () => toggleFrozen(ledger, shown)),
+        status === 'frozen' ? action(page, 'Unfreeze', () => unfreeze(ledger, shown))
+        : action(page, 'Freeze', () => freeze(ledger, shown)),
       ],
       button('Prove the balance', onclick),
       rights.readsAll && h('a.button', { href: path(ledger, 'accounts', id, 'statement') }, 'Balance proof with history')),

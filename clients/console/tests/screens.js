@@ -39,7 +39,7 @@ export async function* screens(options) {
     yield ['some-accounts', pages[1]];
     pages.push(await newPage(office.url, { ...options, key: keys.admin }));
     const { at } = await newShop(`shop-${++shops}`, {}, locked);
-    for (const part of [support, finance, administration, credits]) {
+    for (const part of [support, finance, administration, credits, orders]) {
       for await (const name of part(pages[2], plain(pages[2]), at, office)) {
         yield [name, pages[2]];
       }
@@ -199,4 +199,29 @@ async function* credits(page, user, at) {
   await read(page, `${at}/grants?expiresBefore=2099`);
   await user.press('End');
   yield 'end-grant';
+}
+
+async function* orders(page, user, at) {
+  const send = (address, body) => locked.send('POST', `${at}/transactions${address}`, body, keys.admin);
+  const step = (id, amount, replaces) =>
+    ({ id, replaces, reference: 'ORD-5120', pending: { timeout: 604_800 }, transfers: [move('customers:17', 'sales:books', amount)] });
+  await send('', step('basket', 20_00));
+  await send('', step('basket-b', 24_00, 'basket'));
+  await read(page, `${at}/transactions`);
+  await user.unfold('Earlier steps');
+  yield 'order-row';
+  await user.follow('ORD-5120');
+  yield 'order';
+  await user.press('Change');
+  await send('/basket-b/post', { id: 'parcel', amounts: ['1500'] });
+  await user.press('Review');
+  yield 'order-overtaken';
+  await send('', ['01', '02'].map(month =>
+    ({ id: `payout-${month}`, pending: { postAt: `2099-${month}-01` }, transfers: [move('sales:books', 'bank', 120_00)] })));
+  await read(page, `${at}/accounts/sales:books`);
+  await user.press('Freeze');
+  yield 'freeze-scheduled';
+  await user.press('Review');
+  await user.confirm('Freeze sales:books');
+  yield 'frozen';
 }

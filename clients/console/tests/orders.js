@@ -1,0 +1,165 @@
+// Orders that are raised while others capture them, and accounts that are frozen while payments are scheduled.
+
+import assert from 'node:assert/strict';
+import { has, longPromise, promise } from './harness.js';
+import { move, newShop } from './shop.js';
+import { plain } from './users.js';
+import { keys, locked, newLedger, open, read, search, stepsOf } from './world.js';
+
+const OLD_LEADER = { status: 409, json: { type: 'urn:synod:problem:upgrade-incomplete', detail: 'A silo is too old.' } };
+const OLD_GATEWAY = {
+  status: 400,
+  json: { type: 'urn:synod:problem:malformed-request', errors: [{ path: '$.items[0].submit.ifRemaining', message: 'Unknown field.' }] },
+};
+
+/** An order of 20.00, and the review of its prolonging. */
+async function prolonging(page, name, shards = 1) {
+  const [pay, at, user] = [await newLedger(name, { shards }), `/ledgers/${name}`, plain(page)];
+  await pay('order', '2000', { pending: { timeout: 3600 }, reference: 'ORD-1' });
+  await read(page, `${at}/transactions/order`);
+  await user.press('Change');
+  await user.fill('Days until', '2');
+  return {
+    user,
+    review: await user.press('Review'),
+    capture: (id, amount) => open.send('POST', `${at}/transactions/order/post`, { id, amounts: [amount] }),
+    async cost() {
+      const { creditsPosted, creditsPending } = await open.send('GET', `${at}/accounts/ada`);
+      return Number(creditsPosted) + Number(creditsPending);
+    },
+  };
+}
+
+promise('a change that a capture has overtaken books nothing, and shows the present rest', async ({ visit }) => {
+  const page = await visit(open);
+  for (const shards of [1, 4]) {
+    const { user, review, capture, cost } = await prolonging(page, `overtaken-${shards}`, shards);
+    assert.doesNotMatch(review, /not fully upgraded/);
+    await capture('parcel', '1500');
+    has(await user.confirm('Reserve 20.00 EUR'),
+      'Only 5.00 EUR of 20.00 EUR is still reserved. Nothing was changed', '15.00 EUR is captured', 'instead of 5.00 EUR');
+    assert.deepEqual([await cost(), await page.getByLabel('Days until').inputValue()], [2000, '2']);
+
+    await user.press('Review');
+    has(await user.confirm('Reserve 5.00 EUR'), 'as you confirmed them', 'Captured 15.00 EUR', 'Rest prolonged 5.00 EUR');
+    assert.equal(await cost(), 2000);
+  }
+});
+
+longPromise('a service of 1.8 gets a change without its condition, after a warning and another read', async ({ visit }) => {
+  const page = await visit(open);
+  let refusal;
+  await page.route('**/batches', route => refusal && route.request().postData().includes('ifRemaining')
+    ? route.fulfill(refusal) : route.continue());
+  for (const [name, answer, isOldAtReview] of [['leader', OLD_LEADER, true], ['gateway', OLD_GATEWAY, false]]) {
+    refusal = isOldAtReview && answer;
+    const { user, review, capture, cost } = await prolonging(page, `old-${name}`);
+    refusal = answer;
+    has(isOldAtReview ? review : await user.confirm('Reserve 20.00 EUR'), 'The service is not fully upgraded');
+
+    await capture('parcel', '1500');
+    has(await user.confirm('Reserve 20.00 EUR'), 'Only 5.00 EUR of 20.00 EUR is still reserved');
+    await user.press('Review');
+    has(await user.confirm('Reserve 5.00 EUR'), 'as you confirmed them');
+    assert.equal(await cost(), 2000);
+  }
+});
+
+promise('an order is one row under its reference, and its steps are one click away', async ({ visit }) => {
+  const [pay, page, at] = [await newLedger('one-row', { shards: 3 }), await visit(open), '/ledgers/one-row'];
+  const [user, reference] = [plain(page), '<b>ORD-1'];
+  const titles = () => page.locator('tbody th > div > a').allInnerTexts();
+  await pay('order', '2000', { pending: { timeout: 3600 }, reference });
+  await read(page, at);
+  for (const [id, replaces, amount, timeout] of [['up', 'order', '2400', 3600], ['down', 'up', '2200', 60], ['on', 'down', '2200', 7200]]) {
+    await pay(id, amount, { pending: { timeout }, reference, replaces });
+  }
+
+  await page.locator('.live [data-id=on]').waitFor();
+  assert.deepEqual(await page.locator('.live a').allInnerTexts(), [reference]);
+  assert.equal((await search(page, 'ORD-1')).match(/ORD-1/g).length, 1);
+  await user.follow('Transactions');
+  assert.deepEqual(await titles(), [reference]);
+  await user.follow(reference);
+  assert.deepEqual(await stepsOf(page), [
+    'Reserved 20.00 EUR order', 'Raised to 24.00 EUR up', 'Lowered to 22.00 EUR down', 'Prolonged 22.00 EUR', 'Will expire 22.00 EUR',
+  ]);
+
+  await pay('bill', '2100', { reference, replaces: 'on' });
+  await user.follow('Transactions');
+  assert.deepEqual(await titles(), [reference]);
+  await user.unfold('Earlier steps');
+  await user.follow('up');
+  has(await user.follow('Go to the newest step'), `${reference} bill`, 'Posted 21.00 EUR', 'instead of the 22.00 EUR reserved');
+  assert.equal(await page.locator('h1 b, td b').count(), 0);
+});
+
+longPromise('an order stays one row and one timeline when its steps fill several pages', async ({ visit }) => {
+  const [pay, page] = [await newLedger('metered-ride'), await visit(open)];
+  for (let step = 0; step <= 120; step++) {
+    await pay(`ride-${step}`, String(100 + step), { pending: {}, reference: 'RIDE', ...step > 0 && { replaces: `ride-${step - 1}` } });
+  }
+
+  await read(page, '/ledgers/metered-ride/transactions');
+  await page.locator('.steps a', { hasText: /^ride-0$/ }).waitFor({ state: 'attached' });
+  assert.deepEqual([await page.locator('tbody tr').count(), await page.locator('.steps a').count()], [1, 120]);
+  await read(page, '/ledgers/metered-ride/transactions/ride-3');
+  assert.equal((await stepsOf(page)).filter(step => step.startsWith('Raised to')).length, 120);
+});
+
+const scheduled = (id, postAt, ...transfers) => ({ id, pending: { postAt }, transfers });
+
+promise('a freeze lists the payments that would still post, and the frozen account’s page voids them', async ({ visit }) => {
+  const [shop, page] = [await newShop('frozen', { shards: 4 }), await visit(open)];
+  const [user, seller] = [plain(page), 'sales:books'];
+  await shop.send('POST', '/transactions', [
+    scheduled('payout', '2099-02-01', move('capital', 'sales:postage', 1), move(seller, 'bank', 400_00)),
+    scheduled('sale', '2099-01-01', move('capital', seller, 50_00), move(seller, 'sales:postage', 2_00)),
+  ]);
+  await shop.send('POST', '/transactions/payout/post', { id: 'advance', amounts: ['0', '10000'] });
+  await read(page, `${shop.at}/accounts/${seller}`);
+  has(await user.press('Freeze'), '1 scheduled payment of 300.00 EUR will post despite the freeze', 'payout bank 1 Feb 2099 300.00 EUR');
+  await user.press('Review');
+  await shop.send('POST', '/transactions', scheduled('meanwhile', '2099-01-01', move(seller, 'bank', 7_00)));
+  assert.match(await user.confirm(`Freeze ${seller}`), /2 scheduled payments for a total of 307\.00 EUR will post .* meanwhile .* payout/);
+
+  await user.press('Void scheduled payments');
+  await shop.send('POST', '/transactions/meanwhile/post');
+  has(await user.confirm('Void 2 payments'), 'The ledger refused these voids');
+  assert.doesNotMatch(await user.press('Close'), /despite the freeze/);
+  assert.deepEqual((await shop.send('GET', '/transactions?status=pending')).transactions.map(one => one.id).sort(), ['preorder', 'sale']);
+});
+
+promise('a freeze goes ahead with a notice if its payments cannot be listed', async ({ visit }) => {
+  const [shop, page] = [await newShop('unlisted'), await visit(open)];
+  const user = plain(page);
+  await read(page, `${shop.at}/accounts/customers:17`);
+  for (const [answer, notice] of [
+    [{ json: { transactions: [], next: 'more' } }, 'The list is cut'],
+    [{ status: 403, json: { detail: 'No.' } }, 'could not be listed. No.'],
+  ]) {
+    await page.keyboard.press('Escape');
+    await page.route(/status=pending/, route => route.fulfill(answer));
+    has(await user.press('Freeze'), 'Scheduled payments may post despite the freeze', notice);
+  }
+
+  has(await user.confirm('Freeze customers:17'), 'Done', 'could not be listed');
+});
+
+longPromise('a freeze voids more payments than a page has, and a key for some accounts gets a notice', async ({ visit }) => {
+  const [shop, page] = [await newShop('many-payouts', {}, locked), await visit(locked, { key: keys.admin })];
+  const [user, here] = [plain(page), `${shop.at}/accounts/sellers:fir`];
+  await shop.send('POST', '/accounts', { id: 'sellers:fir', asset: 'EUR/2', overdraft: 'unlimited' });
+  await shop.send('POST', '/transactions', [
+    ...Array.from({ length: 1001 }, (_, i) => scheduled(`p${i}`, '2099-01-01', move('sellers:fir', 'bank', 1))),
+    { id: 'open', pending: {}, transfers: [move('sellers:fir', 'bank', 5)] },
+  ]);
+  await read(page, here);
+  has(await user.press('Freeze'), '1,001 scheduled payments for a total of 10.01 EUR', 'And 996 more');
+  await user.tick('Also void');
+  await user.press('Review');
+  assert.doesNotMatch(await user.confirm('Freeze sellers:fir and void 1,001 payments'), /despite the freeze/);
+  const { status, debitsPending } = await shop.send('GET', '/accounts/sellers:fir');
+  assert.deepEqual([status, debitsPending], ['frozen', '5']);
+  has(await read(await visit(locked, { key: keys.sellers }), here), 'Your permissions do not let you list them');
+});
