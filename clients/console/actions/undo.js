@@ -7,7 +7,7 @@ import { UNDO_MARKER } from '../assets.js';
 import { refused } from '../dialog.js';
 import { h } from '../dom.js';
 import { dateField } from '../fields.js';
-import { count, counted } from '../format.js';
+import { count, counted, period } from '../format.js';
 import { allTransactions, chunks } from '../lookup.js';
 import { reversed } from '../payment.js';
 import { balances, batch, resultsOf, unlessApart } from './preview.js';
@@ -53,6 +53,7 @@ export async function undoImport(ledger, shown) {
         writes: [...opening, ...writes], goesOn: true, inPart: 'The ledger refused these reversals. All others succeeded.',
         shown: [
           h('p', 'This reverses each transaction of the file, on its own date if that month is open. You can then import again.'),
+          values.has('date') && h('p', `Those in closed months are reversed on ${period(values.get('date') ?? '')}.`),
           refused(results.flatMap(one => one.problem ?? [])),
           await balances(ledger, undos.flatMap((one, i) => results[i]?.problem ? [] : one.moves), writes.length === 1 ? results : []),
         ],
