@@ -18,7 +18,7 @@ internal sealed class RequestRates(GatewayOptions options) : IDisposable
     /// <summary>The refusal of a request that is over the limit.</summary>
     public Problem Exceeded => new(
         ProblemType.Overloaded, $"This caller has exceeded the limit of {options.RequestsPerSecond} requests per second "
-            + "(--rate-limit). Slow down, or send batches.");
+            + "(--rate-limit, or RequestsPerSecond in .NET). Slow down, or send batches.");
 
     /// <summary>Counts a request. Returns false, and counts nothing, if its caller is over the limit.</summary>
     public bool TryCount(HttpContext httpContext, Caller caller) =>

@@ -42,7 +42,7 @@ internal static class CallerEndpoints
     {
         if (http.RequestServices.GetService<SignIn>() is not { } signIn)
         {
-            return Answers.NotFound(ProblemType.NotFound, "This service does not accept tokens, because it was started without --issuer.");
+            return Answers.NotFound(ProblemType.NotFound, "This service does not accept tokens. A server or silo does with --issuer.");
         }
 
         var own = options.PublicUrl ?? $"{http.Request.Scheme}://{http.Request.Host}";

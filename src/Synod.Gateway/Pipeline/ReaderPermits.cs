@@ -6,7 +6,8 @@ namespace Synod.Gateway;
 internal sealed class ReaderPermits(GatewayOptions options, TimeProvider time, ILogger<ReaderPermits> log)
 {
     private readonly PermitPool _places = new(options.MaxEventReaders, reserve: options.MaxEventReaders);
-    private readonly string _full = $"All {options.MaxEventReaders} places for waiting readers are taken (--max-readers).";
+    private readonly string _full =
+        $"All {options.MaxEventReaders} places for waiting readers are taken (--max-readers, or MaxEventReaders in .NET).";
     private long _loggedMinute;
 
     /// <summary>A warning while the pool is full; otherwise null.</summary>

@@ -68,7 +68,7 @@ internal static class GrantRefusals
 
     public static Refusal NoRepeatedChargebackYet(TransactionId original) => Against(
         $"'{original}' restored a grant, and its reversal needs store format 8, which the service cannot use yet. Repeat the request "
-        + "once all processes are upgraded and run without --max-format.");
+        + "once all processes are upgraded and run without --max-format (MaxFormat in .NET).");
 
     // The following refusals apply only while the store must stay in format 6.
     public static Refusal GivesAndDraws() => Against(

@@ -34,7 +34,8 @@ public sealed class FormatGate(IStoreFormat? store, TimeProvider time) : IFormat
 
     /// <summary>Warns if the store is above <see cref="MaxFormat"/>.</summary>
     public IReadOnlyList<string> Warnings => _known > MaxFormat
-        ? [$"The store already has format {_known}, so --max-format {MaxFormat} cannot keep it open to older versions. "
+        ? [$"The store already has format {_known}, so --max-format {MaxFormat} (MaxFormat in .NET) cannot keep it open to "
+                + "older versions. "
             + $"It keeps the features of format {_known}. Set the option to {_known}, or remove it."]
         : [];
 

@@ -42,7 +42,9 @@ public sealed class ProveWitnessed : ILedgerQuestion<WitnessedProof>
             if (Array.IndexOf(receipts, null) is >= 0 and var unlisted)
             {
                 var shard = ledger.Shards[some[unlisted].Shard].Key;
-                return new(null, $"{shard} has no witnesses: the service has no policy (--witnesses) with a log line of its origin.");
+                return new(
+                null, $"{shard} has no witnesses: "
+                + "the service has no policy (--witnesses, or Witnesses in .NET) with a log line of its origin.");
             }
 
             if (file.AppendJoin("", receipts).Length > ReceiptBundle.MaxLength)

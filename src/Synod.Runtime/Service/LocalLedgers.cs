@@ -92,7 +92,10 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     [
         .. _ports.Warnings, .. _format.Warnings, .. _ports.PassingWarnings().Union(Troubles.Select(trouble => trouble.Text)),
         .. Shards.SelectMany(shard => shard.Damage).Select(damage => damage.ToString()),
-        .. WebhookTrouble.WarningsOf(Shards), .. AdviseSleep(_ports.Store, _options, Census), .. StateMemory.Warnings,
+        .. WebhookTrouble.WarningsOf(Shards), .. StateMemory.Warnings,
+
+        // A server that can join a consortium refuses --sleep-after.
+        .. _ports.Memberships is null ? AdviseSleep(_ports.Store, _options, Census) : [],
     ];
 
     /// <inheritdoc/>

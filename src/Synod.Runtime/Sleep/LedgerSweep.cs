@@ -124,7 +124,8 @@ internal sealed class LedgerSweep(
         }
 
         return time.GetElapsedTime(_seen.Value.Since) >= MaxStall
-            ? $"The sweep has not advanced for five minutes. Check that the silo that leads {ShardKey.Directory} has --sleep-after."
+            ? $"The sweep has not advanced for five minutes. Check that the silo that leads {ShardKey.Directory} has --sleep-after "
+                + "(SleepAfter in .NET)."
             : null;
     }
 

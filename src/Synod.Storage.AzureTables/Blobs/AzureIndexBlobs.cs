@@ -127,7 +127,8 @@ internal sealed class AzureIndexBlobs : IIndexBlobs
     };
 
     private static TableStoreException Wrong(string message, Exception? inner = null) => new(
-        $"The connection of --index-blobs cannot be used: {message}. It must be UseDevelopmentStorage=true, "
+        $"The connection of --index-blobs (IndexBlobs in .NET) cannot be used: {message}. "
+            + "It must be UseDevelopmentStorage=true, "
         + "an account's connection string, or the https address of an account's blob service.", inner);
 
     private async Task<string> PutAsync(

@@ -19,7 +19,7 @@ internal static class Verdicts
     private const string Recover = "While other databases have a majority, run 'synod acceptors replace' with a new schema as --at. "
         + "If one of them is only down, start it or wait for it: then nothing is lost. Only if no majority can return, "
         + "stop the service, run 'synod backup', and then 'synod restore --replace --after-loss' into a new schema. "
-        + "For an index, name a new schema in --index-blobs.";
+        + "For an index, name a new schema in --index-blobs (IndexBlobs in .NET).";
 
     /// <summary>True if the operator's word opens the database.</summary>
     public static bool NeedsConfirmation(string verdict) => verdict is "copied" or Promoted;

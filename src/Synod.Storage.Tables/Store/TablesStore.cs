@@ -63,7 +63,8 @@ public sealed class TablesStore : Store
     public override IReadOnlyList<string> IndexWarnings =>
     [
         .. LocalLimitMib is { } limit && IndexDirectory.SizeOf(IndexPath) > (long)limit << 20
-            ? [$"The index in '{IndexPath}' takes more than {limit} MiB (--index-cache-mib), and keeps growing. Use --index-blobs."]
+            ? [$"The index in '{IndexPath}' takes more than {limit} MiB (--index-cache-mib), and keeps growing. "
+                + "Use --index-blobs (IndexBlobs in .NET)."]
             : base.IndexWarnings,
         .. _backend.Warnings.Prepend(_memory.Warning).OfType<string>(),
         .. ((TableAcceptors)Tables.Sets).LostCommits,
@@ -84,7 +85,8 @@ public sealed class TablesStore : Store
     /// <summary>Why a value of <c>--max-format</c> does not fit a backend; null if it does.</summary>
     public static string? FormatProblem(ITableBackend backend, int? maxFormat) =>
         !backend.AllowsHome && maxFormat < StoreFormats.WithoutHome
-            ? $"A store in a {backend.Words.Service} has format {StoreFormats.WithoutHome} or later. Leave out --max-format {maxFormat}."
+            ? $"A store in a {backend.Words.Service} has format {StoreFormats.WithoutHome} or later. "
+                + $"Leave out --max-format {maxFormat} (MaxFormat in .NET)."
             : null;
 
     /// <summary>Opens a store, or creates one as <see cref="SharedTables.OpenOrCreateAsync"/> does.</summary>

@@ -80,7 +80,7 @@ public sealed class IndexBlobsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("AccountKey=secret", null, "The connection of --index-blobs cannot be used")]
+    [InlineData("AccountKey=secret", null, "The connection of --index-blobs (IndexBlobs in .NET) cannot be used")]
     [InlineData("http://127.0.0.1:1/dev", null, "is not encrypted")]
     [InlineData(
         "AccountName=dev;AccountKey=ZGV2;BlobEndpoint=http://127.0.0.1:1/dev", 15, "--index-cache-mib must be at least 16, not 15.")]

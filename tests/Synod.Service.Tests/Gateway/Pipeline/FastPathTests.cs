@@ -139,7 +139,7 @@ public sealed partial class FastPathTests : IDisposable
 
         Assert.InRange(admitted, 1, int.MaxValue);
         Assert.Equal((admitted, admitted), (host.FastRequests, ledgers.Calls));
-        Assert.Contains("limit of 1 requests per second (--rate-limit)", refusal, StringComparison.Ordinal);
+        Assert.Contains("limit of 1 requests per second (--rate-limit,", refusal, StringComparison.Ordinal);
         var general = await SendUntilLimitedAsync(host, Request(Payment("t-1"), path: Transactions + "?unknown=1"));
         Assert.Equal(Comparable(general.Refusal), Comparable(refusal));
     }
