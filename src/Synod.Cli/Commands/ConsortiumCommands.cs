@@ -96,7 +96,8 @@ internal static class ConsortiumCommands
                 session.Host.Out.Write(
                     session.Get(cancel) ? "This member requests no change now. A quorum of the others can still make one.\n"
                     : consortium.Next is null ? "The members have agreed on this list.\n"
-                    : "The other members must request this change too. 'synod consortium status' shows its progress.\n");
+                    : "The other members must request this change too. "
+                        + $"'synod consortium status LEDGER{session.ServerArgument}' shows its progress.\n");
             });
         });
     }

@@ -60,13 +60,14 @@ internal static class DeletionCommands
             Show(session, deletion);
             if (deletion.State == LedgerState.Sealed)
             {
-                session.Output.Note($"Its data stays until you run: synod ledger purge {deletion.Name}");
+                session.Output.Note($"Its data stays until you run: synod ledger purge {deletion.Name}{session.ServerArgument}");
                 await new SealedBooks(session, deletion.Name).WarnOfScheduledAsync();
             }
             else if (deletion.State == LedgerState.Deleted)
             {
                 session.Output.Note(
-                    $"Its data is being destroyed. The purge is complete when 'synod ledger show {deletion.Name}' says purged.");
+                    "Its data is being destroyed. "
+                    + $"The purge is complete when 'synod ledger show {deletion.Name}{session.ServerArgument}' says purged.");
             }
         });
     }

@@ -52,9 +52,9 @@ internal static class EraseCommand
         {
             var erasure = await session.Client.EraseMetadataAsync(session.Ledger, session.Get(owner), session.Cancel);
             var webhooks = await session.Client.ListWebhooksAsync(session.Ledger, session.Cancel);
+            var retired = erasure.RetiredAcceptors ?? [];
             string[] elsewhere =
             [
-                .. erasure.RetiredAcceptors ?? [],
                 "backups: back up to the same folder again, and delete all other copies",
                 "exports, and whatever else was made of answers",
                 "mirrors: the next synod mirror erases it there",
@@ -62,11 +62,16 @@ internal static class EraseCommand
                 .. (erasure.Followers ?? []).Select(url => $"the read replica {url}, and its own replicas: until they have caught up"),
                 .. webhooks.Select(webhook => $"the receiver of the webhook {webhook.Id}: {webhook.Url}"),
             ];
-            var report = new ErasureReport(session.Get(owner).ToString(), erasure.Entries, erasure.MissingAcceptors, elsewhere);
+            var report = new ErasureReport(
+                session.Get(owner).ToString(), erasure.Entries, erasure.MissingAcceptors, [.. retired, .. elsewhere]);
             session.Output.Result(report, CliJson.Default.ErasureReport, console =>
             {
+                // A table would wrap the command that a retired acceptor's sentence advises.
                 console.WriteFields(
-                    ("erased", report.Erased), ("entries with metadata", erasure.Entries.ToString(CultureInfo.InvariantCulture)));
+                [
+                    ("erased", report.Erased), ("entries with metadata", erasure.Entries.ToString(CultureInfo.InvariantCulture)),
+                    .. retired.Select(sentence => ("not reached", (string?)sentence)),
+                ]);
                 console.WriteTable(["what this does not reach"], elsewhere.Select(place => new[] { place }));
             });
             return ReportMissing(session, erasure.MissingAcceptors, "the metadata");

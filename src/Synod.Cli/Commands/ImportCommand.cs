@@ -123,7 +123,8 @@ internal sealed class ImportCommand
             }
 
             session.Host.Out.WriteLine(suggestion.Questions.Count == 0
-                ? $"The mapping is in {mapPath}. Import with: synod import {path} --map {mapPath}"
+                ? $"The mapping is in {mapPath}. Import with: synod import {Texts.ShellWord(path)} --map {Texts.ShellWord(mapPath)}"
+                    + (session.OptionalLedger is null ? " --ledger LEDGER" : session.LedgerArgument) + session.ServerArgument
                 : $"The mapping is in {mapPath}, but cannot be used yet. "
                     + "Run --suggest again with the options that answer the open questions.");
         });
@@ -209,7 +210,8 @@ internal sealed class ImportCommand
         {
             throw new CliException(
                 ExitCode.Refused,
-                $"There is no ledger '{ledger}'. Create it with `synod ledger create {ledger}`, or add --create-ledger.");
+                $"There is no ledger '{ledger}'. Create it with `synod ledger create {ledger}{session.ServerArgument}`, "
+                + "or add --create-ledger.");
         }
 
         var books = found is null

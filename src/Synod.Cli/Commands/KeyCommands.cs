@@ -174,7 +174,7 @@ internal sealed class KeyCommands
     private string ListCommand(CommandSession session) =>
         session.Has(_data) ? "'synod key list --data DIR'"
         : session.Has(_tables.Stores) ? "'synod key list --store CONNECTION'"
-        : "'synod key list'";
+        : $"'synod key list{session.ServerArgument}'";
 
     private void PrintRemaining(CommandSession session, IReadOnlyList<KeyDetails> keys)
     {

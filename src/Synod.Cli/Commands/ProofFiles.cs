@@ -105,12 +105,12 @@ internal static class KeyOption
         {
             throw CliException.Usage(
                 $"'{value}' is neither a file nor a verifier key (name+id+key). "
-                + "Get the ledger's keys with 'synod signing-key history -o FILE'.");
+                + "Get the ledger's keys with 'synod signing-key history --ledger LEDGER -o FILE'.");
         }
 
         // An empty file may be a failed download of the changes that limit the other keys.
         var text = InputFile.ReadAllText(value);
         return string.IsNullOrWhiteSpace(text) ? throw CliException.Usage(
-            $"{value} is empty. Get the ledger's verifier keys with 'synod signing-key history -o FILE'.") : text;
+            $"{value} is empty. Get the ledger's verifier keys with 'synod signing-key history --ledger LEDGER -o FILE'.") : text;
     }
 }

@@ -93,7 +93,8 @@ internal static class TransactionCommands
             var ids = await session.Client
                 .ListTransactionsAsync(session.Ledger, new TransactionQuery { PartOf = id }, MaxCaptures + 1, session.Cancel)
                 .Take(MaxCaptures + 1).Where(part => part.PartOf == id).Select(part => part.Id).ToArrayAsync(session.Cancel);
-            var more = ids.Length > MaxCaptures ? $" and more (see 'synod transaction list --part-of {id}')" : "";
+            var list = $"'synod transaction list --part-of {id}{session.LedgerArgument}{session.ServerArgument}'";
+            var more = ids.Length > MaxCaptures ? $" and more (see {list})" : "";
             return ids.Length == 0 ? null : string.Join(", ", ids.Take(MaxCaptures)) + more;
         }
         catch (SynodProblemException problem) when (problem.Status is >= 400 and < 500)

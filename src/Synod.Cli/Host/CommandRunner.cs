@@ -150,6 +150,14 @@ internal sealed class CommandSession(CommonOptions options, ParseResult parsed, 
 
     public string? ApiKey => Get(options.ApiKey) is { Length: > 0 } key ? key : null;
 
+    /// <summary>The given <c>--server</c> after a space, or nothing. An advised command without it would reach another service.</summary>
+    public string ServerArgument =>
+        Has(options.Server) ? " --server " + Texts.ShellWord(string.Join(',', Get(options.Server).Select(url => url.OriginalString))) : "";
+
+    /// <summary>The same for <c>--ledger</c>.</summary>
+    public string LedgerArgument =>
+        Has(options.Ledger) || Has(options.OptionalLedger) ? $" --ledger {(Has(options.Ledger) ? Ledger : OptionalLedger)}" : "";
+
     public SynodClient Client => _client ??= ClientOf(Get(options.Server));
 
     public T Get<T>(Option<T> option) => option is TextOption<T> text && parsed.GetResult(option) is null

@@ -22,6 +22,12 @@ internal static class Texts
     public static string Alternatives(string[] words) =>
         words is [var only] ? only : $"{string.Join(", ", words[..^1])} or {words[^1]}";
 
+    /// <summary>A text as one word of an advised command. Double quotes work in every shell, but do not protect a dollar sign.</summary>
+    public static string ShellWord(string text) =>
+        text.All(c => char.IsLetterOrDigit(c) || "-_./:,".Contains(c, StringComparison.Ordinal) || c == Path.DirectorySeparatorChar) ? text
+        : text.AsSpan().IndexOfAny("$`!\"") < 0 ? $"\"{text}\""
+        : $"'{text.Replace("'", "'\\''", StringComparison.Ordinal)}'";
+
     /// <summary>A transaction's status, in a word.</summary>
     public static string Of(TransactionStatus status) => status.ToString().ToLowerInvariant();
 

@@ -114,7 +114,7 @@ internal sealed class ShardBlobs(ShardKey shard, BlobRequests requests, BlobSeal
 
     public CorruptRecordException Damaged(string message) => new(
         $"The index in '{requests.Location}/{_root}' is damaged: {message}. It is derived from the chain: "
-        + $"run 'synod index rebuild {shard.Ledger}'.")
+        + $"run 'synod index rebuild {shard.Ledger} --store CONNECTION --key FILE --index-blobs CONNECTION'.")
     {
         IsOfBlobs = true,
     };

@@ -42,7 +42,7 @@ internal sealed class RequestException(FailureKind kind, string message) : Excep
 internal static class PostgresErrors
 {
     private const string Password = "Check the user and its password, which comes from the URL, PGPASSWORD or a passfile that exists.";
-    private const string Script = "Have the database's owner run the output of 'synod store schema --role ROLE'";
+    private const string Script = "Have the database's owner run the output of 'synod store schema --schema SCHEMA --role ROLE'";
     private const string NoGuard = "Synod cannot notice lost commits on this server. Use PostgreSQL itself.";
     private const string NewSchema = "Never recreate single tables: replace this acceptor, or restore a backup, in a new schema.";
 

@@ -15,7 +15,7 @@ namespace Synod.Cli.Tests;
 internal sealed partial class KnownBooks
 {
     /// <summary>The report of a damaged blob.</summary>
-    public const string DamagedBlob = "run 'synod index rebuild bank'";
+    public const string DamagedBlob = "run 'synod index rebuild bank --store";
 
     private const string Bank = "/v1/ledgers/bank";
     private const string Small = "/v1/ledgers/small";

@@ -16,7 +16,8 @@ public partial class CommandTreeTests
         var root = NewRoot();
         var quoted = Directory.EnumerateFiles(Path.Combine(Checkout.Root, "src"), "*.cs", SearchOption.AllDirectories)
             .SelectMany(file => Quoted().Matches(Concatenation().Replace(File.ReadAllText(file), "")))
-            .Select(match => match.Groups["line"].Value).Distinct().ToArray();
+            .Select(match => match.Groups["line"].Value.Replace("{session.ServerArgument}", " --server URL", StringComparison.Ordinal))
+            .Distinct().ToArray();
 
         Assert.Contains("key create NAME --may administer --start-over", quoted);
         Assert.Equal([], quoted.Where(line => !Exists(root, line.Split(' '))));
