@@ -50,7 +50,7 @@ internal static class AccountCommands
             "The new overdraft limit: 10000 in minor units, 100.00 or 100USD in major units.", ParseOverdraft);
         var status = Parsed.OneOf<AccountStatus?>(
             "--status",
-            "The new status. A frozen account cannot pay. A closed account cannot pay or receive, and must be empty.",
+            "The new status. A frozen account cannot make new payments. A closed one cannot pay or receive, and must be empty.",
             [("open", AccountStatus.Open), ("frozen", AccountStatus.Frozen), ("closed", AccountStatus.Closed)]);
         var metadata = MetadataOption.Create();
         var without = new Option<bool>("--no-metadata") { Description = "Remove the account's metadata." };
@@ -82,7 +82,12 @@ internal static class AccountCommands
                 throw CliException.Usage(problem);
             }
 
-            await ShowAsync(session, await session.Client.ChangeAccountAsync(session.Ledger, change, session.Cancel));
+            var changed = await session.Client.ChangeAccountAsync(session.Ledger, change, session.Cancel);
+            await ShowAsync(session, changed);
+            if (change.Status == AccountStatus.Frozen)
+            {
+                await new ScheduledPayments(session, changed).WarnAsync(session.Get(options.Timeout));
+            }
         });
     }
 
