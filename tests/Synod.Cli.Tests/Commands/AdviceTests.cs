@@ -190,27 +190,39 @@ public sealed partial class AdviceTests : IAsyncLifetime, IDisposable
         Ok(await _server.RunAsync("ledger list"));
     }
 
-    /// <summary>Runs the command of a message that begins with these words. Only its placeholders are filled in.</summary>
+    /// <summary>Runs the command of a message that begins with these words, and requires its success.</summary>
     private async Task<CliRun> FollowAsync(string message, string beginning, params string[] more)
     {
         var line = Advised().Matches(message).Select(match => match.Groups["line"].Value)
             .FirstOrDefault(line => line.StartsWith(beginning, StringComparison.Ordinal));
         Assert.True(line is not null, $"'synod {beginning}' is not advised in: {message}");
+
+        // Only placeholders are filled in. The environment names no ledger, so the message has to.
         var words = Word().Matches(line).Select(word => word.Value.Trim('"') switch
         {
             "NAME" => "ops",
+            "LEDGER" => "bank",
+            "ID" => "payout",
+            "ROLE" or "SCHEMA" => "app",
             "DIR" => Data,
-            "CONNECTION" => _connection!,
+            "FILE" => _connection is null ? _scratch["file"] : SigningKey,
+            "CONNECTION" or "URL" => _connection!,
             var other => other,
         });
-        return Ok(await (_server is null ? CliRun.Of([.. words, .. more]) : _server.RunAsync([.. words, .. more])));
+        return Ok(await CliRun.Of(
+            [.. words, .. more], _server is null ? CliRun.NoNetwork : null,
+            _server is null ? null : new Dictionary<string, string> { ["SYNOD_SERVER"] = _server.Url, ["SYNOD_API_KEY"] = _server.Key }));
     }
 
-    private async Task StartAsync() => _server = await RunningServer.StartAsync(new ServerOptions(Data, "http://127.0.0.1:0")
+    private async Task StartAsync(Func<ServerOptions, ServerOptions>? change = null)
     {
-        Stores = _connection is null ? [] : [_connection],
-        Key = _connection is null ? null : SigningKey,
-    });
+        var options = new ServerOptions(Data, "http://127.0.0.1:0")
+        {
+            Stores = _connection is null ? [] : [_connection],
+            Key = _connection is null ? null : SigningKey,
+        };
+        _server = await RunningServer.StartAsync(change?.Invoke(options) ?? options);
+    }
 
     private async Task StopAsync() => await (Interlocked.Exchange(ref _server!, null)?.DisposeAsync() ?? default);
 
@@ -220,7 +232,7 @@ public sealed partial class AdviceTests : IAsyncLifetime, IDisposable
         return run;
     }
 
-    [GeneratedRegex("['`]synod (?<line>[^'`]+)['`]")]
+    [GeneratedRegex("['`]synod (?<line>[^'`]+)['`]|: synod (?<line>[^\r\n]+)")]
     private static partial Regex Advised();
 
     [GeneratedRegex("\"[^\"]*\"|[^ ]+")]
