@@ -101,7 +101,7 @@ internal sealed class StartupProfile : IDisposable
             return;
         }
 
-        var stored = File.ReadAllBytes(_stored).AsSpan();
+        var stored = SharedFile.ReadAllBytes(_stored).AsSpan();
         var length = stored.Length - SHA256.HashSizeInBytes;
         if (length > 0 && stored[length..].SequenceEqual(SHA256.HashData(stored[..length])))
         {
@@ -111,8 +111,8 @@ internal sealed class StartupProfile : IDisposable
 
     private void Save()
     {
-        File.AppendAllBytes(_copy, SHA256.HashData(File.ReadAllBytes(_copy)));
+        File.AppendAllBytes(_copy, SHA256.HashData(SharedFile.ReadAllBytes(_copy)));
         FileOwner.Inherit(_copy);
-        File.Move(_copy, _stored, overwrite: true);
+        SharedFile.Replace(_copy, _stored);
     }
 }
