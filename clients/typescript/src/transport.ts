@@ -5,6 +5,7 @@ import { type Aliases, Leaders, ledgerOf } from './leaders.js';
 import type { Problem } from './models.js';
 import { type RetryPolicy, Schedule, withDefaults, within } from './retry.js';
 import { Servers } from './servers.js';
+import { decode } from './wire.js';
 
 export interface Options {
   /** The addresses of the service. The client prefers a ledger's leader, and leaves one that fails or hangs. */
@@ -169,7 +170,7 @@ function describe(status: number, problem: Partial<Problem>): string {
 // A proxy may answer with any body.
 function problemOf(text: string): Partial<Problem> {
   try {
-    const problem = JSON.parse(text) as Problem;
+    const problem = decode('Problem', text);
     return codeOf(problem) ? problem : {};
   } catch {
     return {};

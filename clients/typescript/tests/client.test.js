@@ -42,6 +42,12 @@ test('amounts stay exact if the application gives BigInt a toJSON', async t => {
   assert.deepEqual(await sentBy(books => books.transactions.post('a', { amounts: [2n ** 53n + 1n] })), { amounts: ['9007199254740993'] });
 });
 
+test('the amounts of a refusal are bigints', async () => {
+  const fetch = async () => Response.json({ type: 'urn:synod:problem:remaining-changed', remaining: ['5'] }, { status: 422 });
+  const refusal = await ledgerOn(fetch).transactions.submit({ id: 'a', transfers: [] }).catch(error => error);
+  assert.deepEqual(refusal.problem.remaining, [5n]);
+});
+
 test('a Map and a Set are sent with their content', async () => {
   const metadata = new Map([['order', '7']]);
   assert.deepEqual(await sentBy(books => books.transactions.mark('a', { metadata })), { metadata: { order: '7' } });
