@@ -28,12 +28,30 @@ const DISTURBED_JOBS = `import { Synod } from 'synod-client';
     voided: () => books.transactions.void('job/voided'),
     captured: () => books.transactions.post('job/captured', { amounts: [4n] }),
     lowered: () => books.transactions.submit({ id: 'less', replaces: 'job/lowered', transfers, pending: {} }),
+    part: () => books.transactions.post('job/part', { id: 'deposit', amounts: [4n] }),
     frozen: () => books.accounts.change('wallets:frozen', { status: 'frozen' }),
   })) {
     await topUp(books, id, id, 50n);
     await runJob(books, { id, customer: id, estimate: 10n, seconds: 3600 }, () => act().then(() => 30n));
     console.log(id, (await walletOf(books, id)).available);
   }`;
+
+// A job whose first run has crashed. Staff prolong its reservation, and capture a part just before the second run's bill.
+const PROLONGED_JOB = `import { Synod } from 'synod-client';
+  import { runJob, topUp, walletOf } from './dist/credits.js';
+  const open = options => new Synod({ servers: [process.env.SYNOD_SERVER], ...options }).ledger('credits');
+  const [books, transfers] = [open(), [{ debit: 'wallets:eve', credit: 'used', amount: 600n }]];
+  await topUp(books, 'eve', 'eve', 1000n);
+  await books.transactions.reserve({ id: 'job/long', transfers, timeout: 600 });
+  await books.transactions.reserve({ id: 'longer', replaces: 'job/long', transfers, timeout: 86400 });
+  const overtaken = open({ async fetch(url, request) {
+    if (String(request.body).includes('bill/long')) {
+      await books.transactions.post('longer', { id: 'early', amounts: [200n] });
+    }
+    return fetch(url, request);
+  } });
+  const outcome = await runJob(overtaken, { id: 'long', customer: 'eve', estimate: 600n, seconds: 600 }, async () => 500n);
+  console.log(outcome, (await walletOf(books, 'eve')).available);`;
 
 let server;
 
@@ -89,7 +107,9 @@ longTest('TypeScript, and samples/credits', async () => {
   write('late.js', LATE_JOB);
   assert.equal(await run('node', 'late.js'), 'done -20n\n');
   write('disturbed.js', DISTURBED_JOBS);
-  assert.equal(await run('node', 'disturbed.js'), 'voided 50n\ncaptured 46n\nlowered 20n\nfrozen 20n\n');
+  assert.equal(await run('node', 'disturbed.js'), 'voided 50n\ncaptured 46n\nlowered 20n\npart 20n\nfrozen 20n\n');
+  write('prolonged.js', PROLONGED_JOB);
+  assert.equal(await run('node', 'prolonged.js'), 'done 500n\n');
 });
 
 test('the package for a git URL is the same client', () => {

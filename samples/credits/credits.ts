@@ -1,8 +1,11 @@
 // Prepaid credits. Each function can be repeated after a crash, because its ids and dates come from the caller's records.
 
-import { type BatchItem, type Ledger, Refused } from 'synod-client';
+import { type Ledger, Refused, type Transaction } from 'synod-client';
 
 const asset = 'CREDIT/0';
+
+// The refusals of a reservation that has changed since it was read.
+const CHANGED = ['remaining-changed', 'already-replaced', 'already-posted', 'already-voided', 'already-expired'];
 
 export const WALLETS = 'wallets:';
 
@@ -77,7 +80,7 @@ export async function cancel(books: Ledger, customer: string, month: string): Pr
 
 export async function walletOf(books: Ledger, customer: string): Promise<{ available: bigint; expiring: bigint }> {
   const { available, grants } = await books.accounts.get(WALLETS + customer);
-  return { available, expiring: (grants ?? []).reduce((sum, grant) => sum + grant.left, 0n) };
+  return { available, expiring: sum(grants?.map(grant => grant.left)) };
 }
 
 /**
@@ -86,8 +89,8 @@ export async function walletOf(books: Ledger, customer: string): Promise<{ avail
  */
 export async function runJob(books: Ledger, job: Job, work: () => Promise<bigint>): Promise<'done' | 'too few credits' | 'ended earlier'> {
   try {
-    const { status } = await books.transactions.reserve({ id: `job/${job.id}`, transfers: use(job, job.estimate), timeout: job.seconds });
-    if (status !== 'pending') {
+    const first = await books.transactions.reserve({ id: `job/${job.id}`, transfers: use(job, job.estimate), timeout: job.seconds });
+    if ((await newestStep(books, first)).step.status !== 'pending') {
       return 'ended earlier';
     }
   } catch (error) {
@@ -107,39 +110,47 @@ export async function runJob(books: Ledger, job: Job, work: () => Promise<bigint
   }
 }
 
-async function charge(books: Ledger, job: Job, price: bigint, transaction = `job/${job.id}`): Promise<void> {
-  const covered = least(price, job.estimate);
-  const end: BatchItem = covered > 0n ? { post: { transaction, amounts: [covered] } } : { void: { transaction } };
-
-  // The work is done, so the rest is charged even if that leaves a debt. A top-up or the next allowance settles it.
-  const rest = (amount: bigint) => ({ id: `rest/${job.id}`, transfers: use(job, amount), pastOverdraft: true, pastFreeze: true });
+async function charge(books: Ledger, job: Job, price: bigint): Promise<void> {
+  const { step, captured } = await newestStep(books, await books.transactions.get(`job/${job.id}`));
+  const due = price - captured;
   try {
-    await books.batch({ atomic: true, items: price > covered ? [end, { submit: rest(price - covered) }] : [end] });
+    if (step.status === 'pending' && due <= 0n) {
+      await books.transactions.void(step.id);
+    } else if (step.status === 'pending') {
+      await books.transactions.submit({ ...bill(job, due, sum(step.remaining)), replaces: step.id, ifRemaining: step.remaining });
+    } else if (step.status === 'expired' && due > 0n) {
+      // The job has outlasted its reservation, which now covers nothing.
+      await books.transactions.submit(bill(job, due, 0n));
+    }
   } catch (error) {
-    if (!(error instanceof Refused)) {
+    if (error instanceof Refused && CHANGED.includes(error.code)) {
+      return charge(books, job, price);
+    }
+
+    // A conflict means that another run has charged its price.
+    if (!(error instanceof Refused && error.code === 'transaction-conflict')) {
       throw error;
-    }
-
-    // Staff have changed the reservation.
-    if (error.problem.replacedBy) {
-      const { id, transfers } = await books.transactions.get(error.problem.replacedBy);
-      return charge(books, { ...job, estimate: transfers[0].amount }, price, id);
-    }
-
-    // Staff or another run have waived the price or charged it.
-    if (error.code === 'already-voided' || error.code === 'already-posted' || error.code === 'not-pending') {
-      return;
-    }
-
-    if (error.code !== 'already-expired') {
-      throw error;
-    }
-
-    // The job has outlasted its reservation, which now covers nothing.
-    if (price > 0n) {
-      await books.transactions.submit(rest(price));
     }
   }
+}
+
+// The work is done, so more than the reserved amount is charged even if that leaves a debt. A top-up or the next allowance settles it.
+function bill(job: Job, due: bigint, reserved: bigint) {
+  return { id: `bill/${job.id}`, transfers: use(job, due), pastOverdraft: due > reserved, pastFreeze: due > reserved };
+}
+
+/** Follows the replacements of a reservation to the newest, and sums their captures. Staff may have prolonged it, or charged a part. */
+async function newestStep(books: Ledger, step: Transaction, captured = 0n): Promise<{ step: Transaction; captured: bigint }> {
+  if (step.status === 'pending') {
+    return { step, captured: captured + sum(step.transfers.map(one => one.amount)) - sum(step.remaining) };
+  }
+
+  for await (const capture of books.transactions.list({ partOf: step.id })) {
+    captured += sum(capture.transfers.map(one => one.amount));
+  }
+
+  const successor = step.resolution?.replacedBy;
+  return successor ? newestStep(books, await books.transactions.get(successor), captured) : { step, captured };
 }
 
 // The chart opens a wallet only at its first credit.
@@ -153,6 +164,10 @@ function emptyIfNew(error: unknown): { balance: bigint; available: bigint; perma
 
 function least(a: bigint, b: bigint): bigint {
   return a < b ? a : b;
+}
+
+function sum(amounts?: readonly bigint[] | null): bigint {
+  return (amounts ?? []).reduce((total, amount) => total + amount, 0n);
 }
 
 function use({ customer }: Job, amount: bigint) {

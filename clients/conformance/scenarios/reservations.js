@@ -56,12 +56,17 @@ export default [...[1, 4].map(shards => ({
     const raise = { ...reservationOf({ id: 'raised' }), timeout: LONG, replaces: 'stay' };
     await gives(['transactions.reserve', { ...reservationOf(ending), timeout: LONG }]);
     await gives(['transactions.post', 'stay', capturesOf(ending)[0]]);
-    await gives(['transactions.reserve', raise], { status: 'pending' });
+    const changed = { code: 'remaining-changed', problem: { remaining: amountsOf(50) } };
+    await fails(['transactions.reserve', { ...raise, ifRemaining: amountsOf(80) }], changed);
+    await gives(['transactions.reserve', { ...raise, ifRemaining: amountsOf(50) }], { status: 'pending' });
     await fails(['transactions.void', 'stay'], { code: 'already-replaced' });
-    await gives(['transactions.get', 'stay'], { status: 'voided', resolution: { replacedBy: 'raised' } });
+    await gives(['transactions.get', 'stay'], { status: 'voided', resolution: { replacedBy: 'raised', droppedAccounts: [] } });
     await check(session, [ending, { id: 'raised', parts: [] }]);
     const receipt = await gives(['transactions.receipt', 'stay']);
     await gives(['verifyReceipt', receipt, await gives(['keys'])], { entry: { replacedBy: 'raised' } });
+
+    await gives(['transactions.submit', { id: 'bill', replaces: 'raised', transfers: transfersOf(80).slice(0, 1) }]);
+    await gives(['transactions.get', 'raised'], { resolution: { droppedAccounts: ['sales'] } });
 
     const fee = { id: 'fee', transfers: [{ debit: 'ada', credit: 'sales', amount: '1' }] };
     await send('PATCH', '/accounts/ada', { status: 'frozen' });
