@@ -21,6 +21,7 @@ internal sealed partial class FaultDrill : IAsyncDisposable
     private readonly TimedWork _timed;
     private readonly Payments _payments;
     private readonly CardRaces _cards;
+    private readonly CaptureRaces[] _orders;
     private readonly Crowd _crowd;
     private readonly QuietLedger _quiet;
     private readonly RecordedClients _busy;
@@ -32,6 +33,7 @@ internal sealed partial class FaultDrill : IAsyncDisposable
         (_injector, _resources) = (new(plan, _cluster), new(_cluster, log));
         (_keys, _timed, _payments) = (new(_cluster), new(_cluster), new(_cluster));
         (_cards, _crowd) = (new(_cluster), new(_cluster));
+        _orders = [new(_cluster, shards: 1), new(_cluster, shards: 4)];
         _busy = Record("busy", shards: plan.Size > 6 ? 16 : 4, clients: 3, TimeSpan.FromSeconds(1));
         _quiet = new(_cluster, _busy.Shards);
         _tenant = Record("tenant", shards: 1, clients: 2, TimeSpan.FromMilliseconds(250));
@@ -68,6 +70,7 @@ internal sealed partial class FaultDrill : IAsyncDisposable
         _tenant.Dispose();
         await _payments.DisposeAsync();
         _cards.Dispose();
+        Array.ForEach(_orders, races => races.Dispose());
         _crowd.Dispose();
         await _cluster.DisposeAsync();
         await _timed.DisposeAsync();
@@ -105,6 +108,7 @@ internal sealed partial class FaultDrill : IAsyncDisposable
         if (_plan is { Build: null, Beside: null })
         {
             await _cards.StartAsync();
+            await Task.WhenAll(_orders.Select(races => races.StartAsync()));
         }
 
         _busy.Start();
@@ -231,7 +235,9 @@ internal sealed partial class FaultDrill : IAsyncDisposable
     private async Task CheckAsync()
     {
         await _cluster.SuperviseAsync(
-            Task.WhenAll(_busy.StopAsync(), _payments.EndAsync(), _cards.EndAsync(), _crowd.EndAsync()), "the last payments");
+            Task.WhenAll(
+                [_busy.StopAsync(), _payments.EndAsync(), _cards.EndAsync(), _crowd.EndAsync(), .. _orders.Select(one => one.EndAsync())]),
+            "the last payments");
         await ExpectNoneAsync(await WatchVotesAsync(), () => _resources.FindGrowthAsync(isUnderFault: false), ReadWarningsAsync);
         await ExpectNoneAsync(_timed.FindUndoneAsync);
         foreach (var clients in new[] { _busy, _tenant })
@@ -246,7 +252,7 @@ internal sealed partial class FaultDrill : IAsyncDisposable
         _log.Report($"The running machines have gathered {await _crowd.CountGatheredAsync()} payments.");
         await _cluster.AuditAsync();
         _resources.CheckLogs(faults: 1);
-        _log.Report($"{_keys} {_timed} {_cards} {_crowd} The audit has passed.");
+        _log.Report($"{_keys} {_timed} {_cards} {string.Join<CaptureRaces>(' ', _orders)} {_crowd} The audit has passed.");
     }
 
     // It looks only at the slots that exist now, since the newest votes are always on their way.

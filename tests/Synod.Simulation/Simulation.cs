@@ -47,6 +47,11 @@ public sealed partial class Simulation : IDisposable
             _topology = _topology with { Shards = 3, Options = _topology.Options with { MaxLonePayments = options.Seed % 4 == 0 ? 1 : 0 } };
         }
 
+        if (options.Kind == SimulationKind.Cards)
+        {
+            _topology = _topology with { Shards = options.Seed % 2 == 0 ? 1 : 4 };
+        }
+
         _faults = options.Without.Aggregate(
             FaultMix.Draw(_world.Random.Fork(), _topology.Acceptors), (mix, name) => FaultMix.Without[name](mix));
         _world.Log($"{_topology}; {_faults}");

@@ -17,7 +17,7 @@ public static class Simulations
             "A ledger whose clients give, spend and refund credits that expire."),
         new(
             SimulationKind.Cards, "--cards", Simulation.RunLedger,
-            "A ledger whose clients race replacements of reservations with posts and voids."),
+            "A ledger whose clients race replacements of reservations with posts, voids and captures."),
         new(
             SimulationKind.Gathering, "--gathering", Simulation.RunLedger,
             "Three shards with bursts of single payments, which are gathered."),

@@ -13,6 +13,9 @@ internal static class CardBugs
         Of(
             "replacement-counts-as-a-void", "A cancellation of a replaced reservation succeeds, and the money stays reserved.",
             new(Decider, "PendingVoided { ReplacedBy: null }", "PendingVoided")),
+        Of(
+            "captured-amount-reserved-again", "A raise overlooks a capture, and the order costs that amount twice.",
+            new(Decider, "submit.IfRemaining is { } read &&", "submit.IfRemaining is { Count: 0 } read &&")),
     ];
 
     private static SeededBug Of(string name, string harm, SourceEdit edit) => new()

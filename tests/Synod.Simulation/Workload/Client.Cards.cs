@@ -3,7 +3,7 @@ using Synod.Runtime;
 
 namespace Synod.Simulation;
 
-/// <content>Replacements: a reservation has at most one successor, and a refusal keeps it.</content>
+/// <content>Replacements: a reservation has at most one successor, a refusal keeps it, and no capture is paid twice.</content>
 internal sealed partial class Client
 {
     /// <summary>In each round a replacement is refused. Then several commands race to end the reservation, and exactly one wins.</summary>
@@ -31,6 +31,7 @@ internal sealed partial class Client
             Command[] ends = [new PostPending(open.Id, null), new VoidPending(open.Id), raise with { Id = NewId(), Pending = null }];
             var winner = await WinnerOfAsync(raise, NewReservation() with { Replaces = open.Id }, _random.Pick(ends));
             open = winner is SubmitTransaction { Pending: not null } successor ? successor : null;
+            await RaceCapturesAsync(NewReservation());
         }
 
         IsDone = true;
@@ -41,6 +42,55 @@ internal sealed partial class Client
                 Pending = new PendingTerms(null),
             };
     });
+
+    /// <summary>Two captures race with a raise. The order must then cost its newest amounts, whichever of them came first.</summary>
+    private async Task RaceCapturesAsync(SubmitTransaction order)
+    {
+        await WinnerOfAsync(order);
+        Amount[] third = [.. order.Transfers.Select(transfer => new Amount((transfer.Amount.Value + 2) / 3))];
+        var captures = Task.WhenAll(Enumerable.Range(0, 2).Select(_ => DecideAsync(new CapturePending(NewId(), order.Id, third))));
+        var raise = (ulong)_random.Between(1, 10);
+        var successor = await RaiseAsync(order, raise);
+
+        var captured = (ulong)(await captures).Count(result => result is CommandResult.Done);
+        var costs = third.Select((part, i) => (captured * part.Value) + (successor?.Transfers[i].Amount.Value ?? 0)).ToArray();
+        var newest = order.Transfers.Select(transfer => transfer.Amount.Value + (successor is null ? 0 : raise)).ToArray();
+        if (!costs.SequenceEqual(newest))
+        {
+            throw new SimulationFailedException(
+                Checkers.BooksBalance, $"The order {order.Id} of {string.Join(" + ", newest)} costs {string.Join(" + ", costs)}.");
+        }
+
+        if (successor is not null)
+        {
+            await WinnerOfAsync(new PostPending(successor.Id, null));
+        }
+    }
+
+    // Null if the captures have taken all of it. Each try has the same id, which a refusal does not use up.
+    private async Task<SubmitTransaction?> RaiseAsync(SubmitTransaction order, ulong raise)
+    {
+        var successor = order with { Id = NewId(), Replaces = order.Id, IfRemaining = [.. order.Transfers.Select(one => one.Amount)] };
+        while (true)
+        {
+            successor = successor with
+            {
+                Transfers = [.. order.Transfers.Zip(successor.IfRemaining!, (one, left) => one with { Amount = new(left.Value + raise) })],
+            };
+            switch (await DecideAsync(successor))
+            {
+                case CommandResult.Done:
+                    return successor;
+                case CommandResult.Refused { Why.Code: RefusalCode.AlreadyPosted }:
+                    return null;
+                case CommandResult.Refused { Why.Remaining: { } remaining } when !remaining.Equals(successor.IfRemaining):
+                    successor = successor with { IfRemaining = remaining };
+                    break;
+                case var other:
+                    throw new SimulationFailedException(Checkers.BooksBalance, $"The raise {successor.Id} ends with {other}.");
+            }
+        }
+    }
 
     private async Task<Command> WinnerOfAsync(params Command[] rivals)
     {
