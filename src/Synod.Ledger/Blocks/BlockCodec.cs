@@ -88,6 +88,10 @@ public static class BlockCodec
         return !header.IsEmpty;
     }
 
+    /// <summary>The same for many blocks, and faster. Bytes that do not begin like a block get a hash that no block has.</summary>
+    public static Hash256[] HashesOf(IEnumerable<ReadOnlyMemory<byte>> blocks) =>
+        Hash256.OfEach([.. blocks.Select(block => HeaderOf(block.Span).IsEmpty ? default : HeaderBytesOf(block))]);
+
     /// <summary>The hash of the block before, as a block's header names it, without reading the rest.</summary>
     /// <exception cref="FormatException">The bytes begin like a block, but the header is invalid.</exception>
     public static bool TryReadPrevious(ReadOnlyMemory<byte> bytes, out Hash256 previous)

@@ -32,8 +32,11 @@ internal sealed partial class ChosenBlocks
 
         try
         {
-            var votes = await acceptors.Holders.FindVotesAsync(new Slot(first), count, (vote, i) => IsChosen(vote, rows[i]));
-            return [.. votes.Select((vote, i) => new SignedBlock(vote.Value, rows[i].Checkpoint))];
+            // The first vote selects the acceptor. The others are hashed together, which is faster.
+            var votes = await acceptors.Holders.FindVotesAsync(new Slot(first), count, (vote, i) => i > 0 || IsChosen(vote, rows[0]));
+            var hashes = BlockCodec.HashesOf(votes.Select(vote => vote.Value));
+            var chosen = votes.TakeWhile((_, i) => hashes[i] == rows[i].Hash);
+            return [.. chosen.Select((vote, i) => new SignedBlock(vote.Value, rows[i].Checkpoint))];
         }
         catch (StoreException)
         {

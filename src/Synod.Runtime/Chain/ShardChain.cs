@@ -62,6 +62,9 @@ internal sealed partial class ShardChain(
     /// <inheritdoc cref="TrailingSnapshots.IsRunning"/>
     public bool IsSavingSnapshot => _snapshots.IsRunning;
 
+    /// <summary>True while a read replica's source has more blocks waiting. For the loop only.</summary>
+    public bool IsCatchingUp { get; set; }
+
     /// <summary>The state. For the loop only.</summary>
     public ShardState State => _state;
 
@@ -363,7 +366,7 @@ internal sealed partial class ShardChain(
         Counted?.Count(_state.Size);
         var bySize = (_state.RowCount / RowsPerEntry) + (_state.Ledgers.Count / LedgersPerEntry);
         var interval = Math.Max(HasManyNewBlocks ? 1 : options.SnapshotEveryEntries, bySize);
-        var isDue = _state.TreeSize - _snapshot.TreeSize >= (ulong)interval || (next is null && IsSnapshotDueByBlocks());
+        var isDue = _state.TreeSize - _snapshot.TreeSize >= (ulong)interval || (next is null && !IsCatchingUp && IsSnapshotDueByBlocks());
         if (isDue && !_snapshots.IsRunning)
         {
             await BeginSnapshotAsync(cancellationToken);

@@ -9,7 +9,7 @@ namespace Synod.Runtime;
 /// </summary>
 /// <remarks>
 /// The blocks of all shards become durable in the order in which they were added, and before any later write. So the store is always a
-/// consistent cut. The host must call <see cref="FlushAsync"/> before its index saves a block: an index ahead of the votes stops its shard.
+/// consistent cut. An index ahead of the votes stops its shard, so the host must flush a block before its index saves it.
 /// </remarks>
 /// <param name="store">The durable votes.</param>
 [SuppressMessage(
@@ -22,7 +22,7 @@ public sealed class BufferedVotes(ISlotStore store) : ISlotStore
     private readonly SemaphoreSlim _flushing = new(1);
     private readonly Lock _lock = new();
 
-    // Guarded by _lock: at most a page of blocks for each shard. A block is removed only when it is durable.
+    // Guarded by _lock: at most a batch of blocks for each shard. A block is removed only when it is durable.
     private readonly List<NewSlot> _buffer = [];
 
     /// <inheritdoc/>
@@ -33,31 +33,12 @@ public sealed class BufferedVotes(ISlotStore store) : ISlotStore
 
     /// <summary>Makes all blocks durable that were added before the call.</summary>
     /// <exception cref="StoreException">Some may not be. The next call tries again.</exception>
-    public async ValueTask FlushAsync()
-    {
-        await _flushing.WaitAsync();
-        try
-        {
-            for (var left = Buffered(_ => true); left.Count > 0;)
-            {
-                var count = await store.InsertAsync(left, CancellationToken.None);
-                if (count < left.Count)
-                {
-                    await RequireStoredAsync(left[count++]);
-                }
+    public ValueTask FlushAsync() => FlushIfAnyAsync(_ => true);
 
-                left = left[count..];
-                lock (_lock)
-                {
-                    _buffer.RemoveRange(0, count);
-                }
-            }
-        }
-        finally
-        {
-            _flushing.Release();
-        }
-    }
+    /// <summary>Makes a shard's blocks up to a height durable. It does not wait for a flush that has only later blocks.</summary>
+    /// <exception cref="StoreException">Some may not be. The next call tries again.</exception>
+    public ValueTask FlushUpToAsync(ShardKey shard, ulong height) =>
+        FlushIfAnyAsync(one => one.Slot.Number <= height && one.Shard == shard);
 
     /// <inheritdoc/>
     public async ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken)
@@ -101,6 +82,77 @@ public sealed class BufferedVotes(ISlotStore store) : ISlotStore
         lock (_lock)
         {
             _buffer.Add(block);
+        }
+    }
+
+    /// <summary>Begins a flush in the background, unless one is running. Any later flush waits for it.</summary>
+    internal void BeginFlush()
+    {
+        if (_flushing.Wait(0))
+        {
+            _ = FlushBehindAsync();
+        }
+    }
+
+    private async Task FlushBehindAsync()
+    {
+        try
+        {
+            await Task.Yield();
+            await WriteBufferAsync();
+        }
+        catch (StoreException)
+        {
+            // The blocks stay in the buffer. The next flush that is awaited reports a lasting failure.
+        }
+        finally
+        {
+            _flushing.Release();
+        }
+    }
+
+    private async ValueTask FlushIfAnyAsync(Predicate<NewSlot> isNeeded)
+    {
+        if (!Has(isNeeded))
+        {
+            return;
+        }
+
+        await _flushing.WaitAsync();
+        try
+        {
+            await (Has(isNeeded) ? WriteBufferAsync() : default);
+        }
+        finally
+        {
+            _flushing.Release();
+        }
+    }
+
+    // The caller holds _flushing.
+    private async ValueTask WriteBufferAsync()
+    {
+        for (var left = Buffered(_ => true); left.Count > 0;)
+        {
+            var count = await store.InsertAsync(left, CancellationToken.None);
+            if (count < left.Count)
+            {
+                await RequireStoredAsync(left[count++]);
+            }
+
+            left = left[count..];
+            lock (_lock)
+            {
+                _buffer.RemoveRange(0, count);
+            }
+        }
+    }
+
+    private bool Has(Predicate<NewSlot> fits)
+    {
+        lock (_lock)
+        {
+            return _buffer.Exists(fits);
         }
     }
 

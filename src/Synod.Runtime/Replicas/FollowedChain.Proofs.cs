@@ -63,10 +63,11 @@ internal sealed partial class FollowedChain
         IBlockSource source, BlockDraft first, SignedBlock[] blocks, CancellationToken stop)
     {
         var (key, run) = (_trust.VerifierOf(Key, first.Origin, first.SignerKey), new List<VerifiedBlock>());
-        foreach (var block in blocks)
+        var hashes = BlockCodec.HashesOf(blocks.Select(block => block.Bytes));
+        foreach (var (i, block) in blocks.Index())
         {
             var header = BlockCodec.FindHeader(block.Bytes.Span);
-            if (header is null || (run is [.., { Header: var last }] && (header.Previous, header.Height) != (last.Hash(), last.Height + 1)))
+            if (header is null || (i > 0 && (header.Previous, header.Height) != (hashes[i - 1], run[^1].Header.Height + 1)))
             {
                 break;
             }

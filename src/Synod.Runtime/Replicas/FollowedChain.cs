@@ -12,6 +12,9 @@ internal sealed partial class FollowedChain
     // Requests are at least this far apart, unless blocks are waiting. A request for each block would cost the source much more.
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(50);
 
+    // A long catch-up gives up its turn after so many batches, so that other shards get theirs.
+    private const int BatchesPerTurn = 8;
+
     private readonly LedgerInfo _ledger;
     private readonly FollowerPorts _ports;
     private readonly FollowerTrust _trust;
@@ -22,6 +25,9 @@ internal sealed partial class FollowedChain
     private volatile Dictionary<ulong, SignedNote> _signed = [];
     private long _answeredAt;
     private volatile SourceWatch? _sleepsOn;
+
+    // Null unless the source has more blocks waiting.
+    private volatile ProgressLog? _catchUp;
     private IDisposable? _turn;
     private bool _isLoaded;
     private int _format = StoreFormats.First;
@@ -49,6 +55,9 @@ internal sealed partial class FollowedChain
 
     /// <summary>The time since it has taken a page of blocks, even an empty one, or seen an unchanged head, or since its start.</summary>
     public TimeSpan Silence => _ports.Time.GetElapsedTime(AnsweredAt);
+
+    /// <summary>A sentence on how far a long catch-up is; null for none.</summary>
+    public string? Progress => _catchUp?.Line;
 
     private long AnsweredAt => Math.Max(_sleepsOn?.AnsweredAt ?? long.MinValue, Volatile.Read(ref _answeredAt));
 
@@ -80,26 +89,19 @@ internal sealed partial class FollowedChain
     /// <summary>Copies a source's blocks until it is stopped, which happens only between two blocks, or until it throws.</summary>
     /// <param name="watch">The watch over its heads.</param>
     /// <param name="shards">All shards of the ledger.</param>
-    /// <param name="answered">Called after each page.</param>
+    /// <param name="answered">Called after each turn.</param>
     /// <param name="stop">Ends it with an <see cref="OperationCanceledException"/>.</param>
     /// <exception cref="SourceException">The source cannot be used now.</exception>
     /// <exception cref="DiscrepancyException">The source lies.</exception>
     public async Task FollowAsync(
         IBlockSource source, SourceWatch watch, IReadOnlyList<Shard> shards, Action answered, CancellationToken stop)
     {
-        var progress = new ProgressLog($"Copying {Key}", Chain.State.Height, _ports.Time, _log);
         for (var wait = TimeSpan.Zero; ; wait = MaxWait)
         {
             stop.ThrowIfCancellationRequested();
             var start = _ports.Time.GetTimestamp();
-            var (isEmpty, isFull) = await CopyPageAsync(source, watch, wait, shards, stop);
-            Volatile.Write(ref _answeredAt, _ports.Time.GetTimestamp());
+            var (isEmpty, isFull) = await CopySomeAsync(source, watch, wait, shards, stop);
             answered();
-            if (isFull && progress.IsDue(Chain.State.Height))
-            {
-                progress.Write(Chain.State.Height, (await ProveAsync(source, 0, null, stop)).Checkpoint.Height);
-            }
-
             if (isEmpty && watch.IsOn)
             {
                 await SleepAsync(watch, stop);
@@ -120,8 +122,10 @@ internal sealed partial class FollowedChain
         while (!isEmpty && Chain.State.Height < height)
         {
             stop.ThrowIfCancellationRequested();
-            (isEmpty, _) = await CopyPageAsync(source, watch, TimeSpan.Zero, [Shard], stop);
+            (isEmpty, _) = await CopySomeAsync(source, watch, TimeSpan.Zero, [Shard], stop);
         }
+
+        _catchUp = null;
     }
 
     /// <summary>True if the copy has the block of a listed head. Without a hash, any block of that height counts.</summary>
@@ -153,18 +157,84 @@ internal sealed partial class FollowedChain
         await Chain.EndAsync();
     }
 
-    private async Task<(bool IsEmpty, bool IsFull)> CopyPageAsync(
+    /// <summary>Copies the blocks of one turn. It fetches the next batch while it executes one.</summary>
+    private async Task<(bool IsEmpty, bool IsFull)> CopySomeAsync(
         IBlockSource source, SourceWatch watch, TimeSpan wait, IReadOnlyList<Shard> shards, CancellationToken stop)
     {
         using var turn = _turn = await watch.TakeTurnAsync(stop);
-        var bytes = await source.ReadBlocksAsync(Key, Chain.State.Height + 1, turn is null ? wait : TimeSpan.Zero, stop);
-        var page = Parse(() => BlockPage.Decode(bytes));
-        for (var taken = 0; taken < page.Count;)
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var start = Chain.State.Height;
+        var fetching = FetchBatchAsync(source, start + 1, turn is null ? wait : TimeSpan.Zero, end.Token);
+        try
         {
-            taken += await TakeAsync(source, [.. page.Skip(taken)], shards, stop);
+            for (var count = 1; ; count++)
+            {
+                var (blocks, isFull) = await fetching;
+                var goesOn = isFull && count < BatchesPerTurn;
+                if (goesOn)
+                {
+                    fetching = FetchBatchAsync(source, Chain.State.Height + (ulong)blocks.Count + 1, TimeSpan.Zero, end.Token);
+                }
+
+                Chain.IsCatchingUp = isFull;
+                for (var taken = 0; taken < blocks.Count;)
+                {
+                    taken += await TakeAsync(source, [.. blocks.Skip(taken)], shards, stop);
+                }
+
+                Volatile.Write(ref _answeredAt, _ports.Time.GetTimestamp());
+                await NoteProgressAsync(source, isFull, stop);
+                if (!goesOn)
+                {
+                    return (Chain.State.Height == start, isFull);
+                }
+            }
+        }
+        catch (Exception e) when (e is not OperationCanceledException)
+        {
+            _catchUp = null;
+            throw;
+        }
+        finally
+        {
+            // No request may outlive the turn.
+            end.Cancel();
+            await ((Task)fetching).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        }
+    }
+
+    /// <summary>Fetches a batch: a page of large blocks, or as many pages of small ones as have that size. They share flushes.</summary>
+    /// <returns>The blocks, and whether more may be waiting.</returns>
+    private async Task<(List<SignedBlock> Blocks, bool IsFull)> FetchBatchAsync(
+        IBlockSource source, ulong from, TimeSpan wait, CancellationToken stop)
+    {
+        var (blocks, size, isFull) = (new List<SignedBlock>(), 0, true);
+        try
+        {
+            for (; isFull && size < BlockPage.EnoughBytes; wait = TimeSpan.Zero)
+            {
+                var bytes = await source.ReadBlocksAsync(Key, from + (ulong)blocks.Count, wait, stop);
+                var page = Parse(() => BlockPage.Decode(bytes));
+                blocks.AddRange(page);
+                size += bytes.Length;
+                isFull = BlockPage.IsFull(page);
+            }
+        }
+        catch (SourceException) when (blocks.Count > 0)
+        {
+            // A source that fails often must still bring the copy forward. The next batch asks again, and reports a lasting failure.
         }
 
-        return (page.Count == 0, BlockPage.IsFull(page));
+        return (blocks, isFull);
+    }
+
+    private async ValueTask NoteProgressAsync(IBlockSource source, bool isBehind, CancellationToken stop)
+    {
+        _catchUp = isBehind ? _catchUp ?? new ProgressLog($"Copying {Key}", Chain.State.Height, _ports.Time, _log) : null;
+        if (_catchUp is { } progress && progress.IsDue(Chain.State.Height))
+        {
+            progress.Write(Chain.State.Height, (await ProveAsync(source, 0, null, stop)).Checkpoint.Height);
+        }
     }
 
     private async Task SleepAsync(SourceWatch watch, CancellationToken stop)
@@ -184,12 +254,13 @@ internal sealed partial class FollowedChain
     /// <summary>Takes the leading blocks that one key signs, and returns how many they are.</summary>
     private async ValueTask<int> TakeAsync(IBlockSource source, SignedBlock[] blocks, IReadOnlyList<Shard> shards, CancellationToken stop)
     {
-        var first = await ExecuteAsync(source, blocks[0], stop);
+        using var hashed = new BlockHasher(Chain.State).Hash(blocks, block => block.Bytes).GetEnumerator();
+        var first = await ExecuteNextAsync();
         var run = await VerifyAsync(source, first, blocks, stop);
         await KeepCheckpointsAsync(run);
         foreach (var (i, (block, _, note)) in run.Index())
         {
-            var draft = block == blocks[0] ? first : await ExecuteAsync(source, block, stop);
+            var draft = i == 0 ? first : await ExecuteNextAsync();
             if (note is not null && draft.Signers.Count != first.Signers.Count)
             {
                 throw await AccuseAsync(source, $"Block {draft.Height} of {Key} is signed with a replaced key.", block.Checkpoint);
@@ -203,17 +274,28 @@ internal sealed partial class FollowedChain
 
             stop.ThrowIfCancellationRequested();
             await WriteAsync(draft, block.Bytes, next: i + 1 < run.Count ? run[i + 1].Block : null);
+            if ((i + 1) % TrailingIndex.BatchBlocks == 0)
+            {
+                // The votes are written while the index appends the same blocks, and the next ones are executed.
+                (_ports.Votes as BufferedVotes)?.BeginFlush();
+            }
         }
 
         return run.Count;
+
+        ValueTask<BlockDraft> ExecuteNextAsync()
+        {
+            hashed.MoveNext();
+            return ExecuteAsync(source, hashed.Current.Item, hashed.Current.Block, stop);
+        }
     }
 
-    private async ValueTask<BlockDraft> ExecuteAsync(IBlockSource source, SignedBlock block, CancellationToken stop)
+    private async ValueTask<BlockDraft> ExecuteAsync(IBlockSource source, SignedBlock block, HashedBlock hashed, CancellationToken stop)
     {
-        var decoded = Parse(() => BlockCodec.Decode(block.Bytes));
+        var decoded = hashed.Block ?? Parse(() => BlockCodec.Decode(block.Bytes));
         try
         {
-            var draft = Chain.State.Replay(decoded);
+            var draft = Chain.State.Replay(hashed);
             return draft.Height > 1 || ((ShardOpened)decoded.Entries[0]).Layout == _ledger.Layout
                 ? draft
                 : throw await AccuseAsync(source, $"Block 1 of {Key} does not fit the list of ledgers.", block.Checkpoint);

@@ -77,6 +77,7 @@ public sealed partial class Follower : LedgerService
     [
         .. Troubles.Select(trouble => trouble.Text), .. _ports.Warnings, .. _format.Warnings, .. _ports.PassingWarnings(),
         .. Shards.SelectMany(shard => shard.Damage).Select(damage => damage.ToString()), .. StateMemory.Warnings,
+        .. Chains.Select(chain => chain.Progress).OfType<string>().Take(MaxProblems),
     ];
 
     /// <inheritdoc/>

@@ -35,7 +35,7 @@ public sealed class FollowerDirectory : IFollowerNotes, ICosignedNotes, IAsyncDi
     {
         Store = store;
         _votes = new BufferedVotes(store.Acceptors[0].Store!);
-        store.Index.BeforeSave = _votes.FlushAsync;
+        store.Index.BeforeSave = last => last is var (shard, height) ? _votes.FlushUpToAsync(shard, height) : _votes.FlushAsync();
         _evidence = Directory.Exists(EvidenceFolder)
             ? [.. Directory.GetFiles(EvidenceFolder, "*.json").Order(StringComparer.Ordinal).Select(ReadEvidence)]
             : [];

@@ -6,7 +6,8 @@ namespace Synod.Storage.Sqlite;
 public sealed partial class SqliteShardIndex
 {
     /// <summary>Makes the appended blocks durable among the votes. It is called before their rows, or a manifest, are saved.</summary>
-    internal Func<ValueTask> BeforeSave { get; set; } = () => default;
+    /// <remarks>It gets the last block that must be durable, or null for all.</remarks>
+    internal Func<(ShardKey Shard, ulong Height)?, ValueTask> BeforeSave { get; set; } = _ => default;
 
     /// <inheritdoc/>
     public async ValueTask<Stream?> SnapshotAsync(ShardKey shard, CancellationToken cancellationToken) =>
@@ -42,7 +43,7 @@ public sealed partial class SqliteShardIndex
     {
         var segments = await SegmentsAsync(shard, cancellationToken);
         using var writing = await segments.BeginWriteAsync(cancellationToken);
-        await BeforeSave();
+        await BeforeSave(null);
         await WriteAsync(
             session =>
             {
@@ -86,7 +87,7 @@ public sealed partial class SqliteShardIndex
         await Task.Run(segments.FlushSaved, cancellationToken);
         using (await segments.BeginWriteAsync(cancellationToken))
         {
-            await BeforeSave();
+            await BeforeSave(null);
             await WriteAsync(session => Commit(session, segments, manifest, snapshot), cancellationToken);
         }
 

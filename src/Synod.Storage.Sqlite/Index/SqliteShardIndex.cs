@@ -131,7 +131,7 @@ public sealed partial class SqliteShardIndex : IShardIndex, ILateCheckpoints, IA
             return;
         }
 
-        await SaveManyRowsAsync(segments, cancellationToken);
+        await SaveManyRowsAsync(shard, segments, cancellationToken);
 
         // An append may wait for the disk, so it must not run in a grain's turn or on the thread that polls the sockets.
         _ = block.Row.EntryCount <= FewEntries && Thread.CurrentThread.IsThreadPoolThread && TaskScheduler.Current == TaskScheduler.Default
@@ -156,7 +156,7 @@ public sealed partial class SqliteShardIndex : IShardIndex, ILateCheckpoints, IA
             return;
         }
 
-        await SaveManyRowsAsync(segments, cancellationToken);
+        await SaveManyRowsAsync(shard, segments, cancellationToken);
         await Task.Run(Append, cancellationToken);
 
         bool Append() => Describe(() =>
@@ -346,7 +346,7 @@ public sealed partial class SqliteShardIndex : IShardIndex, ILateCheckpoints, IA
             using var writing = await segments.BeginWriteAsync(CancellationToken.None);
             if (segments.HasUnsaved)
             {
-                await BeforeSave();
+                await BeforeSave(null);
                 await WriteAsync(session => SaveRows(session, segments), CancellationToken.None);
             }
         },
@@ -428,11 +428,11 @@ public sealed partial class SqliteShardIndex : IShardIndex, ILateCheckpoints, IA
         segments.ForgetRows();
     }
 
-    private async ValueTask SaveManyRowsAsync(ShardSegments segments, CancellationToken cancellationToken)
+    private async ValueTask SaveManyRowsAsync(ShardKey shard, ShardSegments segments, CancellationToken cancellationToken)
     {
         if (segments.HasManyRows)
         {
-            await BeforeSave();
+            await BeforeSave((shard, segments.Height));
             await WriteAsync(session => SaveRows(session, segments), cancellationToken);
         }
     }

@@ -289,9 +289,9 @@ public sealed class SqliteShardIndexTests : IAsyncLifetime
         }
 
         Task? closing = null;
-        index.BeforeSave = () =>
+        index.BeforeSave = _ =>
         {
-            index.BeforeSave = () => default;
+            index.BeforeSave = _ => default;
             closing = index.CloseAsync(shards[closed], default).AsTask();
             return default;
         };
