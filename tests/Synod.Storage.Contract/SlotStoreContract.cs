@@ -95,6 +95,21 @@ public abstract class SlotStoreContract : StoreContract<ISlotStore>
     }
 
     [ContractFact]
+    public async Task A_range_writes_the_records_that_it_counts_and_ends_before_a_slot_that_has_one()
+    {
+        var store = await OpenAsync();
+        var version = await Written(store, new Slot(3), Sample.Promise(9), SlotVersion.None);
+        SlotState[] states = [.. Enumerable.Range(1, 4).Select(n => Sample.Voted((uint)n))];
+
+        var count = await store.InsertRangeAsync(Shard, One, states, default);
+
+        Assert.InRange(count, 0, 2);
+        Assert.Equal(states[..count], (await store.ReadRangeAsync(Shard, One, 2, default)).Select(stored => stored.State));
+        AssertStored(await store.ReadAsync(Shard, new Slot(3), default), Sample.Promise(9), version);
+        Assert.Null(await store.ReadAsync(Shard, new Slot(4), default));
+    }
+
+    [ContractFact]
     public async Task An_update_of_a_version_that_has_passed_conflicts_and_changes_nothing()
     {
         var store = await OpenAsync();

@@ -218,7 +218,7 @@ internal sealed class AcceptorCommands
                 }
 
                 RequireIncoming(store, plan, await check.FindProblemsAsync(session.Cancel));
-                await store.ShareProgressAsync(isInCharge: false, session.Cancel);
+                await store.ReadProgressAsync(session.Cancel);
                 session.Output.Note($"The change is {plan.Stage.ToString().ToLowerInvariant()}. {store.Progress}".TrimEnd());
                 start = clock.GetTimestamp();
             }
@@ -274,7 +274,7 @@ internal sealed class AcceptorCommands
     private static async Task ShowAsync(CommandSession session, StoreAcceptors store)
     {
         var plan = store.Plan;
-        await store.ShareProgressAsync(isInCharge: false, session.Cancel);
+        await store.ReadProgressAsync(session.Cancel);
         var copies = await new AcceptorCheck(store, Timeouts.Acceptor, TimeProvider.System).ReadAsync(session.Cancel);
         var acceptors = plan.All.Zip(copies.Acceptors, (place, one) => new AcceptorReport(
             place.Number,

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Synod.Consensus;
 
 namespace Synod.Runtime;
@@ -110,6 +111,22 @@ public sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, Tim
 
         cancellationToken.ThrowIfCancellationRequested();
         return (answers, failures);
+    }
+
+    /// <summary>Sends <see cref="IAcceptor.AcceptRangeAsync"/> to every acceptor, and returns how many votes all have cast.</summary>
+    internal async ValueTask<int> AcceptRangeAsync(Slot first, IReadOnlyList<Vote> votes, CancellationToken cancellationToken)
+    {
+        var count = votes.Count;
+        var call = AskAll<StrongBox<int>>(
+            async (acceptor, token) => new(await acceptor.AcceptRangeAsync(first, votes, token)), cancellationToken);
+        while (call.Count > 0)
+        {
+            var (_, accepted) = await NextAsync(call, []);
+            count = Math.Min(count, accepted?.Value ?? 0);
+        }
+
+        cancellationToken.ThrowIfCancellationRequested();
+        return count;
     }
 
     /// <summary>Sends a copy of a decided value to every acceptor, the incoming ones too. The proposer notes higher ballots.</summary>

@@ -2,24 +2,60 @@ using System.Globalization;
 
 namespace Synod.Runtime;
 
+/// <summary>How far a change of the acceptors is.</summary>
+/// <param name="Change">The number of the base set, and those of the next set's acceptors.</param>
+/// <param name="Copied">The slots that are settled.</param>
+/// <param name="Total">The slots of all chains, as far as they are known.</param>
+public sealed record CopyNote(string Change, ulong Copied, ulong Total)
+{
+    internal const string Name = "copy";
+}
+
 /// <content>The progress of a change, which other processes read from a note beside the alarms.</content>
 public abstract partial class StoreAcceptors
 {
-    private volatile CopyNote? _copied;
+    // The speed of a shorter time says little.
+    private static readonly TimeSpan MinWatched = TimeSpan.FromSeconds(2);
 
-    /// <summary>A sentence on how far the running change is; null if there is none, or this process does not know.</summary>
-    internal string? Progress => _copied is { Total: > 0 } note && note.Change == ChangeOf(Plan)
-        ? string.Create(CultureInfo.InvariantCulture, $"{note.Copied:N0} of {note.Total:N0} blocks are copied.")
-        : null;
+    private volatile WatchedCopy? _copy;
+
+    /// <summary>How far the running change is; null if there is none, or this process does not know.</summary>
+    public CopyNote? Copied => Watched?.Newest;
+
+    /// <summary>The same in words, with the time left at the speed that this process has seen.</summary>
+    internal string? Progress
+    {
+        get
+        {
+            if (Watched is not (var first, var since, (_, var copied, var total)))
+            {
+                return null;
+            }
+
+            var text = string.Create(CultureInfo.InvariantCulture, $"{copied:N0} of {total:N0} blocks are copied");
+            var watched = Time.GetElapsedTime(since);
+            return watched >= MinWatched && first.Copied < copied && copied < total
+                ? $"{text}, {TimeLeft.Describe(watched, copied - first.Copied, total - copied)}."
+                : $"{text}.";
+        }
+    }
+
+    private WatchedCopy? Watched => _copy is { Newest.Total: > 0 } copy && copy.Newest.Change == ChangeOf(Plan) ? copy : null;
 
     internal void NoteProgress(AcceptorPlan plan, ulong copied, ulong total) =>
-        _copied = new CopyNote(ChangeOf(plan), Math.Min(copied, total), total);
+        NoteProgress(new CopyNote(ChangeOf(plan), Math.Min(copied, total), total));
+
+    /// <summary>Reads the progress for a command.</summary>
+    internal virtual Task ReadProgressAsync(CancellationToken cancellationToken) =>
+        ShareProgressAsync(isInCharge: false, cancellationToken);
 
     /// <summary>Writes the note in the process that carries out a change, and reads it in any other.</summary>
     internal async Task ShareProgressAsync(bool isInCharge, CancellationToken cancellationToken)
     {
         if (!KeepsAlarms || Plan.Stage == ChangeStage.None)
         {
+            // This process may have been in charge before.
+            _copy = isInCharge ? _copy : null;
             return;
         }
 
@@ -28,11 +64,11 @@ public abstract partial class StoreAcceptors
         {
             if (!isInCharge)
             {
-                _copied = await rows.ReadNoteAsync<CopyNote>(CopyNote.Name, cancellationToken);
+                NoteProgress(await rows.ReadNoteAsync<CopyNote>(CopyNote.Name, cancellationToken));
             }
-            else if (_copied is { } note)
+            else if (_copy is { } copy)
             {
-                await rows.WriteNoteAsync(CopyNote.Name, note, cancellationToken);
+                await rows.WriteNoteAsync(CopyNote.Name, copy.Newest, cancellationToken);
             }
         }
         catch (NoQuorumException)
@@ -41,10 +77,19 @@ public abstract partial class StoreAcceptors
         }
     }
 
+    // The speed is measured anew for another change, and for a copy that begins again.
+    private protected void NoteProgress(CopyNote? note)
+    {
+        if (_copy is { } copy && copy.Newest.Change == note?.Change && copy.Newest.Copied <= note.Copied)
+        {
+            _copy = copy with { Newest = note };
+            return;
+        }
+
+        _copy = note is null ? null : new WatchedCopy(note, Time.GetTimestamp(), note);
+    }
+
     private static string ChangeOf(AcceptorPlan plan) => $"{plan.Set} {AcceptorPlan.NumbersOf(plan.Next)}";
 
-    private sealed record CopyNote(string Change, ulong Copied, ulong Total)
-    {
-        public const string Name = "copy";
-    }
+    private sealed record WatchedCopy(CopyNote First, long Since, CopyNote Newest);
 }

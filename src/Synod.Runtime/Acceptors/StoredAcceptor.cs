@@ -80,6 +80,13 @@ public sealed class StoredAcceptor(ShardKey shard, ISlotStore store) : IAcceptor
     public bool HasBoundedRanges => store.HasBoundedRanges;
 
     /// <inheritdoc/>
+    /// <remarks>It needs no gate: an insert fails unless its slot is untouched, and the cache never has such a slot.</remarks>
+    public ValueTask<int> AcceptRangeAsync(Slot first, IReadOnlyList<Vote> votes, CancellationToken cancellationToken) =>
+        store.InsertRangeAsync(
+            shard, first, [.. votes.Select(vote => SlotAcceptor.Accept(SlotState.Empty, vote.Ballot, vote.Value).State)],
+            cancellationToken);
+
+    /// <inheritdoc/>
     public async ValueTask<IReadOnlyList<SlotState>> ReadAsync(Slot first, int limit, CancellationToken cancellationToken)
     {
         var stored = await store.ReadRangeAsync(shard, first, limit, cancellationToken);

@@ -27,19 +27,6 @@ internal sealed class ProgressLog(string work, ulong first, TimeProvider time, s
     /// <summary>The newest line, for a status; null before the first, and once the work is done. Any thread may read it.</summary>
     public string? Line => _line;
 
-    /// <summary>Words such as <c>about 3 min left</c>, for work that has done some items in a time.</summary>
-    public static string TimeLeft(TimeSpan taken, ulong done, ulong left)
-    {
-        var seconds = taken.TotalSeconds * left / done;
-        var (count, unit) = seconds switch
-        {
-            < 120 => (seconds, "s"),
-            < 18_000 => (seconds / 60, "min"),
-            _ => (seconds / 3600, "h"),
-        };
-        return string.Create(CultureInfo.InvariantCulture, $"about {count:N0} {unit} left");
-    }
-
     /// <summary>True if it is time for a line.</summary>
     public bool IsDue(ulong done) => done >= _last.Done + MinItems && time.GetElapsedTime(_last.At) >= Period;
 
@@ -48,7 +35,7 @@ internal sealed class ProgressLog(string work, ulong first, TimeProvider time, s
     {
         if (total > done)
         {
-            var left = TimeLeft(time.GetElapsedTime(_last.At), done - _last.Done, total - done);
+            var left = TimeLeft.Describe(time.GetElapsedTime(_last.At), done - _last.Done, total - done);
             _line = string.Create(CultureInfo.InvariantCulture, $"{work}: {done:N0} of {total:N0} {items}, {left}.");
             write(_line);
         }

@@ -110,6 +110,18 @@ internal sealed class WatchedVotes(Func<ISlotStore> votes, Action<ShardKey, Slot
         return write;
     }
 
+    public async ValueTask<int> InsertRangeAsync(
+        ShardKey shard, Slot first, IReadOnlyList<SlotState> states, CancellationToken cancellationToken)
+    {
+        var count = await votes().InsertRangeAsync(shard, first, states, cancellationToken);
+        for (var i = 0; i < count; i++)
+        {
+            written(shard, new Slot(first.Number + (ulong)i), states[i]);
+        }
+
+        return count;
+    }
+
     public ValueTask DestroyReplacedAsync(CancellationToken cancellationToken) => votes().DestroyReplacedAsync(cancellationToken);
 
     public ValueTask<byte[]> DigestsAsync(ShardKey shard, Slot first, int span, CancellationToken cancellationToken) =>

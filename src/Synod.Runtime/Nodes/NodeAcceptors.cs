@@ -82,6 +82,23 @@ public class NodeAcceptors(NodeDescription description, INodePeers peers, IEntro
     /// <summary>The address at which an acceptor of the plan is asked.</summary>
     internal string AddressOf(AcceptorPlace place) => (Array.Find(_expected, one => one.Number == place.Number) ?? place).At;
 
+    /// <summary>Asks the nodes, since they keep no notes. A lost one is waited for only if no other has the numbers.</summary>
+    internal override async Task ReadProgressAsync(CancellationToken cancellationToken)
+    {
+        var asking = Plan.All.Where(_ => Plan.Stage != ChangeStage.None).Select(place => NodeCalls.AskEachAsync<CopyNote>(
+            [place.Number], async (_, token) => (await peers.At(AddressOf(place)).ReadProgressAsync(_store, token))!, time,
+            cancellationToken)).ToList();
+        CopyNote? note = null;
+        while (note is null && asking.Count > 0)
+        {
+            var answered = await Task.WhenAny(asking);
+            asking.Remove(answered);
+            note = (await answered)[0].Value;
+        }
+
+        NoteProgress(note);
+    }
+
     /// <inheritdoc/>
     protected override ValueTask AdoptedAsync()
     {

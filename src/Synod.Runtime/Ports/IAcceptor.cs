@@ -19,6 +19,14 @@ public interface IAcceptor
     ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken);
 
     /// <summary>
+    /// Sends the accept requests of consecutive slots at once. The acceptor takes only leading ones in untouched slots, or none.
+    /// </summary>
+    /// <param name="votes">The ballot and value of each request.</param>
+    /// <returns>How many it has accepted.</returns>
+    /// <exception cref="StoreException">The outcome is unknown.</exception>
+    ValueTask<int> AcceptRangeAsync(Slot first, IReadOnlyList<Vote> votes, CancellationToken cancellationToken) => new(0);
+
+    /// <summary>
     /// The acceptor's durable votes from a slot on, in order and without gaps, at most <paramref name="limit"/> slots; empty if it has no
     /// record of the first.
     /// </summary>

@@ -54,6 +54,9 @@ public interface INodePeer
     async ValueTask<HeardChanges> HeardAfterAsync(string store, int acceptor, string? position, CancellationToken cancellationToken) =>
         new(await HeardAsync(store, acceptor, cancellationToken), null);
 
+    /// <summary>Reads how far a change of the acceptors is; null unless this node carries it out.</summary>
+    ValueTask<CopyNote?> ReadProgressAsync(string store, CancellationToken cancellationToken) => default;
+
     /// <summary>Its votes. Calls fail unless it has this acceptor of this store.</summary>
     ISlotStore VotesOf(string store, int acceptor);
 

@@ -71,6 +71,15 @@ public interface ISlotStore
     }
 
     /// <summary>
+    /// Writes new records into consecutive slots with one request. It ends at the first slot that has one, and may end early for its own
+    /// reasons. A store that has no such request writes none: parallel single writes are faster there.
+    /// </summary>
+    /// <returns>How many were written. They are durable.</returns>
+    /// <exception cref="StoreException">The outcome is unknown, or the store is full or gone.</exception>
+    ValueTask<int> InsertRangeAsync(ShardKey shard, Slot first, IReadOnlyList<SlotState> states, CancellationToken cancellationToken) =>
+        new(0);
+
+    /// <summary>
     /// Destroys the remains of replaced values, so that they cannot be recovered from the store's files. A store that keeps no such remains
     /// does nothing.
     /// </summary>

@@ -19,6 +19,10 @@ public static class SlotRecords
         return records;
     }
 
+    /// <summary>Reads each record, in order.</summary>
+    /// <exception cref="FormatException">One is not a valid record: the message says what is wrong.</exception>
+    public static SlotState[] DecodeAll(IReadOnlyList<ReadOnlyMemory<byte>> records) => [.. records.Zip(ChecksumsOf(records), Decode)];
+
     /// <summary>The checksum that each record must have, for <see cref="Decode"/>.</summary>
     public static Hash256[] ChecksumsOf(IEnumerable<ReadOnlyMemory<byte>> records) =>
         Hash256.OfEach([.. records.Select(record => record[..Math.Max(0, record.Length - Hash256.Size)])]);

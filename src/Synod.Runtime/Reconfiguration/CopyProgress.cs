@@ -3,7 +3,7 @@ namespace Synod.Runtime;
 /// <summary>The saved progress of one change of the acceptors. A restart repeats the slots since the last save.</summary>
 internal sealed class CopyProgress
 {
-    /// <summary>After this many settled slots the note is saved: one flush beside the 64 or more that the slots took.</summary>
+    /// <summary>After this many settled slots the note is saved: one flush beside the several that the slots took.</summary>
     public const int Interval = 8192;
 
     private readonly ICopyNotes? _notes;

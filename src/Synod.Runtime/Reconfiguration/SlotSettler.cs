@@ -17,8 +17,14 @@ namespace Synod.Runtime;
 internal sealed class SlotSettler(
     ShardKey chain, IStoreAcceptors store, AcceptorPlan plan, TimeSpan timeout, IEntropy entropy, TimeProvider time)
 {
-    /// <summary>Their votes share one flush. A store ends a range of large blocks early.</summary>
+    /// <summary>So many slots are copied side by side, with a request each. A store ends a read of large blocks early.</summary>
     public const int SlotsAtOnce = 128;
+
+    // Small values are copied in ranges, with one request and one flush each. A range grows to about this size, and no further, since its
+    // read shares the connections with new votes.
+    private const int RangeBytes = 1 << 20;
+    private const int MaxRangeSlots = 4_096;
+    private const int MaxSmallBytes = 16 << 10;
 
     private const int MaxAttempts = 10;
 
@@ -33,6 +39,11 @@ internal sealed class SlotSettler(
 
     // It doubles with each step in a gap, so that one missing vote costs one attempt.
     private int _attemptsAtOnce = 1;
+
+    private int _readLimit = SlotsAtOnce;
+
+    // The read that ran while the last range was written. To Paxos its votes are only requests that arrive later.
+    private (ulong First, ulong Last, IReadOnlyList<IReadOnlyList<SlotState>?> Answers)? _ahead;
 
     // The record that kept the last read from a majority; null for none.
     private CorruptRecordException? _damage;
@@ -92,10 +103,18 @@ internal sealed class SlotSettler(
     private async Task<ulong> CopySomeAsync(ulong last, Func<Slot, Task> otherwiseAsync, CancellationToken cancellationToken)
     {
         var first = Settled + 1;
-        var answers = await ReadAsync(new Slot(first), (int)Math.Min(last - Settled, SlotsAtOnce), cancellationToken);
+        var answers = _ahead is { } read && (read.First, read.Last) == (first, last)
+            ? read.Answers
+            : await ReadAsync(first, last, cancellationToken);
+        _ahead = null;
+        if (await CopyRangeAsync(first, last, answers, cancellationToken) is > 0 and var copied)
+        {
+            _attemptsAtOnce = 1;
+            return (ulong)copied;
+        }
 
         // Each acceptor's answer ends at its first missing slot.
-        var shortest = answers.Min(states => states?.Count) ?? 0;
+        var shortest = Math.Min(answers.Min(states => states?.Count) ?? 0, SlotsAtOnce);
         var count = shortest > 0 ? shortest : Math.Clamp(answers.Max(states => states?.Count) ?? 0, 1, _attemptsAtOnce);
         _attemptsAtOnce = shortest > 0 ? 1 : Math.Min(2 * _attemptsAtOnce, MaxAttemptsAtOnce);
         var settling = Enumerable.Range(0, count).Select(async i =>
@@ -111,18 +130,51 @@ internal sealed class SlotSettler(
     }
 
     // Returns no answers if no majority responds. A Paxos attempt may then still find the value by its hash.
-    private async Task<IReadOnlyList<IReadOnlyList<SlotState>?>> ReadAsync(Slot first, int limit, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<IReadOnlyList<SlotState>?>> ReadAsync(ulong first, ulong last, CancellationToken cancellationToken)
     {
         try
         {
             _damage = null;
-            return await Open(_old).ReadAsync(first, limit, cancellationToken);
+            return await Open(_old).ReadAsync(new Slot(first), (int)Math.Min(last - first + 1, (ulong)_readLimit), cancellationToken);
         }
         catch (NoQuorumException e)
         {
             _damage = e.Damage;
             return [];
         }
+    }
+
+    /// <summary>Does what <see cref="TryCopyAsync"/> does, for the leading slots that need only the new acceptors' votes.</summary>
+    /// <returns>How many slots are settled.</returns>
+    private async Task<int> CopyRangeAsync(
+        ulong first, ulong last, IReadOnlyList<IReadOnlyList<SlotState>?> answers, CancellationToken cancellationToken)
+    {
+        var incoming = _next.Except(_old);
+        var votes = FindPlainVotes([.. answers.OfType<IReadOnlyList<SlotState>>()]);
+        if (votes.Length == 0 || !IsSettledBy(_old.Where((_, i) => answers[i] is not null).Concat(incoming)))
+        {
+            _readLimit = SlotsAtOnce;
+            return 0;
+        }
+
+        // The limit has grown only if the new acceptors take ranges. Otherwise a read ahead would be wasted.
+        var (next, mayReadAhead) = (first + (ulong)votes.Length, _readLimit > SlotsAtOnce);
+        var fitting = (long)RangeBytes * votes.Length / (votes.Sum(vote => vote.Value.Length) + 1);
+        _readLimit = (int)Math.Clamp(Math.Min(2 * votes.Length, fitting), SlotsAtOnce, MaxRangeSlots);
+        var reading = mayReadAhead && next <= last ? ReadAsync(next, last, cancellationToken) : null;
+        var count = await Open(incoming).AcceptRangeAsync(new Slot(first), votes, cancellationToken);
+        _ahead = reading is null ? null : (next, last, await reading);
+        _readLimit = count < votes.Length ? SlotsAtOnce : _readLimit;
+        return count;
+    }
+
+    // The leading small votes that all of a majority have cast. A higher promise ends them: an erasure may have rewritten that vote.
+    private static Vote[] FindPlainVotes(IReadOnlyList<SlotState>[] majority)
+    {
+        return majority is [var one, ..] ? [.. one.TakeWhile(IsPlain).Select(state => state.Vote!)] : [];
+
+        bool IsPlain(SlotState state, int i) => state.Vote is { Ballot: var ballot, Value.Length: <= MaxSmallBytes }
+            && Array.TrueForAll(majority, states => i < states.Count && states[i].Vote?.Ballot == ballot && states[i].Promised == ballot);
     }
 
     // Delivers the request that chose the value once more, which Paxos allows at any time.

@@ -55,6 +55,10 @@ internal sealed class NodeLink(string address, PeerCertificates certificates, Ti
             Request(HttpMethod.Get, $"{store}/heard/{acceptor}?after={Uri.EscapeDataString(position ?? "")}"),
             answer => new HeardChanges(Parse<IReadOnlyDictionary<ShardKey, VoteMark>>(answer), answer.Tag?.Trim('"')), cancellationToken);
 
+    public ValueTask<CopyNote?> ReadProgressAsync(string store, CancellationToken cancellationToken) => SendAsync(
+        Request(HttpMethod.Get, $"{store}/progress"), answer => JsonSerializer.Deserialize<CopyNote>(answer.Body, NodeJson.Options),
+        cancellationToken, ifUnknown: () => null);
+
     public ISlotStore VotesOf(string store, int acceptor) =>
         _votes.GetOrAdd((store, acceptor), static (key, link) => new NodeSlotStore(link, key.Store, key.Acceptor), this);
 
@@ -102,8 +106,10 @@ internal sealed class NodeLink(string address, PeerCertificates certificates, Ti
     }
 
     /// <summary>Sends a request, disposes of it, and reads an answer of 200 or 412.</summary>
+    /// <param name="ifUnknown">Gives the result if the node's program is too old to know the request; null to fail then.</param>
     /// <exception cref="StoreException">There is no such answer.</exception>
-    public async ValueTask<T> SendAsync<T>(HttpRequestMessage request, Func<NodeReply, T> read, CancellationToken cancellationToken)
+    public async ValueTask<T> SendAsync<T>(
+        HttpRequestMessage request, Func<NodeReply, T> read, CancellationToken cancellationToken, Func<T>? ifUnknown = null)
     {
         try
         {
@@ -116,7 +122,9 @@ internal sealed class NodeLink(string address, PeerCertificates certificates, Ti
                 return read(new NodeReply(tag, body));
             }
 
-            throw Failure(response.StatusCode, Encoding.UTF8.GetString(body));
+            return response.StatusCode == HttpStatusCode.NotFound && ifUnknown is not null
+                ? ifUnknown()
+                : throw Failure(response.StatusCode, Encoding.UTF8.GetString(body));
         }
         catch (Exception e) when (
             e is HttpRequestException or IOException or SocketException or OperationCanceledException or ObjectDisposedException)

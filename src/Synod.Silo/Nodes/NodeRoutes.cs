@@ -134,11 +134,14 @@ internal sealed class NodeRoutes(ClusterNode node, SignsOfLife signs)
         }
     }
 
+    private static async Task<int> InsertRangeAsync(HttpContext http, ISlotStore votes, ShardKey shard, Slot first) =>
+        await votes.InsertRangeAsync(shard, first, SlotRecords.DecodeAll(NodeWire.Split(await BodyOfAsync(http))), http.RequestAborted);
+
     private static async Task<byte[]> ReadAsync(HttpContext http, ISlotStore votes, ShardKey shard, Slot first)
     {
         var slots = await votes.ReadRangeAsync(shard, first, Number<int>(http.Request.Query["limit"]), http.RequestAborted);
-        return NodeWire.Join(
-            [.. slots.SelectMany(slot => new[] { Encoding.UTF8.GetBytes(slot.Version.Value!), SlotRecord.Encode(slot.State) })]);
+        var records = SlotRecords.Encode(slots.Select(slot => slot.State));
+        return NodeWire.Join([.. slots.SelectMany((slot, i) => new[] { Encoding.UTF8.GetBytes(slot.Version.Value!), records[i] })]);
     }
 
     private static async Task<byte[]> ReadPartsAsync(HttpContext http, ISlotStore votes, ShardKey shard)
@@ -164,6 +167,8 @@ internal sealed class NodeRoutes(ClusterNode node, SignsOfLife signs)
                     ShardOf(ledger, shard), new Slot(Number<ulong>(slot)), Number<int>(http.Request.Query["span"]), http.RequestAborted);
             case ("POST", ["", var store, var ledger, var shard, "parts"]):
                 return await ReadPartsAsync(http, VotesOf(store), ShardOf(ledger, shard));
+            case ("POST", ["", var store, var ledger, var shard, var slot, "range"]):
+                return Json(await InsertRangeAsync(http, VotesOf(store), ShardOf(ledger, shard), new Slot(Number<ulong>(slot))));
             case ("POST", ["", var store, "destroy"]):
                 await VotesOf(store).DestroyReplacedAsync(http.RequestAborted);
                 return [];
@@ -177,6 +182,9 @@ internal sealed class NodeRoutes(ClusterNode node, SignsOfLife signs)
             case ("POST", ["", var store, "alive", var silo]):
                 node.RequireStore(store);
                 return Json(signs.Hear(silo));
+            case ("GET", ["", var store, "progress"]):
+                node.RequireStore(store);
+                return Json(node.Acceptors.Copied);
             case ("GET", ["", var store, "format"]):
                 node.RequirePlace(store, AcceptorOf(http));
                 return Json(StoreFormats.Newest);

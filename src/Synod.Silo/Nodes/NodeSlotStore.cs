@@ -15,6 +15,9 @@ internal sealed class NodeSlotStore(NodeLink link, string store, int acceptor) :
 {
     private readonly VoteBatcher _gathered = new(link, store, acceptor);
 
+    // True for a node of 1.8 or earlier.
+    private volatile bool _lacksRanges;
+
     public bool HasBoundedRanges => true;
 
     public async ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken) =>
@@ -22,10 +25,7 @@ internal sealed class NodeSlotStore(NodeLink link, string store, int acceptor) :
 
     public ValueTask<IReadOnlyList<StoredSlot>> ReadRangeAsync(
         ShardKey shard, Slot first, int limit, CancellationToken cancellationToken) => link.SendAsync<IReadOnlyList<StoredSlot>>(
-        link.Request(HttpMethod.Get, $"{store}/{shard}/{first}?limit={limit}", acceptor),
-        answer => [.. NodeWire.Split(answer.Body).Chunk(2).Select(pair => new StoredSlot(
-            SlotRecord.Decode(pair[^1]), new SlotVersion(Encoding.UTF8.GetString(pair[0].Span))))],
-        cancellationToken);
+        link.Request(HttpMethod.Get, $"{store}/{shard}/{first}?limit={limit}", acceptor), ReadSlots, cancellationToken);
 
     public ValueTask<IReadOnlyList<byte[]>> ReadPartsAsync(
         ShardKey shard, IReadOnlyList<ValueParts> parts, CancellationToken cancellationToken)
@@ -54,6 +54,28 @@ internal sealed class NodeSlotStore(NodeLink link, string store, int acceptor) :
             cancellationToken);
     }
 
+    public async ValueTask<int> InsertRangeAsync(
+        ShardKey shard, Slot first, IReadOnlyList<SlotState> states, CancellationToken cancellationToken)
+    {
+        if (_lacksRanges)
+        {
+            return 0;
+        }
+
+        var bytes = 0;
+        var records = SlotRecords.Encode(states)
+            .TakeWhile(record => (bytes += sizeof(int) + record.Length) <= NodeRoutes.MaxBodyBytes);
+        var request = link.Request(HttpMethod.Post, $"{store}/{shard}/{first}/range", acceptor);
+        request.Content = new ByteArrayContent(NodeWire.Join([.. records]));
+        return await link.SendAsync(request, answer => JsonSerializer.Deserialize<int>(answer.Body), cancellationToken, NoteOlder);
+
+        int NoteOlder()
+        {
+            _lacksRanges = true;
+            return 0;
+        }
+    }
+
     public async ValueTask DestroyReplacedAsync(CancellationToken cancellationToken) =>
         await link.SendAsync(link.Request(HttpMethod.Post, $"{store}/destroy", acceptor), answer => answer, cancellationToken);
 
@@ -61,4 +83,12 @@ internal sealed class NodeSlotStore(NodeLink link, string store, int acceptor) :
         link.Request(HttpMethod.Get, $"{store}/{shard}/{first}/digests?span={span}", acceptor),
         answer => answer.Body.Length == VoteDigests.LengthOf(span) ? answer.Body : throw new FormatException("It has no digests."),
         cancellationToken);
+
+    // Each slot's version precedes its record.
+    private static StoredSlot[] ReadSlots(NodeReply answer)
+    {
+        var pairs = NodeWire.Split(answer.Body).Chunk(2).ToArray();
+        var states = SlotRecords.DecodeAll([.. pairs.Select(pair => pair[^1])]);
+        return [.. pairs.Zip(states, (pair, state) => new StoredSlot(state, new SlotVersion(Encoding.UTF8.GetString(pair[0].Span))))];
+    }
 }

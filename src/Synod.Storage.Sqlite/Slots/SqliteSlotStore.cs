@@ -221,6 +221,11 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
     }
 
     /// <inheritdoc/>
+    public ValueTask<int> InsertRangeAsync(
+        ShardKey shard, Slot first, IReadOnlyList<SlotState> states, CancellationToken cancellationToken) =>
+        InsertAsync([.. states.Select((state, i) => new NewSlot(shard, new Slot(first.Number + (ulong)i), state))], cancellationToken);
+
+    /// <inheritdoc/>
     public async ValueTask DestroyReplacedAsync(CancellationToken cancellationToken)
     {
         await _file.EmptyLogAsync(cancellationToken);

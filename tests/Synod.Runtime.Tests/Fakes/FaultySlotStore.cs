@@ -34,6 +34,9 @@ internal sealed class FaultySlotStore : ISlotStore
     /// <summary>Called with a range that was read; the reader gets its result.</summary>
     public Func<IReadOnlyList<StoredSlot>, Task<IReadOnlyList<StoredSlot>>> AfterRange { get; set; } = Task.FromResult;
 
+    /// <summary>Says how many records of a range are to be inserted.</summary>
+    public Func<NewSlot[], int> TakeOfRange { get; set; } = _ => 0;
+
     /// <summary>Called before a read.</summary>
     public Action BeforeRead { get; set; } = () => { };
 
@@ -72,6 +75,13 @@ internal sealed class FaultySlotStore : ISlotStore
         }
 
         return write;
+    }
+
+    public async ValueTask<int> InsertRangeAsync(
+        ShardKey shard, Slot first, IReadOnlyList<SlotState> states, CancellationToken cancellationToken)
+    {
+        NewSlot[] slots = [.. states.Select((state, i) => new NewSlot(shard, new Slot(first.Number + (ulong)i), state))];
+        return await ((ISlotStore)this).InsertAsync(slots[..TakeOfRange(slots)], cancellationToken);
     }
 
     public IReadOnlyList<DamagedRecord> TakeDamaged() => _rows.TakeDamaged();

@@ -15,6 +15,15 @@ internal sealed class CheckedAcceptor(int number, ShardKey shard, IAcceptor acce
         return answer;
     }
 
+    public async ValueTask<int> AcceptRangeAsync(Slot first, IReadOnlyList<Vote> votes, CancellationToken cancellationToken)
+    {
+        var requests = votes.Select((vote, i) => new AcceptRequest(new Slot(first.Number + (ulong)i), vote.Ballot, vote.Value)).ToList();
+        world.Check(() => requests.ForEach(request => checker.Asking(shard, request)));
+        var count = await acceptor.AcceptRangeAsync(first, votes, cancellationToken);
+        world.Check(() => requests[..count].ForEach(request => checker.Answering(number, shard, request, new Accepted(request.Ballot))));
+        return count;
+    }
+
     public async ValueTask<IReadOnlyList<SlotState>> ReadAsync(Slot first, int limit, CancellationToken cancellationToken)
     {
         var states = await acceptor.ReadAsync(first, limit, cancellationToken);

@@ -20,6 +20,11 @@ internal sealed class RemoteAcceptor(Network network, SimProcess caller, Group<A
         caller, host.Name, host.Find, $"{shard} {Describe(request)}",
         process => host.ContentOf(process).Of(shard).AskAsync(request, CancellationToken.None).AsTask(), mayRepeat: true));
 
+    public ValueTask<int> AcceptRangeAsync(Slot first, IReadOnlyList<Vote> votes, CancellationToken cancellationToken) =>
+        new(network.CallAsync(
+            caller, host.Name, host.Find, $"{shard} accept {votes.Count} from {first}",
+            process => host.ContentOf(process).Of(shard).AcceptRangeAsync(first, votes, CancellationToken.None).AsTask(), mayRepeat: true));
+
     public ValueTask<IReadOnlyList<SlotState>> ReadAsync(Slot first, int limit, CancellationToken cancellationToken) =>
         new(network.CallAsync(
             caller, host.Name, host.Find, $"{shard} read {limit} from {first}",

@@ -73,6 +73,13 @@ internal sealed class Request(int id, string text, bool writes, uint round, Func
             return Response.Of(SlotWords.Of(answer), answer);
         });
 
+    public static Request AcceptRange(int number, Vote vote) => OfRow(
+        number, $"range of {SlotWords.Of(new AcceptRequest(SlotWorld.Slot, vote.Ballot, vote.Value))}", writes: true, 0, async row =>
+        {
+            var count = await new StoredAcceptor(SlotWorld.Key, row).AcceptRangeAsync(SlotWorld.Slot, [vote], default);
+            return Response.Of($"takes {count}", count);
+        });
+
     public (SlotWorld World, Response Response) ApplyTo(SlotWorld world) => apply(world);
 
     public override string ToString() => text;
@@ -132,5 +139,9 @@ internal sealed class Request(int id, string text, bool writes, uint round, Func
             State = state;
             return new(new SlotWrite(true, Version));
         }
+
+        public async ValueTask<int> InsertRangeAsync(
+            ShardKey shard, Slot first, IReadOnlyList<SlotState> states, CancellationToken cancellationToken) =>
+            (await WriteAsync(shard, first, states[0], SlotVersion.None, cancellationToken)).Written ? 1 : 0;
     }
 }

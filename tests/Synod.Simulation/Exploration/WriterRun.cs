@@ -156,6 +156,9 @@ internal sealed class WriterRun : SynchronizationContext, IEntropy
             ? run.SendAsync<SlotAnswer>(() => Request.Ask(number, request), isOfSet: true)
             : new(new Promise(request.Ballot, null));
 
+        public ValueTask<int> AcceptRangeAsync(Slot first, IReadOnlyList<Vote> votes, CancellationToken cancellationToken) =>
+            run.SendAsync<int>(() => Request.AcceptRange(number, votes.Single()), isOfSet: true);
+
         public async ValueTask<IReadOnlyList<SlotState>> ReadAsync(Slot first, int limit, CancellationToken cancellationToken) =>
             await new FarVotes(run, number, isOfSet: true).ReadAsync(SlotWorld.Key, first, cancellationToken) is { } one ? [one.State] : [];
     }

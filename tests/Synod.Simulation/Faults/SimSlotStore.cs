@@ -70,21 +70,30 @@ public sealed partial class SimSlotStore(
         ShardKey shard, Slot slot, SlotState state, SlotVersion expected, CancellationToken cancellationToken)
     {
         var record = SlotRecord.Encode(state);
-        var what = $"{shard}/{slot} promised {state.Promised} vote {state.Vote?.Ballot.ToString() ?? "none"}";
-        return WriteAsync(
-            StoreRequest.Vote,
-            () =>
-            {
-                var write = disk.Rows.Write(shard, slot, record, expected);
-                world.Log($"{client} store {disk.Acceptor + 1} {(write.Written ? "durable" : "conflict")}: {what}");
-                if (write.Written)
-                {
-                    written(disk.Acceptor, shard, slot, state);
-                }
+        return WriteAsync(StoreRequest.Vote, () => Write(shard, slot, state, record, expected), cancellationToken);
+    }
 
-                return write;
-            },
-            cancellationToken);
+    /// <inheritdoc/>
+    public ValueTask<int> InsertRangeAsync(ShardKey shard, Slot first, IReadOnlyList<SlotState> states, CancellationToken cancellationToken)
+    {
+        // The contract allows a short range, and an empty one. Those keep the copy of single slots in use.
+        var limit = _random.Chance(0.5) ? states.Count * _random.Below(2) / 2 : states.Count;
+        var inserted = states.Take(limit).TakeWhile(
+            (state, i) => Write(shard, new Slot(first.Number + (ulong)i), state, SlotRecord.Encode(state), SlotVersion.None).Written);
+        return limit == 0 ? new(0) : WriteAsync(StoreRequest.Vote, inserted.Count, cancellationToken);
+    }
+
+    private SlotWrite Write(ShardKey shard, Slot slot, SlotState state, byte[] record, SlotVersion expected)
+    {
+        var write = disk.Rows.Write(shard, slot, record, expected);
+        var what = $"{shard}/{slot} promised {state.Promised} vote {state.Vote?.Ballot.ToString() ?? "none"}";
+        world.Log($"{client} store {disk.Acceptor + 1} {(write.Written ? "durable" : "conflict")}: {what}");
+        if (write.Written)
+        {
+            written(disk.Acceptor, shard, slot, state);
+        }
+
+        return write;
     }
 
     private ValueTask<T> WriteAsync<T>(StoreRequest kind, Func<T> write, CancellationToken cancellationToken)

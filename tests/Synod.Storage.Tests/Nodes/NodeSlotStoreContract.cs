@@ -96,6 +96,40 @@ public sealed class NodeSlotStoreContract : SlotStoreContract
         Assert.NotNull(await link.VotesOf(store, 1).ReadAsync(Sample.Shard, new Slot(3), default));
     }
 
+    [Fact]
+    public async Task A_range_ends_at_the_limit_of_a_request_and_moves_the_mark_of_its_acceptor()
+    {
+        var (link, store) = (NewLink(), _node.Description.Store!);
+        SlotState[] states = [.. Enumerable.Repeat(Sample.Voted(1, 4_000), 1_100)];
+        var fitting = NodeRoutes.MaxBodyBytes / (sizeof(int) + SlotRecord.Encode(states[0]).Length);
+
+        Assert.Equal(fitting, await link.VotesOf(store, 1).InsertRangeAsync(Sample.Shard, new Slot(1), states, default));
+
+        Assert.Equal((ulong)fitting, (await link.HeardAsync(store, 1, default))[Sample.Shard].Slot);
+    }
+
+    [Fact]
+    public async Task A_range_with_a_damaged_record_is_refused_whole()
+    {
+        var (link, store, record) = (NewLink(), _node.Description.Store!, SlotRecord.Encode(Sample.Voted(1)));
+        var request = link.Request(HttpMethod.Post, $"{store}/{Sample.Shard}/1/range", 1);
+        request.Content = new ByteArrayContent(NodeWire.Join([record, [.. record[..^1], (byte)~record[^1]]]));
+
+        var refusal = await Assert.ThrowsAsync<StoreException>(() => link.SendAsync(request, answer => answer, default).AsTask());
+
+        Assert.Contains("checksum", refusal.Message, StringComparison.Ordinal);
+        Assert.Null(await link.VotesOf(store, 1).ReadAsync(Sample.Shard, new Slot(1), default));
+    }
+
+    [Fact]
+    public async Task A_node_that_does_not_know_ranges_takes_none()
+    {
+        // The port answers any unknown path as an older program answers that of a range.
+        var votes = NewLink().VotesOf($"{_node.Description.Store}/unknown", 1);
+
+        Assert.Equal(0, await votes.InsertRangeAsync(Sample.Shard, new Slot(1), [Sample.Voted(1)], default));
+    }
+
     [Theory]
     [InlineData("GET", "bank/0/x?limit=1", "A number is needed")]
     [InlineData("GET", "bank/999/1?limit=1", "is not a shard")]
@@ -141,7 +175,10 @@ public sealed class NodeSlotStoreContract : SlotStoreContract
         record[at < 0 ? record.Length + at : at] ^= 0x10;
         using var file = new SqliteConnection($"Data Source={Path.Combine(_scratch.Data, "acceptor-1.db")};Pooling=False");
         file.Open();
-        using var update = new SqliteCommand("UPDATE slot SET record = $record WHERE number = $slot", file);
+        using var update = new SqliteCommand(
+            "UPDATE slot SET record = $record WHERE ledger = $ledger AND shard = $shard AND number = $slot", file);
+        update.Parameters.AddWithValue("$ledger", shard.Ledger.Value);
+        update.Parameters.AddWithValue("$shard", shard.Number);
         update.Parameters.AddWithValue("$record", record);
         update.Parameters.AddWithValue("$slot", slot.Number);
         Assert.Equal(1, update.ExecuteNonQuery());
