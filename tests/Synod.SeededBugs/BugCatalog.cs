@@ -30,6 +30,7 @@ public static class BugCatalog
         .. GrantBugs.All,
         .. ChangedGrantBugs.All,
         .. CardBugs.All,
+        .. LimitBugs.All,
         .. CopyBugs.All,
         .. SetbackBugs.All,
         .. DeletionBugs.All,

@@ -53,6 +53,14 @@ public partial class Scenario
     });
 
     [ContractFact]
+    public Task A_debit_limit_is_taken_or_refused_by_name() => RunAsync(async bank =>
+    {
+        var answer = await bank.PatchAsync(Ada, BothLimits);
+
+        Assert.Matches(answer.Status == 200 ? "resetsAt" : "ledger-conflict.*does not support debitLimits", answer.Text);
+    });
+
+    [ContractFact]
     public Task Malformed_debit_limits_are_refused_with_their_paths() => RunAsync(async bank =>
     {
         await LimitAsync("""[{"per": "day", "amount": "1"}, {"per": "day", "amount": "2"}]""").IsMalformed("$.debitLimits");

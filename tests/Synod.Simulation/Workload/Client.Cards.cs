@@ -34,6 +34,7 @@ internal sealed partial class Client
             await RaceCapturesAsync(NewReservation());
         }
 
+        await RaceForLimitAsync(accounts);
         IsDone = true;
 
         SubmitTransaction NewReservation() =>

@@ -1,0 +1,25 @@
+namespace Synod.SeededBugs;
+
+/// <summary>Synod.Ledger: debit limits.</summary>
+internal static class LimitBugs
+{
+    public static IReadOnlyList<SeededBug> All { get; } =
+    [
+        Of(
+            "void-keeps-the-limit-used", "A cancelled authorization uses up the day's limit.",
+            new("Synod.Ledger.LimitCounter", "UInt128.Min(change.Fall, inherited)", "UInt128.Zero")),
+        Of(
+            "leg-passes-the-limit", "A spender passes a limit by letting another shard decide the payment.",
+            new("Synod.Ledger.BlockOverlay", "entry.Id, IsPastOverdraft(entry))", "entry.Id, true)")),
+    ];
+
+    private static SeededBug Of(string name, string harm, SourceEdit edit) => new()
+    {
+        Name = name,
+        Checker = Checkers.ChainAudits,
+        MaxSeeds = 20,
+        Kind = SimulationKind.Cards,
+        Harm = harm,
+        Edits = [edit],
+    };
+}
