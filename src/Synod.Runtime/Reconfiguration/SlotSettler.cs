@@ -160,7 +160,9 @@ internal sealed class SlotSettler(
         // The limit has grown only if the new acceptors take ranges. Otherwise a read ahead would be wasted.
         var (next, mayReadAhead) = (first + (ulong)votes.Length, _readLimit > SlotsAtOnce);
         var fitting = (long)RangeBytes * votes.Length / (votes.Sum(vote => vote.Value.Length) + 1);
-        _readLimit = (int)Math.Clamp(Math.Min(2 * votes.Length, fitting), SlotsAtOnce, MaxRangeSlots);
+
+        // Without a new acceptor the store may be on Azure, where a read of a thousand slots would not end at large blocks.
+        _readLimit = incoming.Any() ? (int)Math.Clamp(Math.Min(2 * votes.Length, fitting), SlotsAtOnce, MaxRangeSlots) : SlotsAtOnce;
         var reading = mayReadAhead && next <= last ? ReadAsync(next, last, cancellationToken) : null;
         var count = await Open(incoming).AcceptRangeAsync(new Slot(first), votes, cancellationToken);
         _ahead = reading is null ? null : (next, last, await reading);

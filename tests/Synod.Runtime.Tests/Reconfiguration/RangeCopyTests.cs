@@ -105,6 +105,23 @@ public sealed class RangeCopyTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Reads_do_not_grow_if_acceptors_only_leave()
+    {
+        await FillAsync(1_000);
+        var reads = new List<int>();
+        _store[1].AfterRange = range =>
+        {
+            reads.Add(range.Count);
+            return Task.FromResult(range);
+        };
+        await _store.RequestChangeAsync([2, 3], 0);
+
+        await SettleRequestedAsync(1_000);
+
+        Assert.Equal(SlotSettler.SlotsAtOnce, reads.Max());
+    }
+
+    [Fact]
     public async Task The_time_left_follows_from_the_speed_since_the_copy_last_began()
     {
         await _store.RequestChangeAsync([3], 1);
@@ -142,6 +159,11 @@ public sealed class RangeCopyTests : IAsyncDisposable
     private async Task SettleAsync(ulong slots, params int[] added)
     {
         await _store.RequestChangeAsync([3], added.Length);
+        await SettleRequestedAsync(slots);
+    }
+
+    private async Task SettleRequestedAsync(ulong slots)
+    {
         var settler = new SlotSettler(BankShard, _store.Open(), _store.Plan, TimeSpan.FromSeconds(5), new SeededEntropy(9), Simulated.Time);
         while (settler.Settled < slots)
         {
