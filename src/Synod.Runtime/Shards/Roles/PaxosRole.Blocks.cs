@@ -24,7 +24,7 @@ internal sealed partial class PaxosRole
             var hasWork = pending.Count + confirmations.Count > 0 || !pending.Draft.IsEmpty;
             if (!pending.Draft.IsEmpty)
             {
-                await ProposeAndAnswerAsync(cancellationToken);
+                await ProposeAndAnswerAsync(pending, cancellationToken);
             }
             else if (hasWork)
             {
@@ -189,10 +189,16 @@ internal sealed partial class PaxosRole
     private void ExpireDue(PendingBlock pending) =>
         pending.Draft.ExpireDue(Math.Max(_options.ExpiriesPerBlock, Math.Min(pending.Count, Block.MaxEntries / 2)));
 
-    /// <summary>Gets the block chosen, applies it, and answers its callers. Under load it prepares the next block meanwhile.</summary>
-    private async ValueTask ProposeAndAnswerAsync(CancellationToken cancellationToken)
+    /// <summary>Commits a block that has only the leader's own entries, and no caller's command.</summary>
+    private ValueTask CommitOwnAsync(BlockDraft draft, CancellationToken cancellationToken)
     {
-        var pending = _unanswered!;
+        _unanswered = new PendingBlock(draft, []);
+        return ProposeAndAnswerAsync(_unanswered, cancellationToken);
+    }
+
+    /// <summary>Gets the block chosen, applies it, and answers its callers. Under load it prepares the next block meanwhile.</summary>
+    private async ValueTask ProposeAndAnswerAsync(PendingBlock pending, CancellationToken cancellationToken)
+    {
         if (!AreMany(pending.Taken) && !_mailbox.HasMore)
         {
             await ProposeAsync(pending, cancellationToken);

@@ -46,8 +46,7 @@ internal sealed partial class PaxosRole
             : default;
         draft.ChangeSigner(_identity.Origin, next, signature);
         _ahead = null;
-        _unanswered = new PendingBlock(draft, []);
-        await ProposeAndAnswerAsync(cancellationToken);
+        await CommitOwnAsync(draft, cancellationToken);
         _log.LogInformation(
             "{Shard} is signed with the key {Id:x8} from entry {Position} on.", Key, VerifierKeyOf(_chain.State.Signers.Newest!).KeyId,
             draft.FirstIndex);
@@ -71,8 +70,7 @@ internal sealed partial class PaxosRole
         var draft = _chain.State.Draft(Now(), _proposer.Self.Value);
         draft.ChangeAcceptors(new AcceptorSetId(_acceptors.Store.Store, plan.Set + 1), plan.Next.Select(place => place.Number));
         _ahead = null;
-        _unanswered = new PendingBlock(draft, []);
-        await ProposeAndAnswerAsync(cancellationToken);
+        await CommitOwnAsync(draft, cancellationToken);
         _log.LogInformation(
             "{Shard} is decided by acceptors {Acceptors} after block {Height}.", Key, AcceptorPlan.NumbersOf(plan.Next), draft.Height);
     }

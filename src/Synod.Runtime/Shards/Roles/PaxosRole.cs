@@ -125,8 +125,7 @@ internal sealed partial class PaxosRole(Shard shard, ShardParts parts, ShardProp
         {
             var draft = _chain.State.Draft(Now(), _proposer.Self.Value);
             draft.OpenShard(_identity.Layout, _identity.Origin, _ports.Signer.PublicKey);
-            _unanswered = new PendingBlock(draft, []);
-            await ProposeAndAnswerAsync(cancellationToken);
+            await CommitOwnAsync(draft, cancellationToken);
         }
 
         while (IsTimelineDue || IsSignerDue)
@@ -144,8 +143,7 @@ internal sealed partial class PaxosRole(Shard shard, ShardParts parts, ShardProp
         {
             var draft = _chain.State.Draft(Now(), _proposer.Self.Value);
             _ = draft.TryExecute(new ChangeShardState(deletion.State, deletion.Step), History.Empty, default, out _);
-            _unanswered = new PendingBlock(draft, []);
-            await ProposeAndAnswerAsync(cancellationToken);
+            await CommitOwnAsync(draft, cancellationToken);
         }
     }
 
@@ -181,8 +179,7 @@ internal sealed partial class PaxosRole(Shard shard, ShardParts parts, ShardProp
                 draft.PassTime();
             }
 
-            _unanswered = new PendingBlock(draft, []);
-            await ProposeAndAnswerAsync(cancellationToken);
+            await CommitOwnAsync(draft, cancellationToken);
         }
 
         static ChangeSetting SettingFor(MetadataErased record, BlockDraft draft) =>
