@@ -25,7 +25,7 @@ internal sealed class SiloFencing
     {
         (_readiness, _host, _options, _isDedicated) = (readiness, host, options, silo.Value.IsDedicated);
         Fencing = ports.Followers is { } probe
-            ? new Fencing(ports.OriginPrefix, probe, () => shards.LedHere, () => shards.FollowedHere, ReachAsync, log)
+            ? new Fencing(ports.OriginPrefix, probe, () => shards.LedHere, () => shards.StandbysHere, ReachAsync, log)
             {
                 LedgersMaySleep = options.SleepAfter is not null,
                 Format = ports.Acceptors.KeepsAlarms ? new FormatGate(ports.Format, ClusterPorts.SiloTime) : null,

@@ -52,8 +52,8 @@ internal sealed class SiloReport(
             Witnessed = Shard.SummarizeWitnesses(shards.LedHere),
             Disk = ports.Index.Disk,
             Led = shards.LedStatus,
-            Followed = [.. shards.FollowedHere.Select(standby => (standby.Key, standby.Height))],
-            AwaitingRepair = [.. shards.FollowedHere.Where(standby => standby.AwaitsRepair).Select(standby => standby.Key)],
+            Followed = [.. shards.StandbysHere.Select(standby => (standby.Key, standby.Height))],
+            AwaitingRepair = [.. shards.StandbysHere.Where(standby => standby.AwaitsRepair).Select(standby => standby.Key)],
         };
 
     public void Dispose() => _gauge?.Dispose();

@@ -74,7 +74,7 @@ public sealed partial class AcceptorSet
     }
 
     // Never throws: the phase may be decided without this task, and its exception would go unobserved.
-    private async Task<(int Number, T? Answer, Exception? Failure)> AskOneAsync<T>(
+    private async Task<(int Position, T? Answer, Exception? Failure)> AskOneAsync<T>(
         int position, Func<IAcceptor, CancellationToken, ValueTask<T>> ask, SlotRequest? request, CancellationToken cancellationToken)
         where T : class
     {
@@ -124,7 +124,7 @@ public sealed partial class AcceptorSet
     }
 
     /// <summary>Takes the next outcome. It first asks the skipped acceptors if another has failed or is late, or none is left.</summary>
-    private async ValueTask<(int Number, T? Answer)> NextAsync<T>(Call<T> call, List<Exception> failures)
+    private async ValueTask<(int Position, T? Answer)> NextAsync<T>(Call<T> call, List<Exception> failures)
         where T : class
     {
         if (call.Skipped.Length > 0 && (call.Expected == 0 || await IsLateAsync(Task.WhenAny(call.Sent))))
@@ -136,14 +136,14 @@ public sealed partial class AcceptorSet
         // WhenAny is not needed for a single pending acceptor.
         var done = call.Sent.Count == 1 ? call.Sent[0] : await Task.WhenAny(call.Sent);
         call.Sent.Remove(done);
-        var (number, answer, failure) = await done;
-        call.Expected = failure is not null && call.Expects(number) ? 0 : call.Expected & ~(1 << number);
+        var (position, answer, failure) = await done;
+        call.Expected = failure is not null && call.Expects(position) ? 0 : call.Expected & ~(1 << position);
         if (failure is not null)
         {
             failures.Add(failure);
         }
 
-        return (number, answer);
+        return (position, answer);
     }
 
     private async ValueTask<bool> IsLateAsync(Task answer)
@@ -160,12 +160,12 @@ public sealed partial class AcceptorSet
     }
 
     /// <summary>The outcomes of one request that its caller has not taken yet.</summary>
-    private sealed class Call<T>(List<Task<(int Number, T? Answer, Exception? Failure)>> sent)
+    private sealed class Call<T>(List<Task<(int Position, T? Answer, Exception? Failure)>> sent)
         where T : class
     {
-        public List<Task<(int Number, T? Answer, Exception? Failure)>> Sent => sent;
+        public List<Task<(int Position, T? Answer, Exception? Failure)>> Sent => sent;
 
-        public Func<Task<(int Number, T? Answer, Exception? Failure)>>[] Skipped { get; set; } = [];
+        public Func<Task<(int Position, T? Answer, Exception? Failure)>>[] Skipped { get; set; } = [];
 
         /// <summary>A bit for the position of each acceptor that is waited for before the skipped ones are asked.</summary>
         public int Expected { get; set; }

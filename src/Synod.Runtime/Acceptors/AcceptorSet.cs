@@ -53,10 +53,10 @@ public sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, Tim
         var pending = AskPresent((acceptor, token) => acceptor.AskAsync(request, token), cancellationToken, request);
         while (proposer.Phase is ProposerPhase.Preparing or ProposerPhase.Accepting && pending.Count > 0)
         {
-            var (number, answer) = await NextAsync(pending, failures);
+            var (position, answer) = await NextAsync(pending, failures);
             if (answer is not null)
             {
-                proposer.Receive(number, answer);
+                proposer.Receive(position, answer);
             }
 
             if (YieldsAtOnce && answer is Rejected)
@@ -199,8 +199,8 @@ public sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, Tim
         var pending = AskPresent((acceptor, token) => acceptor.ReadAsync(first, limit, token), cancellationToken);
         while (answers.Count(a => a is not null) < Quorum.Majority(Count) && pending.Count > 0)
         {
-            var (number, answer) = await NextAsync(pending, failures);
-            answers[number] = answer;
+            var (position, answer) = await NextAsync(pending, failures);
+            answers[position] = answer;
         }
 
         cancellationToken.ThrowIfCancellationRequested();

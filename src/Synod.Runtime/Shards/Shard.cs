@@ -28,13 +28,13 @@ public sealed partial class Shard : IShard, ILeadership
 
     /// <summary>A shard that does nothing until <see cref="RunAsync"/> is called.</summary>
     public Shard(ShardKey key, ShardIdentity identity, ShardPorts ports, ShardOptions options, ILogger log)
-        : this(key, identity, ports, options, log, follower: null)
+        : this(key, identity, ports, options, log, standby: null)
     {
     }
 
     /// <summary>A shard that continues from the chain of a stopped standby.</summary>
     public Shard(
-        ShardKey key, ShardIdentity identity, ShardPorts ports, ShardOptions options, ILogger log, ShardStandby? follower)
+        ShardKey key, ShardIdentity identity, ShardPorts ports, ShardOptions options, ILogger log, ShardStandby? standby)
     {
         Key = key;
         _identity = identity;
@@ -46,10 +46,10 @@ public sealed partial class Shard : IShard, ILeadership
 
         // A leader's chain signs its checkpoints. The other chains are given the signatures.
         var signatureOf = identity.Members is null ? ports.CopiedSignature : FindMembersDecision;
-        var isWarm = follower is { IsSound: true };
+        var isWarm = standby is { IsSound: true };
         if (isWarm)
         {
-            _chain = follower!.Chain;
+            _chain = standby!.Chain;
         }
         else
         {
@@ -57,7 +57,7 @@ public sealed partial class Shard : IShard, ILeadership
             {
                 Counted = ports.CountStateOf(key),
             };
-            _abandoned = follower?.Chain;
+            _abandoned = standby?.Chain;
         }
 
         _life = new ShardLife(key, _chain, isWarm, _mailbox, ports, options, log);
@@ -74,7 +74,7 @@ public sealed partial class Shard : IShard, ILeadership
         _alarm = NewAlarm();
         if (_alarm is not null && options.SleepAfter is { } after)
         {
-            Sleep = new ShardSleep(after, ports.Time, isFromStandby: follower is not null);
+            Sleep = new ShardSleep(after, ports.Time, isFromStandby: standby is not null);
         }
 
         var proposer = new ShardProposer(DrawProposerId(ports.Entropy), _acceptors, _chain, _alarm);

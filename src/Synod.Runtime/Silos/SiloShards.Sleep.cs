@@ -20,7 +20,7 @@ internal sealed partial class SiloShards
     public LedgerCensus? Census => FindFollowed(ShardKey.Directory)?.Standby.Census ?? FindLed(ShardKey.Directory)?.Census;
 
     /// <summary>The standbys that are behind, without those of ledgers that have just woken.</summary>
-    public IEnumerable<ShardStandby> Lagging => Held(() => _followed.Values)
+    public IEnumerable<ShardStandby> Lagging => CopyUnderLock(() => _standbys.Values)
         .Where(one => one.Standby.IsBehind && !(one.WokenAt is { } at && _ports.SiloTime.GetElapsedTime(at) < TimeForStandby))
         .Select(one => one.Standby);
 

@@ -27,7 +27,7 @@ internal sealed partial class SiloShards : IDisposable
 
     // Guarded by _lock. A shard is in one of them at most.
     private readonly Dictionary<ShardKey, Led> _led = [];
-    private readonly Dictionary<ShardKey, RunningStandby> _followed = [];
+    private readonly Dictionary<ShardKey, RunningStandby> _standbys = [];
 
     // The deleted ledgers that were closed. Guarded by _lock.
     private readonly HashSet<LedgerName> _closed = [];
@@ -55,7 +55,7 @@ internal sealed partial class SiloShards : IDisposable
         Alarms = options.SleepAfter is null ? null : new AlarmWatch(ports.Acceptors, options, ports.Standby.Clock, ports.Standby.Time);
         Repair = ports.Mending is { } mending ? new VoteRepair(mending, () => LedHere, logs.CreateLogger<VoteRepair>()) : null;
         Repair?.LedgersSleep = Alarms is not null;
-        _gauges = ports.HasGauges ? new ShardGauges(() => LedHere, () => FollowedHere, () => cluster.IsDemoted) { Memory = Memory } : null;
+        _gauges = ports.HasGauges ? new ShardGauges(() => LedHere, () => StandbysHere, () => cluster.IsDemoted) { Memory = Memory } : null;
     }
 
     /// <summary>Counts and limits the state of the shards that are led or followed here.</summary>
@@ -66,18 +66,18 @@ internal sealed partial class SiloShards : IDisposable
 
     /// <summary>The shards that are led here, without those that are waking or falling asleep.</summary>
     public IReadOnlyList<Shard> LedHere =>
-        Held(() => _led.Values.Select(led => led.Shard).OfType<Shard>().Where(shard => !shard.IsInTransition));
+        CopyUnderLock(() => _led.Values.Select(led => led.Shard).OfType<Shard>().Where(shard => !shard.IsInTransition));
 
     /// <summary>The status of the shards that are led here.</summary>
     public LedShard[] LedStatus => [.. LedHere.Select(shard => shard.Status)];
 
     /// <summary>The shards that are followed here.</summary>
-    public IReadOnlyList<ShardStandby> FollowedHere => Held(() => _followed.Values.Select(followed => followed.Standby));
+    public IReadOnlyList<ShardStandby> StandbysHere => CopyUnderLock(() => _standbys.Values.Select(followed => followed.Standby));
 
     /// <summary>The background work of the shards and their acceptors that fails now.</summary>
     public IReadOnlyList<Trouble> Troubles => ProcessTroubles.Of(
         _ports.Acceptors, Repair,
-        [.. LedHere.SelectMany(shard => shard.Troubles), .. FollowedHere.SelectMany(one => one.Troubles), .. _rivals.Troubles]);
+        [.. LedHere.SelectMany(shard => shard.Troubles), .. StandbysHere.SelectMany(one => one.Troubles), .. _rivals.Troubles]);
 
     /// <summary>The state of the shards, for the <see cref="FailoverRule"/>.</summary>
     public ShardsHealth Health
@@ -122,19 +122,19 @@ internal sealed partial class SiloShards : IDisposable
             _closed.Add(ledger);
 
             // A start closes every ledger that was ever deleted, so one that is not held here must cost no pass over the others.
-            if (Find(ledger) is { } known && !ShardsOf(known).Any(key => _followed.ContainsKey(key) || _led.ContainsKey(key)))
+            if (Find(ledger) is { } known && !ShardsOf(known).Any(key => _standbys.ContainsKey(key) || _led.ContainsKey(key)))
             {
                 return;
             }
 
-            followed = [.. _followed.Values.Where(one => one.Standby.Key.Ledger == ledger)];
-            Array.ForEach(followed, one => _followed.Remove(one.Standby.Key));
+            followed = [.. _standbys.Values.Where(one => one.Standby.Key.Ledger == ledger)];
+            Array.ForEach(followed, one => _standbys.Remove(one.Standby.Key));
         }
 
         await Task.WhenAll(followed.Select(one => one.EndAsync()));
         while (!_stopping.IsCancellationRequested)
         {
-            var left = Held(() => _led.Where(one => one.Key.Ledger == ledger));
+            var left = CopyUnderLock(() => _led.Where(one => one.Key.Ledger == ledger));
             if (left.Length == 0)
             {
                 return;
@@ -170,7 +170,7 @@ internal sealed partial class SiloShards : IDisposable
             }
 
             _led[key] = new Led(leader);
-            _followed.Remove(key, out followed);
+            _standbys.Remove(key, out followed);
         }
 
         if (followed is null)
@@ -224,7 +224,7 @@ internal sealed partial class SiloShards : IDisposable
     {
         _stopping.Cancel();
         await _watching;
-        var led = Held(() => _led.Values);
+        var led = CopyUnderLock(() => _led.Values);
 
         // The checkpoints are saved while the shards still answer.
         await Task.WhenAll(led.Select(shard => shard.Checkpoints?.KeepAsync() ?? Task.CompletedTask));
@@ -238,8 +238,8 @@ internal sealed partial class SiloShards : IDisposable
         RunningStandby[] all;
         lock (_lock)
         {
-            all = [.. _followed.Values];
-            _followed.Clear();
+            all = [.. _standbys.Values];
+            _standbys.Clear();
         }
 
         await Task.WhenAll(all.Select(followed => followed.EndAsync())).WaitAsync(cancellationToken);
@@ -256,7 +256,7 @@ internal sealed partial class SiloShards : IDisposable
     {
         lock (_lock)
         {
-            return _followed.GetValueOrDefault(shard);
+            return _standbys.GetValueOrDefault(shard);
         }
     }
 
@@ -269,7 +269,7 @@ internal sealed partial class SiloShards : IDisposable
         }
     }
 
-    private T[] Held<T>(Func<IEnumerable<T>> read)
+    private T[] CopyUnderLock<T>(Func<IEnumerable<T>> read)
     {
         lock (_lock)
         {
@@ -279,7 +279,7 @@ internal sealed partial class SiloShards : IDisposable
 
     private async Task FirstReadsAsync(CancellationToken cancellationToken)
     {
-        var all = Held(() => _followed.Values);
+        var all = CopyUnderLock(() => _standbys.Values);
         var reads = Task.WhenAll(all.Select(followed => followed.FirstRead));
         while (await Task.WhenAny(reads, Task.Delay(ReportPeriod, _ports.SiloTime, cancellationToken)) != reads)
         {
@@ -326,7 +326,7 @@ internal sealed partial class SiloShards : IDisposable
         }
 
         Array.ForEach([.. _waking.Where(call => call.Value.IsCompleted)], call => _waking.Remove(call.Key));
-        foreach (var key in Held(() => _followed.Keys).Where(_cluster.Leads))
+        foreach (var key in CopyUnderLock(() => _standbys.Keys).Where(_cluster.Leads))
         {
             if (!_waking.ContainsKey(key))
             {
@@ -379,14 +379,14 @@ internal sealed partial class SiloShards : IDisposable
         Led[] moved;
         lock (_lock)
         {
-            Invariant.Require(!_followed.Keys.Any(_led.ContainsKey), "A shard is never both led and followed.");
-            Invariant.Require(!_followed.Keys.Any(key => _closed.Contains(key.Ledger)), "A closed ledger has no standby.");
+            Invariant.Require(!_standbys.Keys.Any(_led.ContainsKey), "A shard is never both led and followed.");
+            Invariant.Require(!_standbys.Keys.Any(key => _closed.Contains(key.Ledger)), "A closed ledger has no standby.");
 
             // An activation that is not complete is ended by a later check.
             moved = [.. _led.Where(led => led.Value.Shard is not null && _cluster.IsLedElsewhere(led.Key)).Select(led => led.Value)];
-            var foreign = _followed.Keys.Where(key => !held.Contains(key)).ToArray();
-            left = [.. foreign.Select(key => _followed[key])];
-            Array.ForEach(foreign, key => _followed.Remove(key));
+            var foreign = _standbys.Keys.Where(key => !held.Contains(key)).ToArray();
+            left = [.. foreign.Select(key => _standbys[key])];
+            Array.ForEach(foreign, key => _standbys.Remove(key));
         }
 
         foreach (var key in held)
@@ -405,7 +405,7 @@ internal sealed partial class SiloShards : IDisposable
         Shard? leader;
         lock (_lock)
         {
-            standby = _followed.GetValueOrDefault(ShardKey.Directory)?.Standby;
+            standby = _standbys.GetValueOrDefault(ShardKey.Directory)?.Standby;
             leader = _led.GetValueOrDefault(ShardKey.Directory)?.Shard;
         }
 
@@ -443,11 +443,11 @@ internal sealed partial class SiloShards : IDisposable
     {
         lock (_lock)
         {
-            if (!_stopping.IsCancellationRequested && !_led.ContainsKey(key) && !_followed.ContainsKey(key) && !IsDeleted(key.Ledger))
+            if (!_stopping.IsCancellationRequested && !_led.ContainsKey(key) && !_standbys.ContainsKey(key) && !IsDeleted(key.Ledger))
             {
                 var ports = _ports.Standby with { FirstSet = Find(key.Ledger)?.FirstSet ?? default, Memory = Memory };
                 var standby = new ShardStandby(key, ports, _options, _logs.CreateLogger<ShardStandby>());
-                _followed[key] = new RunningStandby(standby, _replays, _ports.SiloTime, _cluster.RunAsync, _log)
+                _standbys[key] = new RunningStandby(standby, _replays, _ports.SiloTime, _cluster.RunAsync, _log)
                 {
                     WokenAt = _cluster.HasJoined && MaySleep(key) ? _ports.SiloTime.GetTimestamp() : null,
                 };

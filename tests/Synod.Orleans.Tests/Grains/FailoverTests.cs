@@ -209,7 +209,7 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
     private static bool IsStopping(InProcessSiloHandle silo) =>
         Get<IHostApplicationLifetime>(silo).ApplicationStopping.IsCancellationRequested;
 
-    private static bool Follows(InProcessSiloHandle silo) => Get<SiloShards>(silo).FollowedHere.Any(follower => follower.Key == Key);
+    private static bool Follows(InProcessSiloHandle silo) => Get<SiloShards>(silo).StandbysHere.Any(follower => follower.Key == Key);
 
     private static Task UntilFollowsAsync(InProcessSiloHandle silo) =>
         Eventually.TrueAsync(() => Follows(silo) && Get<SiloShards>(silo).Health.FollowsAll);

@@ -71,7 +71,7 @@ internal sealed class CountedCluster : IAsyncDisposable
             await PassAsync(TimeSpan.FromMinutes(1));
             var shards = All<SiloShards>();
             return shards.All(one => one.Alarms!.IsOn && one.Known == Ledgers.Length)
-                && (shards.Length == 1 || shards.Sum(one => one.FollowedHere.Count) == Ledgers.Length + shards.Length - 1);
+                && (shards.Length == 1 || shards.Sum(one => one.StandbysHere.Count) == Ledgers.Length + shards.Length - 1);
         });
     }
 

@@ -32,7 +32,7 @@ internal static class AnswerBugs
                     if (pending.Draft.EntryCount > 0)
                     {
                         var value = await pending.SealAsync();
-                        await AnswerInDoubtAsync(cancellationToken);
+                        await RespondAsync(cancellationToken);
                         await _proposer.ProposeAsync(value, cancellationToken);
                         await _chain.CommitAsync(pending.Draft, pending.LookUp, cancellationToken);
                         return;
@@ -101,8 +101,8 @@ internal static class AnswerBugs
             Harm = "What was executed on top of a block is proposed though that block failed.",
             Edits =
             [
-                new(Leader, "preparation.Prepared?.PutBack();", "_prepared = preparation.Prepared;"),
-                new(Leader, "_prepared?.PutBack();\n        _prepared = null;\n", ""),
+                new(Leader, "preparation.Prepared?.PutBack();", "_speculated = preparation.Prepared;"),
+                new(Leader, "_speculated?.PutBack();\n        _speculated = null;\n", ""),
             ],
         },
         new()

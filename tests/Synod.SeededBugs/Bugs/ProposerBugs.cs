@@ -153,7 +153,7 @@ internal static class ProposerBugs
                     "internal int Number",
                     """
                     private SlotProposer? _asked;
-                    private List<Task<(int Number, SlotAnswer? Answer, Exception? Failure)>> _unanswered = [];
+                    private List<Task<(int Position, SlotAnswer? Answer, Exception? Failure)>> _unanswered = [];
 
                     internal int Number
                     """),

@@ -133,7 +133,7 @@ internal sealed partial class SilosSimulation
             var expected = shard == ShardKey.Directory ? (1, _silos.Length - 1) : maySleep || IsDeleted(shard) ? (0, 0) : (1, 1);
             var found = (
                 _silos.Count(silo => silo.Activated.Contains(shard)),
-                _silos.Count(silo => silo.Shards.FollowedHere.Any(standby => standby.Key == shard)));
+                _silos.Count(silo => silo.Shards.StandbysHere.Any(standby => standby.Key == shard)));
             Require(Checkers.ShardsArePlaced, found == expected, $"{shard} has {found} leaders and standbys, and needs {expected}.");
         }
     }

@@ -30,7 +30,7 @@ internal sealed partial class PaxosRole
             {
                 // Refusals and repeats are reads, so they too need a confirmation of leadership.
                 await _proposer.ConfirmAsync(cancellationToken);
-                await AnswerInDoubtAsync(cancellationToken);
+                await RespondAsync(cancellationToken);
             }
 
             _unanswered = null;
@@ -203,13 +203,13 @@ internal sealed partial class PaxosRole
         {
             await ProposeAsync(pending, cancellationToken);
             await _chain.CommitAsync(pending.Draft, pending.LookUp, cancellationToken);
-            await AnswerInDoubtAsync(cancellationToken);
+            await RespondAsync(cancellationToken);
             return;
         }
 
-        var preparation = new NextBlockPreparation();
+        var preparation = new Speculation();
         var proposing = ProposeBehindAsync(pending, cancellationToken);
-        var preparing = PrepareAsync(pending, preparation, cancellationToken);
+        var preparing = SpeculateAsync(pending, preparation, cancellationToken);
         try
         {
             await proposing;
@@ -220,7 +220,7 @@ internal sealed partial class PaxosRole
             }
 
             await _chain.CommitAsync(pending.Draft, pending.LookUp, cancellationToken);
-            await AnswerInDoubtAsync(cancellationToken);
+            await RespondAsync(cancellationToken);
         }
         catch
         {
@@ -233,8 +233,8 @@ internal sealed partial class PaxosRole
 
         // The block's callers are answered already. Only the loop waits for the lookup.
         await preparing;
-        _prepared = preparation.Prepared;
-        _ahead = _prepared is null ? preparation.Found : null;
+        _speculated = preparation.Prepared;
+        _ahead = _speculated is null ? preparation.Found : null;
     }
 
     // Seals and proposes the block in the background. Meanwhile the loop only reads the block and the state.
@@ -260,7 +260,7 @@ internal sealed partial class PaxosRole
         ShardMetrics.CountBlock(pending.Count, _ports.Time.GetElapsedTime(start));
     }
 
-    private async ValueTask AnswerInDoubtAsync(CancellationToken cancellationToken)
+    private async ValueTask RespondAsync(CancellationToken cancellationToken)
     {
         await _reads.AnswerAsync(_unanswered!, cancellationToken);
         _unanswered = null;
@@ -270,7 +270,7 @@ internal sealed partial class PaxosRole
     /// Looks up the commands for the next block while this one is decided. If they are many postings, executes them on top of this
     /// block.
     /// </summary>
-    private async Task PrepareAsync(PendingBlock pending, NextBlockPreparation preparation, CancellationToken cancellationToken)
+    private async Task SpeculateAsync(PendingBlock pending, Speculation preparation, CancellationToken cancellationToken)
     {
         if (AreMany(pending.Taken))
         {
@@ -304,7 +304,7 @@ internal sealed partial class PaxosRole
         }
     }
 
-    private async ValueTask PrepareNewAsync(PendingBlock pending, NextBlockPreparation preparation, CancellationToken cancellationToken)
+    private async ValueTask PrepareNewAsync(PendingBlock pending, Speculation preparation, CancellationToken cancellationToken)
     {
         if (_chain.State.DraftAfter(pending.Draft, Now(), _proposer.Self.Value) is not { } draft)
         {
@@ -327,13 +327,13 @@ internal sealed partial class PaxosRole
     /// <summary>The block that was executed while the one before it was decided; null if there is none.</summary>
     private PendingBlock? TakePrepared()
     {
-        if (_prepared is not { } pending)
+        if (_speculated is not { } pending)
         {
             return null;
         }
 
         _unanswered = pending;
-        _prepared = null;
+        _speculated = null;
         pending.Draft.Settle();
         return pending;
     }

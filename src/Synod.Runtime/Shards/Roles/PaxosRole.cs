@@ -45,7 +45,7 @@ internal sealed partial class PaxosRole(Shard shard, ShardParts parts, ShardProp
     private LookAhead? _ahead;
 
     // The next block, executed on top of the one that was decided last.
-    private PendingBlock? _prepared;
+    private PendingBlock? _speculated;
 
     // False after a block with known transactions, such as a repeated batch. Executing the next one as new would probably be wasted.
     private bool _expectsNew = true;
@@ -106,8 +106,8 @@ internal sealed partial class PaxosRole(Shard shard, ShardParts parts, ShardProp
     private async ValueTask BecomeLeaderAsync(CancellationToken cancellationToken)
     {
         _ahead = null;
-        _prepared?.PutBack();
-        _prepared = null;
+        _speculated?.PutBack();
+        _speculated = null;
         await _chain.RefillIndexAsync(cancellationToken);
         await _chain.Index.DrainAsync();
         await _guard.ReadAsync(cancellationToken);
@@ -218,7 +218,7 @@ internal sealed partial class PaxosRole(Shard shard, ShardParts parts, ShardProp
             if (chosen?.Hash == pending.Draft.Block.Header.Hash())
             {
                 _life.ResetFailures();
-                await AnswerInDoubtAsync(cancellationToken);
+                await RespondAsync(cancellationToken);
                 _mailbox.RemoveFinished();
                 return;
             }
@@ -233,7 +233,7 @@ internal sealed partial class PaxosRole(Shard shard, ShardParts parts, ShardProp
     {
         while (true)
         {
-            if (_prepared is null)
+            if (_speculated is null)
             {
                 _life.EndTurn();
                 await ConsiderSleepAsync(cancellationToken);

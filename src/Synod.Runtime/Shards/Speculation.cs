@@ -4,7 +4,7 @@ namespace Synod.Runtime;
 /// Prepares the next block while one is decided. Execution reads the state, so it must begin before the present block becomes part of the
 /// state, or not at all.
 /// </summary>
-internal sealed class NextBlockPreparation
+internal sealed class Speculation
 {
     private const int Open = 0;
     private const int Begun = 1;
