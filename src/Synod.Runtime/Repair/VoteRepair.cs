@@ -10,26 +10,31 @@ namespace Synod.Runtime;
 /// </summary>
 /// <remarks>
 /// One loop works in short rounds. Each repairs the damage that reads have met, and takes some steps of <see cref="GapRepair"/> or
-/// of the weekly check. The pause after a round keeps the reading below <see cref="BytesPerSecond"/>.
+/// of <see cref="Scrub"/>. The pause after a round keeps the reading below <see cref="BytesPerSecond"/>.
 /// </remarks>
 /// <param name="led">Returns the shards that the process leads.</param>
 /// <param name="log">Logs the findings.</param>
-public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shard>> led, ILogger log)
+public sealed class VoteRepair(MendingPorts ports, Func<IEnumerable<Shard>> led, ILogger log)
 {
     /// <summary>The most bytes that are read in a second, of all acceptors together.</summary>
     public const int BytesPerSecond = 20_000_000;
 
+    /// <summary>Each record counts as this many bytes beside its own, so that small blocks do not fill the processor.</summary>
+    public const int RecordCost = 4096;
+
+    /// <summary>A byte that is compared with other acceptors counts this many times, since it is hashed too.</summary>
+    public const int ComparedCost = 2;
+
     // Their writes share one flush, and their blocks are in memory together.
-    private const int SlotsAtOnce = 16;
+    internal const int SlotsAtOnce = 16;
 
     private static readonly TimeSpan IdlePause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan NotesPause = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan DestroyPause = TimeSpan.FromMinutes(1);
 
-    // Used by the loop only. The acceptors and the heights are those of the current round.
+    // Used by the loop only.
     private readonly SortedDictionary<int, AcceptorFindings> _findings = [];
-    private IReadOnlyList<RepairedAcceptor> _acceptors = [];
     private int _set;
-    private IReadOnlyDictionary<ShardKey, ulong> _decided = new Dictionary<ShardKey, ulong>();
     private string[] _finalSummaries = [];
     private string[] _logged = [];
     private long _retried;
@@ -42,6 +47,9 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
     private volatile string[] _warnings = [];
     private volatile Trouble[] _failures = [];
     private volatile Dictionary<int, string> _lost = [];
+
+    /// <summary>True if the process lets idle ledgers sleep. Set it before the loop runs.</summary>
+    public bool LedgersSleep { get; set; }
 
     /// <summary>A line for each acceptor with findings: <c>acceptor 2: 6,469 votes missing, 10 damaged, mended</c>.</summary>
     public IReadOnlyList<string> Summaries => _summaries;
@@ -68,7 +76,15 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
     /// <inheritdoc cref="ClusterNode.WhyNotWhole"/>
     public UnavailableException? WhyNotWhole => ports.Machine?.WhyNotWhole;
 
-    private IEnumerable<RepairedAcceptor> Own => _acceptors.Where(acceptor => acceptor is { IsOwn: true, Votes: not null });
+    /// <summary>The acceptors of the current round.</summary>
+    internal IReadOnlyList<RepairedAcceptor> Acceptors { get; private set; } = [];
+
+    /// <summary>The heights of the current round.</summary>
+    internal IReadOnlyDictionary<ShardKey, ulong> Decided { get; private set; } = new Dictionary<ShardKey, ulong>();
+
+    internal IEnumerable<RepairedAcceptor> Own => Acceptors.Where(acceptor => acceptor is { IsOwn: true, Votes: not null });
+
+    private Scrub Scrub => field ??= new Scrub(this, ports, led);
 
     /// <summary>Makes rounds until it is stopped, and then writes the notes. The stores must stay open until it has ended.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -82,13 +98,13 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
         using var meter = new Meter(ShardTracing.Name);
         meter.CreateObservableGauge(
             "synod.repair.pending", () => MissingVotes is [_, ..] ? 1.0 : 0, "1", "1 while an acceptor may lack votes, else 0.");
-        (_notes, _started) = (new(await ports.Notes.ReadAsync()), ports.Time.GetTimestamp());
+        await Scrub.StartAsync();
         try
         {
             for (var (pause, written) = (IdlePause, ports.Time.GetTimestamp()); ;)
             {
                 // Read before the pause: after it, the votes that were on their way to the slowest acceptor have arrived.
-                _decided = ports.Machine?.Decided ?? await AddSleepingAsync(HeightsOfLed(), stop);
+                Decided = ports.Machine?.Decided ?? await ReadHeightsAsync(stop);
                 await Task.Delay(pause, ports.Time, stop);
                 var cost = await RoundAsync(stop);
 
@@ -97,7 +113,7 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
                 if (ports.Time.GetElapsedTime(written) >= NotesPause)
                 {
                     written = ports.Time.GetTimestamp();
-                    await TryWriteNotesAsync();
+                    await Scrub.TryWriteNotesAsync();
                 }
 
                 ReportFailures();
@@ -105,11 +121,29 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            await TryWriteNotesAsync();
+            await Scrub.TryWriteNotesAsync();
         }
     }
 
     private Shard? FindDirectory() => led().FirstOrDefault(shard => shard.Key == ShardKey.Directory && shard.IsRecovered);
+
+    private async Task<IReadOnlyDictionary<ShardKey, ulong>> ReadHeightsAsync(CancellationToken stop)
+    {
+        var heights = HeightsOfLed();
+        if (!LedgersSleep)
+        {
+            // Leaders write alarms all the same, and no poll reports the damage that they meet.
+            foreach (var damage in Own.SelectMany(own => own.Votes!.Alarms?.TakeDamage() ?? []))
+            {
+                log.LogWarning("{Finding}", damage);
+            }
+
+            return heights;
+        }
+
+        await Scrub.AddSleepingAsync(heights, stop);
+        return heights;
+    }
 
     // The directory's leader also repairs the key log, which has no leader.
     private Dictionary<ShardKey, ulong> HeightsOfLed()
@@ -126,13 +160,13 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
     /// <returns>The cost of the round, in bytes; 0 if there was nothing to do.</returns>
     private async Task<long> RoundAsync(CancellationToken stop)
     {
-        (_set, _acceptors) = (ports.Store?.Plan.Set ?? 0, ports.Acceptors());
+        (_set, Acceptors) = (ports.Store?.Plan.Set ?? 0, ports.Acceptors());
         if (!Own.Any())
         {
             return 0;
         }
 
-        BeginChecks(isUrgent: await MendMetDamageAsync(stop));
+        Scrub.BeginChecks(isUrgent: await MendMetDamageAsync(stop));
         await RetryAsync(stop);
         var cost = _gaps is null ? 0 : await _gaps.RoundAsync(stop);
         if (_erasures is not null && await _erasures.RoundAsync(FindDirectory(), stop))
@@ -142,7 +176,7 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
 
         if (cost == 0)
         {
-            cost = await SearchGapsAsync(stop) is > 0 and var searched ? searched : await CheckAsync(stop);
+            cost = await Scrub.RoundAsync(searchesGaps: ports.Machine is null && _gaps?.IsAnyAbsent != true, stop);
         }
 
         // Handles the damage that this round's check found, so that it does not trigger another check.
@@ -185,7 +219,7 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
     private async Task MendSlotAsync(int acceptor, ShardKey shard, Slot slot, CancellationToken stop)
     {
         // Damage that the search for gaps has met starts a check, as that of any other read does.
-        BeginChecks(isUrgent: await MendMetDamageAsync(stop));
+        Scrub.BeginChecks(isUrgent: await MendMetDamageAsync(stop));
         if (Own.FirstOrDefault(own => own.Number == acceptor) is { } found)
         {
             await MendAsync(found, [(shard, slot)], areDecided: true, stop);
@@ -193,11 +227,11 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
     }
 
     /// <returns>True if all these slots are sound now.</returns>
-    private async Task<bool> MendAsync(
+    internal async Task<bool> MendAsync(
         RepairedAcceptor own, IEnumerable<(ShardKey Shard, Slot Slot)> places, bool areDecided, CancellationToken stop)
     {
         var mender = new SlotRepair(
-            _acceptors, own, token => ports.Store?.HasDecidedAllAsync(_set, token) ?? new(true), ports.Entropy, ports.Time);
+            Acceptors, own, token => ports.Store?.HasDecidedAllAsync(_set, token) ?? new(true), ports.Entropy, ports.Time);
         var (findings, areSound) = (FindingsOf(own), true);
         foreach (var some in places.Chunk(SlotsAtOnce))
         {
@@ -225,7 +259,7 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
     {
         try
         {
-            return (await mender.MendAsync(shard, slot, isDecided || slot.Number <= _decided.GetValueOrDefault(shard), stop), null);
+            return (await mender.MendAsync(shard, slot, isDecided || slot.Number <= Decided.GetValueOrDefault(shard), stop), null);
         }
         catch (StoreException e)
         {
@@ -238,8 +272,7 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
     {
         foreach (var own in Own.Where(own => FindingsOf(own).HasRemains))
         {
-            // A failure is tried again after a minute.
-            if (FindingsOf(own).Undestroyed is var (_, since) && ports.Time.GetElapsedTime(since) < GapPeriod)
+            if (FindingsOf(own).Undestroyed is var (_, since) && ports.Time.GetElapsedTime(since) < DestroyPause)
             {
                 continue;
             }
@@ -257,7 +290,7 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
         }
     }
 
-    private AcceptorFindings FindingsOf(RepairedAcceptor own) =>
+    internal AcceptorFindings FindingsOf(RepairedAcceptor own) =>
         _findings.TryGetValue(own.Number, out var findings) ? findings : _findings[own.Number] = new AcceptorFindings(own.Number);
 
     private void ReportFailures()
@@ -272,7 +305,7 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
         [
             .. Trouble.Of(BackgroundWork.Mending, Own.Select(own => FindingsOf(own).Undestroyed?.Why)),
             .. Trouble.Of(BackgroundWork.Mending, ports.Machine?.Failures ?? [_gaps?.Trouble]),
-            .. Trouble.Of(BackgroundWork.Check, _unwritten, _unwalked, Overdue),
+            .. Scrub.Troubles,
         ];
 
         // A text may have a count that changes with each round, so a work is logged only when its failure begins.
@@ -288,8 +321,8 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
     {
         var isDone = _gaps is null || MissingVotes is not [_, ..];
         _summaries = [.. Own.Select(own => FindingsOf(own).Summary(CountCopied(own), isDone)).OfType<string>()];
-        _warnings = [.. Own.Select(own => FindingsOf(own).Warning(isAlone: _acceptors.Count == 1)).OfType<string>()];
-        _lost = Own.Where(own => _acceptors.Count > 1 && FindingsOf(own).IsLost)
+        _warnings = [.. Own.Select(own => FindingsOf(own).Warning(isAlone: Acceptors.Count == 1)).OfType<string>()];
+        _lost = Own.Where(own => Acceptors.Count > 1 && FindingsOf(own).IsLost)
             .ToDictionary(own => own.Number, own => FindingsOf(own).Warning(isAlone: false)!);
         if (isIdle)
         {

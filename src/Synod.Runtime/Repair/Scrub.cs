@@ -2,15 +2,11 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <content>The weekly check: it counts the records to find lost ones, and then reads them all.</content>
-public sealed partial class VoteRepair
+/// <summary>The weekly check: it counts the records to find lost ones, and then reads them all.</summary>
+/// <param name="repair">Its loop makes all calls. It has the acceptors and the heights of the round, and repairs the slots.</param>
+/// <param name="led">Returns the shards that the process leads.</param>
+internal sealed partial class Scrub(VoteRepair repair, MendingPorts ports, Func<IEnumerable<Shard>> led)
 {
-    /// <summary>Each record counts as this many bytes beside its own, so that small blocks do not fill the processor.</summary>
-    public const int RecordCost = 4096;
-
-    /// <summary>A byte that is compared with other acceptors counts this many times, since it is hashed too.</summary>
-    public const int ComparedCost = 2;
-
     // The cost of a key that is counted, in bytes.
     private const int KeyCost = 512;
 
@@ -32,20 +28,31 @@ public sealed partial class VoteRepair
     private string? _unwritten;
     private long _started;
 
+    /// <summary>The failures of the check itself.</summary>
+    public IEnumerable<Trouble> Troubles => Trouble.Of(BackgroundWork.Check, _unwritten, _unwalked, Overdue);
+
+    private IReadOnlyList<RepairedAcceptor> Acceptors => repair.Acceptors;
+
+    private IEnumerable<RepairedAcceptor> Own => repair.Own;
+
+    private IReadOnlyDictionary<ShardKey, ulong> Decided => repair.Decided;
+
     // Measured from the process's start too, so that a service that was off for a week gets time to finish.
     private string? Overdue => Own.Any() && ports.Time.GetElapsedTime(_started) > CheckPeriod && _notes.FirstOrDefault(
-        one => IsUnderWay(one.Value) && _decided.ContainsKey(one.Key) && ports.Time.GetUtcNow() - one.Value.Began > CheckPeriod)
+        one => IsUnderWay(one.Value) && Decided.ContainsKey(one.Key) && ports.Time.GetUtcNow() - one.Value.Began > CheckPeriod)
         is (var shard, { } note)
         ? $"The weekly check of {shard} has not ended in a week: it has read {note.Checked} of {note.Last} slots."
         : null;
 
-    private bool IsUnderWay(CheckNote note) => ports.ChecksRecords && note.Checked < note.Last + SlotsAbove;
+    /// <summary>Reads the progress that an earlier process has saved.</summary>
+    public async Task StartAsync() => (_notes, _started) = (new(await ports.Notes.ReadAsync()), ports.Time.GetTimestamp());
 
+    /// <summary>Begins the checks that are due.</summary>
     /// <param name="isUrgent">True if a read has met damage. It seldom comes alone (Bairavasundaram et al. 2008).</param>
-    private void BeginChecks(bool isUrgent)
+    public void BeginChecks(bool isUrgent)
     {
         var now = ports.Time.GetUtcNow();
-        foreach (var (shard, last) in _decided)
+        foreach (var (shard, last) in Decided)
         {
             // A note from the future is due too: the clock was set back.
             if (!_notes.TryGetValue(shard, out var note)
@@ -56,17 +63,24 @@ public sealed partial class VoteRepair
         }
 
         // These begin in the next round. The heights of this one may be older than the damage.
-        _urgent.UnionWith(isUrgent && ports.ChecksRecords ? _decided.Keys : []);
+        _urgent.UnionWith(isUrgent && ports.ChecksRecords ? Decided.Keys : []);
     }
+
+    /// <summary>Searches for gaps if a search is allowed and due, and otherwise reads the next records.</summary>
+    /// <returns>The cost, in bytes; 0 if there was nothing to do.</returns>
+    public async Task<long> RoundAsync(bool searchesGaps, CancellationToken stop) =>
+        searchesGaps && await SearchGapsAsync(stop) is > 0 and var cost ? cost : await CheckAsync(stop);
+
+    private bool IsUnderWay(CheckNote note) => ports.ChecksRecords && note.Checked < note.Last + SlotsAbove;
 
     /// <summary>Takes the first steps that are due, and returns their cost.</summary>
     private async Task<long> TakeStepsAsync<T>(IEnumerable<T> due, Func<T, Task<long>> step)
     {
         var (start, cost) = (ports.Time.GetTimestamp(), 0L);
-        foreach (var one in due.Take(1 + (_decided.Count / ShardsPerStep)).ToArray())
+        foreach (var one in due.Take(1 + (Decided.Count / ShardsPerStep)).ToArray())
         {
             cost += await step(one);
-            if (cost >= BytesPerSecond * MaxRound.TotalSeconds || ports.Time.GetElapsedTime(start) >= MaxRound)
+            if (cost >= VoteRepair.BytesPerSecond * MaxRound.TotalSeconds || ports.Time.GetElapsedTime(start) >= MaxRound)
             {
                 break;
             }
@@ -76,14 +90,12 @@ public sealed partial class VoteRepair
     }
 
     /// <returns>The cost; 0 if no search is due.</returns>
-    private async Task<long> SearchGapsAsync(CancellationToken stop)
+    private Task<long> SearchGapsAsync(CancellationToken stop)
     {
-        var due = Own.SelectMany(_ => _decided.Keys, (own, shard) => (Own: own, Shard: shard)).Where(search =>
+        var due = Own.SelectMany(_ => Decided.Keys, (own, shard) => (Own: own, Shard: shard)).Where(search =>
             LacksVotes(search.Own, _notes[search.Shard])
             && (!_searched.TryGetValue((search.Own.Number, search.Shard), out var end) || ports.Time.GetElapsedTime(end) >= GapPeriod));
-        return ports.Machine is not null || _gaps?.IsAnyAbsent == true
-            ? 0
-            : await TakeStepsAsync(due, search => SearchGapAsync(search.Own, search.Shard, stop));
+        return TakeStepsAsync(due, search => SearchGapAsync(search.Own, search.Shard, stop));
     }
 
     /// <summary>Counts the next records of one acceptor in one shard, and fills the gap after them.</summary>
@@ -110,14 +122,14 @@ public sealed partial class VoteRepair
             return (count, count * KeyCost);
         }
 
-        count = Math.Min(limit, SlotsAtOnce);
-        var areSound = await MendAsync(own, PlacesOf(shard, first, count), areDecided: false, stop);
-        return (areSound ? count : 0, (long)count * RecordCost * _acceptors.Count);
+        count = Math.Min(limit, VoteRepair.SlotsAtOnce);
+        var areSound = await repair.MendAsync(own, PlacesOf(shard, first, count), areDecided: false, stop);
+        return (areSound ? count : 0, (long)count * VoteRepair.RecordCost * Acceptors.Count);
     }
 
     /// <returns>The cost; 0 if no check is under way, or no acceptor can be read.</returns>
     private Task<long> CheckAsync(CancellationToken stop) => TakeStepsAsync(
-        _notes.Where(one => IsUnderWay(one.Value) && _decided.ContainsKey(one.Key)), one => CheckAsync(one.Key, one.Value, stop));
+        _notes.Where(one => IsUnderWay(one.Value) && Decided.ContainsKey(one.Key)), one => CheckAsync(one.Key, one.Value, stop));
 
     /// <summary>Reads the next records of one shard against their checksums, and compares them with those of the others.</summary>
     private async Task<long> CheckAsync(ShardKey shard, CheckNote note, CancellationToken stop)
@@ -132,8 +144,9 @@ public sealed partial class VoteRepair
                 var span = Math.Max(records.Count, 1);
                 await CompareAsync(shard, first, span, (reader, records), mends: note.Checked < note.Last, stop);
                 Note(shard, note with { Checked = note.Checked + (ulong)span });
-                var bytes = records.Sum(record => (long?)record.State.Vote?.Value.Length ?? 0) * (_acceptors.Count > 1 ? ComparedCost : 1);
-                return _acceptors.Count * ((span * RecordCost) + bytes);
+                var bytes = records.Sum(record => (long?)record.State.Vote?.Value.Length ?? 0)
+                    * (Acceptors.Count > 1 ? VoteRepair.ComparedCost : 1);
+                return Acceptors.Count * ((span * VoteRepair.RecordCost) + bytes);
             }
         }
 
@@ -144,12 +157,12 @@ public sealed partial class VoteRepair
         ShardKey shard, Slot first, int span, (RepairedAcceptor Reader, IReadOnlyList<StoredSlot> Records) read, bool mends,
         CancellationToken stop)
     {
-        if (_acceptors.Count == 1)
+        if (Acceptors.Count == 1)
         {
             // The only copy of a decided slot: if it is missing, that is damage.
             if (mends && read.Records.Count == 0)
             {
-                FindingsOf(read.Reader).AddDamaged(shard, first);
+                repair.FindingsOf(read.Reader).AddDamaged(shard, first);
             }
 
             return;
@@ -173,7 +186,7 @@ public sealed partial class VoteRepair
 
         foreach (var own in Own)
         {
-            await MendAsync(own, parts.Where(part => part.Span == 1).Select(part => (shard, part.First)), areDecided: false, stop);
+            await repair.MendAsync(own, parts.Where(part => part.Span == 1).Select(part => (shard, part.First)), areDecided: false, stop);
         }
     }
 
@@ -181,7 +194,7 @@ public sealed partial class VoteRepair
     private async Task<byte[][]> DigestsAsync(ShardKey shard, Slot first, int span, RepairedAcceptor? but, CancellationToken stop)
     {
         var digests = new List<byte[]?>();
-        foreach (var acceptor in _acceptors.Where(acceptor => acceptor != but && acceptor.Votes is not null))
+        foreach (var acceptor in Acceptors.Where(acceptor => acceptor != but && acceptor.Votes is not null))
         {
             digests.Add(await TryAsync(acceptor, token => acceptor.Votes!.DigestsAsync(shard, first, span, token), stop));
         }
@@ -200,7 +213,7 @@ public sealed partial class VoteRepair
         }
         catch (CorruptRecordException e) when (acceptor.IsOwn)
         {
-            FindingsOf(acceptor).Loss ??= e.Message;
+            repair.FindingsOf(acceptor).Loss ??= e.Message;
             return default;
         }
         catch (Exception e) when (e is StoreException || (e is OperationCanceledException && !stop.IsCancellationRequested))
@@ -214,8 +227,8 @@ public sealed partial class VoteRepair
 
     private void Note(ShardKey shard, CheckNote note) => (_notes[shard], _areNotesWritten) = (note, false);
 
-    // A full disk must not stop the repair of other acceptors.
-    private async Task TryWriteNotesAsync()
+    /// <summary>Saves the progress. A full disk must not stop the repair of other acceptors.</summary>
+    public async Task TryWriteNotesAsync()
     {
         try
         {

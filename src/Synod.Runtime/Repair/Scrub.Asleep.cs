@@ -1,12 +1,10 @@
-using Microsoft.Extensions.Logging;
-
 namespace Synod.Runtime;
 
 /// <content>
 /// The weekly check of sleeping ledgers. It reads the votes up to the stored heads, and wakes nothing. The directory's leader walks
 /// through the heads once a week, a page at a time. A ledger that falls asleep is kept until its check has ended.
 /// </content>
-public sealed partial class VoteRepair
+internal sealed partial class Scrub
 {
     // While an acceptor is away, no ledger is finished. The walk then waits, so that memory does not grow with the ledgers.
     private const int MaxUnfinished = 10_000;
@@ -20,23 +18,9 @@ public sealed partial class VoteRepair
     private long? _walkFailedAt;
     private string? _unwalked;
 
-    /// <summary>True if the process lets idle ledgers sleep. Set it before the loop runs.</summary>
-    public bool LedgersSleep { get; set; }
-
     /// <summary>Adds the sleeping ledgers that have work to the heights of a round, and drops all that is kept about the others.</summary>
-    private async Task<IReadOnlyDictionary<ShardKey, ulong>> AddSleepingAsync(Dictionary<ShardKey, ulong> heights, CancellationToken stop)
+    public async Task AddSleepingAsync(Dictionary<ShardKey, ulong> heights, CancellationToken stop)
     {
-        if (!LedgersSleep)
-        {
-            // Leaders write alarms all the same, and no poll reports the damage that they meet.
-            foreach (var damage in Own.SelectMany(own => own.Votes!.Alarms?.TakeDamage() ?? []))
-            {
-                log.LogWarning("{Finding}", damage);
-            }
-
-            return heights;
-        }
-
         foreach (var shard in _awake.Where(shard => shard.Sleep!.HasFallenAsleep))
         {
             _asleep[shard.Key] = shard.Status.Height;
@@ -66,14 +50,13 @@ public sealed partial class VoteRepair
         }
 
         ForgetOthers([.. heights.Keys, .. _awake.Select(shard => shard.Key)]);
-        return heights;
     }
 
     private bool IsFinished(ShardKey shard) =>
         _notes.TryGetValue(shard, out var note) && !IsUnderWay(note) && !Own.Any(own => LacksVotes(own, note));
 
     private bool LacksVotes(RepairedAcceptor own, CheckNote note) =>
-        _acceptors.Count > 1 && note.Whole.GetValueOrDefault(own.Number) < note.Last;
+        Acceptors.Count > 1 && note.Whole.GetValueOrDefault(own.Number) < note.Last;
 
     private void ForgetOthers(HashSet<ShardKey> kept)
     {
