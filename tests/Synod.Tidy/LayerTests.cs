@@ -18,11 +18,7 @@ public class LayerTests
             "Bulk", "Export",
             "Audit",
         ],
-        ["Synod.Runtime"] =
-        [
-            "Time", "Ports", "Results", "Acceptors", "Chain", "Failover", "Shards", "Nodes", "Backup", "Repair", "CrossShard", "Memory",
-            "Ledgers", "Reconfiguration", "Queries", "Webhooks", "Sleep", "Service", "Silos", "Access", "Replicas",
-        ],
+        ["Synod.Runtime"] = ReadFoldersOfRuntime(),
         ["Synod.Hosting"] = ["Files", "Keys", "Process", "."],
         ["Synod.Index"] = ["Segments", "Lsm", "Statements", "Corrections", ".", "Blobs"],
         ["Synod.Storage.Sqlite"] = ["Database", "Index", "Slots", "Consortium", "DataDirectory"],
@@ -60,6 +56,10 @@ public class LayerTests
     public void Types_name_only_types_of_their_layer_and_of_those_below() =>
         Assert.Equal(Upward.Keys.Order(), Layers.SelectMany(project => UpwardArrows(FilesOf(project.Key), project.Value)).Order());
 
+    [Fact]
+    public void The_map_lists_each_folder_of_Runtime_once() =>
+        Assert.Equal(FilesOf("Synod.Runtime").Select(file => file.Path.Split('/')[0]).Distinct().Order(), ReadFoldersOfRuntime().Order());
+
     // The project may use these libraries, and the folder must not.
     [Theory]
     [InlineData("src/Synod.Server/Consortium/", @"Synod\.(Gateway|Server\.Shared|Storage)|Microsoft\.AspNetCore")]
@@ -85,6 +85,12 @@ public class LayerTests
 
         Assert.Equal(["Ground/Stone -> Roof/Roof", "Ground/Stone -> Walls/Wall"], UpwardArrows(files, ["Ground", "Walls", "Roof"]).Order());
         Assert.Throws<InvalidOperationException>(() => UpwardArrows(files, ["Ground", "Walls"]).ToArray());
+    }
+
+    private static string[] ReadFoldersOfRuntime()
+    {
+        var section = Repository.Read("src/README.md").Split("\n## The folders of Runtime\n")[1].Split("\n## ")[0];
+        return [.. Regex.Matches(section, @"^\| `(\w+)` \|", RegexOptions.Multiline).Select(row => row.Groups[1].Value)];
     }
 
     private static IEnumerable<(string Path, SyntaxTree Tree)> FilesOf(string project)

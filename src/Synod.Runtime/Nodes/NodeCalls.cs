@@ -1,5 +1,3 @@
-using Synod.Consensus;
-
 namespace Synod.Runtime;
 
 /// <summary>The answer of one node, or why there is none.</summary>
@@ -63,22 +61,4 @@ internal static class NodeCalls
     /// <summary>The nodes that did not answer, and why.</summary>
     public static (int Number, string Why)[] Missing<T>(this IEnumerable<NodeAnswer<T>> answers)
         where T : class => [.. answers.Where(answer => answer.Value is null).Select(answer => (answer.Number, answer.Failure!))];
-
-    /// <summary>Makes one more attempt in a decided slot, which finds the value and offers a copy of it to every acceptor.</summary>
-    /// <returns>The acceptors' answers by their numbers; null if another proposer has a higher ballot.</returns>
-    /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
-    /// <exception cref="CorruptRecordException">A majority has no vote in the slot.</exception>
-    public static async ValueTask<IReadOnlyDictionary<int, SlotAnswer>?> ProposeAgainAsync(
-        this AcceptorSet acceptors, SlotProposer proposer, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> copy,
-        CancellationToken cancellationToken, ISet<int>? missing = null)
-    {
-        if (await acceptors.RunAsync(proposer, proposer.Prepare(), cancellationToken) != ProposerPhase.Prepared)
-        {
-            return null;
-        }
-
-        var value = proposer.Adopted ?? throw new CorruptRecordException($"Slot {proposer.Slot} is decided, and a majority has no vote.");
-        var request = new AcceptRequest(proposer.Slot, proposer.Ballot, copy(value));
-        return await acceptors.AcceptEverywhereAsync(proposer, request, missing ?? new HashSet<int>(), cancellationToken);
-    }
 }

@@ -91,7 +91,7 @@ public sealed class DecidedPlans(
         }
     }
 
-    private AcceptorSet SetAfter(AcceptorPlan plan) => new([.. plan.Newest.Select(open)], NodeCalls.Timeout, time)
+    private AcceptorSet SetAfter(AcceptorPlan plan) => new([.. plan.Newest.Select(open)], Timeouts.Acceptor, time)
     {
         Numbers = [.. plan.Newest.Select(place => place.Number)],
         YieldsAtOnce = true,

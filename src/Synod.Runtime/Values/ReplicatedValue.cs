@@ -34,7 +34,7 @@ public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors stor
     private const int SetBytes = 4;
     private const int HeadBytes = SetBytes + 16;
 
-    private readonly ShardAcceptors _acceptors = new(chain, store, NodeCalls.Timeout, time) { YieldsAtOnce = true };
+    private readonly ShardAcceptors _acceptors = new(chain, store, Timeouts.Acceptor, time) { YieldsAtOnce = true };
     private readonly ValueSlots _slots = new(entropy, time);
     private readonly Lock _lock = new();
 

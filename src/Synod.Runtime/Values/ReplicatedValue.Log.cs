@@ -102,7 +102,7 @@ public sealed partial class ReplicatedValue
     private async Task<List<ulong>> SearchAsync(
         int number, ulong last, Func<string, bool> isWanted, ISet<int> missing, CancellationToken cancellationToken)
     {
-        var acceptor = new AcceptorSet([store.Open(number, chain)], NodeCalls.Timeout, time) { Numbers = [number] };
+        var acceptor = new AcceptorSet([store.Open(number, chain)], Timeouts.Acceptor, time) { Numbers = [number] };
         var found = new List<ulong>();
         try
         {
