@@ -39,6 +39,9 @@ public sealed class FormatGate(IStoreFormat? store, TimeProvider time) : IFormat
             + $"It keeps the features of format {_known}. Set the option to {_known}, or remove it."]
         : [];
 
+    /// <summary>The cause of a raise that an operator asks for.</summary>
+    internal static StoreFeature OnRequest { get; } = new(StoreFormats.Newest, "an operator's request");
+
     /// <summary>Logs the <see cref="Warnings"/>, at a start.</summary>
     public void LogWarnings()
     {

@@ -7,7 +7,7 @@ namespace Synod.Runtime;
 /// A verified copy of all ledgers of another service (docs/operate/followers.md). It answers reads, and refuses writes. Its votes are those
 /// of a restored store, so a server can go on from them.
 /// </summary>
-public sealed partial class Follower : LedgerService
+public sealed partial class Follower : LedgerService, ILedgerService
 {
     private const int MaxProblems = 10;
 
@@ -173,7 +173,8 @@ public sealed partial class Follower : LedgerService
     };
 
     /// <inheritdoc/>
-    public override ValueTask RaiseFormatAsync(CancellationToken cancellationToken) => _format.RequireAsync(OnRequest, cancellationToken);
+    /// <remarks>The base class leaves this member to the interface's default, so this class names the interface again.</remarks>
+    public ValueTask RaiseFormatAsync(CancellationToken cancellationToken) => _format.RequireAsync(FormatGate.OnRequest, cancellationToken);
 
     /// <inheritdoc/>
     public override ValueTask RequireFormatAsync(int format, string cause, CancellationToken cancellationToken) => throw Shard.OnlyFollows;

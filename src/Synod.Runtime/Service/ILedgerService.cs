@@ -98,7 +98,8 @@ public partial interface ILedgerService
 
     /// <summary>Raises the format to this version's, as an operator does. A read replica raises that of its own directory.</summary>
     /// <exception cref="UpgradeIncompleteException">Some processes are not known to read the format, or do not allow it.</exception>
-    ValueTask RaiseFormatAsync(CancellationToken cancellationToken) => RequireFormatAsync(StoreFormats.Newest, cancellationToken);
+    ValueTask RaiseFormatAsync(CancellationToken cancellationToken) =>
+        RequireFormatAsync(FormatGate.OnRequest.Format, FormatGate.OnRequest.Name, cancellationToken);
 
     /// <summary>Creates a ledger. Repeating the call is harmless.</summary>
     ValueTask<LedgerCreation> CreateLedgerAsync(CreateLedger ledger, CancellationToken cancellationToken);

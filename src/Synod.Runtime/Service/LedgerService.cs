@@ -69,10 +69,6 @@ public abstract partial class LedgerService : ILedgerService
     }
 
     /// <inheritdoc/>
-    public virtual ValueTask RaiseFormatAsync(CancellationToken cancellationToken) =>
-        RequireFormatAsync(OnRequest.Format, OnRequest.Name, cancellationToken);
-
-    /// <inheritdoc/>
     public Webhooks Webhooks => field ??= new Webhooks(
         (name, cancellationToken) =>
         {
@@ -231,9 +227,6 @@ public abstract partial class LedgerService : ILedgerService
     /// <inheritdoc/>
     public virtual ValueTask<T> AskAsync<T>(LedgerName ledger, ILedgerQuestion<T> question, CancellationToken cancellationToken) =>
         AnswerAsync(async () => await (await FindAsync(ledger, cancellationToken)).AskAsync(question, cancellationToken));
-
-    /// <summary>The cause of <see cref="RaiseFormatAsync"/>.</summary>
-    private protected static StoreFeature OnRequest { get; } = new(StoreFormats.Newest, "an operator's request");
 
     /// <summary>The gate of the store's format; null for a service that never raises it.</summary>
     protected virtual FormatGate? Format => null;
