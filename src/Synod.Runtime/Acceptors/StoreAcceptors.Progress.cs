@@ -2,15 +2,6 @@ using System.Globalization;
 
 namespace Synod.Runtime;
 
-/// <summary>How far a change of the acceptors is.</summary>
-/// <param name="Change">The number of the base set, and those of the next set's acceptors.</param>
-/// <param name="Copied">The slots that are settled.</param>
-/// <param name="Total">The slots of all chains, as far as they are known.</param>
-public sealed record CopyNote(string Change, ulong Copied, ulong Total)
-{
-    internal const string Name = "copy";
-}
-
 /// <content>The progress of a change, which other processes read from a note beside the alarms.</content>
 public abstract partial class StoreAcceptors
 {
