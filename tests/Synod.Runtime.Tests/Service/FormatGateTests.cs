@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Ledger;
+using Synod.Storage.Memory;
 using static Synod.Runtime.Tests.Machine;
 
 namespace Synod.Runtime.Tests;
@@ -235,6 +236,32 @@ public sealed class FormatGateTests : IAsyncLifetime, IDisposable
 
         Assert.Equal((RefusalCode.InsufficientFunds, RefusalCode.InsufficientFunds), (CodeOf(result), CodeOf(preview[0])));
         Assert.Equal((6, reads), (_format.Declared, _format.Reads));
+    }
+
+    [Fact]
+    public async Task An_operator_raises_the_format_of_a_server_and_the_log_says_so()
+    {
+        ILedgerService server = await _machine.StartWithBankAsync();
+
+        await server.RaiseFormatAsync(default);
+
+        Assert.Equal(StoreFormats.Newest, _format.Declared);
+        Assert.Contains(_log.Lines, line => line.Contains("an operator's request", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task An_operator_raises_the_format_of_a_read_replica_though_no_feature_can()
+    {
+        using var own = new TestSigner();
+        var ports = new FollowerPorts(
+            [], new MemorySlotStore(), new MemoryShardIndex(), new FollowerNotes(), own, new SeededEntropy(1), _machine.Time);
+        ILedgerService replica = new Follower(ports with { Format = _format }, [], new ShardOptions(), NullLogger.Instance);
+
+        await Assert.ThrowsAsync<UnavailableException>(async () => await replica.RequireFormatAsync(StoreFormats.Newest, default));
+        Assert.NotEqual(StoreFormats.Newest, _format.Declared);
+
+        await replica.RaiseFormatAsync(default);
+        Assert.Equal(StoreFormats.Newest, _format.Declared);
     }
 
     private static int ShardOf(string account) => Layout.ShardOf(AccountId.Parse(account));
