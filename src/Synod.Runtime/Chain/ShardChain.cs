@@ -240,7 +240,7 @@ internal sealed partial class ShardChain(
                 throw UnavailableException.Deleted(shard.Ledger);
             }
 
-            using var hashed = HashChosen(slots).GetEnumerator();
+            var hashed = new HashedRange(_state, slots);
             foreach (var (i, states) in slots.Index())
             {
                 if (open is not null && !await TryApplyAsync(NamedBlock.Find(open, states), null, states))
@@ -249,8 +249,7 @@ internal sealed partial class ShardChain(
                 }
 
                 var next = i + 1 < slots.Length ? slots[i + 1] : await reading.PeekAsync();
-                var block = hashed.MoveNext() ? hashed.Current : null;
-                var isPassed = HasMoved() || await TryApplyAsync(Quorum.FindChosen(states), block, next);
+                var isPassed = HasMoved() || await TryApplyAsync(Quorum.FindChosen(states), await hashed.NextAsync(), next);
                 open = isPassed ? null : states;
                 if (HasMoved())
                 {
@@ -288,10 +287,6 @@ internal sealed partial class ShardChain(
             return true;
         }
     }
-
-    // The blocks up to the first slot whose votes show no majority.
-    private IEnumerable<HashedBlock> HashChosen(SlotState?[][] slots) => new BlockHasher(_state)
-        .Hash(slots.Select(Quorum.FindChosen).TakeWhile(vote => vote is not null), vote => vote!.Value).Select(one => one.Block);
 
     private static Ballot HighestOf(SlotState?[] states) => states.Max(s => s?.Promised) ?? Ballot.None;
 
