@@ -150,11 +150,10 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
         StoreDirectoryException.ThrowIf(StoreOptions.Problem(acceptors, original?.Origin));
         var files = StoreFiles.In(path);
         var manifest = StoreCreation.BeginRestore(files, acceptors, original?.Origin, original?.Key, clock);
-        await using (var store = new StoreOpening(files, manifest).Open())
-        {
-            await fill([.. store.Acceptors.Select(acceptor => acceptor.Store!)]);
-        }
 
+        // The first opening creates the index, and checks the key.
+        await new StoreOpening(files, manifest).Open().DisposeAsync();
+        await FillAsync(files, manifest, fill);
         (manifest with { Restoring = false, Format = format }).In(original?.Timeline ?? Timeline.First).Write(files.Manifest);
     }
 
@@ -183,6 +182,32 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
         await Sets.DisposeAsync();
         await Index.DisposeAsync();
         Signer.Dispose();
+    }
+
+    // A write-ahead log would double the writes. It is not needed here, since a store whose restore was interrupted never opens.
+    private static async Task FillAsync(StoreFiles files, StoreManifest manifest, Func<IReadOnlyList<ISlotStore>, Task> fill)
+    {
+        var (votes, withoutLog) = (new List<SqliteSlotStore>(), SqliteSlotStore.Options with { HasLog = false });
+        try
+        {
+            for (var number = 1; number <= manifest.Acceptors; number++)
+            {
+                var path = files.Acceptor(number);
+                DatabaseFile.SetLogMode(path, withoutLog);
+                votes.Add(SqliteSlotStore.Open(path, new AcceptorIdentity(manifest.StoreId, number, manifest.Acceptors), withoutLog));
+            }
+
+            await fill(votes);
+        }
+        finally
+        {
+            foreach (var acceptor in votes)
+            {
+                await acceptor.DisposeAsync();
+            }
+        }
+
+        votes.ForEach(acceptor => DatabaseFile.SetLogMode(acceptor.Path, SqliteSlotStore.Options));
     }
 }
 

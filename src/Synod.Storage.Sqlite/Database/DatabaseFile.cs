@@ -89,6 +89,22 @@ internal static class DatabaseFile
         }
     }
 
+    /// <summary>Gives a file that nobody has open a write-ahead log, or takes it away, as its options say.</summary>
+    /// <exception cref="StoreException">The file cannot be written.</exception>
+    public static void SetLogMode(string path, SqliteFileOptions options)
+    {
+        var file = new SqliteFile(path, options);
+        try
+        {
+            // A writing connection sets the mode.
+            file.Write(_ => true);
+        }
+        finally
+        {
+            file.Close();
+        }
+    }
+
     /// <summary>Checks the whole file, unless it is too large.</summary>
     /// <exception cref="CorruptRecordException">It is damaged.</exception>
     public static void CheckWhole(SqliteFile file, string adviceOnDamage)

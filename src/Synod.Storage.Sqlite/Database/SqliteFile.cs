@@ -126,6 +126,11 @@ internal sealed class SqliteFile(string path, SqliteFileOptions options) : IAsyn
     /// <exception cref="StoreException">The disk failed, or another process keeps the file locked.</exception>
     public void SecureLog()
     {
+        if (!options.HasLog)
+        {
+            return;
+        }
+
         try
         {
             _keeper ??= new SqliteSession(Path, options, writes: true);
@@ -302,6 +307,7 @@ internal sealed class SqliteFile(string path, SqliteFileOptions options) : IAsyn
 /// </param>
 /// <param name="ReadsOnly">True for an auditor: the file never changes, not even by a checkpoint at closing.</param>
 /// <param name="IsExclusive">True to lock other processes out. The file then needs no shared memory, which NFS cannot provide.</param>
+/// <param name="HasLog">False to write pages once, without a write-ahead log. A crash then damages the file.</param>
 internal sealed record SqliteFileOptions(
     bool SyncsEveryCommit,
     int WriterCacheKib,
@@ -312,4 +318,5 @@ internal sealed record SqliteFileOptions(
     long? MaxPageCount = null,
     bool OverwritesDeleted = false,
     bool ReadsOnly = false,
-    bool IsExclusive = false);
+    bool IsExclusive = false,
+    bool HasLog = true);

@@ -32,7 +32,7 @@ internal sealed class SqliteSession : IDisposable
             if (writes)
             {
                 // The mode is stored in the file, but an outside tool may have changed it.
-                Execute("PRAGMA journal_mode = WAL;");
+                Execute($"PRAGMA journal_mode = {(options.HasLog ? "WAL" : "MEMORY")};");
             }
 
             if (options.MaxPageCount is { } pages && writes)
