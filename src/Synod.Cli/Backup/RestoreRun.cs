@@ -148,7 +148,7 @@ internal sealed class RestoreRun(BackupFolder folder)
 
     /// <summary>Writes all of the backup. The caller must keep servers from the store meanwhile, since chains have holes.</summary>
     /// <param name="acceptors">The new store's votes.</param>
-    /// <param name="requests">How many requests an acceptor gets at once: 1 if it writes many blocks in one transaction.</param>
+    /// <param name="requests">Into how many requests each of two groups in flight is split: 1 if a request is one transaction.</param>
     /// <param name="progress">Gets the number of blocks written.</param>
     /// <param name="cancellationToken">Interrupts it.</param>
     /// <returns>How many blocks there were.</returns>

@@ -4,6 +4,7 @@ using Synod.Proofs;
 using Synod.Runtime;
 using Synod.Silo;
 using Synod.Storage.AzureTables;
+using Synod.Storage.Postgres;
 using Synod.Storage.Sqlite;
 using Synod.Storage.Tables;
 
@@ -242,8 +243,9 @@ internal static class RestoreCommand
             await (original is null ? default : store.EnterAsync(begun ?? run.Origin.Timeline, session.Cancel));
             new SigningKeyEditor(key).Know(run.Keys);
 
-            // Each slot is a partition of its own, so tables have no transaction for several.
-            var written = await WriteAsync(session, run, [.. store.Acceptors.Select(one => one.Store!)], requests: 64, session.Cancel);
+            // On Azure each slot is a partition of its own, so there is no transaction for several.
+            var requests = tables.Backend is PostgresBackend ? 1 : 32;
+            var written = await WriteAsync(session, run, [.. store.Acceptors.Select(one => one.Store!)], requests, session.Cancel);
             await RestoredHeads.WriteAsync(session, store.Sets, format, run.Heads, isTables: true);
             await store.EndRestoreAsync(session.Cancel);
             if (store.Home is null && tables.Backend.AllowsHome && format < StoreFormats.WithoutHome)

@@ -43,7 +43,56 @@ internal sealed class PostgresSlotStore(GuardedDatabase database, int acceptor) 
             : SlotWrite.Conflict;
     }
 
+    public async ValueTask<int> InsertAsync(IReadOnlyList<NewSlot> slots, CancellationToken cancellationToken)
+    {
+        var count = 0;
+        while (count < slots.Count)
+        {
+            var (shard, first, _) = slots[count];
+            NewSlot[] run = [.. slots.Skip(count).TakeWhile((one, i) => one.Shard == shard && one.Slot.Number == first.Number + (ulong)i)];
+            var inserted = await InsertRunAsync(run, cancellationToken);
+            count += inserted;
+            if (inserted < run.Length)
+            {
+                break;
+            }
+        }
+
+        return count;
+    }
+
     public IReadOnlyList<DamagedRecord> TakeDamaged() => _damaged.Take();
+
+    // One statement inserts all but the last. The guard detects only the loss of a group, so the last is an ordinary vote. If the others
+    // are still there after it, a database that loses them later loses that group too.
+    private async Task<int> InsertRunAsync(NewSlot[] run, CancellationToken stop)
+    {
+        var (shard, last, state) = run[^1];
+        object[] range = [acceptor, shard.ToString(), (long)run[0].Slot.Number, (long)last.Number - 1];
+        var inserted = 0L;
+        if (run.Length > 1)
+        {
+            var sql = $"""
+                with added as (
+                    insert into {database.Schema}.vote (slot, version, acceptor, chain, record)
+                    select $3 + n - 1, version, $1, $2, record from unnest($5, $6) with ordinality given(version, record, n)
+                    where $3 + n - 1 < (select coalesce(min(slot), $4 + 1) {_range})
+                    returning 1)
+                select count(*) from added
+                """;
+            var records = SlotRecords.Encode(run[..^1].Select(one => one.State));
+            var insert = new Statement(sql, [.. range, Array.ConvertAll(records, _ => RowVersions.New()), records]);
+            inserted = (long)(await database.WriteAsync([insert], Timeouts.IndexTransfer, stop))[0][0];
+        }
+
+        var isWhole = inserted == run.Length - 1 && (await WriteAsync(shard, last, state, SlotVersion.None, stop)).Written;
+        if (isWhole && inserted > 0 && (long)(await database.ReadAsync([new($"select count(*) {_range}", range)], stop))[0][0] < inserted)
+        {
+            throw new StoreException($"The store '{database.Address}' has lost votes of shard {shard} while they were written.");
+        }
+
+        return (int)inserted + (isWhole ? 1 : 0);
+    }
 
     private async Task<IEnumerable<object[]>> RowsAsync(string sql, ShardKey shard, Slot first, int limit, CancellationToken stop)
     {

@@ -82,6 +82,13 @@ internal sealed class LateVotes : ISlotStore
         return await current._votes.Value.WriteAsync(shard, slot, state, expected, cancellationToken);
     }
 
+    public async ValueTask<int> InsertAsync(IReadOnlyList<NewSlot> slots, CancellationToken cancellationToken)
+    {
+        var current = Current;
+        await current.RequireVerifiedAsync(cancellationToken);
+        return await current._votes.Value.InsertAsync(slots, cancellationToken);
+    }
+
     public ValueTask DestroyReplacedAsync(CancellationToken cancellationToken) =>
         Current.Verified?.DestroyReplacedAsync(cancellationToken) ?? default;
 
