@@ -79,10 +79,41 @@ internal sealed partial class LedgerDeclarations(IEnumerable<LedgerDeclaration> 
         return patterns is [] ? "the order of the rules" : "the rules for " + string.Join(", ", patterns);
     }
 
+    /// <returns>The progress of the ledger's deletion; null while it is open.</returns>
+    private static async Task<LedgerState?> CreateAsync(ISynodClient client, LedgerDeclaration ledger, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await client.CreateLedgerAsync(ledger.Creation, cancellationToken)).Value.State;
+        }
+        catch (SynodProblemException e) when (e.Problem.Code == "clock")
+        {
+            // Even a repeat is refused until a person accepts the time, and that may need this application to start.
+            var found = await FindAsync(client, ledger.Name, cancellationToken);
+            if (found is null || (found.Shards, found.TimeZone, found.Together) != (ledger.Shards, ledger.TimeZone, ledger.Together))
+            {
+                throw;
+            }
+
+            return found.State;
+        }
+    }
+
+    private static async Task<LedgerDetails?> FindAsync(ISynodClient client, LedgerName name, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await client.ReadLedgerAsync(name, cancellationToken);
+        }
+        catch (SynodProblemException e) when (e.Status is 403 or 404)
+        {
+            return null;
+        }
+    }
+
     private async Task ApplyAsync(ISynodClient client, LedgerDeclaration ledger, CancellationToken cancellationToken)
     {
-        var created = await client.CreateLedgerAsync(ledger.Creation, cancellationToken);
-        if (created.Value.State is not null)
+        if (await CreateAsync(client, ledger, cancellationToken) is not null)
         {
             // The start goes on, since the application may be the only way to undelete it.
             LogDeleted(log, ledger.Name);

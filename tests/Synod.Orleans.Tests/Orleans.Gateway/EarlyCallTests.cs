@@ -58,6 +58,30 @@ public sealed class EarlyCallTests : IDisposable
     }
 
     [Fact]
+    public async Task A_silo_with_a_declared_ledger_starts_although_it_doubts_its_clock()
+    {
+        var declared = new LedgerDeclaration(LedgerName.Parse("declared")) { Chart = [new("*") { Asset = Asset.Parse("EUR/2") }] };
+        var past = new WallClock(_scratch["clock"]);
+        past.SetAhead(TimeSpan.FromDays(-800));
+        var first = Host.CreateEmptyApplicationBuilder(null);
+        first.Services.AddSingleton<TimeProvider>(past).DeclareSynodLedger(declared);
+        using (var before = BuildSilo(first))
+        {
+            await before.StartAsync();
+            await before.StopAsync();
+        }
+
+        _builder.Services.DeclareSynodLedger(declared);
+        using var host = BuildSilo();
+        await host.StartAsync();
+
+        Assert.Equal("clock", (await Assert.ThrowsAsync<SynodProblemException>(() => CreateAsync(host.Services))).Problem.Code);
+        await host.Services.GetRequiredService<ISynodClient>().AcceptClockAsync();
+        await CreateAsync(host.Services);
+        await host.StopAsync();
+    }
+
+    [Fact]
     public async Task A_client_app_is_told_to_start_first()
     {
         _builder.UseOrleansClient(client => client.UseLocalhostClustering(FreePort()).AddSynodClient(Options));
@@ -79,12 +103,14 @@ public sealed class EarlyCallTests : IDisposable
     private static async Task CreateAsync(IServiceProvider services) =>
         Assert.True((await services.GetRequiredService<ISynodClient>().CreateLedgerAsync(LedgerName.Parse("bank"))).IsNew);
 
-    private IHost BuildSilo()
+    private IHost BuildSilo() => BuildSilo(_builder);
+
+    private IHost BuildSilo(HostApplicationBuilder builder)
     {
-        _builder.Logging.AddProvider(_log);
-        _builder.UseOrleans(silo => silo
+        builder.Logging.AddProvider(_log);
+        builder.UseOrleans(silo => silo
             .UseLocalhostClustering(FreePort(), FreePort()).AddSynodLedger(ledger => ledger.Data = _scratch.Data).AddSynodClient(Options));
-        return _builder.Build();
+        return builder.Build();
     }
 
     private sealed class Starter(Func<Task> start) : IHostedService

@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
 using Synod.Client;
 using Synod.Gateway.Tests;
 using Synod.Ledger;
@@ -108,6 +109,26 @@ public sealed class DeclarationTests : IDisposable
         await using var services = new ServiceCollection().AddSynodLedger(_data).DeclareSynodLedger(Shop).BuildServiceProvider();
 
         Assert.Equal(1, (await services.GetRequiredService<ISynodClient>().ReadChartAsync(Shop.Name)).Revision);
+    }
+
+    [Fact]
+    public async Task An_embedded_ledger_that_doubts_its_clock_opens_so_that_the_time_can_be_accepted()
+    {
+        var past = new FakeTimeProvider(TimeProvider.System.GetUtcNow().AddYears(-2));
+        await StartAsync(services => services.AddSingleton<TimeProvider>(past).AddSynodLedger(_data).DeclareSynodLedger(Shop));
+
+        foreach (var other in new[] { Shop with { Shards = 2 }, Shop with { Name = LedgerName.Parse("new") } })
+        {
+            var refused = await Assert.ThrowsAsync<InvalidOperationException>(
+                () => StartAsync(services => services.AddSynodLedger(_data).DeclareSynodLedger(other)));
+            Assert.Equal("clock", Assert.IsType<SynodProblemException>(refused.InnerException).Problem.Code);
+        }
+
+        await using var provider = new ServiceCollection().AddSynodLedger(_data).DeclareSynodLedger(Shop).BuildServiceProvider();
+        var client = provider.GetRequiredService<ISynodClient>();
+        await client.AcceptClockAsync();
+
+        Assert.Equal(2, (await client.SetChartAsync(Shop.Name, [Bank])).Revision);
     }
 
     [Fact]
