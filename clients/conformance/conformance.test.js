@@ -11,6 +11,7 @@ import calls from './scenarios/calls.js';
 import faults from './scenarios/faults.js';
 import grants from './scenarios/grants.js';
 import leaders from './scenarios/leaders.js';
+import limits from './scenarios/limits.js';
 import options from './scenarios/options.js';
 import proofs from './scenarios/proofs.js';
 import reservations from './scenarios/reservations.js';
@@ -42,7 +43,7 @@ after(async () => {
   console.table(table);
 });
 
-for (const { name, ledger, notDotNet, run } of [calls, options, faults, leaders, webhooks, proofs, reservations, grants].flat()) {
+for (const { name, ledger, notDotNet, run } of [calls, options, faults, leaders, webhooks, proofs, reservations, grants, limits].flat()) {
   shortTest(name, { concurrency: true, timeout: 180_000 }, t => withEach(t, notDotNet, async driver => {
     const books = { ...await createLedger(server, apiKey, ledger), apiKey };
     await inSession(driver, Array(3).fill(server.url), books, session => run({ ...session, earlier }));

@@ -45,7 +45,8 @@ func (l *Ledger) Accounts(ctx context.Context, filter AccountFilter) iter.Seq2[A
 	return list(ctx, l.at("accounts"), filter, func(p AccountPage) ([]AccountSummary, string) { return p.Accounts, p.Next })
 }
 
-// ChangeAccount replaces the overdraft, the status or the metadata.
+// ChangeAccount replaces the overdraft, the status, the metadata or the debit limits.
+// A nil DebitLimits keeps the limits, and an empty slice removes them.
 func (l *Ledger) ChangeAccount(ctx context.Context, id string, change AccountChangeRequest) (Account, error) {
 	return call[Account](ctx, http.MethodPatch, l.at("accounts", id), change)
 }

@@ -18,6 +18,7 @@ internal sealed class Calls(SynodClient client, LedgerName ledger)
             "accounts.open" => Flat(await client.OpenAccountAsync(ledger, Commands.Open(first))),
             "accounts.openMany" => await client.SubmitBatchAsync(ledger, [.. first!.AsArray().Select(Commands.Open)]),
             "accounts.get" => await client.ReadAccountAsync(ledger, first.As<AccountId>()),
+            "accounts.change" => await client.ChangeAccountAsync(ledger, Commands.AccountChange(first, second)),
             "accounts.list" => await client.ListAccountsAsync(ledger, pageSize: first.Get<int>("limit")).ToListAsync(),
             "grants.list" => await client.ListGrantsAsync(ledger, GrantQueryOf(first), first.Get<int>("limit")).ToListAsync(),
             "grants.change" => await client.ChangeGrantAsync(ledger, Commands.Change(first, second)),

@@ -17,6 +17,12 @@ internal static class Commands
         json.Get<AccountId>("id"), json.Get<Asset>("asset"), json.Get<NormalSide?>("normalSide") ?? NormalSide.Credit,
         json.Get<Overdraft?>("overdraft") ?? Overdraft.None, MetadataOf(json));
 
+    public static ChangeAccount AccountChange(JsonNode? id, JsonNode? json) => new(id.As<AccountId>(), json.Get<int?>("revision"))
+    {
+        Metadata = json.Get<Metadata?>("metadata"),
+        DebitLimits = json.Get<DebitLimit[]?>("debitLimits"),
+    };
+
     public static SubmitTransaction Submit(JsonNode? json) => new(json.Get<TransactionId>("id"), json.Get<Transfer[]>("transfers"))
     {
         Metadata = MetadataOf(json),

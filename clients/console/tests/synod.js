@@ -22,6 +22,9 @@ process.on('exit', () => {
 /** A path in the scratch folder. */
 export const scratch = (...names) => join(root, ...names);
 
+/** A time zone in which midnight is at least five hours away, so that no debit limit resets during a test. */
+export const daytimeZone = () => (new Date().getUTCHours() + 2) % 24 < 12 ? 'Asia/Tokyo' : 'America/Lima';
+
 /** Runs a command, and returns its JSON. */
 export const synod = async (...words) => JSON.parse((await promisify(execFile)('dotnet', [program, ...words, '--json'])).stdout);
 

@@ -32,6 +32,7 @@ MODELS: dict[str, type] = {
     "transactions.submitMany": synod.TransactionRequest,
     "transfers": synod.TransferRequest,
     "amount": synod.Formula,
+    "debitLimits": synod.DebitLimit,
     "bounds": synod.Bound,
     "pending": synod.Pending,
     "rules": synod.ChartRule,

@@ -35,7 +35,7 @@ export class Accounts {
     return this.route.list('AccountPage', filter, page => page.accounts);
   }
 
-  /** Replaces the overdraft, the status or the metadata. */
+  /** Replaces the overdraft, the status, the metadata or the debit limits. `debitLimits: []` removes the limits. */
   async change(id: string, change: api.AccountChangeRequest): Promise<api.Account> {
     return this.route.at(id).change('PATCH', 'Account', change);
   }

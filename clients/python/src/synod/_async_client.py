@@ -150,7 +150,7 @@ class AsyncAccounts:
         return self._route.items(api.AccountPage, query, lambda page: page.accounts)
 
     async def change(self, id: str, **changes: Unpack[api.AccountChangeOptions]) -> api.Account:
-        """Replaces the overdraft, the status or the metadata."""
+        """Replaces the overdraft, the status, the metadata or the debit limits. `debit_limits=[]` removes the limits."""
         return await self._route.at(id).change("PATCH", api.Account, api.AccountChangeRequest(**changes))
 
     def entries(self, id: str, **query: Unpack[api.EntryFilter]) -> AsyncIterator[api.StatementLine]:
