@@ -2,6 +2,7 @@
 // The one dialog of all actions: a form, its review, and a button that names the deed.
 
 import { currentAddress } from './address.js';
+import { inLocalTime } from './decline.js';
 import { carryOut, keep, unanswered } from './deed.js';
 import { button, failure, form, h, put } from './dom.js';
 import { count } from './format.js';
@@ -55,9 +56,9 @@ export const beforeAndAfter = changes => table('table', [
   ['Field', 'name', one => one[0]], ['Before', 'quiet', one => one[1] ?? '—'], ['After', '', one => one[2] ?? '—'],
 ], changes);
 
-/** @param {Partial<Pick<Api.Problem, 'title' | 'detail'>>[]} refusals */
+/** @param {Partial<Pick<Api.Problem, 'type' | 'title' | 'detail'>>[]} refusals */
 export const refused = refusals => [
-  refusals.slice(0, MOST_REFUSALS).map(({ title, detail }) => failure(new Error(detail), title)),
+  refusals.slice(0, MOST_REFUSALS).map(inLocalTime).map(({ title, detail }) => failure(new Error(detail), title)),
   refusals.length > MOST_REFUSALS && h('p', `And ${count(refusals.length - MOST_REFUSALS)} more.`),
 ];
 

@@ -10,6 +10,7 @@ declare namespace Api {
   type BlockVotes = Schemas['BlockVotes'];
   type Caller = Schemas['Caller'];
   type Chart = Schemas['Chart'];
+  type DebitLimit = NonNullable<Account['debitLimits']>[number];
   type Events = Schemas['Events'];
   type Grant = NonNullable<Account['grants']>[number];
   type GrantList = Schemas['GrantList'];

@@ -2,6 +2,7 @@
 // The review of an action that moves money: the ledger executes it as a preview, and the dialog shows the balances that would result.
 
 import { path, Problem, send } from '../api.js';
+import { inLocalTime } from '../decline.js';
 import { fact, h } from '../dom.js';
 import { amount, figure, moneyText, period } from '../format.js';
 import { named } from '../links.js';
@@ -30,7 +31,7 @@ export const resultsOf = async ({ method, address, body }) => (await send(method
 export async function preview(write) {
   const results = await resultsOf(write);
   const { status = 0, problem } = results.find(one => one.problem) ?? {};
-  return problem ? Promise.reject(new Problem(status, problem)) : results;
+  return problem ? Promise.reject(new Problem(status, inLocalTime(problem))) : results;
 }
 
 /** @param {unknown} error Null if it says that the items are on several shards; any other is thrown. */

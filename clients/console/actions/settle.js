@@ -51,7 +51,7 @@ export async function reverse({ ledger: { name: ledger }, id: payment, rights },
         shown: [
           loses ? payersOf(moves).map(one => lead(one, loses, one.net, '.'))
             : returned.map(one => lead(one, 'gets', one.net - paidBy([one], lapses), ' back.')),
-          pastOverdraft && h('p', 'No overdraft is checked, so an account may go into debt.'),
+          pastOverdraft && h('p', 'No overdraft or debit limit is checked, so an account may go into debt.'),
           freeze.pastFreeze && h('p', 'A frozen account pays too, and stays frozen.'),
           writes.length > 1 && h('p', 'The captures are refunded one by one, since they span several shards.'),
           summary({ id, moves, day, metadata }), await balances(ledger, moves, results, lapses),

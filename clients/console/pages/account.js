@@ -2,7 +2,7 @@
 // One account: its balance, how it got there, and the proof.
 
 import { verifyStatement } from '../../verify/verify.js';
-import { editName } from '../actions/account.js';
+import { editLimits, editName } from '../actions/account.js';
 import { giveCredit, newTransaction } from '../actions/book.js';
 import { freeze, stillPaying, unfreeze } from '../actions/freeze.js';
 import { grantActions } from '../actions/grant.js';
@@ -11,7 +11,7 @@ import { chart } from '../chart.js';
 import { balanceOf, compareBalance } from '../claims.js';
 import { closingProof, isClosed, monthOf } from '../closed.js';
 import { downloading } from '../csv.js';
-import { decline, overdraftOf, reservedOf } from '../decline.js';
+import { decline, LIMIT_NAMES, overdraftOf, reservedOf, roomOf } from '../decline.js';
 import { action } from '../dialog.js';
 import { button, fact, folded, form, h, later, put, saving } from '../dom.js';
 import { amount, count, dateAndTime, figure, time, timeOf, unit } from '../format.js';
@@ -20,7 +20,7 @@ import { datesOf, datesText, kindTag, named, toAccount, toAccounts, toTransactio
 import { namesOf, transactionsOf } from '../lookup.js';
 import { textOf } from '../payment.js';
 import { periodPicker, pickedPeriod } from '../periods.js';
-import { list } from '../table.js';
+import { list, table } from '../table.js';
 import { proofPath, prove } from '../trust.js';
 import { contradiction, provenance, verified, verifying } from '../verdict.js';
 
@@ -41,6 +41,7 @@ export function account(page) {
   return [heading, later(read.then(shown => [
     head(page, shown),
     stillPaying(page, shown),
+    limits(shown),
     grants(page, shown, grant => grantActions(page, grant)),
     decline(page, shown),
     later(history(here, dates, signal), 'Loading the chart …'),
@@ -74,6 +75,7 @@ function head(page, shown) {
         normalSide === 'credit' && action(page, 'Give credit', made => giveCredit(ledger, shown, made), 'button.primary'),
         action(page, 'New transaction', made => newTransaction(ledger, id, made), normalSide === 'credit' ? 'button' : 'button.primary'),
         action(page, 'Edit name', () => editName(ledger, shown)),
+        action(page, 'Edit limits', () => editLimits(ledger, shown)),
         status === 'frozen' ? action(page, 'Unfreeze', () => unfreeze(ledger, shown))
         : action(page, 'Freeze', () => freeze(ledger, shown)),
       ],
@@ -82,6 +84,17 @@ function head(page, shown) {
     result,
   ];
 }
+
+/** @param {Api.Account} shown */
+const limits = ({ debitLimits, asset }) => debitLimits && debitLimits.length > 0 && h('section', h('h2', 'Debit limits'),
+  table('table.stacked', [
+    ['Limit', 'name', one => [LIMIT_NAMES[one.per], roomOf(one) === 0n && h('span.tag.doubt', 'reached')]],
+    ['Resets', 'date', one => time(one.resetsAt)],
+    ['Amount', 'number', one => amount(one.amount, asset)],
+    ['Used', 'number', one => amount(one.used, asset)],
+    ['Left', 'number', one => h('strong', amount(roomOf(one), asset))],
+  ], debitLimits),
+  h('p.quiet.small', 'A debit counts when it is accepted, also while it is pending. Refunds give nothing back.'));
 
 /**
  * @param {Page} page

@@ -9,7 +9,7 @@ import { close, TIMEOUT } from './world.js';
 const lanes = [];
 for (const files of [
   ['verifying', 'using', 'money', 'month', 'bank-files', 'payments', 'credits'],
-  ['access', 'rules', 'acting', 'tenants', 'cluster', 'support', 'orders', 'dialogs'],
+  ['access', 'rules', 'acting', 'tenants', 'cluster', 'support', 'orders', 'limits', 'dialogs'],
 ]) {
   for (const file of files) {
     await import(`./${file}.js`);

@@ -62,6 +62,10 @@ const DIALOGS = [
     read: get(`/accounts/${ADA}`), has: { metadata: { name: 'Ada King' } },
   },
   {
+    press: 'Edit limits', at: `accounts/${ADA}`, fields: { Daily: '40', Monthly: '300' }, shows: ['none 40.00 EUR', 'none 300.00 EUR'],
+    read: get(`/accounts/${ADA}`), has: { debitLimits: [{ per: 'day', amount: '4000' }, { per: 'month', amount: '30000' }] },
+  },
+  {
     press: 'Freeze', at: `accounts/${ADA}`, given: [schedule], fields: { 'Also void': true }, shows: ['voids 1 scheduled payment of 3.00'],
     read: get(`/accounts/${ADA}`), has: { status: 'frozen', debitsPending: '6000' },
   },

@@ -39,7 +39,7 @@ export async function* screens(options) {
     yield ['some-accounts', pages[1]];
     pages.push(await newPage(office.url, { ...options, key: keys.admin }));
     const { at } = await newShop(`shop-${++shops}`, {}, locked);
-    for (const part of [support, finance, administration, credits, orders]) {
+    for (const part of [support, finance, administration, credits, orders, limits]) {
       for await (const name of part(pages[2], plain(pages[2]), at, office)) {
         yield [name, pages[2]];
       }
@@ -224,4 +224,14 @@ async function* orders(page, user, at) {
   await user.press('Review');
   await user.confirm('Freeze sales:books');
   yield 'frozen';
+}
+
+async function* limits(page, user, at) {
+  const debitLimits = [{ per: 'day', amount: '500' }, { per: 'month', amount: '50000' }];
+  await locked.send('PATCH', `${at}/accounts/customers:17`, { debitLimits }, keys.admin);
+  await locked.send('POST', `${at}/transactions`, { id: 'map', transfers: [move('customers:17', 'sales:books', 5_00)] }, keys.admin);
+  await read(page, `${at}/accounts/customers:17`);
+  yield 'limits';
+  await user.press('Edit limits');
+  yield 'edit-limits';
 }
