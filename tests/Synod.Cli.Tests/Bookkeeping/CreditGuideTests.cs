@@ -1,4 +1,6 @@
 using System.Text.RegularExpressions;
+using Synod.Runtime;
+using Synod.Server;
 
 namespace Synod.Cli.Tests;
 
@@ -17,10 +19,10 @@ public sealed partial class CreditGuideTests : IAsyncLifetime
     [Fact]
     public async Task The_credit_guide_works_as_it_is_written()
     {
-        await FollowAsync(BlocksOf("sh"));
+        await FollowAsync([.. BlocksOf("sh").Where(block => !NeedsKeys(block))]);
 
         Assert.Equal("ada 40, bob 40, cora 100, eve 92, kim 100, lee 70, max 47, sam 0", await CreditsAsync());
-        var queries = BlocksOf("sql");
+        var queries = Assert.Single(BlocksOf("sql")).Split(";\n", StringSplitOptions.RemoveEmptyEntries);
         Assert.Equal(2, queries.Length);
         Assert.Equal(["EUR/2|breakage|7000", "EUR/2|plans|29900"], await _bank.QueryAsync(queries[0]));
         Assert.Equal(
@@ -71,6 +73,41 @@ public sealed partial class CreditGuideTests : IAsyncLifetime
         await _bank.PassToAsync("2099-02-28");
         Assert.Equal("ada 20, bob 20", await CreditsAsync());
     }
+
+    [Fact]
+    public async Task An_agent_spends_its_budget_and_no_more()
+    {
+        const string Owner = "synod_first";
+        const string Call = "transfer --id call --debit agents:7 --credit sales --amount ";
+        await using var server = await RunningServer.StartAsync(
+            new ServerOptions(_bank.PathOf("data"), "http://127.0.0.1:0") { FirstKey = AccessKey.HashOf(Owner) });
+        server.Key = Owner;
+        var secret = "";
+        await RunAsync($"ledger create bank --time-zone {Daytime.Zone}", ExitCode.Ok);
+        await RunAsync("account open sales --asset EUR/2", ExitCode.Ok);
+        foreach (var step in Step().Matches(BlocksOf("sh").Single(NeedsKeys)).Select(match => match.Groups["line"].Value))
+        {
+            var run = await RunAsync(step.Replace("$AGENT_KEY", secret, StringComparison.Ordinal) + " --json", ExitCode.Ok);
+            secret = run.Json.TryGetProperty("secret", out var made) ? made.GetString()! : secret;
+        }
+
+        server.Key = secret;
+        await RunAsync(Call + "6.01", ExitCode.Refused, "debit-limit-exceeded");
+        await RunAsync(Call + "6.01 --past-overdraft", ExitCode.Refused, "forbidden");
+        await RunAsync("account change agents:7 --no-debit-limits", ExitCode.Refused, "forbidden");
+        await RunAsync(Call + "6.00 --pending 600", ExitCode.Ok);
+        await RunAsync("transaction void call", ExitCode.Refused, "forbidden");
+        await RunAsync("account show agents:7 --json", ExitCode.Ok, "\"used\":\"1000\"");
+
+        async Task<CliRun> RunAsync(string line, ExitCode code, string prints = "")
+        {
+            var run = await server.RunAsync(line);
+            Assert.True(run.Code == code && (run.Out + run.Error).Contains(prints, StringComparison.Ordinal), $"{line}\n{run}");
+            return run;
+        }
+    }
+
+    private static bool NeedsKeys(string block) => block.Contains("synod key ", StringComparison.Ordinal);
 
     private static string[] BlocksOf(string language) =>
         [.. Block().Matches(Page).Where(block => block.Groups[1].Value == language).Select(block => block.Groups[2].Value)];

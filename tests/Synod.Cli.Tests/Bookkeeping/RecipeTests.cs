@@ -22,7 +22,7 @@ public sealed partial class RecipeTests : IAsyncLifetime, IDisposable
     public async Task InitializeAsync()
     {
         _server = await RunningServer.StartAsync(_directory.Data);
-        await TypeAsync("ledger create bank", ExitCode.Ok, "");
+        await TypeAsync($"ledger create bank --time-zone {Daytime.Zone}", ExitCode.Ok, "");
     }
 
     public async Task DisposeAsync() => await _server.DisposeAsync();
@@ -38,9 +38,9 @@ public sealed partial class RecipeTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task The_daily_limit_holds_against_concurrent_payments_and_their_retries()
+    public async Task The_rolling_limit_holds_against_concurrent_payments_and_their_retries()
     {
-        await FollowAsync("A daily spending limit");
+        await FollowAsync("A limit for any 24 hours");
         var batch = await File.ReadAllTextAsync(_directory["pay.json"]);
         var files = Enumerable.Range(1, 8).ToDictionary(i => $"pay-{i}", i => _directory[$"pay-{i}.json"]);
         await Task.WhenAll(files.Select(f => File.WriteAllTextAsync(f.Value, batch.Replace("pay-1", f.Key, StringComparison.Ordinal))));
@@ -57,7 +57,7 @@ public sealed partial class RecipeTests : IAsyncLifetime, IDisposable
 
     [Theory]
     [InlineData("A daily spending limit")]
-    [InlineData("A monthly allowance")]
+    [InlineData("A limit for any 24 hours")]
     [InlineData("A recurring fee")]
     [InlineData("Moving in from another ledger")]
     public async Task A_job_that_starts_again_moves_no_money_twice(string title)
