@@ -12,6 +12,8 @@ internal sealed class OrderedDictionary<TKey, TValue> : IEnumerable<KeyValuePair
 
     public int Count => _values.Count;
 
+    public IEnumerable<TKey> Keys => this.Select(pair => pair.Key);
+
     public IReadOnlyList<TValue> Values => _values;
 
     public TValue this[TKey key]
