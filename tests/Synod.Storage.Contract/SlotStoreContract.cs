@@ -28,7 +28,8 @@ public abstract class SlotStoreContract : StoreContract<ISlotStore>
     public async Task An_insert_of_many_ends_before_the_first_slot_that_has_a_record()
     {
         var store = await OpenAsync();
-        foreach (var (number, taken) in new[] { 0, 31, 32, 40, 70 }.Index())
+        int[] freeSlots = [0, 31, 32, 40, 70];
+        foreach (var (number, taken) in freeSlots.Index())
         {
             var shard = Shard with { Number = number };
             NewSlot[] slots = [.. Enumerable.Range(1, 70).Select(i => new NewSlot(shard, new Slot((ulong)i), Sample.Voted((uint)i)))];

@@ -95,7 +95,8 @@ public partial class Scenario
         await bank.GetAsync(Order).Is(200, "resolution.droppedAccounts.*=my:bob");
         await bank.GetAsync("transactions?status=voided").Is(200, "transactions.*.resolution.droppedAccounts.*=my:bob");
         await bank.GetAsync(Ada + "/entries?limit=2").Is(200, "entries.1.droppedAccounts.*=my:bob");
-        foreach (var seller in new[] { "my:bob", "my:cash" })
+        string[] sellers = ["my:bob", "my:cash"];
+        foreach (var seller in sellers)
         {
             await bank.UntilAsync($"events?prefix={seller}&kind=pending-voided", page => page.At("events.*").Any())
                 .Is(200, "events.*.data.transaction.replacedBy=my:less", "events.*.data.transaction.droppedAccounts.*=my:bob");

@@ -15,10 +15,10 @@ public class RebuildErasuresTests
         {
             var erasures = new RebuildErasures();
             using var start = new Barrier(2);
-            var indexing = Task.Run(() =>
+            var indexing = RealThreads.Run(() =>
             {
                 start.SignalAndWait();
-                return erasures.TryIndex(Entry);
+                return Task.FromResult(erasures.TryIndex(Entry));
             });
             start.SignalAndWait();
             erasures.Add(record);
