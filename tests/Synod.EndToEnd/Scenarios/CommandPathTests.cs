@@ -38,6 +38,7 @@ public sealed class CommandPathTests(RecordedApplication application) : IClassFi
         new Amount(8), new Bound[] { new(Ada, new Amount(1), new Amount(9)) }, Chart.Create(3, [new("a:*") { Asset = Yen, With = ["b"] }])!,
         LedgerState.Deleted, new AuthorId(5), TimeSpan.FromDays(2), new ValueList<TransferExpiry>([new(0, new(4_000_000_000_000_000))]),
         new ValueList<ShardEnd>([new("p/other/0", new(new(LedgerName.Parse("other"), 0), 1, default, 5, default, default, default, 7))]),
+        new DebitLimit[] { new(LimitPeriod.Day, new Amount(4)), new(LimitPeriod.Month, new Amount(6)) },
     ];
 
     // Each command with only its required properties.

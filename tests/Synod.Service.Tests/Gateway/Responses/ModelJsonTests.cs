@@ -11,7 +11,7 @@ public class ModelJsonTests
 {
     [Theory]
     [InlineData(typeof(AccountDetails), "id asset normalSide overdraft status revision metadata metadataSalt openedAt debitsPosted "
-        + "creditsPosted debitsPending creditsPending balance held seen available grants permanent")]
+        + "creditsPosted debitsPending creditsPending balance held seen available grants permanent debitLimits")]
     [InlineData(typeof(AccountSummary), "id asset normalSide overdraft status debitsPosted creditsPosted debitsPending creditsPending "
         + "balance held available metadata")]
     [InlineData(typeof(LedgerDetails), "name shards createdAt timeZone closedBefore heads together state timelines")]
