@@ -38,8 +38,8 @@ public static class GatewayApplication
     /// checks stay public, and other anonymous requests are refused even if the store has no keys.
     /// </summary>
     /// <remarks>
-    /// It governs only these routes: until the store has a key, client apps and other silos have full access. A request with a cookie must
-    /// come from the application's own origin. See docs/guides/orleans.md, "Let your users in".
+    /// It governs only these routes: until the store has a key, client apps and other silos have full access. Pages of other origins cannot
+    /// use a login, not even with a token. See docs/guides/orleans.md, "Let your users in".
     /// </remarks>
     /// <param name="callerOf">
     /// Gets <see cref="HttpContext.User"/> for each request of a signed-in user who meets the application's fallback policy, if there is

@@ -57,7 +57,7 @@ internal sealed class AccessMiddleware(
         var sent = SentBy(httpContext);
         if (login is { IsSignedIn: true } && !IsKey(sent))
         {
-            return AnswerUserAsync(httpContext, doc, login, hasBearer: sent is not null);
+            return AnswerUserAsync(httpContext, doc, login);
         }
 
         // An operator needs the status and the metrics during an outage, so these use the keys that were last read.
@@ -134,9 +134,9 @@ internal sealed class AccessMiddleware(
             ? "The API key is missing or not valid. Send it as 'Authorization: Bearer KEY'."
             : "The API key or token is missing or not valid. Send it as 'Authorization: Bearer KEY-OR-TOKEN'.");
 
-    private async Task AnswerUserAsync(HttpContext httpContext, OperationDoc? doc, HostLogin login, bool hasBearer)
+    private async Task AnswerUserAsync(HttpContext httpContext, OperationDoc? doc, HostLogin login)
     {
-        var foreign = _pages.RefusalOfUser(httpContext.Request, hasBearer);
+        var foreign = _pages.RefusalOfUser(httpContext.Request);
         if (foreign is not null || login.User is not { } user)
         {
             await Refuse(httpContext, foreign ?? NoPermission);

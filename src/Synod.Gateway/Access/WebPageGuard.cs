@@ -39,15 +39,11 @@ internal sealed class WebPageGuard(IConfiguration configuration, GatewayOptions 
         : null;
 
     /// <summary>Says why a signed-in user's request is refused. Reads count too, since a CORS policy may let the page see them.</summary>
-    /// <param name="hasBearer">True if it has a bearer token. That exempts it only if it has no credential that a browser adds.</param>
-    public Problem? RefusalOfUser(HttpRequest request, bool hasBearer)
-    {
-        var hasOnlyBearer = hasBearer && request.Headers.Cookie.Count == 0 && request.HttpContext.Connection.ClientCertificate is null;
-        return hasOnlyBearer || !IsFromOtherSite(request) ? null : new Problem(
-            ProblemType.OtherSite,
-            "This request came from a page of another origin, which cannot use your login. "
-            + "Send it from this application's own pages, or with an API key, or with a token and no cookies.");
-    }
+    /// <remarks>A bearer token is no exemption: a proxy may have put it in place of the browser's cookie.</remarks>
+    public Problem? RefusalOfUser(HttpRequest request) => !IsFromOtherSite(request) ? null : new Problem(
+        ProblemType.OtherSite,
+        "This request came from a page of another origin, which cannot use your login. "
+        + "Send it from this application's own pages, or from a program, or with an API key.");
 
     // Browsers send Sec-Fetch-Site, but over plain http only to localhost. Otherwise a write at least has an Origin header.
     private bool IsFromOtherSite(HttpRequest request) =>

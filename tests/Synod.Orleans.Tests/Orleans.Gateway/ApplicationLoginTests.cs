@@ -59,6 +59,20 @@ public sealed class ApplicationLoginTests(ApplicationLoginTests.Cluster cluster)
     }
 
     [Fact]
+    public async Task A_token_that_a_proxy_has_put_in_place_of_the_cookie_admits_no_other_origin()
+    {
+        var token = await Host.TokenAsync("ann", "bank/write");
+        var reserve = Pay("held")[..^1] + ""","pending":{}}""";
+        var post = "POST /v1/ledgers/bank/transactions/held/post";
+        Assert.Equal("201", (await Host.SendAsync(reserve, token, "Sec-Fetch-Site: same-origin")).Outcome);
+
+        // A browser sends a request without a body whatever the CORS policy.
+        Assert.Equal("403 other-site", (await Host.SendAsync(post, token, Foreign)).Outcome);
+        Assert.Equal("403 other-site", (await Host.SendAsync(Till, token, "Sec-Fetch-Site: same-site")).Outcome);
+        Assert.Equal("201", (await Host.SendAsync(post, token)).Outcome);
+    }
+
+    [Fact]
     public async Task No_route_but_the_health_checks_admits_an_anonymous_caller_or_another_tenant()
     {
         var tenant = await Host.CookieAsync("eve", "other/administer");
@@ -96,10 +110,8 @@ public sealed class ApplicationLoginTests(ApplicationLoginTests.Cluster cluster)
             foreach (var ledger in new[] { "bank", "wide" })
             {
                 Assert.Equal("201", (await host.SendAsync(Pay($"c{i}", ledger), await host.CookieAsync("carol", "write"))).Outcome);
-
-                // A page of another origin may send a token that it holds.
                 var token = await host.TokenAsync("carol", "write");
-                Assert.Equal("201", (await host.SendAsync(Pay($"t{i}", ledger), token, Foreign)).Outcome);
+                Assert.Equal("201", (await host.SendAsync(Pay($"t{i}", ledger), token)).Outcome);
             }
         }
 
