@@ -55,8 +55,7 @@ internal sealed class PrivateGateway : IDisposable
     public static void AddTo(ISiloBuilder silo)
     {
         silo.Services.TryAddSingleton<PrivateGateway>();
-        silo.Services.TryAddSingleton<SiloStart>();
-        silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<SiloStart>());
+        SiloStart.AddTo(silo.Services);
         silo.Services.TryAddSingleton(new MapSiloGateway(SiloRoutes.Map));
         silo.AddApiGrain(services => services.GetRequiredService<PrivateGateway>()._pipeline);
         LedgerDeclarations.AddLastTo(silo.Services);

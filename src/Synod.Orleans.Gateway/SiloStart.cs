@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Orleans;
 
 /// <summary>Fails a call to the ledger that would wait for a silo whose start waits for that call.</summary>
-internal sealed class SiloStart(IServiceProvider services, ILogger<SiloStart> log) : ILifecycleParticipant<ISiloLifecycle>
+internal sealed class SiloStart(IServiceProvider services, ILogger<SiloStart> log) : ILifecycleParticipant<ISiloLifecycle>, IHostedService
 {
     private const string TooEarly = "The ledger was called before its silo has started. Create ledgers with DeclareSynodLedger. Make other "
         + "calls after 'await app.StartAsync()', in silo.AddStartupTask, or in a hosted service that is registered after UseOrleans.";
@@ -14,6 +14,24 @@ internal sealed class SiloStart(IServiceProvider services, ILogger<SiloStart> lo
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(2);
 
     private readonly TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile bool _isHostStarting;
+
+    public static void AddTo(IServiceCollection services)
+    {
+        services.AddSingleton<SiloStart>();
+        services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(all => all.GetRequiredService<SiloStart>());
+
+        // Hosted services start in the order of their registration.
+        services.Insert(0, ServiceDescriptor.Singleton<IHostedService, SiloStart>(all => all.GetRequiredService<SiloStart>()));
+    }
+
+    public Task StartAsync(CancellationToken cancellationToken)
+    {
+        _isHostStarting = true;
+        return Task.CompletedTask;
+    }
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public void Participate(ISiloLifecycle observer) => observer.Subscribe(nameof(SiloStart), ServiceLifecycleStage.First, _ =>
     {
@@ -36,8 +54,7 @@ internal sealed class SiloStart(IServiceProvider services, ILogger<SiloStart> lo
         }
         catch (TimeoutException)
         {
-            // A background service does not hold up the start. The call may be its own, while another service starts slowly.
-            if (services.GetServices<IHostedService>().Any(service => service is BackgroundService { ExecuteTask.IsCompleted: false }))
+            if (_isHostStarting && MayStartWithoutTheCall())
             {
                 log.LogWarning("{Warning} The call waits for the silo.", TooEarly);
             }
@@ -46,5 +63,14 @@ internal sealed class SiloStart(IServiceProvider services, ILogger<SiloStart> lo
                 throw new InvalidOperationException(TooEarly);
             }
         }
+    }
+
+    // The call may come from a background service, or from a task or timer of one service while another starts slowly.
+    private bool MayStartWithoutTheCall()
+    {
+        // The hosted service of a silo is an internal class of Orleans.
+        var orleans = typeof(global::Orleans.Runtime.Silo).Assembly;
+        var earlier = services.GetServices<IHostedService>().TakeWhile(one => one.GetType().Assembly != orleans).Where(one => one != this);
+        return earlier.ToArray() is [_, _, ..] or [BackgroundService { ExecuteTask.IsCompleted: false }];
     }
 }

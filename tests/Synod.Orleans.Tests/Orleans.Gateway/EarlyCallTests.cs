@@ -23,6 +23,8 @@ public sealed class EarlyCallTests : IDisposable
     [Fact]
     public async Task A_call_before_the_start_fails_and_one_after_it_works()
     {
+        _builder.Services.AddSingleton<IHostedService>(new Starter(() => Task.CompletedTask));
+        _builder.Services.AddSingleton<IHostedService>(new Starter(() => Task.CompletedTask));
         using var host = BuildSilo();
 
         var early = await Assert.ThrowsAsync<InvalidOperationException>(() => CreateAsync(host.Services));
@@ -47,8 +49,7 @@ public sealed class EarlyCallTests : IDisposable
     [Fact]
     public async Task A_background_service_waits_for_a_silo_that_a_slow_service_holds_up()
     {
-        _builder.Services.AddHostedService<Worker>().AddHostedService(_ => new Starter(
-            () => Eventually.TrueAsync(() => _log.Lines.Any(line => line.Text.Contains(TooEarly, StringComparison.Ordinal)))));
+        _builder.Services.AddHostedService<Worker>().AddHostedService(_ => new Starter(() => Eventually.TrueAsync(HasWarned)));
         using var host = BuildSilo();
 
         await host.StartAsync();
@@ -82,6 +83,36 @@ public sealed class EarlyCallTests : IDisposable
     }
 
     [Fact]
+    public async Task A_background_service_waits_for_a_silo_that_its_own_slow_start_holds_up()
+    {
+        _builder.Services.AddHostedService(services => new Worker(services) { WarmUp = () => Eventually.TrueAsync(HasWarned) });
+        using var host = BuildSilo();
+
+        await host.StartAsync();
+
+        await host.Services.GetServices<IHostedService>().OfType<Worker>().Single().ExecuteTask!;
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_task_of_a_hosted_service_waits_for_a_silo_that_a_slow_service_holds_up()
+    {
+        var call = Task.CompletedTask;
+        _builder.Services.AddSingleton<IHostedService>(services => new Starter(() =>
+        {
+            call = CreateAsync(services);
+            return Task.CompletedTask;
+        }));
+        _builder.Services.AddSingleton<IHostedService>(_ => new Starter(() => Eventually.TrueAsync(() => call.IsCompleted || HasWarned())));
+        using var host = BuildSilo();
+
+        await host.StartAsync();
+
+        Assert.Null(await Record.ExceptionAsync(() => call));
+        await host.StopAsync();
+    }
+
+    [Fact]
     public async Task A_client_app_is_told_to_start_first()
     {
         _builder.UseOrleansClient(client => client.UseLocalhostClustering(FreePort()).AddSynodClient(Options));
@@ -103,6 +134,8 @@ public sealed class EarlyCallTests : IDisposable
     private static async Task CreateAsync(IServiceProvider services) =>
         Assert.True((await services.GetRequiredService<ISynodClient>().CreateLedgerAsync(LedgerName.Parse("bank"))).IsNew);
 
+    private bool HasWarned() => _log.Lines.Any(line => line.Text.Contains(TooEarly, StringComparison.Ordinal));
+
     private IHost BuildSilo() => BuildSilo(_builder);
 
     private IHost BuildSilo(HostApplicationBuilder builder)
@@ -122,6 +155,14 @@ public sealed class EarlyCallTests : IDisposable
 
     private sealed class Worker(IServiceProvider services) : BackgroundService
     {
+        public Func<Task> WarmUp { get; init; } = () => Task.CompletedTask;
+
+        public override async Task StartAsync(CancellationToken cancellationToken)
+        {
+            await base.StartAsync(cancellationToken);
+            await WarmUp();
+        }
+
         protected override Task ExecuteAsync(CancellationToken stoppingToken) => CreateAsync(services);
     }
 }
