@@ -12,6 +12,9 @@ internal sealed partial class FollowedChain
     // Requests are at least this far apart, unless blocks are waiting. A request for each block would cost the source much more.
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(50);
 
+    // A batch asks for no page after this time. Following begins anew each minute, and drops a batch that is still being fetched.
+    private static readonly TimeSpan BatchTime = TimeSpan.FromSeconds(1);
+
     // A long catch-up gives up its turn after so many batches, so that other shards get theirs.
     private const int BatchesPerTurn = 8;
 
@@ -209,6 +212,7 @@ internal sealed partial class FollowedChain
         IBlockSource source, ulong from, TimeSpan wait, CancellationToken stop)
     {
         var (blocks, size, isFull) = (new List<SignedBlock>(), 0, true);
+        var start = _ports.Time.GetTimestamp();
         try
         {
             for (; isFull && size < BlockPage.EnoughBytes; wait = TimeSpan.Zero)
@@ -218,6 +222,10 @@ internal sealed partial class FollowedChain
                 blocks.AddRange(page);
                 size += bytes.Length;
                 isFull = BlockPage.IsFull(page);
+                if (_ports.Time.GetElapsedTime(start) >= BatchTime)
+                {
+                    break;
+                }
             }
         }
         catch (SourceException) when (blocks.Count > 0)

@@ -24,6 +24,7 @@ public sealed class CatchUpTests : IAsyncDisposable
     private readonly List<(ulong From, ulong Height)> _asked = [];
     private Follower _follower = null!;
     private Task _running = Task.CompletedTask;
+    private TimeSpan? _timeOfPage;
 
     private ulong Height => _follower.Heads.FirstOrDefault(head => head.Shard == BankShard)?.Height ?? 0;
 
@@ -82,6 +83,17 @@ public sealed class CatchUpTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_source_that_needs_over_a_minute_for_a_batch_still_brings_the_copy_forward()
+    {
+        _timeOfPage = TimeSpan.FromSeconds(40);
+        await FollowAsync(block => block);
+
+        await Simulated.AdvanceAsync(TimeSpan.FromMinutes(5));
+
+        Assert.Equal(Blocks, Height);
+    }
+
+    [Fact]
     public async Task Blocks_whose_flush_has_failed_in_the_background_are_written_later_and_in_order()
     {
         var (buffered, written) = (new BufferedVotes(_votes), new List<ulong>());
@@ -123,14 +135,15 @@ public sealed class CatchUpTests : IAsyncDisposable
     {
         public string Name => source.Name;
 
-        public ValueTask<ReadOnlyMemory<byte>> ReadBlocksAsync(ShardKey shard, ulong from, TimeSpan wait, CancellationToken token)
+        public async ValueTask<ReadOnlyMemory<byte>> ReadBlocksAsync(ShardKey shard, ulong from, TimeSpan wait, CancellationToken token)
         {
             if (shard == BankShard)
             {
                 test._asked.Add((from, test.Height));
+                await (test._timeOfPage is { } time ? Simulated.PassAsync(time).WaitAsync(token) : Task.CompletedTask);
             }
 
-            return source.ReadBlocksAsync(shard, from, wait, token);
+            return await source.ReadBlocksAsync(shard, from, wait, token);
         }
 
         public ValueTask<ReadOnlyMemory<byte>> ProveAsync(ShardKey shard, ulong oldSize, ulong? height, CancellationToken token) =>
