@@ -83,6 +83,9 @@ internal sealed partial class FollowedChain
         await FlushAsync();
         await Chain.CatchUpAsync(CancellationToken.None);
         Chain.CheckIndexIsNotAhead();
+
+        // Only the index finds a repeated id, and the votes were written before it had checked them.
+        await Chain.Index.DrainAsync();
     }
 
     /// <summary>Makes all blocks of the copy durable.</summary>
