@@ -61,6 +61,8 @@ internal sealed partial class FollowedLedger
 
     private SourceException LacksBlocks => new($"It lacks blocks of the ledger {Router.Info.Name} that this copy has.");
 
+    private UnavailableException DoesNotFit => new(UnavailableReason.Stopped, StateMemory.DoesNotFit(Router.Info.Name));
+
     /// <summary>Reads the copy, unless that is done. Any thread may call it.</summary>
     public ValueTask LoadAsync() => IsLoaded ? default : LoadAsync(again: false);
 
@@ -91,6 +93,11 @@ internal sealed partial class FollowedLedger
         await _loading.WaitAsync();
         try
         {
+            if (Shards[0].Chain.IsDropped)
+            {
+                throw DoesNotFit;
+            }
+
             if (again || !IsLoaded)
             {
                 foreach (var chain in _chains)
@@ -101,6 +108,12 @@ internal sealed partial class FollowedLedger
                 Array.ForEach(_chains, chain => chain.Copy.Open());
                 _isLoaded = true;
             }
+        }
+        catch (OutOfMemoryException e) when (!_isLoaded)
+        {
+            // This drops their states, so that the other ledgers have the memory.
+            Array.ForEach(_chains, chain => chain.Copy.Stop(e));
+            throw DoesNotFit;
         }
         finally
         {

@@ -172,6 +172,26 @@ public sealed class StateMemoryTests
         Assert.True(Assert.IsType<CommandResult.Done>(await (await machine.StartAsync()).SubmitOneAsync(Reserve(5_999))).IsRepeat);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_read_replica_starts_without_a_ledger_that_does_not_fit_and_cannot_be_promoted(bool crashes)
+    {
+        await using var machine = await OvergrownAsync(crashes);
+        var ports = new FollowerPorts(
+            [], machine.Stores[0], machine.Index, new FollowerNotes(), machine.Signer, new SeededEntropy(7), machine.Time);
+        var follower = new Follower(ports, [], Small with { HasMoreLiveBytes = _ => true }, NullLogger.Instance);
+
+        await follower.LoadAsync();
+
+        var stopped = await Assert.ThrowsAsync<UnavailableException>(() => follower.BalanceAsync("a", ReadConsistency.Local));
+        Assert.Contains("'bank' does not fit", stopped.Message, StringComparison.Ordinal);
+        Assert.InRange(follower.StateMemory.Share, 0, 0.1);
+        Assert.Null(await follower.AskAsync(Other, new FindAccount(AccountId.Parse("a"), Consistency: ReadConsistency.Local), default));
+        await Assert.ThrowsAsync<UnavailableException>(follower.ListCopiedAsync);
+        await follower.EndAsync();
+    }
+
     [Fact]
     public async Task A_standby_that_cannot_hold_its_shard_gives_it_up()
     {
