@@ -11,6 +11,10 @@ public sealed partial class BlockDraft
     /// <summary>Null for no limit.</summary>
     public IStateLimit? StateLimit { get; set; }
 
+    /// <summary>True for a successor with no more transfers than its reservation. It needs no room, even with longer ids.</summary>
+    private bool FitsInPlaceOf(PendingVoided? release, Entry entry) => release is not null && entry is TransactionEntry successor
+        && Overlay.Pendings.TryGetOpen(release.Id, out var replaced) && successor.Transfers.Count <= replaced.Transfers.Count;
+
     private Refusal? RefusalOfGrowth(long bytes)
     {
         if (bytes == 0 || StateLimit is null)

@@ -226,7 +226,9 @@ public sealed partial class BlockDraft
 
         refusal ??= RefusalOfOpening(missing);
         entry = refusal is null ? Overlay.WithDraws(entry) : entry;
-        var addedBytes = StateSize.BytesAddedBy(command, entry, missing, Overlay.BytesAddedToLimits());
+        var addedBytes = missing is [] && FitsInPlaceOf(decision.Release, entry)
+            ? 0
+            : StateSize.BytesAddedBy(command, entry, missing, Overlay.BytesAddedToLimits());
         refusal ??= RefusalOfGrowth(addedBytes);
         if (refusal is not null)
         {

@@ -72,6 +72,24 @@ public sealed class StateMemoryTests
         Assert.False(Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(Reserve(1_000_000))).IsRepeat);
     }
 
+    [Theory]
+    [InlineData(1, "pending transactions")]
+    [InlineData(4, "pending transactions")]
+    [InlineData(1, "grants")]
+    public async Task A_replacement_that_keeps_more_transfers_in_memory_needs_room(int shards, string part)
+    {
+        await using var machine = new Machine { Options = Small };
+        var server = await StartAsync(machine, shards);
+        await FillAsync(server, "pending transactions");
+        var wide = Reserve(-1) with { Replaces = Reserve(0).Id, Transfers = [.. Enumerable.Repeat(Reserve(0).Transfers[0], 1_000)] };
+        var posted = wide with { Pending = null };
+        var now = Simulated.Time.GetUtcNow();
+        var expiries = Enumerable.Range(0, 1_000).Select(i => new TransferExpiry(i, Timestamp.From(now.AddDays(i + 1))));
+
+        AssertFull(await server.SubmitOneAsync(part == "grants" ? posted with { Expiries = [.. expiries] } : wide));
+        Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(posted));
+    }
+
     [Fact]
     public async Task An_atomic_batch_beyond_the_limit_adds_nothing_and_a_chart_opens_no_account()
     {

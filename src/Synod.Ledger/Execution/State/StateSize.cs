@@ -77,11 +77,6 @@ public readonly record struct StateSize(long Accounts, long Pending, long Grants
     internal static long BytesAddedBy(Command command, Entry entry, Account[] opened, long inLimits)
     {
         var bytes = opened is [] ? 0 : opened.Sum(account => BytesOfAccount(account.Id));
-        if (((command as DecideTransaction)?.Transaction ?? command) is SubmitTransaction { Replaces: not null })
-        {
-            return bytes;
-        }
-
         var given = entry.Additions?.GrantChanges?.Count(change => change.Kind == GrantChangeKind.Given) ?? 0;
         return bytes + (given * PerGrant) + entry switch
         {
