@@ -55,12 +55,12 @@ internal sealed partial class LedgerDeclarations(IEnumerable<LedgerDeclaration> 
                 }
                 catch (SynodException e) when (waits && IsPassing(e))
                 {
-                    LogWaiting(log, ledger.Name, e.Message);
+                    LogWaiting(log, ledger.Name, Describe(e));
                     await Task.Delay(Waits.DelayAfter(attempt, TimeSpan.Zero, Random.Shared.NextDouble()), cancellationToken);
                 }
                 catch (SynodException e)
                 {
-                    throw new InvalidOperationException($"The ledger '{ledger.Name}' cannot be set up as declared: {e.Message}", e);
+                    throw new InvalidOperationException($"The ledger '{ledger.Name}' cannot be set up as declared: {Describe(e)}", e);
                 }
             }
         }
@@ -69,6 +69,11 @@ internal sealed partial class LedgerDeclarations(IEnumerable<LedgerDeclaration> 
     private static bool IsPassing(SynodException e) => e
         is SynodUnavailableException or SynodOutcomeUnknownException
         or SynodProblemException { Status: 408 or 429 or 502 or 503 or 504, Problem.Code: not ("fenced" or "follower") };
+
+    private static string Describe(SynodException e) => e is SynodProblemException { Problem.Code: "clock" }
+        ? e.Message + " If only this application can accept the time, start once without this declaration, call AcceptClockAsync, "
+            + "and make any write."
+        : e.Message;
 
     // With their defaults filled in, as the service returns them.
     private static ValueList<ChartRule> Normalized(IReadOnlyList<ChartRule> rules) => Chart.Create(0, rules)!.Rules;

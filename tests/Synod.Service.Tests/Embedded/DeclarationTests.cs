@@ -132,6 +132,27 @@ public sealed class DeclarationTests : IDisposable
     }
 
     [Fact]
+    public async Task A_changed_declaration_that_a_doubted_clock_refuses_gets_advice_that_works()
+    {
+        var past = new FakeTimeProvider(TimeProvider.System.GetUtcNow().AddYears(-2));
+        var changed = Shop with { Chart = [Bank, Wallets, Fees], EarlierCharts = [[Bank, Wallets]] };
+        await StartAsync(services => services.AddSingleton<TimeProvider>(past).AddSynodLedger(_data).DeclareSynodLedger(Shop));
+
+        var refused = await Assert.ThrowsAsync<InvalidOperationException>(StartChangedAsync);
+        await using (var provider = new ServiceCollection().AddSynodLedger(_data).BuildServiceProvider())
+        {
+            var client = provider.GetRequiredService<ISynodClient>();
+            await client.AcceptClockAsync();
+            await client.OpenAccountAsync(Shop.Name, new OpenAccount(AccountId.Parse("wallets:1"), Euro));
+        }
+
+        await StartChangedAsync();
+        Assert.Contains("start once without this declaration", refused.Message, StringComparison.Ordinal);
+
+        Task StartChangedAsync() => StartAsync(services => services.AddSynodLedger(_data).DeclareSynodLedger(changed));
+    }
+
+    [Fact]
     public async Task Over_HTTP_the_start_waits_for_the_service_and_says_so()
     {
         await using var service = await TestApplication.StartAsync(_data);
