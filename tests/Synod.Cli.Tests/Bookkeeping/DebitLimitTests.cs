@@ -112,6 +112,28 @@ public sealed class DebitLimitTests : IDisposable
     }
 
     [Fact]
+    public async Task An_import_counts_on_the_day_of_its_run_and_a_later_run_books_only_the_refused_lines()
+    {
+        await using var app = await StartAsync();
+        await File.WriteAllTextAsync(_scratch["lines.csv"], "Date,Amount\n2027-01-05,-60.00\n2027-02-05,-70.00\n");
+        await File.WriteAllTextAsync(_scratch["map.json"], """
+            { "version": 2, "assets": ["EUR/2"], "dates": { "Date": { "format": "yyyy-MM-dd" } },
+              "transaction": { "id": "{Date}", "account": "card", "amount": { "column": "Amount" }, "effectiveAt": "Date" },
+              "accounts": [{ "match": "*", "overdraft": "unlimited" }], "rules": [{ "from": "income", "to": "expenses" }] }
+            """);
+        await RunAsync(app.Url, "account open card --asset EUR/2 --overdraft unlimited");
+        await RunAsync(app.Url, "account change card --debit-limit day=100.00");
+        var import = $"import {_scratch["lines.csv"]} --map {_scratch["map.json"]}";
+
+        await RefusalAsync(app.Url, import, ExitCode.LinesRefused);
+        _clock.SetUtcNow(new DateTimeOffset(2027, 3, 27, 23, 0, 0, TimeSpan.Zero));
+        await RunAsync(app.Url, import);
+
+        var card = (await RunAsync(app.Url, "account show card --json")).Json;
+        Assert.Equal("-13000 7000", $"{card.GetProperty("balance")} {card.GetProperty("debitLimits")[0].GetProperty("used")}");
+    }
+
+    [Fact]
     public async Task A_read_replica_has_the_ledgers_time_zone_before_its_first_day()
     {
         await using var source = await RunningServer.StartAsync(_scratch.Data);

@@ -50,6 +50,25 @@ public sealed partial class SleepTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_debit_limit_keeps_its_use_through_sleep_and_resets_at_a_midnight_that_wakes_nothing()
+    {
+        var server = await StartWithBankAsync();
+        await server.SubmitOneAsync(new ChangeAccount(AccountId.Parse("world"), null) { DebitLimits = [new(LimitPeriod.Day, new(100))] });
+        foreach (var day in (string[])["today", "tomorrow"])
+        {
+            Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(Pay(day, "world", "a", 100)));
+            await Simulated.AdvanceAsync(Asleep);
+            Assert.Equal("synod/0 oldest/0", Awake(server));
+
+            var refused = Assert.IsType<CommandResult.Refused>(await server.SubmitOneAsync(Pay("more", "world", "a", 1)));
+            Assert.Equal(RefusalCode.DebitLimitExceeded, refused.Why.Code);
+            await Simulated.AdvanceAsync(Asleep);
+            await Simulated.AdvanceAsync(TimeSpan.FromDays(1));
+            Assert.Equal("synod/0 oldest/0", Awake(server));
+        }
+    }
+
+    [Fact]
     public async Task Only_the_directory_the_oldest_ledger_and_those_of_several_shards_stay_awake()
     {
         var server = await StartWithBankAsync();

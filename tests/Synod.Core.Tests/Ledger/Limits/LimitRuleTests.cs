@@ -118,6 +118,18 @@ public sealed class LimitRuleTests : IDisposable
     }
 
     [Fact]
+    public void A_successor_with_a_condition_counts_only_its_rise_above_what_a_capture_left()
+    {
+        var raise = Hold("raised", 70).Instead("order");
+        _shard.Have(Hold("order", 60), Capture("part", "order", 20)).Next(Day);
+
+        Assert.Equal(RefusalCode.RemainingChanged, _shard.Refusal(raise with { IfRemaining = [new(60)] }));
+        _shard.Exceeds(Hold("large", 141).Instead("order") with { IfRemaining = [new(40)] });
+        Assert.Equal("30 90", _shard.Have(raise with { IfRemaining = [new(40)] }).Used());
+        Assert.Equal("0 20", _shard.Have(Make.VoidIt("raised")).Used());
+    }
+
+    [Fact]
     public void The_successor_of_yesterdays_reservation_gives_back_only_todays_rise()
     {
         _shard.Have(Hold("r", 100)).Next(Day).Have(Hold("same", 100).Instead("r"));
