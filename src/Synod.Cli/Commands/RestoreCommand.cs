@@ -188,8 +188,8 @@ internal static class RestoreCommand
                 new SigningKeyEditor(key).Know(run.Keys);
                 session.CheckOwner(key);
                 written = await WriteAsync(session, run, votes, requests: 1, session.Cancel);
-                await RestoredHeads.WriteAsync(session, StoreAcceptors.Fixed(votes), format, run.Heads, isTables: false);
-            });
+            },
+            votes => RestoredHeads.WriteAsync(session, StoreAcceptors.Fixed(votes), format, run.Heads, isTables: false));
         return written;
     }
 

@@ -140,12 +140,13 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
     /// <param name="format">The format that the backup's entries need.</param>
     /// <param name="original">For a replacement: the prefix of origins, the timeline, and the file of the key, which is copied.</param>
     /// <param name="clock">The source of a new store's creation time.</param>
-    /// <param name="fill">Writes the votes of all acceptors.</param>
+    /// <param name="fill">Writes the votes of all acceptors. It must fail if any write fails, and must not read while it writes.</param>
+    /// <param name="finish">Writes the rest, without those restrictions.</param>
     /// <exception cref="StoreDirectoryException">The directory or the key cannot be used; the message is for an operator.</exception>
     /// <exception cref="IOException">The directory cannot be written.</exception>
     public static async Task RestoreAsync(
         string path, int acceptors, int format, (string Origin, Timeline Timeline, string Key)? original, TimeProvider clock,
-        Func<IReadOnlyList<ISlotStore>, Task> fill)
+        Func<IReadOnlyList<ISlotStore>, Task> fill, Func<IReadOnlyList<ISlotStore>, Task> finish)
     {
         StoreDirectoryException.ThrowIf(StoreOptions.Problem(acceptors, original?.Origin));
         var files = StoreFiles.In(path);
@@ -153,7 +154,10 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
 
         // The first opening creates the index, and checks the key.
         await new StoreOpening(files, manifest).Open().DisposeAsync();
-        await FillAsync(files, manifest, fill);
+
+        // A write-ahead log would double the writes. The votes need none, since a store whose restore was interrupted never opens.
+        await FillAsync(files, manifest, SqliteSlotStore.Options with { HasLog = false }, fill);
+        await FillAsync(files, manifest, SqliteSlotStore.Options, finish);
         (manifest with { Restoring = false, Format = format }).In(original?.Timeline ?? Timeline.First).Write(files.Manifest);
     }
 
@@ -184,17 +188,17 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
         Signer.Dispose();
     }
 
-    // A write-ahead log would double the writes. It is not needed here, since a store whose restore was interrupted never opens.
-    private static async Task FillAsync(StoreFiles files, StoreManifest manifest, Func<IReadOnlyList<ISlotStore>, Task> fill)
+    private static async Task FillAsync(
+        StoreFiles files, StoreManifest manifest, SqliteFileOptions options, Func<IReadOnlyList<ISlotStore>, Task> fill)
     {
-        var (votes, withoutLog) = (new List<SqliteSlotStore>(), SqliteSlotStore.Options with { HasLog = false });
+        var votes = new List<SqliteSlotStore>();
         try
         {
             for (var number = 1; number <= manifest.Acceptors; number++)
             {
                 var path = files.Acceptor(number);
-                DatabaseFile.SetLogMode(path, withoutLog);
-                votes.Add(SqliteSlotStore.Open(path, new AcceptorIdentity(manifest.StoreId, number, manifest.Acceptors), withoutLog));
+                DatabaseFile.SetLogMode(path, options);
+                votes.Add(SqliteSlotStore.Open(path, new AcceptorIdentity(manifest.StoreId, number, manifest.Acceptors), options));
             }
 
             await fill(votes);
@@ -206,8 +210,6 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
                 await acceptor.DisposeAsync();
             }
         }
-
-        votes.ForEach(acceptor => DatabaseFile.SetLogMode(acceptor.Path, SqliteSlotStore.Options));
     }
 }
 
