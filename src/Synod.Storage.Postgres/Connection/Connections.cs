@@ -37,6 +37,11 @@ internal abstract class Connections(string name)
         {
             throw PostgresErrors.Explain(error).WithoutConnection();
         }
+        catch (TimeoutException error)
+        {
+            NoteOverdue(await taking.ConfigureAwait(false));
+            throw PostgresErrors.Explain(error);
+        }
         catch (Exception error)
         {
             throw PostgresErrors.Explain(error);
@@ -53,6 +58,9 @@ internal abstract class Connections(string name)
     protected abstract Task<NpgsqlConnection> TakeAsync();
 
     protected abstract void Return(NpgsqlConnection connection);
+
+    /// <summary>Notes the connection of an abandoned request, which may not be returned until TCP gives up.</summary>
+    protected abstract void NoteOverdue(NpgsqlConnection connection);
 
     /// <summary>Returns the failure of a request that got no connection in time.</summary>
     protected abstract RequestException Abandon(Task<NpgsqlConnection> taking);

@@ -21,6 +21,7 @@ internal class ReservedConnections(NpgsqlDataSource source, string name, int res
 
     // Guarded by _lock. The held connections are idle or in use.
     private readonly HashSet<NpgsqlConnection> _held = [];
+    private readonly HashSet<NpgsqlConnection> _overdue = [];
     private readonly Queue<NpgsqlConnection> _idle = [];
     private readonly List<TaskCompletionSource<NpgsqlConnection>> _waiting = [];
     private int _opening;
@@ -38,6 +39,9 @@ internal class ReservedConnections(NpgsqlDataSource source, string name, int res
     public override TimeSpan ProbeTimeout => Timeouts.Database / 2;
 
     protected NpgsqlDataSource Source => source;
+
+    // True if a connection is idle, or worth waiting for.
+    private bool HasWorking => !_held.IsSubsetOf(_overdue);
 
     /// <summary>Splits a data source by its hosts, since Npgsql would take the first primary, which may be a former one.</summary>
     /// <remarks>
@@ -92,7 +96,7 @@ internal class ReservedConnections(NpgsqlDataSource source, string name, int res
             }
 
             _waiting.Add(new TaskCompletionSource<NpgsqlConnection>(TaskCreationOptions.RunContinuationsAsynchronously));
-            Open(Math.Max(missing, _held.Count == 0 ? 1 : _waiting.Count - _opening));
+            Open(Math.Max(missing, HasWorking ? _waiting.Count - _opening : 1));
             return _waiting[^1].Task;
         }
     }
@@ -101,6 +105,7 @@ internal class ReservedConnections(NpgsqlDataSource source, string name, int res
     {
         lock (_lock)
         {
+            _overdue.Remove(connection);
             if (!_held.Contains(connection))
             {
                 connection.Dispose();
@@ -130,6 +135,14 @@ internal class ReservedConnections(NpgsqlDataSource source, string name, int res
         }
     }
 
+    protected override void NoteOverdue(NpgsqlConnection connection)
+    {
+        lock (_lock)
+        {
+            _overdue.Add(connection);
+        }
+    }
+
     protected override RequestException Abandon(Task<NpgsqlConnection> taking)
     {
         lock (_lock)
@@ -146,6 +159,7 @@ internal class ReservedConnections(NpgsqlDataSource source, string name, int res
     private void ReplaceAll()
     {
         _held.Clear();
+        _overdue.Clear();
         while (_idle.TryDequeue(out var connection))
         {
             connection.Dispose();
@@ -156,7 +170,7 @@ internal class ReservedConnections(NpgsqlDataSource source, string name, int res
 
     private void Open(int count)
     {
-        if (_held.Count > 0 && _failure is not null && Stopwatch.GetElapsedTime(_failedAt) < OpenAgainAfter)
+        if (_failure is not null && HasWorking && Stopwatch.GetElapsedTime(_failedAt) < OpenAgainAfter)
         {
             return;
         }
@@ -199,7 +213,7 @@ internal class ReservedConnections(NpgsqlDataSource source, string name, int res
             (_failure, _failedAt) = (PostgresErrors.Explain(error), Stopwatch.GetTimestamp());
 
             // The requests keep waiting while another connection can come.
-            if (--_opening == 0 && _held.Count == 0)
+            if (--_opening == 0 && !HasWorking)
             {
                 _waiting.ForEach(one => one.SetException(error));
                 _waiting.Clear();

@@ -114,6 +114,36 @@ public sealed class PostgresConnectionTests(SharedPostgres postgres) : IAsyncLif
     }
 
     [FactIf(Has.Postgres)]
+    public async Task No_request_waits_for_the_connection_of_an_abandoned_one()
+    {
+        using var lost = new Scratch();
+        var (server, socket) = (postgres.Server, $".s.PGSQL.{postgres.Server.Port}");
+        File.CreateSymbolicLink(lost[socket], Path.Combine(server.Root, socket));
+        await using var host = new HostConnections(PostgresUrl.Parse(server.Connection), lost.Root);
+        await AskAsync();
+        await using var holder = new NpgsqlConnection(server.Connection);
+        await holder.OpenAsync();
+        await using var hold = new NpgsqlCommand("select pg_advisory_lock(2)", holder);
+        await hold.ExecuteNonQueryAsync();
+        var hanging = new Statement("select 1 from pg_advisory_xact_lock(2)");
+        await Assert.ThrowsAsync<RequestException>(() => host.SendAsync(TimeSpan.Zero, hanging));
+        File.Delete(lost[socket]);
+
+        var next = AskAsync();
+        await Eventually.TrueAsync(() => next.IsCompleted);
+        var failure = await Assert.ThrowsAsync<RequestException>(() => next);
+
+        Assert.Contains("cannot be reached", failure.Message, StringComparison.Ordinal);
+
+        // A connection that was only slow serves again.
+        await holder.CloseAsync();
+        await Eventually.ReadAsync(() => Record.ExceptionAsync(AskAsync), error => error is null);
+        await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => AskAsync()));
+
+        Task AskAsync() => host.SendAsync(Timeouts.Database, new Statement("select 1"));
+    }
+
+    [FactIf(Has.Postgres)]
     public async Task A_pause_that_an_outage_has_used_up_is_repeated()
     {
         var service = await postgres.ConnectAsync(_url);
