@@ -8,7 +8,9 @@ namespace Synod.Storage.Postgres;
 internal sealed class PostgresSlotStore(GuardedDatabase database, int acceptor) : ISlotStore
 {
     private const int MaxRows = 1_000;
-    private const int MaxBytes = 4 << 20;
+
+    // Well above ShardOptions.CatchUpBytes, since a range that ends early costs a catch-up its read-ahead.
+    private const int MaxBytes = 8 << 20;
 
     private readonly string _range = $"from {database.Schema}.vote where acceptor = $1 and chain = $2 and slot between $3 and $4";
     private readonly DamagedRecords _damaged = new();

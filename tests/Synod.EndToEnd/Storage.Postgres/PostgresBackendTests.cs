@@ -34,6 +34,20 @@ public sealed class PostgresBackendTests(SharedPostgres postgres) : IAsyncLifeti
     }
 
     [FactIf(Has.Postgres)]
+    public async Task A_range_of_the_size_that_a_catch_up_asks_for_comes_whole()
+    {
+        const int BlockBytes = 8 << 10;
+        var count = (int)(new ShardOptions().CatchUpBytes / BlockBytes);
+        var votes = (await postgres.ConnectAsync(_url)).Votes.Of("synod", 1);
+        var slots = Enumerable.Range(1, count).Select(n => new NewSlot(Sample.Shard, new Slot((ulong)n), Sample.Voted(1, BlockBytes)));
+        Assert.Equal(count, await votes.InsertAsync([.. slots], default));
+
+        var range = await votes.ReadRangeAsync(Sample.Shard, new Slot(1), count, default);
+
+        Assert.Equal(count, range.Count);
+    }
+
+    [FactIf(Has.Postgres)]
     public async Task A_long_transaction_does_not_make_groups_read_more_pages()
     {
         var service = await postgres.ConnectAsync(_url);
