@@ -25,7 +25,7 @@ internal static class OverwrittenManifest
             + $"{store}. A deployment may have copied a developer's file here. Do not delete the directory: put its own synod.json back, "
             + "or repair the file as 'synod.json was overwritten' in docs/operate/runbooks.md says. This store has "
             + $"storeId {store}, acceptors {acceptors}, signingKey {HashOfKey(files)}, and by default the origin "
-            + $"{StoreOptions.DefaultOrigin(store)}.");
+            + $"{StoreOptions.DefaultOrigin(store)}. If you chose an origin or restored the store, take the origin from a receipt.");
     }
 
     // Nulls for the expected file, and for one that cannot be read.
