@@ -59,6 +59,9 @@ internal sealed partial class FollowedLedger
     public IEnumerable<Trouble> Troubles =>
         [.. Trouble.Of(BackgroundWork.Following, _stopped), .. Shards.SelectMany(shard => shard.Troubles)];
 
+    /// <summary>True if its state did not fit into memory.</summary>
+    public bool IsDropped => Shards[0].Chain.IsDropped;
+
     private SourceException LacksBlocks => new($"It lacks blocks of the ledger {Router.Info.Name} that this copy has.");
 
     private UnavailableException DoesNotFit => new(UnavailableReason.Stopped, StateMemory.DoesNotFit(Router.Info.Name));
@@ -93,7 +96,7 @@ internal sealed partial class FollowedLedger
         await _loading.WaitAsync();
         try
         {
-            if (Shards[0].Chain.IsDropped)
+            if (IsDropped)
             {
                 throw DoesNotFit;
             }

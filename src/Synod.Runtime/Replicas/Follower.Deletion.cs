@@ -63,9 +63,19 @@ public sealed partial class Follower
     private async ValueTask LoadDeletedAsync(LedgerInfo info)
     {
         var copy = new DeletedCopy(info.Deletion!, _ports);
-        if (!await copy.IsGoneAsync() && !await copy.IsBrokenAsync())
+        if (await copy.IsGoneAsync() || await copy.IsBrokenAsync())
         {
-            await _kept.GetOrAdd(info.Name, _ => _make(info)).LoadAsync();
+            return;
+        }
+
+        var ledger = _kept.GetOrAdd(info.Name, _ => _make(info));
+        try
+        {
+            await ledger.LoadAsync();
+        }
+        catch (UnavailableException) when (ledger.IsDropped)
+        {
+            // A purge reads only the votes. The readers of a copy that is kept get this error again.
         }
     }
 
@@ -163,7 +173,7 @@ public sealed partial class Follower
         }
     }
 
-    /// <returns>A warning if the copy is kept, and lacks entries.</returns>
+    /// <returns>A warning if the copy is kept, and lacks entries or cannot be read.</returns>
     private async Task<string?> SettleAsync(LedgerInfo info, CancellationToken stop)
     {
         // The copy may have been closed.
@@ -179,6 +189,10 @@ public sealed partial class Follower
         {
             _log.LogError("{Evidence}", evidence);
             await (Evidence.Any(known => known.Source == evidence.Source) ? default : _ports.Notes.KeepEvidenceAsync(evidence));
+        }
+        else if (ledger is { IsDropped: true } && KeepsDeleted)
+        {
+            return StateMemory.DoesNotFit(info.Name);
         }
         else if (ledger is not null && KeepsDeleted)
         {

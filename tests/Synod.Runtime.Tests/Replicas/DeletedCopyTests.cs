@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Consensus;
+using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Storage.Memory;
 using static Synod.Runtime.Tests.Machine;
@@ -51,6 +52,24 @@ public class DeletedCopyTests
         await AssertPurgedAsync(await FollowAsync(machine, server, keeps: true));
     }
 
+    [Fact]
+    public async Task A_copy_that_does_not_fit_into_memory_is_kept_with_a_warning_and_can_be_purged()
+    {
+        await using var machine = NewMachine();
+        var server = await machine.StartWithBankAsync();
+        await server.SubmitAsync(Bank, [.. Enumerable.Range(0, 6_000).Select(i => Open($"user-{i}", Overdraft.Unlimited))], default);
+        await FollowAsync(machine, server);
+        await DeletionTests.PurgeAsync(server);
+        await FollowAsync(machine, server, keeps: true);
+        var small = new ShardOptions { Heap = 1 << 20, HasMoreLiveBytes = _ => true };
+
+        var auditor = await FollowAsync(machine, server, keeps: true, small);
+
+        Assert.Contains(auditor.Warnings, warning => warning.Contains("'bank' does not fit", StringComparison.Ordinal));
+        Assert.False(SlotStub.Is(_votes.Peek(BankShard, 1)));
+        await AssertPurgedAsync(await FollowAsync(machine, server, keeps: false, small));
+    }
+
     // The tombstone ends at block 4. The copy ends one block before it, with it, or after it.
     [Theory]
     [InlineData(1)]
@@ -86,7 +105,7 @@ public class DeletedCopyTests
         Assert.True((await Assert.ThrowsAsync<LedgerNotFoundException>(() => follower.BalanceAsync("a"))).IsDeleted);
     }
 
-    private async Task<Follower> FollowAsync(Machine machine, LocalLedgers server, bool keeps = false)
+    private async Task<Follower> FollowAsync(Machine machine, LocalLedgers server, bool keeps = false, ShardOptions? options = null)
     {
         using var own = new TestSigner();
         using var stop = new CancellationTokenSource();
@@ -94,8 +113,8 @@ public class DeletedCopyTests
             [new LyingSourceTests.Source(server, server, block => block)], _votes, _index, _notes, own, new SeededEntropy(1),
             Simulated.Time);
         var follower = new Follower(
-            ports with { KeepsDeleted = keeps }, [VerifierKey.For("test.example/synod/0", machine.Signer.PublicKey)], new ShardOptions(),
-            NullLogger.Instance);
+            ports with { KeepsDeleted = keeps }, [VerifierKey.For("test.example/synod/0", machine.Signer.PublicKey)],
+            options ?? new ShardOptions(), NullLogger.Instance);
         await follower.LoadAsync();
         var running = follower.RunAsync(stop.Token);
         await Simulated.AdvanceAsync(TimeSpan.FromSeconds(0.2));
