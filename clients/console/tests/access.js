@@ -41,8 +41,8 @@ longPromise('a reader is offered no action, and a writer of one ledger no admini
   has(await read(writer, '/ledgers/demo/webhooks'), 'needs the permission demo/administer');
   has(await read(writer, '/keys'), 'needs the permission administer');
   for (const [address, offered] of Object.entries({
-    accounts: ['New account'], 'accounts/bank': ['New transaction', 'Edit name', 'Freeze'],
-    'accounts/customers:1001': ['Give credit', 'New transaction', 'Edit name', 'Freeze'],
+    accounts: ['New account'], 'accounts/bank': ['New transaction', 'Edit name', 'Edit limits', 'Freeze'],
+    'accounts/customers:1001': ['Give credit', 'New transaction', 'Edit name', 'Edit limits', 'Freeze'],
     'transactions/order-today': ['Refund', 'Correct', 'Update metadata'],
     'transactions/rental-deposit': ['Capture', 'Void', 'Change', 'Update metadata'], report: [],
   })) {

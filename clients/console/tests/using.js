@@ -96,7 +96,9 @@ longPromise('a long list loads as one scrolls, with each line once', async ({ vi
     await page.locator('tbody tr').nth(rows).waitFor();
   }
 
-  assert.deepEqual(await page.locator('tbody th a').allInnerTexts(), transactions.map(one => one.id));
+  // The link of an order shows its reference.
+  const addresses = await page.locator('tbody th a').evaluateAll(links => links.map(link => link.pathname));
+  assert.deepEqual(addresses, transactions.map(one => `/ledgers/demo/transactions/${one.id}`));
 });
 
 longPromise('the page works while sums are on their way, and an error stands in their place', async ({ visit, frontOf }) => {
