@@ -9,7 +9,7 @@ public sealed partial class AccessControl
     private volatile CountedState? _counted;
 
     /// <summary>Counts the keys from now on. While the memory is full, only keys that may administer are made.</summary>
-    public void CountIn(StateMemory memory)
+    internal void CountIn(StateMemory memory)
     {
         lock (_counting)
         {
