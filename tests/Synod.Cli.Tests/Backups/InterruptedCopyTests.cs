@@ -22,7 +22,8 @@ public sealed class InterruptedCopyTests : IDisposable
 
     [BrokenDiskTheory]
     [InlineData(DiskCall.Flush, "copy/acceptor-1.db.new")]
-    [InlineData(DiskCall.Write, "copy/acceptor-3.db-wal")]
+    [InlineData(DiskCall.Write, "copy/acceptor-3.db")]
+    [InlineData(DiskCall.Flush, "copy/acceptor-3.db")]
     [InlineData(DiskCall.Flush, "copy/acceptor-1/1.values")]
     public async Task A_directory_whose_restore_was_cut_off_is_refused(DiskCall call, string file)
     {
