@@ -33,7 +33,9 @@ public sealed partial class Followed : Setting
             return await base.SendAsync(request);
         }
 
-        Assert.True(request.IsRead || copy.Status >= 400 || request.Path.EndsWith("/preview", StringComparison.Ordinal), $"{copy}");
+        // A read replica has a format of its own.
+        var writesNoEntry = request.Path == "/v1/format/raise" || request.Path.EndsWith("/preview", StringComparison.Ordinal);
+        Assert.True(request.IsRead || copy.Status >= 400 || writesNoEntry, $"{copy}");
         return copy;
     }
 
