@@ -146,7 +146,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
             await using var second = Open(Home, accounts: accounts);
             Assert.Contains("is now the store's home", await second.TypeAsync(), StringComparison.Ordinal);
             var key = second.Environment["SYNOD_API_KEY"] = SecretIn(await second.TypeAsync());
-            var server = await second.ServeAsync("--urls", "http://127.0.0.1:0", "--data", _scratch["index"]);
+            var server = await second.ServeAsync();
             await second.EndAsync($"{Survives}: 3 of 3");
             await payers.AssertAllPaidAsync(server.Url, key);
         }
@@ -299,6 +299,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
             {
                 ["./data"] = _scratch.Data,
                 ["./backup"] = _scratch["backup"],
+                ["./server"] = _scratch["server"],
                 ["/disk"] = _scratch["disk"],
                 ["/safe/"] = _scratch.Root + "/",
                 ["signing.key"] = _scratch["signing.key"],
