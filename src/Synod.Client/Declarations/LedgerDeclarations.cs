@@ -95,7 +95,8 @@ internal sealed partial class LedgerDeclarations(IEnumerable<LedgerDeclaration> 
         {
             // Even a repeat is refused until a person accepts the time, and that may need this application to start.
             var found = await FindAsync(client, ledger.Name, cancellationToken);
-            if (found is null || (found.Shards, found.TimeZone, found.Together) != (ledger.Shards, ledger.TimeZone, ledger.Together))
+            if (found is null || (found.Shards, found.Together) != (ledger.Shards, ledger.Together)
+                || !string.Equals(found.TimeZone, ledger.TimeZone, StringComparison.OrdinalIgnoreCase))
             {
                 throw;
             }

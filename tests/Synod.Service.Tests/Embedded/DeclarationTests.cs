@@ -124,7 +124,8 @@ public sealed class DeclarationTests : IDisposable
             Assert.Equal("clock", Assert.IsType<SynodProblemException>(refused.InnerException).Problem.Code);
         }
 
-        await using var provider = new ServiceCollection().AddSynodLedger(_data).DeclareSynodLedger(Shop).BuildServiceProvider();
+        var same = Shop with { TimeZone = "utc" };
+        await using var provider = new ServiceCollection().AddSynodLedger(_data).DeclareSynodLedger(same).BuildServiceProvider();
         var client = provider.GetRequiredService<ISynodClient>();
         await client.AcceptClockAsync();
 
