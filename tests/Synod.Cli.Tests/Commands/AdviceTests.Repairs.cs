@@ -49,7 +49,7 @@ public sealed partial class AdviceTests
         await StartAsync();
 
         await FollowAsync(Ok(await _server.RunAsync("erase account customers:42")).Out, "acceptors forget");
-        var warning = await WarningAsync("is a copy");
+        var warning = await WarningAsync("is a copy, with the name");
         await StopAsync();
         await FollowAsync(warning, "promote");
 
