@@ -52,6 +52,8 @@ public sealed partial class SleepTests : IAsyncLifetime, IAsyncDisposable
     [Fact]
     public async Task A_debit_limit_keeps_its_use_through_sleep_and_resets_at_a_midnight_that_wakes_nothing()
     {
+        // The hours pass before the start, since a running server's timers make them slow.
+        await Simulated.AdvanceAsync(new TimeSpan(23, 55, 0) - Simulated.Time.GetUtcNow().TimeOfDay);
         var server = await StartWithBankAsync();
         await server.SubmitOneAsync(new ChangeAccount(AccountId.Parse("world"), null) { DebitLimits = [new(LimitPeriod.Day, new(100))] });
         foreach (var day in (string[])["today", "tomorrow"])
@@ -62,8 +64,7 @@ public sealed partial class SleepTests : IAsyncLifetime, IAsyncDisposable
 
             var refused = Assert.IsType<CommandResult.Refused>(await server.SubmitOneAsync(Pay("more", "world", "a", 1)));
             Assert.Equal(RefusalCode.DebitLimitExceeded, refused.Why.Code);
-            await Simulated.AdvanceAsync(Asleep);
-            await Simulated.AdvanceAsync(TimeSpan.FromDays(1));
+            await Simulated.AdvanceAsync(TimeSpan.FromMinutes(5));
             Assert.Equal("synod/0 oldest/0", Awake(server));
         }
     }
