@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.RegularExpressions;
 using Synod.Client;
 using Synod.Hosting;
 using Synod.Ledger;
@@ -9,7 +10,7 @@ using Synod.Ledger;
 namespace Synod.Drill;
 
 /// <summary>The machines of a drill with their clocks and stores. API keys are on, and on silos also sleep.</summary>
-internal sealed class FaultyCluster : IAsyncDisposable
+internal sealed partial class FaultyCluster : IAsyncDisposable
 {
     private readonly Scratch _scratch = new();
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
@@ -159,14 +160,14 @@ internal sealed class FaultyCluster : IAsyncDisposable
         _acceptors[number - 1] = _acceptors.Max() + 1;
         if (_plan.IsNodes)
         {
-            await RunAsync(["acceptors", "replace", lost, "--data", Machines[(number % _plan.Size) + 1].Data]);
+            await CopyAsync(["acceptors", "replace", lost, "--data", Machines[(number % _plan.Size) + 1].Data]);
             return;
         }
 
         _lost.Add(Accounts[number - 1]);
         var next = Accounts[number - 1] = await FaultyAccount.StartAsync(_plan.Store);
         var others = Accounts.Except([next]).SelectMany(account => new[] { "--store", account.Connection });
-        await RunAsync(["acceptors", "replace", lost, "--at", next.Connection, .. others]);
+        await CopyAsync(["acceptors", "replace", lost, "--at", next.Connection, .. others]);
         Machines.Stores = [.. Accounts.Select(account => account.Connection)];
         await RunAsync(["acceptors", "forget", lost, .. Machines.StoreOptions]);
     }
@@ -183,6 +184,34 @@ internal sealed class FaultyCluster : IAsyncDisposable
 
         _http.Dispose();
         _scratch.Dispose();
+    }
+
+    [GeneratedRegex(@"([\d,]+) of [\d,]+ blocks are copied")]
+    private static partial Regex CopiedBlocks();
+
+    // A slower host makes the drill longer, and so has more blocks to copy. The limit is therefore on the time without progress.
+    private async Task CopyAsync(string[] words)
+    {
+        var copied = 0;
+        using var advanced = new SemaphoreSlim(0);
+        await using var command = ServerProcess.Start(ServerProcess.Program(_plan.Cli, words), Read);
+        var ended = command.EndAsync();
+        while (!ended.IsCompleted)
+        {
+            await SuperviseAsync(Task.WhenAny(ended, advanced.WaitAsync()), $"the copy to advance from {copied} blocks");
+        }
+
+        Assert.True(await ended == 0, command.Output);
+
+        void Read(string line)
+        {
+            var count = CopiedBlocks().Match(line).Groups[1].Value;
+            if (int.TryParse(count, NumberStyles.AllowThousands, CultureInfo.InvariantCulture, out var now) && now > copied)
+            {
+                copied = now;
+                advanced.Release();
+            }
+        }
     }
 
     private Task RunAsync(string[] words) => SuperviseAsync(Tool.RunAsync(ServerProcess.Program(_plan.Cli, words)), "synod " + words[0]);
