@@ -60,7 +60,7 @@ internal sealed partial class FollowedLedger
         [.. Trouble.Of(BackgroundWork.Following, _stopped), .. Shards.SelectMany(shard => shard.Troubles)];
 
     /// <summary>True if its state did not fit into memory.</summary>
-    public bool IsDropped => Shards[0].Chain.IsDropped;
+    private bool IsDropped => Shards[0].Chain.IsDropped;
 
     private SourceException LacksBlocks => new($"It lacks blocks of the ledger {Router.Info.Name} that this copy has.");
 
@@ -68,6 +68,10 @@ internal sealed partial class FollowedLedger
 
     /// <summary>Reads the copy, unless that is done. Any thread may call it.</summary>
     public ValueTask LoadAsync() => IsLoaded ? default : LoadAsync(again: false);
+
+    /// <summary>True if a load has failed because this copy is damaged or too large, which concerns no other ledger.</summary>
+    public bool IsOwnFault(Exception failure) =>
+        IsDropped || failure is CorruptRecordException or NoQuorumException { Damage: not null };
 
     /// <summary>Follows and compares until it is stopped, or the copy has a fault that needs an operator. It never throws.</summary>
     public Task RunAsync(CancellationToken stop) => CopyAsync(

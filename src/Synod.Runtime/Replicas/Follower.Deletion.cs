@@ -60,22 +60,29 @@ public sealed partial class Follower
         }
     }
 
-    private async ValueTask LoadDeletedAsync(LedgerInfo info)
+    /// <returns>The reason if there is a copy, and it cannot be read. A purge needs only its votes.</returns>
+    private async ValueTask<string?> LoadDeletedAsync(LedgerInfo info)
     {
         var copy = new DeletedCopy(info.Deletion!, _ports);
         if (await copy.IsGoneAsync() || await copy.IsBrokenAsync())
         {
-            return;
+            return null;
         }
 
         var ledger = _kept.GetOrAdd(info.Name, _ => _make(info));
         try
         {
             await ledger.LoadAsync();
+            return null;
         }
-        catch (UnavailableException) when (ledger.IsDropped)
+        catch (Exception e) when (ledger.IsOwnFault(e))
         {
-            // A purge reads only the votes. The readers of a copy that is kept get this error again.
+            foreach (var chain in ledger.Chains.Where(chain => chain.Shard.Unavailable?.Reason != UnavailableReason.Stopped))
+            {
+                chain.Copy.Stop(e);
+            }
+
+            return e.Message;
         }
     }
 
@@ -177,7 +184,7 @@ public sealed partial class Follower
     private async Task<string?> SettleAsync(LedgerInfo info, CancellationToken stop)
     {
         // The copy may have been closed.
-        await LoadDeletedAsync(info);
+        var fault = await LoadDeletedAsync(info);
         await _rows.DropAsync(info.Name);
         var (copy, ledger) = (new DeletedCopy(info.Deletion!, _ports), _kept.GetValueOrDefault(info.Name));
         await (ledger?.EndAsync() ?? Task.CompletedTask);
@@ -190,9 +197,9 @@ public sealed partial class Follower
             _log.LogError("{Evidence}", evidence);
             await (Evidence.Any(known => known.Source == evidence.Source) ? default : _ports.Notes.KeepEvidenceAsync(evidence));
         }
-        else if (ledger is { IsDropped: true } && KeepsDeleted)
+        else if (fault is not null && KeepsDeleted)
         {
-            return StateMemory.DoesNotFit(info.Name);
+            return $"The copy of the deleted ledger '{info.Name}' is kept, and cannot be read. {fault}";
         }
         else if (ledger is not null && KeepsDeleted)
         {

@@ -221,7 +221,7 @@ public sealed partial class Follower : LedgerService, ILedgerService
             {
                 await (use?.Ledger.LoadAsync() ?? default);
             }
-            catch (Exception e) when (VoteDamage.Find(new ShardKey(info.Name, 0), e) is not null || use!.Ledger.IsDropped)
+            catch (Exception e) when (use!.Ledger.IsOwnFault(e))
             {
                 // The other copies go on. This one is read again by its loop and its readers, which report the cause.
             }

@@ -94,7 +94,7 @@ public sealed class CatchUpTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_restart_refuses_stored_blocks_that_the_index_refuses_without_asking_a_source()
+    public async Task A_restart_stops_only_the_copy_whose_stored_blocks_the_index_refuses()
     {
         var server = await _machine.StartWithBankAsync();
         await server.SubmitOneAsync(Pay("paid", "world", "a", 1));
@@ -108,9 +108,12 @@ public sealed class CatchUpTests : IAsyncDisposable
         var ports = new FollowerPorts([], _machine.Stores[0], index, _notes, _own, new SeededEntropy(1), Simulated.Time);
         var follower = new Follower(ports, [], new ShardOptions(), NullLogger.Instance);
 
-        var refusal = await Assert.ThrowsAsync<UnavailableException>(follower.LoadAsync);
+        await follower.LoadAsync();
 
-        Assert.Equal("An id is there twice.", refusal.Message);
+        Assert.Null(follower.Unavailable);
+        var read = await Assert.ThrowsAsync<UnavailableException>(() => follower.BalanceAsync("a", ReadConsistency.Local));
+        var promotion = await Assert.ThrowsAsync<UnavailableException>(follower.ListCopiedAsync);
+        Assert.Equal(["An id is there twice.", "An id is there twice."], [read.Message, promotion.Message]);
     }
 
     [Fact]

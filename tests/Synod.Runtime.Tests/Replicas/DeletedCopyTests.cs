@@ -70,6 +70,25 @@ public class DeletedCopyTests
         await AssertPurgedAsync(await FollowAsync(machine, server, keeps: false, small));
     }
 
+    [Fact]
+    public async Task A_damaged_copy_is_kept_with_a_warning_and_can_be_purged()
+    {
+        await using var machine = NewMachine();
+        var server = await machine.StartWithBankAsync();
+        await FollowAsync(machine, server);
+        await DeletionTests.PurgeAsync(server);
+        await FollowAsync(machine, server, keeps: true);
+        _votes.FlipBit(BankShard, new Slot(2), -1);
+
+        var auditor = await FollowAsync(machine, server, keeps: true);
+
+        Assert.Contains("'bank' is kept, and cannot be read.", Assert.Single(auditor.Troubles).Text, StringComparison.Ordinal);
+        var read = await Assert.ThrowsAsync<UnavailableException>(() => auditor.BalanceAsync("a", ReadConsistency.Local));
+        Assert.Equal(UnavailableReason.Stopped, read.Reason);
+        Assert.False(SlotStub.Is(_votes.Peek(BankShard, 1)));
+        await AssertPurgedAsync(await FollowAsync(machine, server));
+    }
+
     // The tombstone ends at block 4. The copy ends one block before it, with it, or after it.
     [Theory]
     [InlineData(1)]
