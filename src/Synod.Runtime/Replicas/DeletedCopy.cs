@@ -7,6 +7,8 @@ internal sealed class DeletedCopy(LedgerDeletion deletion, FollowerPorts ports)
 {
     private IEnumerable<BlockHeader> Ends => deletion.Ends.Select(end => end.Header);
 
+    private string Source => $"The ledger {deletion.Name}";
+
     // A stub after the end of shard 0 marks a complete purge, so that later starts need not repeat it.
     private (ShardKey Shard, ulong Height) Mark => (new(deletion.Name, 0), deletion.Ends[0].Header.Height + 1);
 
@@ -16,6 +18,9 @@ internal sealed class DeletedCopy(LedgerDeletion deletion, FollowerPorts ports)
 
     /// <summary>True if a purge has begun. The rest of the copy is useless then.</summary>
     public async Task<bool> IsBrokenAsync() => SlotStub.Is(await ReadAsync(Mark.Shard, 1));
+
+    /// <summary>True for the evidence of <see cref="FindContradictionAsync"/>.</summary>
+    public bool IsNamedIn(Discrepancy evidence) => evidence.Source == Source;
 
     /// <summary>Evidence that the copy has another history than the tombstone; null if none shows.</summary>
     public async Task<Discrepancy?> FindContradictionAsync()
@@ -28,7 +33,7 @@ internal sealed class DeletedCopy(LedgerDeletion deletion, FollowerPorts ports)
                     && BlockCodec.TryReadHash(vote.Value, out var own) && own != hash)
                 {
                     return new Discrepancy(
-                        $"The ledger {deletion.Name}", end.Shard.ToString(),
+                        Source, end.Shard.ToString(),
                         $"Its tombstone ends {end.Shard} with block {end.Height}, {end.Hash()}. That contradicts block {height} of this "
                         + "copy, which is therefore not purged.",
                         (await ports.Index.BlockAsync(end.Shard, height, CancellationToken.None))?.Checkpoint ?? "", "");

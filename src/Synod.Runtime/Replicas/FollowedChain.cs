@@ -92,6 +92,19 @@ internal sealed partial class FollowedChain
     /// <exception cref="StoreException">The disk fails.</exception>
     public ValueTask FlushAsync() => (_ports.Votes as BufferedVotes)?.FlushAsync() ?? default;
 
+    /// <summary>Waits until a promotion would keep all blocks of the copy: they are durable, and the index has taken them.</summary>
+    /// <exception cref="StoreException">The disk fails, or the index refuses a block.</exception>
+    public async ValueTask RequireSoundAsync()
+    {
+        if (Shard.Unavailable is { Reason: UnavailableReason.Stopped } why)
+        {
+            throw new StoreException(why.Message, why);
+        }
+
+        await FlushAsync();
+        await Chain.Index.DrainAsync();
+    }
+
     /// <summary>Copies a source's blocks until it is stopped, which happens only between two blocks, or until it throws.</summary>
     /// <param name="watch">The watch over its heads.</param>
     /// <param name="shards">All shards of the ledger.</param>

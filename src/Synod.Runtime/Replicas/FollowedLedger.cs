@@ -29,6 +29,7 @@ internal sealed partial class FollowedLedger
     private readonly ConcurrentDictionary<IBlockSource, string> _problems = new();
     private volatile IBlockSource? _followed;
     private volatile string? _stopped;
+    private volatile string? _unreadable;
     private volatile bool _isLoaded;
 
     public FollowedLedger(
@@ -57,7 +58,7 @@ internal sealed partial class FollowedLedger
 
     /// <summary>The failures of its other work in the background, and the fault that has ended the copying.</summary>
     public IEnumerable<Trouble> Troubles =>
-        [.. Trouble.Of(BackgroundWork.Following, _stopped), .. Shards.SelectMany(shard => shard.Troubles)];
+        [.. Trouble.Of(BackgroundWork.Following, _stopped ?? _unreadable), .. Shards.SelectMany(shard => shard.Troubles)];
 
     /// <summary>True if its state did not fit into memory.</summary>
     private bool IsDropped => Shards[0].Chain.IsDropped;
@@ -69,9 +70,19 @@ internal sealed partial class FollowedLedger
     /// <summary>Reads the copy, unless that is done. Any thread may call it.</summary>
     public ValueTask LoadAsync() => IsLoaded ? default : LoadAsync(again: false);
 
-    /// <summary>True if a load has failed because this copy is damaged or too large, which concerns no other ledger.</summary>
+    /// <summary>True if a load has failed because this copy is damaged or too large. Other copies may still be readable.</summary>
     public bool IsOwnFault(Exception failure) =>
         IsDropped || failure is CorruptRecordException or NoQuorumException { Damage: not null };
+
+    /// <summary>Reports such a fault, and gives it to readers. A later load still tries again.</summary>
+    public void NoteUnreadable(Exception fault)
+    {
+        _unreadable = $"The copy of the ledger {Router.Info.Name} cannot be read: {fault.Message}";
+        foreach (var chain in _chains.Where(chain => chain.Shard.Unavailable?.Reason != UnavailableReason.Stopped))
+        {
+            chain.Copy.Stop(fault);
+        }
+    }
 
     /// <summary>Follows and compares until it is stopped, or the copy has a fault that needs an operator. It never throws.</summary>
     public Task RunAsync(CancellationToken stop) => CopyAsync(
@@ -114,6 +125,7 @@ internal sealed partial class FollowedLedger
 
                 Array.ForEach(_chains, chain => chain.Copy.Open());
                 _isLoaded = true;
+                _unreadable = null;
             }
         }
         catch (OutOfMemoryException e) when (!_isLoaded)

@@ -77,11 +77,7 @@ public sealed partial class Follower
         }
         catch (Exception e) when (ledger.IsOwnFault(e))
         {
-            foreach (var chain in ledger.Chains.Where(chain => chain.Shard.Unavailable?.Reason != UnavailableReason.Stopped))
-            {
-                chain.Copy.Stop(e);
-            }
-
+            ledger.NoteUnreadable(e);
             return e.Message;
         }
     }
@@ -197,8 +193,9 @@ public sealed partial class Follower
             _log.LogError("{Evidence}", evidence);
             await (Evidence.Any(known => known.Source == evidence.Source) ? default : _ports.Notes.KeepEvidenceAsync(evidence));
         }
-        else if (fault is not null && KeepsDeleted)
+        else if (fault is not null && (KeepsDeleted || Evidence.Any(copy.IsNamedIn)))
         {
+            // Damage may hide the contradiction that an earlier start has found.
             return $"The copy of the deleted ledger '{info.Name}' is kept, and cannot be read. {fault}";
         }
         else if (ledger is not null && KeepsDeleted)

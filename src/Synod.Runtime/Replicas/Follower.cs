@@ -223,7 +223,7 @@ public sealed partial class Follower : LedgerService, ILedgerService
             }
             catch (Exception e) when (use!.Ledger.IsOwnFault(e))
             {
-                // The other copies go on. This one is read again by its loop and its readers, which report the cause.
+                use.Ledger.NoteUnreadable(e);
             }
         }
 

@@ -119,7 +119,7 @@ public sealed class FollowerWitness
         await turn.WaitAsync();
         try
         {
-            await chain.FlushAsync();
+            await chain.RequireSoundAsync();
 
             // Checked again: another request, or a new timeline, may have come during the wait for the block.
             if (await FindRefusalAsync(chain, request, offered) is { } refusal)

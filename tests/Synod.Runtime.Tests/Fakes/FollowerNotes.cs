@@ -1,9 +1,10 @@
 using Synod.Ledger;
+using Synod.Proofs;
 
 namespace Synod.Runtime.Tests;
 
 /// <summary>Keeps the first evidence of a follower, and no checkpoints.</summary>
-internal sealed class FollowerNotes : IFollowerNotes
+internal sealed class FollowerNotes : IFollowerNotes, ICosignedNotes
 {
     public TaskCompletionSource<Discrepancy> First { get; } = new();
 
@@ -18,4 +19,8 @@ internal sealed class FollowerNotes : IFollowerNotes
     public ValueTask<IReadOnlyList<string>> ReadCheckpointsAsync(ShardKey shard) => new([]);
 
     public ValueTask KeepCheckpointsAsync(ShardKey shard, IReadOnlyList<string> checkpoints) => default;
+
+    public ValueTask<SignedNote?> ReadCosignedAsync(ShardKey shard) => default;
+
+    public ValueTask KeepCosignedAsync(ShardKey shard, SignedNote checkpoint) => default;
 }

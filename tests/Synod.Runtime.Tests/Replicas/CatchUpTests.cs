@@ -94,29 +94,6 @@ public sealed class CatchUpTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_restart_stops_only_the_copy_whose_stored_blocks_the_index_refuses()
-    {
-        var server = await _machine.StartWithBankAsync();
-        await server.SubmitOneAsync(Pay("paid", "world", "a", 1));
-        var accepted = server.Shards.First().Status.Height + 1;
-        await _machine.CrashAsync();
-        var index = new FaultyShardIndex
-        {
-            BeforeAppend = () => accepted == 0 ? throw new CorruptRecordException("An id is there twice.") : Task.CompletedTask,
-            AfterAppend = () => accepted--,
-        };
-        var ports = new FollowerPorts([], _machine.Stores[0], index, _notes, _own, new SeededEntropy(1), Simulated.Time);
-        var follower = new Follower(ports, [], new ShardOptions(), NullLogger.Instance);
-
-        await follower.LoadAsync();
-
-        Assert.Null(follower.Unavailable);
-        var read = await Assert.ThrowsAsync<UnavailableException>(() => follower.BalanceAsync("a", ReadConsistency.Local));
-        var promotion = await Assert.ThrowsAsync<UnavailableException>(follower.ListCopiedAsync);
-        Assert.Equal(["An id is there twice.", "An id is there twice."], [read.Message, promotion.Message]);
-    }
-
-    [Fact]
     public async Task Blocks_whose_flush_has_failed_in_the_background_are_written_later_and_in_order()
     {
         var (buffered, written) = (new BufferedVotes(_votes), new List<ulong>());

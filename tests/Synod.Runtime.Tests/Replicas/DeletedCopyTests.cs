@@ -115,6 +115,24 @@ public class DeletedCopyTests
         await AssertPurgedAsync(follower);
     }
 
+    [Fact]
+    public async Task A_copy_that_was_evidence_is_not_purged_when_its_contradicting_vote_is_damaged()
+    {
+        await using var machine = NewMachine();
+        await using var twin = new Machine { Signer = machine.Signer };
+        var (server, fork) = (await machine.StartWithBankAsync(), await twin.StartWithBankAsync());
+        await fork.SubmitOneAsync(Pay("forked", "world", "a", 1));
+        await FollowAsync(machine, fork);
+        await DeletionTests.PurgeAsync(server);
+        await FollowAsync(machine, server);
+        _votes.FlipBit(BankShard, new Slot(3), -1);
+
+        var follower = await FollowAsync(machine, server);
+
+        Assert.Contains(follower.Troubles, trouble => trouble.Text.Contains("'bank' is kept", StringComparison.Ordinal));
+        Assert.False(SlotStub.Is(_votes.Peek(BankShard, 1)));
+    }
+
     private static Machine NewMachine() => new() { Options = new ShardOptions { DeletionGrace = TimeSpan.Zero } };
 
     private async Task AssertPurgedAsync(Follower follower)
