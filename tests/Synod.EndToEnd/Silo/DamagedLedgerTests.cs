@@ -53,9 +53,13 @@ public sealed class DamagedLedgerTests : IDisposable
             Assert.Equal(HttpStatusCode.Created, (await PayAsync(http, ledger, "first")).Status);
         }
 
-        await Eventually.ReadAsync(
+        // The store's first sweep would wake the ledger again, while its vote is still whole.
+        await UntilAsync(sleep => sleep.GetProperty("sweptKey").GetString() is not null);
+        await UntilAsync(sleep => sleep.GetProperty("asleep").GetInt32() == 1);
+
+        Task UntilAsync(Func<JsonElement, bool> holds) => Eventually.ReadAsync(
             () => http.GetFromJsonAsync<JsonElement>("/v1/status"),
-            status => status.TryGetProperty("sleep", out var sleep) && sleep.GetProperty("asleep").GetInt32() == 1);
+            status => status.TryGetProperty("sleep", out var sleep) && holds(sleep));
     }
 
     private static async Task GarbleAsync(TableServer tables, int slot)
