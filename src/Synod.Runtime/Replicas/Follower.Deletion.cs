@@ -184,6 +184,9 @@ public sealed partial class Follower
         await _rows.DropAsync(info.Name);
         var (copy, ledger) = (new DeletedCopy(info.Deletion!, _ports), _kept.GetValueOrDefault(info.Name));
         await (ledger?.EndAsync() ?? Task.CompletedTask);
+
+        // Evidence is never purged, although damage may hide the contradiction that an earlier start has found.
+        var isEvidence = ledger is not null && Evidence.Any(copy.IsNamedIn);
         if (await copy.IsGoneAsync())
         {
             Close(info.Name);
@@ -191,11 +194,10 @@ public sealed partial class Follower
         else if (ledger is not null && await copy.FindContradictionAsync() is { } evidence)
         {
             _log.LogError("{Evidence}", evidence);
-            await (Evidence.Any(known => known.Source == evidence.Source) ? default : _ports.Notes.KeepEvidenceAsync(evidence));
+            await (isEvidence ? default : _ports.Notes.KeepEvidenceAsync(evidence));
         }
-        else if (fault is not null && (KeepsDeleted || Evidence.Any(copy.IsNamedIn)))
+        else if (fault is not null && (KeepsDeleted || isEvidence))
         {
-            // Damage may hide the contradiction that an earlier start has found.
             return $"The copy of the deleted ledger '{info.Name}' is kept, and cannot be read. {fault}";
         }
         else if (ledger is not null && KeepsDeleted)
@@ -207,7 +209,7 @@ public sealed partial class Follower
                     + "repeat those with 'synod erase' at this replica."
                 : null;
         }
-        else
+        else if (!isEvidence)
         {
             Close(info.Name);
             await copy.PurgeAsync(stop);

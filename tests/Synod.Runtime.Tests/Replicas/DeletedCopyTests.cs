@@ -133,6 +133,28 @@ public class DeletedCopyTests
         Assert.False(SlotStub.Is(_votes.Peek(BankShard, 1)));
     }
 
+    [Fact]
+    public async Task A_copy_that_was_evidence_is_not_purged_when_its_snapshot_hides_the_damage()
+    {
+        await using var machine = NewMachine();
+        await using var twin = new Machine { Signer = machine.Signer };
+        var (server, fork) = (await machine.StartWithBankAsync(), await twin.StartWithBankAsync());
+        for (var i = 0; i < 5; i++)
+        {
+            await fork.SubmitOneAsync(Pay($"t{i}", "world", "a", 1));
+        }
+
+        await (await FollowAsync(machine, fork)).EndAsync();
+        await DeletionTests.PurgeAsync(server);
+        await FollowAsync(machine, server);
+        Array.ForEach<ulong>([3, 4, 5], height => _votes.FlipBit(BankShard, new Slot(height), -1));
+
+        var follower = await FollowAsync(machine, server);
+
+        Assert.False(SlotStub.Is(_votes.Peek(BankShard, 1)));
+        Assert.Equal([Bank], follower.KeptDeleted);
+    }
+
     private static Machine NewMachine() => new() { Options = new ShardOptions { DeletionGrace = TimeSpan.Zero } };
 
     private async Task AssertPurgedAsync(Follower follower)
