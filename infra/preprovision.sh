@@ -1,60 +1,163 @@
 #!/bin/sh
-# Runs before azd provisions anything. In a new environment, azd may not know the subscription yet.
+# Runs before azd provisions anything. azd keeps settings only on the computer that set them, so on another computer the defaults would
+# give the silos other storage accounts. This hook saves the deployed settings as SYNOD_DEPLOYED_*, which main.parameters.json takes for
+# variables that are unset. It refuses settings that drop a storage account.
 set -eu
+
+# Each variable, with its parameter in main.bicep.
+settings='SYNOD_ACCEPTOR_ACCOUNTS:acceptorAccounts SYNOD_ACCEPTOR_NUMBERS:acceptorNumbers SYNOD_PROTECT:protect
+  SYNOD_INDEX_GIB:indexGib SYNOD_INDEX_SUBNET:indexSubnet'
+group=rg-$AZURE_ENV_NAME
 
 fail() {
   echo "preprovision.sh: $*" >&2
   exit 1
 }
 
+# Runs az, and leaves its output in $answer. A Windows az under WSL prints carriage returns.
+ask() {
+  answer=$(az "$@" --subscription "$AZURE_SUBSCRIPTION_ID" --output tsv) ||
+    fail "'az $1 $2' failed, so the deployed settings are unknown. Run 'az login', and try again."
+  answer=$(printf %s "$answer" | tr -d '\r')
+}
+
+# read_deployment CONDITION: leaves the settings of the last such deployment in $deployed, one on each line. It is empty if there is none.
+read_deployment() {
+  deployments="[?tags.\"azd-env-name\" == '$AZURE_ENV_NAME' && $1]"
+  query=''
+  for setting in $settings; do
+    query="${query:+$query,}not_null(${setting#*:}.value,'')"
+  done
+  ask deployment sub list --query "sort_by($deployments, &properties.timestamp)[-1].properties.parameters.[$query]"
+  deployed=$answer
+}
+
+# deployed_value VARIABLE
+deployed_value() {
+  printf '%s\n' "$deployed" | for setting in $settings; do
+    IFS= read -r value || value=''
+    if [ "${setting%:*}" = "$1" ]; then echo "$value"; fi
+  done
+}
+
+# next_value VARIABLE: prints the value that azd will deploy, or nothing for the default.
+next_value() {
+  printenv "$1" || deployed_value "$1"
+}
+
+# Leaves the names of the acceptors' storage accounts in $answer.
+list_accounts() {
+  ask group exists --name "$group"
+  if [ "$answer" = true ]; then
+    ask storage account list --resource-group "$group" --query "[?starts_with(name, 'stsynod')].name"
+  else
+    answer=''
+  fi
+}
+
+find_deployed_settings() {
+  read_deployment "properties.provisioningState == 'Succeeded'"
+  [ -z "$deployed" ] || return 0
+
+  list_accounts
+  accounts=$(printf %s "$answer" | tr '\n' ' ')
+  [ -n "$accounts" ] || return 0
+
+  # A first provisioning may have created the accounts, and then failed.
+  read_deployment properties.parameters.acceptorAccounts
+  [ -z "$deployed" ] || return 0
+
+  unset_variables=''
+  for setting in $settings; do
+    printenv "${setting%:*}" >/dev/null || unset_variables="$unset_variables ${setting%:*}"
+  done
+  [ -z "$unset_variables" ] || fail "$group has the storage accounts $accounts, but their settings are gone from the subscription's" \
+    "deployment history. Give each of these its deployed value with 'azd env set', or '' for its default:$unset_variables"
+}
+
+# account_numbers COUNT LIST: prints the numbers in the accounts' names, as main.bicep derives them.
+account_numbers() {
+  case $2 in
+    *[!0-9,\ ]*) fail "SYNOD_ACCEPTOR_NUMBERS is a list of numbers such as 2,3,4, which '$2' is not." ;;
+    ?*) echo "$2" | tr -d ' ' | tr , ' ' ;;
+    *) if [ "$1" = 3 ]; then echo 1 2 3; else echo 1; fi ;;
+  esac
+}
+
+# difference NUMBERS OTHERS: prints the numbers that are not among the others, with commas between them.
+difference() {
+  rest=''
+  for number in $1; do
+    case " $2 " in
+      *" $number "*) ;;
+      *) rest="${rest:+$rest,}$number" ;;
+    esac
+  done
+  echo "$rest"
+}
+
+# is_replacement OLD NEW: true if the new numbers replace one account by a new one, whose number is above all the old ones.
+# A lower number is that of an account which was replaced before, and comes from a computer with outdated settings.
+is_replacement() {
+  case $(difference "$1" "$2") in *,*) return 1 ;; esac
+  added=$(difference "$2" "$1" | tr , ' ')
+  [ -n "$added" ] || return 1
+  for new in $added; do
+    for old in $1; do
+      [ "$new" -gt "$old" ] || return 1
+    done
+  done
+}
+
+refuse_to_drop_accounts() {
+  before=$(account_numbers "$(deployed_value SYNOD_ACCEPTOR_ACCOUNTS)" "$(deployed_value SYNOD_ACCEPTOR_NUMBERS)")
+  after=$(account_numbers "$(next_value SYNOD_ACCEPTOR_ACCOUNTS)" "$(next_value SYNOD_ACCEPTOR_NUMBERS)")
+  dropped=$(difference "$before" "$after")
+  if [ -z "$dropped" ] || [ "$dropped" = "${SYNOD_DROP_ACCOUNTS-}" ] || is_replacement "$before" "$after"; then return; fi
+
+  fail "The deployed storage accounts have the numbers $before, but SYNOD_ACCEPTOR_ACCOUNTS and SYNOD_ACCEPTOR_NUMBERS here give $after." \
+    "To keep the deployed ones, remove both variables from .azure/$AZURE_ENV_NAME/.env and from your shell or pipeline." \
+    "If the silos really must lose accounts, run 'azd env set SYNOD_DROP_ACCOUNTS $dropped'."
+}
+
 # Asks Azure, since azd's own values outlast a deleted resource group.
 has_run_a_silo() {
-  [ -n "${AZURE_SUBSCRIPTION_ID-}" ] &&
-    az containerapp list --subscription "$AZURE_SUBSCRIPTION_ID" --resource-group "rg-$AZURE_ENV_NAME" \
-      --query '[].properties.latestReadyRevisionName' --output tsv | grep -q '^silo-'
+  az containerapp list --subscription "$AZURE_SUBSCRIPTION_ID" --resource-group "$group" \
+    --query '[].properties.latestReadyRevisionName' --output tsv | grep -q '^silo-'
 }
 
-# keep NAME DEFAULT: reads a deployed value, and saves it if the variable is unset and its default would change it.
-keep() {
-  IFS= read -r value || value=''
-  if printenv "$1" >/dev/null || [ "${value:-$2}" = "$2" ]; then return; fi
-  echo "$1 is not set here, so it stays '$value'."
-  azd env set "$1" "$value" --environment "$AZURE_ENV_NAME" </dev/null
-  export "$1=$value"
+check_protection() {
+  protect=$(next_value SYNOD_PROTECT)
+  case ${protect:-false} in
+    false) ;;
+    true)
+      has_run_a_silo || fail "SYNOD_PROTECT is true, but az finds no silo that has started in $group." \
+        "For a new environment, set it to false until 'azd up' has succeeded. If the group was deleted by mistake, recover its" \
+        "storage accounts first: provisioning would make that impossible (docs/operate/azure.md)."
+      ;;
+    *) fail "SYNOD_PROTECT is true or false, which '$protect' is not." ;;
+  esac
 }
 
-# azd keeps settings only on the computer that set them. On another, the defaults would give the silos other storage accounts.
-keep_settings() {
-  deployments="[?tags.\"azd-env-name\" == '$AZURE_ENV_NAME' && properties.provisioningState == 'Succeeded']" query=''
-  for parameter in acceptorAccounts acceptorNumbers protect indexGib indexSubnet; do
-    query="${query:+$query,}not_null($parameter.value,'')"
+# azd treats an empty variable like an unset one. An empty one means the default, so nothing is kept for a variable that is set.
+save_deployed_settings() {
+  for variable in $settings; do
+    variable=${variable%:*}
+    kept=''
+    printenv "$variable" >/dev/null || kept=$(deployed_value "$variable")
+    [ -z "$kept" ] || echo "$variable is not set here, so it stays '$kept'."
+    azd env set "SYNOD_DEPLOYED_${variable#SYNOD_}" "$kept" --environment "$AZURE_ENV_NAME" </dev/null
   done
-  values=$(az deployment sub list --subscription "$AZURE_SUBSCRIPTION_ID" --output tsv \
-    --query "sort_by($deployments, &properties.timestamp)[-1].properties.parameters.[$query]") ||
-    fail "az cannot read the settings of the last provisioning. Run 'az login', and try again."
-  {
-    keep SYNOD_ACCEPTOR_ACCOUNTS 1
-    keep SYNOD_ACCEPTOR_NUMBERS ''
-    keep SYNOD_PROTECT false
-    keep SYNOD_INDEX_GIB 0
-    keep SYNOD_INDEX_SUBNET 10.0.255.0/28
-  } <<END
-$(printf %s "$values" | tr -d '\r')
-END
 }
 
-[ -z "${AZURE_SUBSCRIPTION_ID-}" ] || keep_settings
+# 'azd provision' runs this hook before it asks for the subscription, and before it applies --subscription.
+[ -n "${AZURE_SUBSCRIPTION_ID-}" ] || fail "The environment $AZURE_ENV_NAME has no subscription yet, so its deployed settings are unknown." \
+  "Run 'azd env set AZURE_SUBSCRIPTION_ID ID', and try again. 'az account list --output table' shows the ids."
 
-case ${SYNOD_PROTECT:-false} in
-  false) ;;
-  true)
-    has_run_a_silo || fail "SYNOD_PROTECT is true, but az finds no silo that has started in rg-$AZURE_ENV_NAME." \
-      "For a new environment, set it to false until 'azd up' has succeeded. If the group was deleted by mistake, recover its" \
-      "storage accounts first: provisioning would make that impossible (docs/operate/azure.md)."
-    ;;
-  *) fail "SYNOD_PROTECT is true or false, which '$SYNOD_PROTECT' is not." ;;
-esac
+find_deployed_settings
+[ -z "$deployed" ] || refuse_to_drop_accounts
+check_protection
+save_deployed_settings
 
 # An environment in its own network needs this provider, and a deployment registers only those of its resources.
-[ -z "${AZURE_SUBSCRIPTION_ID-}" ] ||
-  az provider register --namespace Microsoft.ContainerService --subscription "$AZURE_SUBSCRIPTION_ID" --wait
+az provider register --namespace Microsoft.ContainerService --subscription "$AZURE_SUBSCRIPTION_ID" --wait

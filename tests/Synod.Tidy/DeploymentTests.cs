@@ -67,8 +67,12 @@ public class DeploymentTests
             Find(Repository.Read(JobsParameters), @"'SYNOD_DEPLOYED_(\w+)'").Order(),
             Find(Repository.Read("infra/predeploy.sh"), @" ([A-Z_]+):[a-z]").Order());
         Assert.Equal(
-            Find(Repository.Read("infra/main.parameters.json"), @"\$\{(SYNOD_[^}]+)").Select(setting => setting.Replace('=', ' ')),
-            Find(Repository.Read("infra/preprovision.sh"), @"^ +keep (.+?)(?: '')?$"));
+            Regex.Matches(Repository.Read("infra/main.parameters.json"), @"""(\w+)"": \{ ""value"": ""\$\{SYNOD_(\w+)")
+                .Select(match => $"SYNOD_{match.Groups[2]}:{match.Groups[1]}"),
+            Find(Repository.Read("infra/preprovision.sh"), @"(SYNOD_\w+:[a-z]\w+)"));
+        Assert.Equal(
+            Find(Repository.Read("infra/main.parameters.json"), @"""\$\{SYNOD_(\w+)"),
+            Find(Repository.Read("infra/main.parameters.json"), @"=\$\{SYNOD_DEPLOYED_(\w+)"));
     }
 
     [Fact]

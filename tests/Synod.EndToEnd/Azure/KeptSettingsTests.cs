@@ -13,17 +13,6 @@ public sealed class KeptSettingsTests : IDisposable
 
     public void Dispose() => _scratch.Dispose();
 
-    [FactIf(Has.Linux)]
-    public async Task Provisioning_keeps_the_accounts_and_leaves_a_variable_that_is_set()
-    {
-        const string Az = @"case $2 in sub) printf '3\r\n2,3,4\r\ntrue\r\n100\r\n10.0.255.0/28\r\n' ;; *) echo silo-0--r1 ;; esac";
-
-        var (exitCode, saved) = await RunAsync("preprovision.sh", Az, cleared: "SYNOD_INDEX_GIB");
-
-        Assert.Equal(0, exitCode);
-        Assert.Equal(["SYNOD_ACCEPTOR_ACCOUNTS=3", "SYNOD_ACCEPTOR_NUMBERS=2,3,4", "SYNOD_PROTECT=true"], saved);
-    }
-
     [TheoryIf(Has.Linux)]
     [InlineData("preprovision.sh")]
     [InlineData("predeploy.sh")]
@@ -59,7 +48,7 @@ public sealed class KeptSettingsTests : IDisposable
         Assert.Equal((0, expected), (exitCode, string.Join('|', names.Select(name => parameters.GetProperty(name).GetProperty("value")))));
     }
 
-    private async Task<(int ExitCode, string[] Saved)> RunAsync(string hook, string az, string? cleared = null)
+    private async Task<(int ExitCode, string[] Saved)> RunAsync(string hook, string az)
     {
         var saved = _scratch.Write("saved", "");
         await Tool.RunAsync(
@@ -68,10 +57,6 @@ public sealed class KeptSettingsTests : IDisposable
         start.Environment["PATH"] = $"{_scratch.Root}:{Environment.GetEnvironmentVariable("PATH")}";
         start.Environment["AZURE_SUBSCRIPTION_ID"] = start.Environment["AZURE_RESOURCE_GROUP"] = "test";
         start.Environment["AZURE_ENV_NAME"] = "bank";
-        if (cleared is not null)
-        {
-            start.Environment[cleared] = "";
-        }
 
         return ((await Tool.TryAsync(start)).ExitCode, await File.ReadAllLinesAsync(saved));
     }

@@ -2,10 +2,22 @@ using System.Diagnostics;
 
 namespace Synod.Silo.Tests;
 
-/// <summary>infra/preprovision.sh, with an <c>az</c> that is a script.</summary>
+/// <summary>infra/preprovision.sh, with an <c>az</c> and an <c>azd</c> that are scripts.</summary>
 [Trait("Tier", "Thorough")]
-public sealed class PreprovisionTests
+public sealed class PreprovisionTests : IDisposable
 {
+    private readonly Scratch _scratch = new();
+
+    private readonly Dictionary<string, string> _variables = new() { ["AZURE_SUBSCRIPTION_ID"] = "test", ["AZURE_ENV_NAME"] = "bank" };
+
+    // What az answers. Settings are in the order of main.parameters.json, with bars between them.
+    private string _succeededSettings = "";
+    private string _failedSettings = "";
+    private string _accounts = "";
+    private string _listSilos = "echo silo-0--r1";
+
+    public void Dispose() => _scratch.Dispose();
+
     [TheoryIf(Has.Linux)]
     [InlineData("", "exit 3", 0, "registered")]
     [InlineData("true", "echo silo-0--r1", 0, "registered")]
@@ -14,23 +26,149 @@ public sealed class PreprovisionTests
     [InlineData("yes", "echo silo-0--r1", 1, "true or false")]
     public async Task Only_an_environment_whose_silos_have_started_can_be_protected(string protect, string list, int code, string words)
     {
-        using var scratch = new Scratch();
-        var az = scratch.Write("az", $"#!/bin/sh\ncase $* in provider*) echo registered ;; *rg-bank*) {list} ;; esac");
-        await Tool.RunAsync("chmod", "+x", az);
-        var start = new ProcessStartInfo("sh", [Path.Combine(Checkout.Root, "infra", "preprovision.sh")])
+        _variables["SYNOD_PROTECT"] = protect;
+        _listSilos = list;
+
+        var run = await RunAsync();
+
+        Assert.Equal(code, run.ExitCode);
+        Assert.Contains(words, run.Output, StringComparison.Ordinal);
+    }
+
+    [FactIf(Has.Linux)]
+    public async Task An_environment_without_a_subscription_is_refused()
+    {
+        _variables.Remove("AZURE_SUBSCRIPTION_ID");
+
+        AssertRefused(await RunAsync(), "azd env set AZURE_SUBSCRIPTION_ID");
+    }
+
+    [FactIf(Has.Linux)]
+    public async Task Deployed_values_are_kept_for_unset_variables_and_never_saved_as_the_operators_own()
+    {
+        _succeededSettings = "3|2,3,4|true|100|10.0.255.0/28";
+        _variables["SYNOD_INDEX_GIB"] = "";
+        _variables["SYNOD_DEPLOYED_ACCEPTOR_NUMBERS"] = "1,2,3";
+
+        var run = await RunAsync();
+
+        Assert.Equal(0, run.ExitCode);
+        Assert.Equal(
+            [
+                "SYNOD_DEPLOYED_ACCEPTOR_ACCOUNTS=3", "SYNOD_DEPLOYED_ACCEPTOR_NUMBERS=2,3,4", "SYNOD_DEPLOYED_PROTECT=true",
+                "SYNOD_DEPLOYED_INDEX_GIB=", "SYNOD_DEPLOYED_INDEX_SUBNET=10.0.255.0/28",
+            ],
+            run.Saved);
+    }
+
+    [TheoryIf(Has.Linux)]
+    [InlineData("3|", "3", "2,3,4")]
+    [InlineData("3|2,3,4", "3", "4, 2, 5")]
+    [InlineData("3|2,3,4", "3", "4,3,2")]
+    [InlineData("1|", "3", "")]
+    [InlineData("1|", "3", "2,3,4")]
+    public async Task Accounts_can_be_added_and_one_can_be_replaced_by_a_higher_number(string deployed, string count, string numbers)
+    {
+        _succeededSettings = deployed;
+        _variables["SYNOD_ACCEPTOR_ACCOUNTS"] = count;
+        _variables["SYNOD_ACCEPTOR_NUMBERS"] = numbers;
+
+        Assert.Equal(0, (await RunAsync()).ExitCode);
+    }
+
+    [TheoryIf(Has.Linux)]
+    [InlineData("3|", "1", "", "2,3")]
+    [InlineData("3|", "", "", "2,3")]
+    [InlineData("3|", "3", "3,4,5", "1,2")]
+    [InlineData("3|2,3,4", "3", "", "4")]
+    [InlineData("3|3,4,5", "3", "2,3,4", "5")]
+    public async Task Accounts_are_dropped_only_if_the_operator_names_them(string deployed, string count, string numbers, string dropped)
+    {
+        _succeededSettings = deployed;
+        _variables["SYNOD_ACCEPTOR_ACCOUNTS"] = count;
+        _variables["SYNOD_ACCEPTOR_NUMBERS"] = numbers;
+        _variables["SYNOD_DROP_ACCOUNTS"] = "9";
+        AssertRefused(await RunAsync(), $"'azd env set SYNOD_DROP_ACCOUNTS {dropped}'");
+
+        _variables["SYNOD_DROP_ACCOUNTS"] = dropped;
+
+        Assert.Equal(0, (await RunAsync()).ExitCode);
+    }
+
+    [FactIf(Has.Linux)]
+    public async Task A_list_that_is_not_of_numbers_is_refused()
+    {
+        _succeededSettings = "3|";
+        _variables["SYNOD_ACCEPTOR_NUMBERS"] = "2,3,*";
+
+        AssertRefused(await RunAsync(), "which '2,3,*' is not");
+    }
+
+    [FactIf(Has.Linux)]
+    public async Task Accounts_whose_deployment_is_gone_from_the_history_need_every_setting()
+    {
+        _accounts = "stsynod2abc|stsynod3abc|stsynod4abc";
+        _variables["SYNOD_ACCEPTOR_ACCOUNTS"] = "3";
+        _variables["SYNOD_PROTECT"] = "true";
+        AssertRefused(await RunAsync(), "default: SYNOD_ACCEPTOR_NUMBERS SYNOD_INDEX_GIB SYNOD_INDEX_SUBNET");
+
+        _variables["SYNOD_ACCEPTOR_NUMBERS"] = "2,3,4";
+        _variables["SYNOD_INDEX_GIB"] = "";
+        _variables["SYNOD_INDEX_SUBNET"] = "";
+
+        Assert.Equal(0, (await RunAsync()).ExitCode);
+    }
+
+    [FactIf(Has.Linux)]
+    public async Task A_first_provisioning_that_failed_can_be_repeated_with_its_accounts()
+    {
+        _accounts = "stsynod1abc|stsynod2abc|stsynod3abc";
+        _failedSettings = "3||false|0|10.0.255.0/28";
+
+        var run = await RunAsync();
+
+        Assert.Equal(0, run.ExitCode);
+        Assert.Contains("SYNOD_DEPLOYED_ACCEPTOR_ACCOUNTS=3", run.Saved);
+    }
+
+    private static void AssertRefused(HookRun run, string words)
+    {
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains(words, run.Output, StringComparison.Ordinal);
+        Assert.Empty(run.Saved);
+    }
+
+    // With carriage returns, as a Windows az prints under WSL.
+    private static string PrintLines(string lines) => $@"printf '{lines.Replace("|", @"\r\n", StringComparison.Ordinal)}\r\n'";
+
+    private async Task<HookRun> RunAsync()
+    {
+        var saved = _scratch.Write("saved", "");
+        var azd = _scratch.Write("azd", $"#!/bin/sh\necho \"$3=$4\" >>'{saved}'");
+        var az = _scratch.Write("az", $"""
+            #!/bin/sh
+            case $* in
+              deployment*Succeeded*) {PrintLines(_succeededSettings)} ;;
+              deployment*) {PrintLines(_failedSettings)} ;;
+              group*rg-bank*) echo true ;;
+              storage*rg-bank*) {PrintLines(_accounts)} ;;
+              containerapp*rg-bank*) {_listSilos} ;;
+              provider*) echo registered ;;
+            esac
+            """);
+        await Tool.RunAsync("chmod", "+x", az, azd);
+
+        var start = new ProcessStartInfo("sh", [Path.Combine(Checkout.Root, "infra", "preprovision.sh")]);
+        start.Environment.Clear();
+        start.Environment["PATH"] = $"{_scratch.Root}:{Environment.GetEnvironmentVariable("PATH")}";
+        foreach (var (name, value) in _variables)
         {
-            Environment =
-            {
-                ["PATH"] = $"{scratch.Root}:{Environment.GetEnvironmentVariable("PATH")}",
-                ["AZURE_SUBSCRIPTION_ID"] = "test",
-                ["AZURE_ENV_NAME"] = "bank",
-                ["SYNOD_PROTECT"] = protect,
-            },
-        };
+            start.Environment[name] = value;
+        }
 
         var (exitCode, output, error) = await Tool.TryAsync(start);
-
-        Assert.Equal(code, exitCode);
-        Assert.Contains(words, output + error, StringComparison.Ordinal);
+        return new HookRun(exitCode, output + error, await File.ReadAllLinesAsync(saved));
     }
+
+    private sealed record HookRun(int ExitCode, string Output, string[] Saved);
 }
