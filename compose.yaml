@@ -6,6 +6,8 @@ x-synod: &synod
   build: .
   restart: unless-stopped
   stop_grace_period: 1m
+  # For each container, such as 1g. With 0 there is no limit, and Synod sizes its memory by the whole host (docs/operate/deploy.md).
+  mem_limit: ${SYNOD_MEMORY_LIMIT:-0}
   environment:
     # The SHA-256 of the first caller's key. Without it, every caller may do everything (docs/operate/access.md).
     SYNOD_FIRST_KEY: ${SYNOD_FIRST_KEY:-}

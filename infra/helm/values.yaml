@@ -53,6 +53,8 @@ storage:
   # The cluster's default class by default. It must be block storage, not a file share.
   className: ''
 
+# Also set limits.memory, to the same value as the request. Without it, Synod sizes its memory by the whole node.
+# It has no default, so that an upgrade imposes no limit on a service that needs more.
 resources:
   requests:
     cpu: '1'

@@ -241,6 +241,17 @@ public class DeploymentTests
         Assert.Equal([version, version], Find(Repository.Read("infra/helm/Chart.yaml"), @"^(?:version|appVersion): (\S+)"));
     }
 
+    [Fact]
+    public void The_manuals_commands_limit_the_memory_of_containers()
+    {
+        var variable = Find(Repository.Read("compose.yaml"), @"^  mem_limit: \$\{(\w+):-0\}$").Single();
+        var installs = Find(Repository.Read("docs/operate/kubernetes.md"), @"^helm install (.*image\.repository(?:.*\\\n)*.*)");
+
+        Assert.Contains($"echo {variable}=", Repository.Read("docs/operate/deploy.md"), StringComparison.Ordinal);
+        Assert.NotEmpty(installs);
+        Assert.All(installs, command => Assert.Contains("resources.limits.memory=", command, StringComparison.Ordinal));
+    }
+
     private static string[] Find(string text, string pattern) =>
         [.. Regex.Matches(text, pattern, RegexOptions.Multiline).Select(m => m.Groups[1].Value)];
 }

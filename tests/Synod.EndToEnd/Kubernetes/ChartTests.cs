@@ -62,6 +62,24 @@ public sealed class ChartTests : IDisposable
         Assert.Contains("fixed at the first install", refusal, StringComparison.Ordinal);
     }
 
+    [TheoryIf(Has.Kubernetes)]
+    [InlineData("machines=3", null)]
+    [InlineData("resources=null", null)]
+    [InlineData("resources.limits.cpu=2", null)]
+    [InlineData("resources.limits.memory=2Gi", "2Gi")]
+    public async Task Pods_have_a_memory_limit_only_if_it_is_set_and_the_notes_warn_otherwise(string values, string? limit)
+    {
+        // Helm prints the notes only for a cluster, so a copy of the chart renders them as an object.
+        _scratch.Write("notes.yaml", """notes: {{ include "synod/templates/NOTES.txt" . | quote }}""");
+        await RunAsync("cp -r \"$CHART\" chart; cp notes.yaml chart/templates");
+
+        var notes = await Tool.RunAsync("helm", "template", _scratch["chart"], "--set", values, "--show-only", "templates/notes.yaml");
+        var chart = await Chart.RenderAsync("--set", values);
+
+        Assert.Equal(limit, chart.Machines.Items("template.spec.containers").Single().Text("resources.limits.memory"));
+        Assert.Equal(limit is null, notes.Contains("There is no memory limit", StringComparison.Ordinal));
+    }
+
     [FactIf(Has.Kubernetes)]
     public async Task Silos_and_their_backup_read_the_URLs_from_a_secret_and_share_no_volume()
     {
