@@ -4,8 +4,8 @@ using Orleans.Storage;
 namespace Synod.Orleans.AzureTables;
 
 /// <summary>
-/// Orleans' table provider for one of several accounts. It starts apart from its silo, which would fail with it. After a failed start, the
-/// next vote tries again. It also starts anew when the plan gives its acceptor another address.
+/// Orleans' table provider for one acceptor. It starts apart from its silo, which would fail with it in an outage. After a failed start,
+/// the next vote tries again. It also starts anew when the plan gives its acceptor another address.
 /// </summary>
 internal sealed class LateGrainStorage : IGrainStorage, ILifecycleParticipant<ISiloLifecycle>
 {

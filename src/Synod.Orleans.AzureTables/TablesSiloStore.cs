@@ -81,17 +81,13 @@ public sealed class TablesSiloStore : ForwardingSiloStore
     /// <inheritdoc/>
     public override IReadOnlyDictionary<int, IGrainStorage> CreateSlotStorages(IServiceProvider services) => Tables.Acceptors
         .Where(acceptor => acceptor.Store is not null)
-        .ToDictionary(acceptor => acceptor.Number, acceptor => CreateSlotStorage(acceptor.Number, services));
+        .ToDictionary(acceptor => acceptor.Number, acceptor => CreateLateSlotStorage(acceptor.Number, services));
 
     /// <inheritdoc/>
     /// <remarks>It verifies the account first: Orleans creates a missing table, in which lost votes would read as empty slots.</remarks>
     public override IGrainStorage CreateLateSlotStorage(int acceptor, IServiceProvider services) => new LateGrainStorage(
         async () => CreateProvider(acceptor, await Tables.VerifyAsync(acceptor, CancellationToken.None), services),
         () => Acceptors.Plan.Find(acceptor)?.At, TimeProvider.System);
-
-    private IGrainStorage CreateSlotStorage(int acceptor, IServiceProvider services) => Tables.Home is { } only && !Acceptors.OutlivesHome
-        ? CreateProvider(acceptor, only, services)
-        : CreateLateSlotStorage(acceptor, services);
 
     private AzureTableGrainStorage CreateProvider(int acceptor, string connection, IServiceProvider services)
     {

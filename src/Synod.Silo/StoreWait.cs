@@ -6,11 +6,14 @@ internal sealed class StoreWait(GatewayHost host, TextWriter output) : IAsyncDis
 {
     private Task<BareServer>? _listening;
 
+    // Later steps of the start still report here, when the real gateway has the addresses.
+    private bool _isDisposed;
+
     /// <summary>Is called by one step of the start at a time.</summary>
     public void Report(string why)
     {
         output.WriteLine(why);
-        if (_listening is null)
+        if (_listening is null && !_isDisposed)
         {
             // The cause may name hosts and files, and any caller sees the response.
             var gateway = new WaitingGateway(TextWriter.Null);
@@ -21,6 +24,7 @@ internal sealed class StoreWait(GatewayHost host, TextWriter output) : IAsyncDis
 
     public async ValueTask DisposeAsync()
     {
+        _isDisposed = true;
         if (_listening is { } listening)
         {
             // The real gateway reports an address that cannot be bound.

@@ -36,7 +36,8 @@ internal static class SynodCluster
             cluster.ServiceId = kind.ServiceId;
         });
         silo.Configure<global::Orleans.Configuration.SiloOptions>(named => named.SiloName = SiloName.New(options.HasSiloTls, kind.NodeId));
-        silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, UnlikeSilos>();
+        silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(
+            services => ActivatorUtilities.CreateInstance<UnlikeSilos>(services, kind.Store));
         WatchdogLog.AddTo(silo.Services);
         silo.Configure<SynodSiloOptions>(ledger => (ledger.Witnesses, ledger.WarnAt) = (options.Witnesses, options.WarnAt));
 

@@ -69,11 +69,13 @@ internal sealed class TableCluster(SiloStore store, SharedTables tables, string 
         }
         else
         {
+            var account = TableServices.Connect(options.Cluster ?? tables.Home!);
             silo.UseAzureStorageClustering(table =>
             {
-                table.TableServiceClient = TableServices.Connect(options.Cluster ?? tables.Home!);
+                table.TableServiceClient = account;
                 table.TableName = MemberRow.TableName;
             });
+            PatientMembership.AddTo(silo.Services, $"'{account.Uri.AbsoluteUri.TrimEnd('/')}', table {MemberRow.TableName}");
         }
 
         silo.ReadShardsBeforeReplacing();

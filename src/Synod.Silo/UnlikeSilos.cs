@@ -16,7 +16,7 @@ namespace Synod.Silo;
 /// and the silos of version 1.1 look only at them.
 /// </remarks>
 internal sealed class UnlikeSilos(
-    IMembershipTable members, IOptions<ClusterMembershipOptions> orleans, ILocalSiloDetails local, FormatGate format)
+    IMembershipTable members, IOptions<ClusterMembershipOptions> orleans, ILocalSiloDetails local, FormatGate format, Store store)
     : ILifecycleParticipant<ISiloLifecycle>
 {
     // Silos that read only format 1 do not check other silos' names. Raising the store to this format keeps them from joining.
@@ -51,7 +51,7 @@ internal sealed class UnlikeSilos(
             await Task.Delay(Pause, cancellationToken);
         }
 
-        await format.RaiseAsync(NamedSilos, cancellationToken);
+        await store.RunStartStepAsync(async () => await format.RaiseAsync(NamedSilos, cancellationToken), cancellationToken);
     }
 
     // Without those that have missed so many signs of life that Orleans would join without them too.

@@ -41,6 +41,9 @@ internal sealed class TablesProxy : IAsyncDisposable
     /// <summary>Gets the method, the path and query, and the body of each request that is passed on.</summary>
     public Action<string, string, string>? Observe { get; init; }
 
+    /// <summary>Chooses further requests to throttle, by their method, path and query, and body.</summary>
+    public Func<string, string, string, bool> IsBusy { get; set; } = (_, _, _) => false;
+
     /// <summary>Starts it, and returns the emulator's connection string with the proxy's address.</summary>
     public async Task<string> StartAsync(string connection)
     {
@@ -54,6 +57,14 @@ internal sealed class TablesProxy : IAsyncDisposable
         _http.Dispose();
     }
 
+    private static Task AnswerBusyAsync(HttpContext http)
+    {
+        http.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
+        http.Response.ContentType = "application/json";
+        http.Response.Headers["x-ms-error-code"] = "ServerBusy";
+        return http.Response.WriteAsync(Busy);
+    }
+
     private async Task AnswerAsync(HttpContext http)
     {
         var number = Interlocked.Increment(ref _requests);
@@ -61,9 +72,7 @@ internal sealed class TablesProxy : IAsyncDisposable
         await latency.WaitForNextTickAsync();
         if (number % 100 == 0)
         {
-            (http.Response.StatusCode, http.Response.ContentType) = (StatusCodes.Status503ServiceUnavailable, "application/json");
-            http.Response.Headers["x-ms-error-code"] = "ServerBusy";
-            await http.Response.WriteAsync(Busy);
+            await AnswerBusyAsync(http);
             return;
         }
 
@@ -76,7 +85,15 @@ internal sealed class TablesProxy : IAsyncDisposable
 
         using var sent = new MemoryStream();
         await http.Request.Body.CopyToAsync(sent);
-        Observe?.Invoke(http.Request.Method, target, Encoding.UTF8.GetString(sent.ToArray()));
+        var text = Encoding.UTF8.GetString(sent.ToArray());
+        if (IsBusy(http.Request.Method, target, text))
+        {
+            http.Response.Headers.RetryAfter = "0";
+            await AnswerBusyAsync(http);
+            return;
+        }
+
+        Observe?.Invoke(http.Request.Method, target, text);
         using var request = new HttpRequestMessage(new HttpMethod(http.Request.Method), _emulator + target);
         request.Content = sent.Length > 0 ? new ByteArrayContent(sent.ToArray()) : null;
         foreach (var (name, values) in http.Request.Headers)
