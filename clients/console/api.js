@@ -3,22 +3,35 @@
 
 import { root } from './address.js';
 
+/** @param {string} name A value that the service has written into the page. */
+const meta = name => document.querySelector(`meta[name=synod-${name}]`)?.getAttribute('content') ?? '';
+
 /** The service that `synod console` passes requests on to; empty if the service itself serves this page. */
-const relayed = document.querySelector('meta[name=synod-server]')?.getAttribute('content') ?? '';
+const relayed = meta('server');
 
 /** The address of the service. */
 export const server = relayed || location.origin + root;
 export const isRelayed = relayed !== '';
 
 /** False in an application's own silo, which cannot read bank files. */
-export const hasPreviews = document.querySelector('meta[name=synod-lacks]')?.getAttribute('content') !== 'previews';
+export const hasPreviews = meta('lacks') !== 'previews';
 
+/** True in an application that has a sign-in of its own. */
+export const hasLogin = meta('sign-in') !== '';
+
+/** How the application's user signs out: `cookie`, or the address of its page for that. It is empty if there is no way. */
+let userSignOut = meta('sign-out');
+
+const POLL = 'Synod-Poll';
 const CALLER = '/v1/caller';
 const KEY = `synod-key ${server}`;
 const tabs = new BroadcastChannel(KEY);
 
 /** @type {Api.Caller | undefined} The last caller that the service admitted since this page was loaded. */
 let admitted;
+
+/** @type {() => void} */
+let onCallerChanged = () => {};
 
 /** An error of the API (RFC 9457), or a service that cannot be reached, with status 0. */
 export class Problem extends Error {
@@ -47,22 +60,51 @@ export const hasKey = () => sessionStorage.getItem(KEY) !== null;
 /** @param {string} key A key or a token. */
 export const useKey = key => sessionStorage.setItem(KEY, key);
 
-/** Forgets the key in all tabs. */
-export function signOut() {
+export const canSignOut = () => hasKey() || userSignOut !== '';
+
+/** Forgets the key in all tabs. Without a key, it ends the application's login. */
+export async function signOut() {
+  if (hasKey()) {
+    sessionStorage.removeItem(KEY);
+    tabs.postMessage({ isSignedOut: true });
+  } else if (userSignOut === 'cookie') {
+    await request('/sign-out', { method: 'POST' });
+    forgetUser();
+    tabs.postMessage({ isUserSignedOut: true });
+  } else {
+    location.assign(userSignOut);
+    return;
+  }
+
+  onCallerChanged();
+}
+
+/** The next 401 then shows the page for signing in. A reload could sign the user in again unasked, at an identity provider. */
+function forgetUser() {
+  admitted = undefined;
+  userSignOut = '';
+}
+
+/** Leaves for the application's sign-in, which leads back to this page. */
+export function signInToApplication() {
   sessionStorage.removeItem(KEY);
-  tabs.postMessage({ isSignedOut: true });
+  location.assign(withQuery(`${root}/sign-in`, { returnUrl: location.pathname + location.search }));
 }
 
 /**
  * Asks the open tabs for their key if this one has none, and answers them from now on.
- * @param {() => unknown} changed Called when another tab has given a key, or has signed out.
+ * @param {() => unknown} changed Called when another tab has given a key, after a sign-out, and when a poll finds that a login has ended.
  */
 export function shareKey(changed) {
-  tabs.onmessage = ({ data: { wantsKey, isSignedOut, key } }) => {
+  onCallerChanged = changed;
+  tabs.onmessage = ({ data: { wantsKey, isSignedOut, isUserSignedOut, key } }) => {
     if (wantsKey && hasKey()) {
       tabs.postMessage({ key: sessionStorage.getItem(KEY) });
     } else if (isSignedOut) {
       sessionStorage.removeItem(KEY);
+      changed();
+    } else if (isUserSignedOut) {
+      forgetUser();
       changed();
     } else if (key && !hasKey()) {
       useKey(key);
@@ -98,6 +140,12 @@ export function withQuery(address, parameters) {
  * @returns {Promise<any>}
  */
 export const ask = async (address, signal) => (await request(`/v1${address}`, { signal })).json();
+
+/**
+ * Reads JSON that no user has asked for. The request is marked, so that it does not keep an application's login alive.
+ * @type {typeof ask}
+ */
+export const poll = async (address, signal) => (await request(`/v1${address}`, { signal, headers: { [POLL]: 'true' } })).json();
 
 /** @param {AbortSignal} signal */
 export async function askCaller(signal) {
@@ -177,7 +225,11 @@ async function request(address, options) {
     throw options.signal?.aborted ? error : unreached;
   });
   const isRedirected = answer.type === 'opaqueredirect';
-  if (admitted && (isRedirected || (answer.status === 401 && key === null && admitted.kind === 'user'))) {
+  const hasLoginEnded = answer.status === 401 && key === null && admitted?.kind === 'user';
+  if (hasLoginEnded && POLL in headers) {
+    forgetUser();
+    onCallerChanged();
+  } else if (hasLoginEnded || (admitted && isRedirected)) {
     // The login of the application or of a proxy has ended, unless only this address is refused. Loading the page leads to its sign-in.
     // The request never settles, so that a confirmed deed is offered again afterwards.
     await (address === CALLER ? new Promise(() => location.reload()) : request(CALLER, {}));

@@ -2,7 +2,7 @@
 // The shell: it shows the page that the address names, under the header. An address is that of the API without /v1.
 
 import { currentAddress, currentPath, replaceAddress, root } from './address.js';
-import { askCaller, hasKey, hasPreviews, isRelayed, path, Problem, server, shareKey, signOut, withQuery } from './api.js';
+import { askCaller, canSignOut, hasKey, hasPreviews, isRelayed, path, Problem, server, shareKey, signOut, withQuery } from './api.js';
 import { useCaller } from './deed.js';
 import { resume } from './dialog.js';
 import { failure, h, isAbort, put, toggle } from './dom.js';
@@ -197,10 +197,7 @@ async function open(address, handed) {
 function header(caller, all, page) {
   /** @type {(href: string, title: string, isCurrent: boolean) => Child} */
   const tab = (href, title, isCurrent) => h('a', { href, 'aria-current': isCurrent && 'page' }, title);
-  const forgetKey = () => {
-    signOut();
-    show();
-  };
+  const leave = () => signOut().catch(error => frame.querySelector('main')?.prepend(failure(error, 'You are still signed in')));
   const tabs = page && Object.entries(PAGES).map(([name, { title, needs }]) => title && (!needs || page.rights[needs])
     && !LACKING.includes(name) && tab(path(page.ledger.name, ...name ? [name] : []), title, name === (currentPath().split('/')[3] ?? '')));
   const menu = caller && h('nav.bar', { 'aria-label': 'Pages' },
@@ -212,8 +209,8 @@ function header(caller, all, page) {
       page && [h('span.quiet', { 'aria-hidden': 'true' }, '/'), h('a', { href: path(page.ledger.name) }, page.ledger.name)],
       isRelayed && h('span.quiet.small', server)),
     page && search(page),
-    (hasKey() || caller?.kind === 'user') && h('div.who', h('span.quiet', caller?.name),
-      hasKey() && h('button.small', { type: 'button', onclick: forgetKey }, 'Sign out')),
+    (canSignOut() || caller?.kind === 'user') && h('div.who', h('span.quiet', caller?.name),
+      canSignOut() && h('button.small', { type: 'button', onclick: leave }, 'Sign out')),
     menu && toggle('Menu', menu)),
   menu);
 }

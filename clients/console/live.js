@@ -1,7 +1,7 @@
 // @ts-check
 // The newest events of a ledger, as they happen. It is a glimpse and not a log: of a busy ledger it shows a few each second.
 
-import { ask, path, pause, withQuery } from './api.js';
+import { path, pause, poll, withQuery } from './api.js';
 import { failure, h, isAbort, put } from './dom.js';
 import { amount, recent } from './format.js';
 import { kindTag, toAccount } from './links.js';
@@ -56,7 +56,7 @@ export function live(page, prefix) {
  */
 async function listen({ ledger: { name: ledger }, rights }, prefix, lines, problem, signal) {
   /** @type {(after: string, wait: number, until: AbortSignal) => Promise<Api.Events>} */
-  const read = (after, wait, until) => ask(withQuery(path(ledger, 'events'), { after, prefix, wait, limit: PAGE }), until);
+  const read = (after, wait, until) => poll(withQuery(path(ledger, 'events'), { after, prefix, wait, limit: PAGE }), until);
   /** @type {string | null} */
   let after = null;
   for (let delay = 0; ; await pause(delay, signal)) {
@@ -94,7 +94,7 @@ async function listen({ ledger: { name: ledger }, rights }, prefix, lines, probl
  */
 async function newest(ledger, signal) {
   /** @type {Api.TransactionList} */
-  const { transactions } = await ask(withQuery(path(ledger, 'transactions'), { limit: LINES }), signal);
+  const { transactions } = await poll(withQuery(path(ledger, 'transactions'), { limit: LINES }), signal);
   return foldSteps(transactions).map(one => line(one.id, one.timestamp, toOrder(ledger, one, one.earlier.length > 0),
     one.resolution?.replacedBy ? 'replaced' : WORDS[one.status], one, total(one)));
 }

@@ -2,6 +2,7 @@ using System.Security.Claims;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 using Synod.Gateway;
 
 namespace Microsoft.AspNetCore.Builder;
@@ -39,7 +40,7 @@ public static class GatewayApplication
     /// </summary>
     /// <remarks>
     /// It governs only these routes: until the store has a key, client apps and other silos have full access. Pages of other origins cannot
-    /// use a login, not even with a token. See docs/guides/orleans.md, "Let your users in".
+    /// use a login, not even with a token, unless <see cref="SynodLoginOptions"/> trusts them. See docs/guides/logins.md.
     /// </remarks>
     /// <param name="callerOf">
     /// Gets <see cref="HttpContext.User"/> for each request of a signed-in user who meets the application's fallback policy, if there is
@@ -122,6 +123,7 @@ public static class GatewayApplication
         HealthEndpoints.Map(all);
         if (isGuest)
         {
+            GuardOrigins(api, app);
             all.ExcludeFromDescription();
             ((IEndpointConventionBuilder)all).Finally(YieldToOthers);
         }
@@ -136,6 +138,18 @@ public static class GatewayApplication
         }
 
         return all;
+    }
+
+    // Without trusted origins, the application's own CORS policy and cookies decide.
+    private static void GuardOrigins(IEndpointConventionBuilder api, WebApplication app)
+    {
+        var login = app.Services.GetRequiredService<IOptions<SynodLoginOptions>>().Value;
+        login.RequireOnlyOrigins();
+        if (login.TrustedOrigins.Count > 0)
+        {
+            var guard = new WebPageGuard(app.Configuration, app.Services.GetRequiredService<GatewayOptions>());
+            api.AdmitOnly(new TrustedOrigins(login.TrustedOrigins), guard);
+        }
     }
 
     private static void MapPages(IEndpointRouteBuilder routes, IServiceProvider services)

@@ -1,5 +1,4 @@
 using System.Security.Claims;
-using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -14,7 +13,8 @@ namespace Synod.Orleans;
 /// Finds the caller of a request with the application's own login. It runs before the request enters the gateway, so the application's
 /// code sees its own services, and handles its own exceptions. The gateway then admits or refuses the request.
 /// </summary>
-internal sealed class ApplicationLogin(Func<ClaimsPrincipal, SynodCaller?> callerOf)
+/// <param name="namedSchemes">The <see cref="SynodLoginOptions.Schemes"/>.</param>
+internal sealed class ApplicationLogin(Func<ClaimsPrincipal, SynodCaller?> callerOf, IReadOnlyList<string> namedSchemes)
 {
     /// <summary>
     /// Exempts an endpoint from the fallback policy, which would turn away API keys. <see cref="IdentifyAsync"/> applies that policy to
@@ -28,25 +28,12 @@ internal sealed class ApplicationLogin(Func<ClaimsPrincipal, SynodCaller?> calle
         }
     }
 
-    /// <summary>Sends an anonymous visitor to the application's sign-in; false if the response is still to be written.</summary>
-    public static async Task<bool> TryChallengeAsync(HttpContext http)
-    {
-        if (IsSignedIn(http.User) || http.RequestServices.GetService<IAuthenticationSchemeProvider>() is not { } schemes
-            || await schemes.GetDefaultChallengeSchemeAsync() is null)
-        {
-            return false;
-        }
-
-        // A scheme without a sign-in page, such as that of bearer tokens, only sets 401. The console is then the body, and asks for a key.
-        await http.ChallengeAsync();
-        return http.Response.HasStarted || http.Response.StatusCode != StatusCodes.Status401Unauthorized;
-    }
-
     public async Task<HostLogin> IdentifyAsync(HttpContext http)
     {
-        if (!IsSignedIn(http.User))
+        var schemes = await FindSchemesAsync(http);
+        if (!await schemes.TryAuthenticateAsync())
         {
-            return new HostLogin(IsSignedIn: false);
+            return new HostLogin(IsSignedIn: false) { ReadChallengesAsync = schemes.ReadChallengesAsync };
         }
 
         if (!await MeetsFallbackPolicyAsync(http) || callerOf(http.User)?.Caller is not { Permissions.Count: > 0 } user)
@@ -59,13 +46,45 @@ internal sealed class ApplicationLogin(Func<ClaimsPrincipal, SynodCaller?> calle
         return new HostLogin(IsSignedIn: true, user, AccessControl.AuthorOfUser(signer, user.Name));
     }
 
-    private static bool IsSignedIn(ClaimsPrincipal user) => user.Identities.Any(identity => identity.IsAuthenticated);
+    /// <summary>The schemes that the application's own routes would take for this request.</summary>
+    public async Task<LoginSchemes> FindSchemesAsync(HttpContext http)
+    {
+        // A fallback policy that names schemes refuses the users of all others, even those of the default scheme.
+        if (await FindFallbackPolicyAsync(http) is { AuthenticationSchemes.Count: > 0 } fallback)
+        {
+            return new LoginSchemes(http, [.. fallback.AuthenticationSchemes, .. namedSchemes], includesDefault: false);
+        }
 
-    private static async Task<bool> MeetsFallbackPolicyAsync(HttpContext http) =>
-        http.GetEndpoint()?.Metadata.GetMetadata<InPlaceOfFallback>() is null
-        || http.RequestServices.GetService<IAuthorizationPolicyProvider>() is not { } policies
-        || await policies.GetFallbackPolicyAsync() is not { } policy
-        || (await http.RequestServices.GetRequiredService<IAuthorizationService>().AuthorizeAsync(http.User, http, policy)).Succeeded;
+        if (http.RequestServices.GetService<IAuthorizationPolicyProvider>() is not { } policies)
+        {
+            return new LoginSchemes(http, namedSchemes, includesDefault: true);
+        }
+
+        var policy = await policies.GetDefaultPolicyAsync();
+        return new LoginSchemes(http, [.. policy.AuthenticationSchemes, .. namedSchemes], includesDefault: true);
+    }
+
+    private static async Task<AuthorizationPolicy?> FindFallbackPolicyAsync(HttpContext http)
+    {
+        if (http.GetEndpoint()?.Metadata.GetMetadata<InPlaceOfFallback>() is null
+            || http.RequestServices.GetService<IAuthorizationPolicyProvider>() is not { } policies)
+        {
+            return null;
+        }
+
+        return await policies.GetFallbackPolicyAsync();
+    }
+
+    private static async Task<bool> MeetsFallbackPolicyAsync(HttpContext http)
+    {
+        if (await FindFallbackPolicyAsync(http) is not { } policy)
+        {
+            return true;
+        }
+
+        var result = await http.RequestServices.GetRequiredService<IAuthorizationService>().AuthorizeAsync(http.User, http, policy);
+        return result.Succeeded;
+    }
 
     private sealed class InPlaceOfFallback : IAllowAnonymous;
 }

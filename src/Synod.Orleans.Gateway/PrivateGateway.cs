@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
@@ -6,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 using Synod.Client;
 using Synod.Gateway;
 using Synod.Grains;
@@ -57,6 +59,7 @@ internal sealed class PrivateGateway : IDisposable
         silo.Services.TryAddSingleton<PrivateGateway>();
         SiloStart.AddTo(silo.Services);
         silo.Services.TryAddSingleton(new MapSiloGateway(SiloRoutes.Map));
+        silo.Services.TryAddEnumerable(ServiceDescriptor.Singleton<IPostConfigureOptions<CookieAuthenticationOptions>, IdleCookies>());
         silo.AddApiGrain(services => services.GetRequiredService<PrivateGateway>()._pipeline);
         LedgerDeclarations.AddLastTo(silo.Services);
         silo.Services.Replace(ServiceDescriptor.Singleton(DeclareOnce));

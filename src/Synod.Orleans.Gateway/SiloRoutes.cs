@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 using Synod.Gateway;
 using Synod.Grains;
 
@@ -29,8 +30,24 @@ internal static class SiloRoutes
     {
         // Lazy, since the store opens when the host starts. This mode does not keep an exception.
         var gateway = new Lazy<GatewayPipeline>(app.Services.GetRequiredService<GatewayPipeline>, LazyThreadSafetyMode.PublicationOnly);
-        var login = callerOf is null ? null : new ApplicationLogin(callerOf);
+        var options = app.Services.GetRequiredService<IOptions<SynodLoginOptions>>().Value;
         var all = app.MapGroup("").ExcludeFromDescription();
+        all.Trust(new TrustedOrigins(options.TrustedOrigins));
+
+        ApplicationLogin? login = null;
+        ConsoleSession? session = null;
+        if (callerOf is null)
+        {
+            options.RequireOnlyOrigins();
+        }
+        else
+        {
+            login = new ApplicationLogin(callerOf, [.. options.Schemes]);
+            session = new ConsoleSession(login, new WebPageGuard(app.Configuration, new GatewayOptions()), options.SignOutPath);
+            session.Map(all.MapGroup(Home));
+            ((IEndpointConventionBuilder)all).Finally(ApplicationLogin.ReplaceFallbackPolicy);
+        }
+
         foreach (var path in ApiPaths)
         {
             // The order lets a route of the application win.
@@ -47,11 +64,6 @@ internal static class SiloRoutes
             all.Map(Home + page, ShowPageAsync);
         }
 
-        if (login is not null)
-        {
-            ((IEndpointConventionBuilder)all).Finally(ApplicationLogin.ReplaceFallbackPolicy);
-        }
-
         app.Lifetime.ApplicationStarted.Register(() => WarnIfOpen(app, hasLogin: login is not null));
         return all;
 
@@ -62,9 +74,9 @@ internal static class SiloRoutes
             {
                 await TypedResults.Redirect($".{Home}/").ExecuteAsync(http);
             }
-            else if (login is null || !await ApplicationLogin.TryChallengeAsync(http))
+            else if (session is null || await session.PreparePageAsync(http))
             {
-                await ForwardAsync(http, Home);
+                await gateway.Value.ForwardAsync(http, Home);
             }
         }
 

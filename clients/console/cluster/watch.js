@@ -2,7 +2,7 @@
 // The live part of the Service page: the choice of a shard, the drawing, and the recent changes.
 
 import { replaceAddress } from '../address.js';
-import { ask, path, Problem, withQuery } from '../api.js';
+import { path, poll, Problem, withQuery } from '../api.js';
 import { choice, h, update } from '../dom.js';
 import { recent } from '../format.js';
 import { rightsOf } from '../rights.js';
@@ -91,7 +91,7 @@ export class ClusterWatch {
 
     if (this.#watched?.key !== keyOf(shard)) {
       /** @param {number} height */
-      const read = height => ask(path(shard.ledger, 'shards', shard.shard, 'blocks', height, 'votes'), this.#signal)
+      const read = height => poll(path(shard.ledger, 'shards', shard.shard, 'blocks', height, 'votes'), this.#signal)
         .catch(error => error instanceof Problem && error.is('block-not-found') ? null : Promise.reject(error));
       this.#watched = { key: keyOf(shard), slots: new Slots(read) };
     }

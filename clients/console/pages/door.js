@@ -1,7 +1,7 @@
 // @ts-check
-// The page of a service that wants a key or a token.
+// The page of a service that wants a key, a token or an application's login.
 
-import { askProvider, hasKey, Problem, server, useKey } from '../api.js';
+import { askProvider, hasKey, hasLogin, Problem, server, signInToApplication, useKey } from '../api.js';
 import { failure, field, form, h, later } from '../dom.js';
 import { signIn } from '../sign-in.js';
 import { canVerify } from '../trust.js';
@@ -24,6 +24,7 @@ export function door(why, retry) {
   return h('div.door',
     h('h1', 'Sign in'),
     why instanceof Problem ? hasKey() && failure(why, 'The service refused this key or token') : failure(why, 'You are not signed in'),
+    hasLogin && form('form', signInToApplication, h('button.primary', 'Sign in to the application')),
     later(askProvider().then(provider => provider?.console_client_id && (canVerify
       ? form('form', () => signIn(provider), h('button.primary', `Sign in at ${new URL(provider.authorization_servers[0]).host}`))
       : h('p', 'Signing in at the provider needs HTTPS, or ', h('code', `synod console --server ${server}`), '.'))), ''),

@@ -1,7 +1,7 @@
 // @ts-check
 // The service for an operator in trouble: problems first, then the drawing of the cluster, its shards and its processes.
 
-import { ask, pause } from '../api.js';
+import { pause, poll } from '../api.js';
 import { isBackupUnknown, troublesOf } from '../cluster/troubles.js';
 import { ClusterWatch } from '../cluster/watch.js';
 import { fact, failure, h, isAbort, put, update } from '../dom.js';
@@ -29,7 +29,7 @@ export function status(caller, listed, signal) {
     const first = await listed;
     for (const { ledger } of lastBackup ? shownAmong(shards) : []) {
       if (!asked.has(ledger) && !first.some(one => one.name === ledger)) {
-        asked.set(ledger, findLedger(ledger, signal).catch(() => undefined));
+        asked.set(ledger, findLedger(ledger, signal, poll).catch(() => undefined));
       }
     }
 
@@ -38,7 +38,7 @@ export function status(caller, listed, signal) {
 
   async function refresh() {
     for (;;) {
-      const answer = await ask('/status', signal).catch(error => isAbort(error) ? Promise.reject(error) : error);
+      const answer = await poll('/status', signal).catch(error => isAbort(error) ? Promise.reject(error) : error);
       if (answer instanceof Error) {
         update(top, failure(answer));
         cluster.element.hidden = true;

@@ -96,6 +96,86 @@ promise('people sign in at the provider, and the code leaves the address first',
   assert.equal(stranger.url(), `${locked.url}/`);
 });
 
+/** Plays an application's own silo with a cookie. It returns that application's state, with the requests that were not polls. */
+async function playApplication(page, signOut) {
+  const application = { isSignedIn: true, activity: [] };
+  await page.context().route(`${open.url}/**`, async route => {
+    const request = route.request();
+    const { pathname, search } = new URL(request.url());
+    if (pathname === '/sign-out' && request.method() === 'POST') {
+      application.isSignedIn = false;
+      return route.fulfill({ status: 204 });
+    }
+
+    if (request.isNavigationRequest()) {
+      const isOwn = !application.isSignedIn || ['/sign-in', '/logout'].includes(pathname);
+      const body = isOwn ? `<h1>${pathname}${search}</h1>` : (await (await route.fetch()).text())
+        .replace('"synod-sign-in" content="', '$&true').replace('"synod-sign-out" content="', `$&${signOut}`);
+      return route.fulfill({ contentType: 'text/html', body });
+    }
+
+    if (!pathname.startsWith('/v1/')) {
+      return route.continue();
+    }
+
+    if (!('synod-poll' in request.headers())) {
+      application.activity.push(pathname);
+    }
+
+    if (!application.isSignedIn) {
+      return route.fulfill({ status: 401 });
+    }
+
+    return pathname === '/v1/caller' ? route.fulfill({ json: { kind: 'user', name: 'ann', may: ['administer'] } }) : route.continue();
+  });
+  return application;
+}
+
+promise('an application’s user signs out in all tabs, and is not signed in again unasked', async ({ visit }) => {
+  const page = await visit(open);
+  const application = await playApplication(page, 'cookie');
+  const other = await page.context().newPage();
+  for (const tab of [page, other]) {
+    await read(tab, '/ledgers/demo/accounts');
+  }
+
+  await other.getByRole('button', { name: 'Sign out' }).click();
+  for (const tab of [page, other]) {
+    await tab.getByRole('button', { name: 'Sign in to the application' }).waitFor();
+    assert.equal(await tab.getByRole('button', { name: 'Sign out' }).count(), 0);
+  }
+
+  assert.equal(application.isSignedIn, false);
+  await other.getByRole('button', { name: 'Sign in to the application' }).click();
+  await other.getByRole('heading', { name: '/sign-in?returnUrl=%2Fledgers%2Fdemo%2Faccounts' }).waitFor();
+});
+
+promise('signing out opens the application’s own page for that', async ({ visit }) => {
+  const page = await visit(open);
+  await playApplication(page, '/logout');
+  await read(page, '/ledgers/demo/accounts');
+  await page.getByRole('button', { name: 'Sign out' }).click();
+  await page.getByRole('heading', { name: '/logout' }).waitFor();
+});
+
+promise('an untouched tab sends only polls, and shows nothing more once the login has ended', async ({ visit }) => {
+  const pay = await newLedger('idle');
+  for (const [i, address] of ['/ledgers/idle', '/status?shard=idle/0'].entries()) {
+    const page = await visit(open);
+    const application = await playApplication(page, 'cookie');
+    const nextPoll = () => page.waitForRequest(request => 'synod-poll' in request.headers() && !request.url().endsWith('/votes'));
+    await read(page, address);
+    application.activity = [];
+    await Promise.all([nextPoll(), pay(`first-${i}`, '1')]);
+    await Promise.all([nextPoll(), pay(`second-${i}`, '1')]);
+    assert.deepEqual(application.activity, []);
+
+    application.isSignedIn = false;
+    await pay(`third-${i}`, '1');
+    await page.getByRole('button', { name: 'Sign in to the application' }).waitFor();
+  }
+});
+
 promise('an application’s user is offered no bank files, and an ended login loses no confirmed refund', async ({ visit }) => {
   await (await newLedger('staff'))('paid', '500');
   const page = await visit(open);

@@ -18,6 +18,11 @@ internal sealed class AccessMiddleware(
     private static readonly Problem NotSignedIn = new(
         ProblemType.Unauthorized, "Sign in to the application, or send an API key as 'Authorization: Bearer KEY'.");
 
+    private static readonly Problem TokenNotAccepted = new(
+        ProblemType.Unauthorized,
+        "The application's login has not accepted this token, and it is not an API key. If the token is valid, its authentication scheme "
+        + "must be the default one, or be named in the application's default or fallback policy or in SynodLoginOptions.Schemes.");
+
     private static readonly Problem NoPermission = new(
         ProblemType.Forbidden, "You are signed in, but the application gives you no permission for its ledgers.");
 
@@ -70,9 +75,15 @@ internal sealed class AccessMiddleware(
         }
 
         // A token has parts between dots, and a key has none.
-        return tokens is not null && sent?.Contains('.', StringComparison.Ordinal) == true
-            ? VerifyAsync(httpContext, doc, tokens, sent)
-            : Refuse(httpContext, login is not null && sent is null ? NotSignedIn : NotAdmitted());
+        if (tokens is not null && sent?.Contains('.', StringComparison.Ordinal) == true)
+        {
+            return VerifyAsync(httpContext, doc, tokens, sent);
+        }
+
+        // A refused key gets no challenge of the login, since a browser would repeat the request as its user.
+        return login is null || IsKey(sent)
+            ? Refuse(httpContext, NotAdmitted())
+            : ChallengeAsync(httpContext, login, sent is null ? NotSignedIn : TokenNotAccepted);
     }
 
     /// <summary>The key or token of a request; null if it has none.</summary>
@@ -85,6 +96,18 @@ internal sealed class AccessMiddleware(
     private static bool IsRead(HttpRequest request) => HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method);
 
     private static Task Refuse(HttpContext httpContext, Problem problem) => new ProblemAnswer(problem).ExecuteAsync(httpContext);
+
+    // With Windows authentication, a browser sends its login only in response to the challenge, and needs that for each request.
+    private static async Task ChallengeAsync(HttpContext httpContext, HostLogin login, Problem problem)
+    {
+        if (login.ReadChallengesAsync is { } read)
+        {
+            var challenges = await read();
+            httpContext.Response.Headers.WWWAuthenticate = challenges;
+        }
+
+        await Refuse(httpContext, problem);
+    }
 
     private static Permission? Lacking(Caller caller, LedgerName? ledger, OperationDoc? doc, HttpContext httpContext)
     {

@@ -1,6 +1,6 @@
 namespace Synod.Gateway;
 
-/// <summary>A signed-in user of the application, as a caller of Synod (docs/guides/orleans.md, "Let your users in").</summary>
+/// <summary>A signed-in user of the application, as a caller of Synod (docs/guides/logins.md).</summary>
 public sealed class SynodCaller
 {
     /// <summary>Describes a user.</summary>

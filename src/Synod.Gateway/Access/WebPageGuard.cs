@@ -12,6 +12,8 @@ namespace Synod.Gateway;
 /// </summary>
 internal sealed class WebPageGuard(IConfiguration configuration, GatewayOptions options)
 {
+    private const string FetchSite = "Sec-Fetch-Site";
+
     // No site can have a name in these domains: RFC 6761, RFC 6762, RFC 8375, ICANN's .internal, and that of services in Kubernetes.
     private static readonly string[] PrivateDomains = [".localhost", ".local", ".home.arpa", ".internal", ".svc"];
 
@@ -40,16 +42,48 @@ internal sealed class WebPageGuard(IConfiguration configuration, GatewayOptions 
 
     /// <summary>Says why a signed-in user's request is refused. Reads count too, since a CORS policy may let the page see them.</summary>
     /// <remarks>A bearer token is no exemption: a proxy may have put it in place of the browser's cookie.</remarks>
-    public Problem? RefusalOfUser(HttpRequest request) => !IsFromOtherSite(request) ? null : new Problem(
-        ProblemType.OtherSite,
-        "This request came from a page of another origin, which cannot use your login. "
-        + "Send it from this application's own pages, or from a program, or with an API key.");
+    public Problem? RefusalOfUser(HttpRequest request)
+    {
+        if (!IsFromOtherSite(request))
+        {
+            return null;
+        }
 
-    // Browsers send Sec-Fetch-Site, but over plain http only to localhost. Otherwise a write at least has an Origin header.
-    private bool IsFromOtherSite(HttpRequest request) =>
-        request.Headers["Sec-Fetch-Site"] is { Count: > 0 } site ? site != "same-origin" && site != "none"
-        : request.Headers.Origin is { Count: > 0 } origin && origin != options.PublicUrl
-            && !origin.ToString().EndsWith("://" + request.Host.Value, StringComparison.OrdinalIgnoreCase);
+        if (!HasFetchSite(request) && IsOriginOf(request, request.Headers["X-Forwarded-Host"].ToString().Split(',')[0].Trim()))
+        {
+            return new Problem(
+                ProblemType.OtherSite,
+                "This request seems to come from a page of another origin, because a proxy has replaced its Host header. "
+                + "Let the proxy keep that header, or call UseForwardedHeaders with ForwardedHeaders.XForwardedHost in the application.");
+        }
+
+        return new Problem(
+            ProblemType.OtherSite,
+            "This request came from a page of another origin, which cannot use your login. "
+            + "If that page is the application's own, add its origin to SynodLoginOptions.TrustedOrigins.");
+    }
+
+    private static bool HasFetchSite(HttpRequest request) => request.Headers.ContainsKey(FetchSite);
+
+    private static bool IsOriginOf(HttpRequest request, string? host) =>
+        request.Headers.Origin.ToString().EndsWith("://" + host, StringComparison.OrdinalIgnoreCase);
+
+    private bool IsFromOtherSite(HttpRequest request)
+    {
+        string? origin = request.Headers.Origin;
+        if (request.HttpContext.Features.Get<TrustedOrigins>()?.Contains(origin) == true)
+        {
+            return false;
+        }
+
+        // Browsers send Sec-Fetch-Site, but over plain http only to localhost. Otherwise a write at least has an Origin header.
+        if (HasFetchSite(request))
+        {
+            return request.Headers[FetchSite].ToString() is not ("same-origin" or "none");
+        }
+
+        return origin is not null && origin != options.PublicUrl && !IsOriginOf(request, request.Host.Value);
+    }
 
     // A site can resolve its name to any address (DNS rebinding). Its pages then share the service's origin, and can read all answers.
     // Https is safe, since the browser requires a certificate for that name.

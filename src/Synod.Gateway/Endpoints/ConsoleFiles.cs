@@ -15,6 +15,8 @@ public static class ConsoleFiles
     private const string Page = "console/index.html";
     private const string ServerTag = "<meta name=\"synod-server\" content=\"";
     private const string LacksTag = "<meta name=\"synod-lacks\" content=\"";
+    private const string SignInTag = "<meta name=\"synod-sign-in\" content=\"";
+    private const string SignOutTag = "<meta name=\"synod-sign-out\" content=\"";
     private const int BrotliQuality = 9;
     private const int BrotliWindow = 18;
 
@@ -50,7 +52,7 @@ public static class ConsoleFiles
         var group = routes.MapGroup("").WithMetadata(Open).ExcludeFromDescription();
         foreach (var address in Pages)
         {
-            group.MapGet(address, http => SendAsync(http, PageAt(http.Request.Path, files[Page].Value), policy));
+            group.MapGet(address, http => SendAsync(http, PageFor(http, files[Page].Value), policy));
         }
 
         foreach (var folder in (string[])["console", "verify"])
@@ -66,12 +68,21 @@ public static class ConsoleFiles
     }
 
     // The page names its files relative to the requested address, so that it works below any path that a proxy adds.
-    private static ConsoleFile PageAt(PathString path, ConsoleFile page)
+    private static ConsoleFile PageFor(HttpContext http, ConsoleFile page)
     {
-        var up = string.Concat(Enumerable.Repeat("../", Math.Max(path.Value.AsSpan().Count('/') - 1, 0)));
+        var up = string.Concat(Enumerable.Repeat("../", Math.Max(http.Request.Path.Value.AsSpan().Count('/') - 1, 0)));
         var text = Encoding.UTF8.GetString(page.Bytes).Replace("=\"./", $"=\"./{up}", StringComparison.Ordinal);
-        return page with { Bytes = Encoding.UTF8.GetBytes(text), Brotli = null };
+        if (http.Features.Get<ConsoleLogin>() is { } login)
+        {
+            text = text.Replace(SignInTag, SignInTag + (login.HasSignIn ? "true" : ""), StringComparison.Ordinal)
+                .Replace(SignOutTag, SignOutTag + WebUtility.HtmlEncode(login.SignOut), StringComparison.Ordinal);
+        }
+
+        var bytes = Encoding.UTF8.GetBytes(text);
+        return new ConsoleFile(page.Type, bytes, Brotli: null, HashOf(bytes));
     }
+
+    private static string HashOf(byte[] bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes), 0, 8);
 
     private static ConsoleFile Load(string resource, string? server, string lacks)
     {
@@ -89,7 +100,7 @@ public static class ConsoleFiles
         return new ConsoleFile(
             Types[Path.GetExtension(resource)], bytes,
             BrotliEncoder.TryCompress(bytes, packed, out var length, BrotliQuality, BrotliWindow) ? packed[..length] : null,
-            Convert.ToHexStringLower(SHA256.HashData(bytes), 0, 8));
+            HashOf(bytes));
     }
 
     private static Task SendAsync(HttpContext http, ConsoleFile file, string policy)
@@ -101,7 +112,9 @@ public static class ConsoleFiles
         var caching = http.GetRouteValue("build") as string == Build ? "private, max-age=31536000, immutable" : "no-cache";
         (headers.ETag, headers.CacheControl, headers.Vary) = (tag, caching, "Accept-Encoding");
         (headers.ContentSecurityPolicy, headers.XContentTypeOptions, headers["Referrer-Policy"]) = (policy, "nosniff", "no-referrer");
-        if (HeaderInput.IsKnown(http.Request, tag))
+
+        // The 401 of an application's login must reach the browser, even if that has the page already.
+        if (http.Response.StatusCode == StatusCodes.Status200OK && HeaderInput.IsKnown(http.Request, tag))
         {
             return TypedResults.StatusCode(StatusCodes.Status304NotModified).ExecuteAsync(http);
         }

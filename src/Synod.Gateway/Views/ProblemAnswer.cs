@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net.Mime;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Net.Http.Headers;
 
 namespace Synod.Gateway;
 
@@ -9,6 +10,7 @@ namespace Synod.Gateway;
 internal sealed class ProblemAnswer(Problem problem, int? status = null) : IResult
 {
     private const string MediaType = "application/problem+json";
+    private const string Bearer = "Bearer";
 
     public Task ExecuteAsync(HttpContext httpContext)
     {
@@ -30,9 +32,10 @@ internal sealed class ProblemAnswer(Problem problem, int? status = null) : IResu
             response.Headers.RetryAfter = problem.RetryAfterSeconds.ToString(CultureInfo.InvariantCulture);
         }
 
-        if (problem.Type == ProblemType.Unauthorized)
+        // The response may have the challenges of an application's login already.
+        if (problem.Type == ProblemType.Unauthorized && !response.Headers.WWWAuthenticate.Any(IsBearerChallenge))
         {
-            response.Headers.WWWAuthenticate = "Bearer";
+            response.Headers.Append(HeaderNames.WWWAuthenticate, Bearer);
         }
 
         if (problem.AcceptEncoding is { } codings)
@@ -54,6 +57,9 @@ internal sealed class ProblemAnswer(Problem problem, int? status = null) : IResu
             problem.Processes, problem.ReplacedBy?.Value, problem.Remaining, problem.MissingAcceptors);
         return response.WriteAsJsonAsync(body, GatewayJson.Written, MediaType, httpContext.RequestAborted);
     }
+
+    /// <summary>True for a value of <c>WWW-Authenticate</c> that asks for a bearer token.</summary>
+    public static bool IsBearerChallenge(string? challenge) => challenge?.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) == true;
 
     /// <summary>The id under which a fault is logged: the trace's, or the request's if tracing is off.</summary>
     public static string TraceIdOf(HttpContext httpContext) =>

@@ -13,6 +13,7 @@ public sealed class ApplicationLoginTests(ApplicationLoginTests.Cluster cluster)
 {
     private const string Till = "GET /v1/ledgers/bank/accounts/till";
     private const string Foreign = "Origin: https://other.example";
+    private const string Trusted = "Origin: " + LoginHost.TrustedOrigin;
 
     private LoginHost Host => cluster.Hosts[0];
 
@@ -73,8 +74,38 @@ public sealed class ApplicationLoginTests(ApplicationLoginTests.Cluster cluster)
     }
 
     [Fact]
-    public async Task No_route_but_the_health_checks_admits_an_anonymous_caller_or_another_tenant()
+    public async Task A_trusted_origin_uses_the_login_and_no_origin_that_resembles_it_does()
     {
+        var staff = await Host.CookieAsync("ann", "bank/write");
+
+        var paid = await Host.SendAsync(Pay("from-the-app"), staff, Trusted, "Sec-Fetch-Site: cross-site");
+
+        Assert.Equal(("201", LoginHost.TrustedOrigin), (paid.Outcome, paid.Header("Access-Control-Allow-Origin")));
+        Assert.Equal("200", (await Host.SendAsync(Till, await Host.TokenAsync("ann", "bank/read"), Trusted)).Outcome);
+        string[] similar = ["http://app.example", "https://app.example:8443", "https://a.app.example", "https://app.example.test"];
+        foreach (var origin in similar)
+        {
+            var refused = await Host.SendAsync(Till, staff, "Origin: " + origin);
+            Assert.Equal((origin, "403 other-site"), (origin, refused.Outcome));
+            Assert.Contains("TrustedOrigins", refused.Text, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public async Task A_proxy_that_replaces_the_host_is_named_and_not_believed()
+    {
+        var staff = await Host.CookieAsync("ann", "bank/write");
+
+        var refused = await Host.SendAsync(Pay("proxied"), staff, "Origin: http://shop.example", "X-Forwarded-Host: shop.example");
+
+        Assert.Equal("403 other-site", refused.Outcome);
+        Assert.Contains("UseForwardedHeaders", refused.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task No_route_but_the_health_checks_admits_an_anonymous_caller_another_tenant_or_another_origin()
+    {
+        string[] administrators = [await Host.CookieAsync("ann", "administer"), await Host.TokenAsync("ann", "administer")];
         var tenant = await Host.CookieAsync("eve", "other/administer");
         var paths = (await Host.SendAsync("GET /synod/openapi/v1.json", tenant)).Json["paths"]!.AsObject();
         var routes = paths.Where(path => path.Key.StartsWith("/v1/", StringComparison.Ordinal))
@@ -84,9 +115,17 @@ public sealed class ApplicationLoginTests(ApplicationLoginTests.Cluster cluster)
         foreach (var line in routes.SelectMany(route => new[] { $"{route.Item1} {route.Item2}", $"{route.Item1} /synod{route.Item2}" }))
         {
             Assert.Equal((line, "401 unauthorized"), (line, (await Host.SendAsync(line)).Outcome));
+            Assert.Equal((line, "401 unauthorized"), (line, (await Host.SendAsync(line, Trusted)).Outcome));
+            foreach (var login in administrators)
+            {
+                Assert.Equal((line, "403 other-site"), (line, (await Host.SendAsync(line, login, Foreign)).Outcome));
+                Assert.Equal((line, "403 other-site"), (line, (await Host.SendAsync(line, login, "Sec-Fetch-Site: same-site")).Outcome));
+            }
+
             var isForAll = line.EndsWith("/v1/caller", StringComparison.Ordinal) || line.EndsWith("/v1/ledgers", StringComparison.Ordinal);
             var reply = await Host.SendAsync(line, tenant);
             Assert.Equal((line, isForAll ? "200" : "403 forbidden"), (line, reply.Outcome));
+            Assert.Equal((line, reply.Outcome), (line, (await Host.SendAsync(line, tenant, Trusted)).Outcome));
             Assert.False(isForAll && reply.Text.Contains("bank", StringComparison.Ordinal));
         }
 
@@ -138,7 +177,46 @@ public sealed class ApplicationLoginTests(ApplicationLoginTests.Cluster cluster)
 
         // Bearer tokens have no sign-in page.
         var withoutPage = await Host.SendAsync("GET /synod/", "Authorization: Bearer none");
-        Assert.Equal((401, page.Text), (withoutPage.Status, withoutPage.Text));
+        Assert.Equal((401, "previews", ""), (withoutPage.Status, withoutPage.Meta("lacks"), withoutPage.Meta("sign-in")));
+    }
+
+    [Fact]
+    public async Task A_visitor_with_a_key_gets_the_console_in_place_of_the_sign_in_and_no_access_by_that()
+    {
+        var chosen = await Host.SendAsync("GET /synod/use-key?returnUrl=/synod/status");
+        Assert.Equal((302, "/synod/status"), (chosen.Status, chosen.Header("Location")));
+        Assert.DoesNotContain("path=", chosen.Header("Set-Cookie"), StringComparison.OrdinalIgnoreCase);
+
+        var page = await Host.SendAsync("GET /synod/ledgers/bank", chosen.Cookie!);
+        Assert.Equal((200, "true", ""), (page.Status, page.Meta("sign-in"), page.Meta("sign-out")));
+        Assert.Equal("401 unauthorized", (await Host.SendAsync(Till, chosen.Cookie!)).Outcome);
+
+        var back = await Host.SendAsync("GET /synod/sign-in", chosen.Cookie!);
+        Assert.Equal(("./", "Cookie: Synod.UsesKey="), (back.Header("Location"), back.Cookie));
+    }
+
+    [Theory]
+    [InlineData("https://other.example/")]
+    [InlineData("//other.example/")]
+    [InlineData("/%5Cother.example/")]
+    [InlineData("/%C3%A4")]
+    public async Task The_console_returns_only_to_an_address_of_the_application(string address) =>
+        Assert.Equal("./", (await Host.SendAsync("GET /synod/use-key?returnUrl=" + address)).Header("Location"));
+
+    [Fact]
+    public async Task The_console_signs_its_user_out_and_another_origin_cannot()
+    {
+        // Also a user without any permission.
+        var user = await Host.CookieAsync("bob");
+        Assert.Equal("cookie", (await Host.SendAsync("GET /synod/", user)).Meta("sign-out"));
+
+        var forged = await Host.SendAsync("POST /synod/sign-out", user, Foreign);
+        var done = await Host.SendAsync("POST /synod/sign-out", user, "Sec-Fetch-Site: same-origin");
+
+        Assert.Equal(("403 other-site", null), (forged.Outcome, forged.Cookie));
+        Assert.Equal(("204", "Cookie: .AspNetCore.Cookies="), (done.Outcome, done.Cookie));
+        Assert.Null((await Host.SendAsync("GET /synod/sign-out", user)).Cookie);
+        Assert.Equal("204", (await Host.SendAsync("POST /synod/sign-out")).Outcome);
     }
 
     [Theory]

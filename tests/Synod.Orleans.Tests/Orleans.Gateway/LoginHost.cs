@@ -3,6 +3,7 @@ using System.Net;
 using System.Security.Claims;
 using System.Text;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.BearerToken;
 using Microsoft.AspNetCore.Authentication.Cookies;
@@ -19,13 +20,15 @@ namespace Synod.Orleans.Tests;
 
 /// <summary>
 /// A web silo whose users are Synod's callers. It takes cookies and bearer tokens, its CORS policy allows everything, and its fallback
-/// policy refuses the user "blocked". A user's roles are its permissions.
+/// policy refuses the user "blocked". A user's roles are its permissions. It trusts one other origin.
 /// </summary>
 internal sealed class LoginHost(WebApplication app, int siloPort) : IAsyncDisposable
 {
+    public const string Cookies = CookieAuthenticationDefaults.AuthenticationScheme;
+    public const string Tokens = BearerTokenDefaults.AuthenticationScheme;
+    public const string TrustedOrigin = "https://app.example";
+
     private const string Id = ClaimTypes.NameIdentifier;
-    private const string Cookies = CookieAuthenticationDefaults.AuthenticationScheme;
-    private const string Tokens = BearerTokenDefaults.AuthenticationScheme;
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseCookies = false, AllowAutoRedirect = false })
     {
@@ -41,17 +44,17 @@ internal sealed class LoginHost(WebApplication app, int siloPort) : IAsyncDispos
 
     /// <param name="first">The silo whose cluster it joins.</param>
     /// <param name="map">Maps Synod's routes in another way.</param>
+    /// <param name="addLogin">Adds another login.</param>
     public static async Task<LoginHost> StartAsync(
-        string data, LoginHost? first = null, GatewayOptions? options = null, Action<WebApplication>? map = null)
+        string data, LoginHost? first = null, GatewayOptions? options = null, Action<WebApplication>? map = null,
+        Action<IServiceCollection>? addLogin = null)
     {
         var (builder, port) = (WebApplication.CreateSlimBuilder(), FreePort());
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Logging.ClearProviders();
         builder.Services.AddSingleton(options ?? new GatewayOptions()).AddCors().AddDataProtection().UseEphemeralDataProtectionProvider();
-        builder.Services.AddAuthentication(Cookies).AddBearerToken().AddCookie(cookie => cookie.ForwardDefaultSelector =
-            http => http.Request.Headers is { Cookie.Count: 0, Authorization.Count: > 0 } ? Tokens : null);
-        builder.Services.AddAuthorizationBuilder().AddFallbackPolicy(
-            "users", users => users.RequireAuthenticatedUser().RequireAssertion(check => !check.User.HasClaim(Id, "blocked")));
+        builder.Services.AddAuthorization().AddAuthentication();
+        (addLogin ?? AddLogin)(builder.Services);
         builder.UseOrleans(silo => silo
             .UseLocalhostClustering(port, FreePort(), new IPEndPoint(IPAddress.Loopback, first?.SiloPort ?? port))
             .AddSynodLedger(ledger => ledger.Data = data).AddSynodClient());
@@ -59,6 +62,7 @@ internal sealed class LoginHost(WebApplication app, int siloPort) : IAsyncDispos
         app.UseCors(cors => cors.SetIsOriginAllowed(_ => true).AllowAnyHeader().AllowAnyMethod().AllowCredentials());
         app.UseAuthentication().UseAuthorization();
         app.MapGet("/login", SignInAsync).AllowAnonymous();
+        app.MapGet("/own", () => "The application's own route.").RequireAuthorization();
         (map ?? (one => one.MapSynodGateway(CallerOf)))(app);
         await app.StartAsync();
         return new LoginHost(app, port);
@@ -68,8 +72,8 @@ internal sealed class LoginHost(WebApplication app, int siloPort) : IAsyncDispos
         user.HasClaim(Id, "stranger") ? null : new(user.FindFirstValue(Id)!, user.FindAll(ClaimTypes.Role).Select(role => role.Value));
 
     /// <summary>Signs a user in, and returns the header with the cookie.</summary>
-    public async Task<string> CookieAsync(string user, string may = "") =>
-        "Cookie: " + (await SendAsync($"GET /login?as={Cookies}&user={user}&may={may}")).Header("Set-Cookie")!.Split(';')[0];
+    public async Task<string> CookieAsync(string user, string may = "", string scheme = Cookies) =>
+        (await SendAsync($"GET /login?as={scheme}&user={user}&may={may}")).Cookie!;
 
     /// <summary>Signs a user in, and returns the header with the token.</summary>
     public async Task<string> TokenAsync(string user, string may) =>
@@ -100,6 +104,15 @@ internal sealed class LoginHost(WebApplication app, int siloPort) : IAsyncDispos
         await app.DisposeAsync();
     }
 
+    private static void AddLogin(IServiceCollection services)
+    {
+        services.AddAuthentication(Cookies).AddBearerToken().AddCookie(cookie => cookie.ForwardDefaultSelector =
+            http => http.Request.Headers is { Cookie.Count: 0, Authorization.Count: > 0 } ? Tokens : null);
+        services.AddAuthorizationBuilder().AddFallbackPolicy(
+            "users", users => users.RequireAuthenticatedUser().RequireAssertion(check => !check.User.HasClaim(Id, "blocked")));
+        services.Configure<SynodLoginOptions>(login => login.TrustedOrigins.Add("https://App.example:443/"));
+    }
+
     private static int FreePort() => int.Parse(Ports.Free(), CultureInfo.InvariantCulture);
 
     private static Task SignInAsync(HttpContext http)
@@ -123,6 +136,14 @@ internal sealed class LoginHost(WebApplication app, int siloPort) : IAsyncDispos
             ? $"{status} {Json["type"]!.ToString().Split(':')[^1]}"
             : $"{status}";
 
-        public string? Header(string name) => response.Headers.TryGetValues(name, out var values) ? values.First() : null;
+        /// <summary>The request header with the cookie that the response sets; null if it sets none.</summary>
+        public string? Cookie => Header("Set-Cookie") is { } cookie ? "Cookie: " + cookie.Split(';')[0] : null;
+
+        /// <summary>The header's values, with commas between them.</summary>
+        public string? Header(string name) =>
+            response.Headers.NonValidated.TryGetValues(name, out var values) ? string.Join(", ", values) : null;
+
+        /// <summary>A value that the console's page gets from its host.</summary>
+        public string Meta(string name) => Regex.Match(text, $"<meta name=\"synod-{name}\" content=\"([^\"]*)\">").Groups[1].Value;
     }
 }

@@ -9,6 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Synod.Gateway;
 
 namespace Synod.Orleans.Tests;
 
@@ -118,6 +119,35 @@ public sealed class SiloRoutesTests : IDisposable
         await using var app = Build(_ => { });
 
         Assert.Contains("AddSynodClient", Assert.Throws<InvalidOperationException>(app.MapSynodGateway).Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("*", null, "is not an origin")]
+    [InlineData("null", null, "is not an origin")]
+    [InlineData("app.example", null, "is not an origin")]
+    [InlineData("https://*.example", null, "is not an origin")]
+    [InlineData("https://app.example/shop", null, "is not an origin")]
+    [InlineData("https://app.example", "https://other.example/logout", "must be a path")]
+    [InlineData("https://app.example", "//other.example", "must be a path")]
+    public async Task A_wrong_option_of_the_login_is_refused_when_the_routes_are_mapped(string origin, string? signOut, string message)
+    {
+        await using var app = Build(silo => silo.AddSynodClient().Services.Configure<SynodLoginOptions>(login =>
+        {
+            login.TrustedOrigins.Add(origin);
+            login.SignOutPath = signOut;
+        }));
+
+        var refusal = Assert.Throws<InvalidOperationException>(() => app.MapSynodGateway(_ => null));
+
+        Assert.Contains(message, refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Schemes_are_refused_where_users_are_not_callers()
+    {
+        await using var app = Build(silo => silo.AddSynodClient().Services.Configure<SynodLoginOptions>(login => login.Schemes.Add("A")));
+
+        Assert.Contains("Schemes", Assert.Throws<InvalidOperationException>(app.MapSynodGateway).Message, StringComparison.Ordinal);
     }
 
     public void Dispose()
