@@ -60,6 +60,7 @@ internal sealed class FollowerHost : IAsyncDisposable
         var host = new FollowerHost(directory, options, trusted, own, log);
         try
         {
+            await directory.NoteFirstStartAsync();
             await directory.KeepSourcesAsync(host._sources.Select(source => source.Name));
             await (options.KeepsDeleted || options.Cosign is not null ? directory.KeepDeletedAsync() : default);
             await host.Follower.LoadAsync();

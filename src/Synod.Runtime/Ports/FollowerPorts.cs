@@ -114,6 +114,13 @@ public interface IFollowerNotes
     /// <summary>The evidence that was kept, by this process or an earlier one.</summary>
     IReadOnlyList<Discrepancy> Evidence { get; }
 
+    /// <summary>False from the first start on an empty directory until <see cref="KeepCaughtUpAsync"/>, also after restarts.</summary>
+    bool HasCaughtUp => true;
+
+    /// <summary>Durably notes that the copy has reached the heights that its source had at its first start.</summary>
+    /// <exception cref="StoreException">It may or may not have been noted.</exception>
+    ValueTask KeepCaughtUpAsync() => default;
+
     /// <summary>Adds to the <see cref="Evidence"/>, even if it throws.</summary>
     /// <exception cref="StoreException">The evidence may not be durable.</exception>
     ValueTask KeepEvidenceAsync(Discrepancy discrepancy);

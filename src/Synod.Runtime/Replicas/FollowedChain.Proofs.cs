@@ -5,6 +5,11 @@ namespace Synod.Runtime;
 /// <content>Signatures of new blocks, and the comparison of the copy with a source.</content>
 internal sealed partial class FollowedChain
 {
+    /// <summary>The height of a source's newest checkpoint of a shard, which is not verified.</summary>
+    /// <exception cref="SourceException">The source cannot be used now.</exception>
+    public static async ValueTask<ulong> ReadHeightAsync(IBlockSource source, ShardKey shard, CancellationToken stop) =>
+        (await ProveAsync(source, shard, 0, null, stop)).Checkpoint.Height;
+
     /// <summary>Checks that a source's chain and the copy are one history: the longer one continues the other.</summary>
     /// <remarks>It may run while blocks are copied.</remarks>
     /// <returns>True if the source has all blocks of the copy.</returns>
@@ -112,12 +117,15 @@ internal sealed partial class FollowedChain
         }
     }
 
-    private async ValueTask<(CheckpointProof Proof, Checkpoint Checkpoint)> ProveAsync(
-        IBlockSource source, ulong oldSize, ulong? height, CancellationToken stop)
+    private ValueTask<(CheckpointProof Proof, Checkpoint Checkpoint)> ProveAsync(
+        IBlockSource source, ulong oldSize, ulong? height, CancellationToken stop) => ProveAsync(source, Key, oldSize, height, stop);
+
+    private static async ValueTask<(CheckpointProof Proof, Checkpoint Checkpoint)> ProveAsync(
+        IBlockSource source, ShardKey shard, ulong oldSize, ulong? height, CancellationToken stop)
     {
-        var file = await source.ProveAsync(Key, oldSize, height, stop);
-        var proof = Parse(() => CheckpointProof.Parse(file.Span));
-        return (proof, Parse(() => Checkpoint.Parse(proof.Note.Text)));
+        var file = await source.ProveAsync(shard, oldSize, height, stop);
+        var proof = Parse(shard, () => CheckpointProof.Parse(file.Span));
+        return (proof, Parse(shard, () => Checkpoint.Parse(proof.Note.Text)));
     }
 
     private VerifierKey[] VerifiersOf(string origin, SignerHistory signers) =>

@@ -424,7 +424,9 @@ internal sealed partial class FollowedChain
         Enumerable.Range(0, block.Entries.Count).Where(i => !block.OnlyPosts(i)).Select(i => block.Entries[i]);
 
     // An unreadable answer proves nothing against the source: a proxy may have sent it, or a newer version.
-    private T Parse<T>(Func<T> parse)
+    private T Parse<T>(Func<T> parse) => Parse(Key, parse);
+
+    private static T Parse<T>(ShardKey shard, Func<T> parse)
     {
         try
         {
@@ -432,7 +434,7 @@ internal sealed partial class FollowedChain
         }
         catch (Exception e) when (e is FormatException or ProofException)
         {
-            throw new SourceException($"Its answer about {Key} is unreadable for this version of Synod. {e.Message}", e);
+            throw new SourceException($"Its answer about {shard} is unreadable for this version of Synod. {e.Message}", e);
         }
     }
 }

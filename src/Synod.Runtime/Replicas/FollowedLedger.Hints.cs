@@ -65,6 +65,7 @@ internal sealed partial class FollowedLedger
         }
         catch (Exception e) when (e is NoQuorumException or (StoreException and not CorruptRecordException))
         {
+            Volatile.Write(ref _refusedAt, NoRefusal);
             foreach (var source in _sources.Usable)
             {
                 _problems[source] = $"The copy cannot be read now. {e.Message}";

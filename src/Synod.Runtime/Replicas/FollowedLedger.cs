@@ -11,6 +11,8 @@ namespace Synod.Runtime;
 [SuppressMessage("Reliability", "CA1001", Justification = "No timer and no wait handle is used.")]
 internal sealed partial class FollowedLedger
 {
+    private const long NoRefusal = long.MinValue;
+
     // How often all sources are compared, and how long a source is followed before the preferred one is tried again.
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
@@ -31,6 +33,9 @@ internal sealed partial class FollowedLedger
     private volatile string? _stopped;
     private volatile string? _unreadable;
     private volatile bool _isLoaded;
+
+    // The timestamp of the latest of the problems; NoRefusal if this replica's own disk was its cause.
+    private long _refusedAt = NoRefusal;
 
     public FollowedLedger(
         LedgerInfo info, FollowerPorts ports, FollowerSources sources, FollowerTrust trust, ShardOptions options, ILogger log)
@@ -53,6 +58,12 @@ internal sealed partial class FollowedLedger
 
     /// <summary>False if every source has failed or is dropped, or the copying has ended.</summary>
     public bool HasSource => _stopped is null && !_sources.Usable.All(_problems.ContainsKey);
+
+    /// <summary>True if the copy cannot be read, or a fault has ended the copying.</summary>
+    public bool IsStopped => _stopped is not null || _unreadable is not null;
+
+    /// <summary>The timestamp of the latest failure; null if the ledger has a source, or this replica's own disk has failed.</summary>
+    public long? RefusedAt => !HasSource && Volatile.Read(ref _refusedAt) is not NoRefusal and var at ? at : null;
 
     public IReadOnlyList<FollowedChain> Chains => _chains;
 
@@ -295,6 +306,7 @@ internal sealed partial class FollowedLedger
         }
         catch (Exception e) when (e is SourceException or NoQuorumException or (StoreException and not CorruptRecordException))
         {
+            Volatile.Write(ref _refusedAt, e is SourceException ? _ports.Time.GetTimestamp() : NoRefusal);
             _problems[source] = (e is SourceException ? $"{source.Name} cannot be followed now. " : "The copy cannot be written now. ")
                 + e.Message;
             if (_sources.NoteFailure(source))

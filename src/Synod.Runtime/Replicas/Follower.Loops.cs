@@ -11,6 +11,7 @@ public sealed partial class Follower
             _check is null ? Task.CompletedTask : _background.RunAsync(BackgroundWork.Mending, _check.RunAsync, stop),
             RunFollowingAsync(_directory.RunAsync, stop),
             RunFollowingAsync(token => FollowListedAsync(untilClosing, token), stop),
+            RunFollowingAsync(_firstCatchUp.RunAsync, stop),
             _background.RunAsync(BackgroundWork.Deletion, EndDeletedAsync, stop),
             _background.RunAsync(
                 BackgroundWork.Monitor, token => IndexFormat.KeepAsync(_ports.Index.Splits, _format, _ports.Format, _ports.Time, token),

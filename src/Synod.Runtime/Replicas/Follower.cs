@@ -25,6 +25,7 @@ public sealed partial class Follower : LedgerService, ILedgerService
     private readonly CopyRows _rows;
     private readonly OpenCopies _open;
     private readonly SleepingCopies _sleeping;
+    private readonly FirstCatchUp _firstCatchUp;
 
     // True from the first sign that a source lets ledgers sleep.
     private volatile bool _closesCopies;
@@ -52,7 +53,9 @@ public sealed partial class Follower : LedgerService, ILedgerService
         _directory = _make(new LedgerInfo(LedgerName.Directory, 1, default));
         _rows = new CopyRows(ports);
         _open = new OpenCopies(info => List.Read(state => state.DeletionOf(info.Name).IsDeleted) ? null : _make(info), _rows, ports);
-        _sleeping = new SleepingCopies(new ChangesHost(List, _open, _rows, ports), sources, log);
+        var host = new ChangesHost(List, _open, _rows, ports);
+        _sleeping = new SleepingCopies(host, sources, log);
+        _firstCatchUp = new FirstCatchUp(_directory, host, sources, log);
 
         // The check reads through the buffer, or it would take buffered blocks for lost.
         _check = check is null ? null : new VoteRepair(
@@ -158,9 +161,17 @@ public sealed partial class Follower : LedgerService, ILedgerService
         (_open.Find(ledger) is { IsLoaded: true } open ? open : _directory).Shards[0]
             .Read(state => state.Signers.TimelineOf(state.TreeSize));
 
+    /// <summary>As <see cref="Unavailable"/>. A new replica is also unready until it has caught up, although it answers reads.</summary>
+    public override ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken)
+    {
+        // A list of ledgers without a block is starting too, but does not say what it waits for.
+        var unavailable = Unavailable;
+        return new(unavailable is null or { Reason: UnavailableReason.Starting } ? _firstCatchUp.Unavailable ?? unavailable : unavailable);
+    }
+
     /// <inheritdoc/>
     public override async ValueTask<ServiceStatus> StatusAsync(CancellationToken cancellationToken) => new([
-        new ProcessStatus("follower", Unavailable)
+        new ProcessStatus("follower", await CheckAsync(cancellationToken))
         {
             Acceptors = [null],
             Warnings = Warnings,
@@ -205,6 +216,7 @@ public sealed partial class Follower : LedgerService, ILedgerService
     /// <exception cref="UnavailableException">The copy cannot be read.</exception>
     public async Task LoadAsync() => await ServiceAnswer.OfAsync(async () =>
     {
+        _firstCatchUp.Load();
         await _directory.LoadAsync();
         await _rows.LoadAsync();
         _ledgersAtStart = List.Read(state => state.LedgersByAge.Count);

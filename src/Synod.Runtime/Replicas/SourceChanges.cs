@@ -27,6 +27,21 @@ internal sealed class SourceChanges(IBlockSource source, SourceWatch watch, Hint
 
     public HintQueue Hints => hints;
 
+    /// <summary>The ledgers that a page of heads covers. They come from the copy's own list, since the source may leave one out.</summary>
+    /// <param name="after">The last ledger of the page before.</param>
+    /// <exception cref="SourceException">The page does not follow that ledger.</exception>
+    public static IEnumerable<LedgerName> ListLedgersOn(ShardHeights page, LedgerName? after, Shard directory)
+    {
+        if (page.Next is { } next && string.CompareOrdinal(next.Value, after?.Value) <= 0)
+        {
+            throw new SourceException("Its pages of heads are out of order.");
+        }
+
+        var names = directory.Read(state => state.LedgerNamesFrom(after?.Value ?? "").Where(name => name != after?.Value)
+            .TakeWhile(name => page.Next is not { } last || string.CompareOrdinal(name, last.Value) <= 0).ToArray());
+        return names.Select(name => LedgerName.Parse(name));
+    }
+
     /// <summary>Takes the list of a second.</summary>
     public void AddFresh(ShardHeights heads) => hints.Add(HintsIn(heads).Select(hint => hint with { IsFresh = true }));
 
@@ -149,15 +164,7 @@ internal sealed class SourceChanges(IBlockSource source, SourceWatch watch, Hint
     private async Task ReadPageAsync(Pass pass, CancellationToken stop)
     {
         var page = await source.ReadHeadPageAsync(pass.After, stop) ?? throw NoHeads();
-        if (page.Next is { } next && string.CompareOrdinal(next.Value, pass.After?.Value) <= 0)
-        {
-            throw new SourceException("Its pages of heads are out of order.");
-        }
-
-        // By the copy's own list, so that a ledger that the source leaves out is asked for.
-        var names = host.Directory.Read(state => state.LedgerNamesFrom(pass.After?.Value ?? "").Where(name => name != pass.After?.Value)
-            .TakeWhile(name => page.Next is not { } last || string.CompareOrdinal(name, last.Value) <= 0).ToArray());
-        hints.Add(names.Select(name => LedgerName.Parse(name)).Select(
+        hints.Add(ListLedgersOn(page, pass.After, host.Directory).Select(
             name => new HeadHint(name, source, ListedHead.In(page, name)) { DoubtsLower = true, DoubtsUnhashed = pass.DoubtsUnhashed }));
         watch.WakeBehind(page, isWhole: false);
         _pass = page.Next is null ? null : pass with { After = page.Next };

@@ -51,6 +51,9 @@ public sealed class FollowerDirectory : IFollowerNotes, ICosignedNotes, IAsyncDi
     /// <inheritdoc/>
     public IReadOnlyList<Discrepancy> Evidence => _evidence;
 
+    /// <inheritdoc/>
+    public bool HasCaughtUp => !File.Exists(CatchingUpFile);
+
     /// <summary>True after <see cref="KeepDeletedAsync"/>.</summary>
     public bool KeepsDeleted => File.Exists(KeepDeletedFile);
 
@@ -59,6 +62,8 @@ public sealed class FollowerDirectory : IFollowerNotes, ICosignedNotes, IAsyncDi
     private string SourcesFile => Path.Combine(Folder, "sources");
 
     private string KeepDeletedFile => Path.Combine(Folder, "keep-deleted");
+
+    private string CatchingUpFile => Path.Combine(Folder, "catching-up");
 
     private string EvidenceFolder => Path.Combine(Store.Root, "evidence");
 
@@ -98,6 +103,19 @@ public sealed class FollowerDirectory : IFollowerNotes, ICosignedNotes, IAsyncDi
             Format = Store.Format,
             Warnings = Store.Warnings,
         };
+
+    /// <summary>Notes that the copy must catch up, if no replica has run on this directory. Call it before the sources are saved.</summary>
+    /// <exception cref="StoreException">The directory cannot be written.</exception>
+    public async ValueTask NoteFirstStartAsync()
+    {
+        if (!File.Exists(SourcesFile) && !Store.Acceptors[0].Store!.HasSlots())
+        {
+            await NoteFile.WriteAsync(CatchingUpFile, "This replica is not ready until it has caught up with its source.\n");
+        }
+    }
+
+    /// <inheritdoc/>
+    public ValueTask KeepCaughtUpAsync() => NoteFile.DeleteAsync(CatchingUpFile);
 
     /// <summary>Saves the addresses of the sources, which a promotion asks whether they still serve.</summary>
     /// <exception cref="StoreException">The directory cannot be written.</exception>

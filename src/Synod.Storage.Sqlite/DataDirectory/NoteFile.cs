@@ -30,6 +30,24 @@ internal static class NoteFile
         }
     }
 
+    /// <summary>Durably deletes a file, if it exists. It works on the pool too.</summary>
+    /// <exception cref="StoreException">The disk fails.</exception>
+    public static async ValueTask DeleteAsync(string path)
+    {
+        try
+        {
+            await Task.Run(() =>
+            {
+                File.Delete(path);
+                DurableFile.SyncDirectory(Path.GetDirectoryName(path)!);
+            });
+        }
+        catch (Exception error) when (IsOfTheDisk(error))
+        {
+            throw new StoreException($"'{path}' cannot be deleted: {error.Message}", error);
+        }
+    }
+
     /// <summary>True for a failure of the disk. .NET reports a file at the process's size limit as an argument out of range.</summary>
     public static bool IsOfTheDisk(Exception error) => error is IOException or UnauthorizedAccessException or ArgumentOutOfRangeException;
 }

@@ -75,8 +75,10 @@ internal static class Following
             }
         }
 
+        using var ready = await GetAsync($"{follower}/health/ready");
+
         // The source notes the follower in a block of its own.
-        return (await HeightsAsync(source, key)).SequenceEqual(wanted);
+        return ready is { IsSuccessStatusCode: true } && (await HeightsAsync(source, key)).SequenceEqual(wanted);
     });
 
     /// <summary>Waits until <c>synod status</c> has a warning with a text.</summary>

@@ -128,6 +128,33 @@ public sealed class FollowerTests : IDisposable
     }
 
     [Fact]
+    public async Task A_new_replica_is_unready_until_it_has_caught_up_and_then_stays_ready_without_its_source()
+    {
+        using var away = new ClosedPort();
+        await using (var source = await RunningServer.StartAsync(_scratch.Data))
+        {
+            await OpenBankAsync(source.Url, shards: 2, Trust);
+            await PayAsync(source.Url, "old", 20);
+            for (var start = 0; start < 2; start++)
+            {
+                await using var empty = await FollowAsync(away.Url);
+                var status = await TryAsync(empty.Url, "status");
+                Assert.Equal(ExitCode.Unavailable, (await TryAsync(empty.Url, "health")).Code);
+                Assert.Contains("has not caught up", status.Out, StringComparison.Ordinal);
+            }
+
+            await using var follower = await FollowAsync(source.Url);
+            await Eventually.TrueAsync(async () => (await TryAsync(follower.Url, "health")).Code == ExitCode.Ok);
+            await RunAsync(follower.Url, "transaction show old-19");
+        }
+
+        // The directory now has only the files of version 1.9.
+        Assert.False(File.Exists(Path.Combine(Copy, "synod.follower", "catching-up")));
+        await using var restarted = await FollowAsync(away.Url);
+        await RunAsync(restarted.Url, "health");
+    }
+
+    [Fact]
     public async Task A_source_that_is_behind_the_copy_is_not_followed()
     {
         await using var service = await RunningServer.StartAsync(_scratch.Data);

@@ -10,6 +10,14 @@ internal sealed class FollowerNotes : IFollowerNotes, ICosignedNotes
 
     public IReadOnlyList<Discrepancy> Evidence => First.Task.IsCompleted ? [First.Task.Result] : [];
 
+    public bool HasCaughtUp { get; set; } = true;
+
+    public ValueTask KeepCaughtUpAsync()
+    {
+        HasCaughtUp = true;
+        return default;
+    }
+
     public ValueTask KeepEvidenceAsync(Discrepancy discrepancy)
     {
         First.TrySetResult(discrepancy);

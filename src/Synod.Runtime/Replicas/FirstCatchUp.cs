@@ -1,0 +1,235 @@
+using Microsoft.Extensions.Logging;
+
+namespace Synod.Runtime;
+
+/// <summary>
+/// Keeps a new read replica unready until it has the heights that its source had (docs/operate/followers.md, "Readiness"). It only
+/// watches the copying. It reads the source's heads one page at a time, so its memory does not grow with the number of ledgers.
+/// </summary>
+/// <param name="directory">The copy of the list of ledgers.</param>
+internal sealed partial class FirstCatchUp(FollowedLedger directory, ChangesHost host, FollowerSources sources, ILogger log)
+{
+    /// <summary>A ledger cannot be copied if it fails without progress for this long, while its source answers otherwise.</summary>
+    public static readonly TimeSpan MaxFailure = TimeSpan.FromSeconds(30);
+
+    private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
+
+    // Null once the replica has caught up.
+    private volatile string? _obstacle;
+
+    /// <summary>Why the replica is not ready; null once it has caught up.</summary>
+    public UnavailableException? Unavailable => _obstacle is { } obstacle
+        ? new UnavailableException(UnavailableReason.Starting, $"This new read replica has not caught up with its source yet. {obstacle}")
+        : null;
+
+    private TimeProvider Time => host.Ports.Time;
+
+    /// <summary>Reads whether an earlier start has caught up.</summary>
+    public void Load() => _obstacle = host.Ports.Notes.HasCaughtUp ? null : "No source has answered yet.";
+
+    /// <summary>Ends when the replica has caught up, and has noted that for its later starts.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        if (_obstacle is null)
+        {
+            return;
+        }
+
+        await RepeatAsync(source => AwaitDirectoryAsync(source, stop), stop);
+        LedgerName? after = null;
+        do
+        {
+            await RepeatAsync(async source => after = await AwaitPageAsync(source, after, stop), stop);
+        }
+        while (after is not null);
+
+        await RepeatAsync(_ => SaveAsync(), stop);
+        _obstacle = null;
+    }
+
+    private static async Task<ulong?> TryReadHeightAsync(IBlockSource source, ShardKey shard, CancellationToken stop)
+    {
+        try
+        {
+            return await FollowedChain.ReadHeightAsync(source, shard, stop);
+        }
+        catch (SourceException)
+        {
+            // Either this ledger fails, or the whole source does. Only the second ends the wait.
+            await FollowedChain.ReadHeightAsync(source, ShardKey.Directory, stop);
+            return null;
+        }
+    }
+
+    [LoggerMessage(
+        EventId = 2301, Level = LogLevel.Warning, Message = "{Shard} cannot be copied, so the replica's readiness does not wait for it.")]
+    private static partial void LogSkipped(ILogger log, ShardKey shard);
+
+    /// <summary>Runs a step with one source after the other, until it succeeds.</summary>
+    private async Task RepeatAsync(Func<IBlockSource, Task> step, CancellationToken stop)
+    {
+        while (true)
+        {
+            if (!sources.Usable.Any())
+            {
+                _obstacle = "There is evidence against each of its sources.";
+            }
+
+            foreach (var source in sources.Usable)
+            {
+                try
+                {
+                    await step(source);
+                    return;
+                }
+                catch (SourceException e)
+                {
+                    _obstacle = $"{source.Name} cannot be followed now. {e.Message}";
+                }
+                catch (StoreException e)
+                {
+                    _obstacle = $"The copy cannot be written now. {e.Message}";
+                }
+            }
+
+            await Task.Delay(MaxPause, Time, stop);
+        }
+    }
+
+    private async Task AwaitDirectoryAsync(IBlockSource source, CancellationToken stop)
+    {
+        var height = await FollowedChain.ReadHeightAsync(source, ShardKey.Directory, stop);
+        await AwaitAsync(source, FindObstacleAsync, stop);
+
+        Task<string?> FindObstacleAsync()
+        {
+            var own = host.Directory.Read(state => state.Height);
+            var obstacle = $"Its list of ledgers is at block {own} of {height}. {directory.Problems.FirstOrDefault()}".TrimEnd();
+            return Task.FromResult(own < height ? obstacle : null);
+        }
+    }
+
+    /// <returns>The page's last ledger; null if no page follows.</returns>
+    private async Task<LedgerName?> AwaitPageAsync(IBlockSource source, LedgerName? after, CancellationToken stop)
+    {
+        // A source that lists no heads is asked for each shard's checkpoint.
+        var page = await source.ReadHeadPageAsync(after, stop) ?? new ShardHeights(default, new Dictionary<ShardKey, ulong>());
+        List<Goal> goals =
+        [
+            .. from name in SourceChanges.ListLedgersOn(page, after, host.Directory)
+               from number in Enumerable.Range(0, host.Directory.FindListed(name)?.Shards ?? 0)
+               let shard = new ShardKey(name, number)
+               select new Goal(shard) { Height = page.Heights.TryGetValue(shard, out var height) ? height : null },
+        ];
+        await AwaitAsync(source, FindObstacleAsync, stop);
+        return page.Next;
+
+        async Task<string?> FindObstacleAsync()
+        {
+            var open = new List<Goal>();
+            foreach (var goal in goals)
+            {
+                if (!await IsSettledAsync(goal, source, stop))
+                {
+                    open.Add(goal);
+                }
+            }
+
+            goals = open;
+            return goals is [var first, ..]
+                ? $"Shards that are behind: at least {goals.Count}, such as {first.Shard} at block {first.OwnHeight}"
+                    + (first.Height is { } height ? $" of {height}." : ".")
+                : null;
+        }
+    }
+
+    /// <summary>Waits until there is no obstacle, as long as the source answers.</summary>
+    /// <exception cref="SourceException">It does not. The failures of ledgers then say nothing about those ledgers.</exception>
+    private async Task AwaitAsync(IBlockSource source, Func<Task<string?>> findObstacle, CancellationToken stop)
+    {
+        var pause = MinPause;
+        while (await findObstacle() is { } obstacle)
+        {
+            _obstacle = obstacle;
+            await Task.Delay(pause, Time, stop);
+            pause = 2 * pause < MaxPause ? 2 * pause : MaxPause;
+            await FollowedChain.ReadHeightAsync(source, ShardKey.Directory, stop);
+            if (sources.Dropped(source).IsCancellationRequested)
+            {
+                throw new SourceException("There is evidence against it.");
+            }
+        }
+    }
+
+    /// <summary>True if the shard has its height, is deleted, or cannot be copied.</summary>
+    private async Task<bool> IsSettledAsync(Goal goal, IBlockSource source, CancellationToken stop)
+    {
+        if (host.Directory.FindListed(goal.Shard.Ledger) is not { IsDeleted: false })
+        {
+            return true;
+        }
+
+        var copy = host.Copies.Find(goal.Shard.Ledger);
+        if (copy is { IsStopped: true })
+        {
+            LogSkipped(log, goal.Shard);
+            return true;
+        }
+
+        goal.Height ??= await TryReadHeightAsync(source, goal.Shard, stop);
+        var own = await ReadOwnHeightAsync(goal.Shard, copy);
+        if (own >= goal.Height)
+        {
+            return true;
+        }
+
+        // A copy that is closed between two attempts has not recovered.
+        var refusedAt = goal.Height is null ? Time.GetTimestamp() : copy?.RefusedAt;
+        if (own > goal.OwnHeight || (copy is not null && refusedAt is null))
+        {
+            goal.FailingSince = null;
+            goal.OwnHeight = own;
+        }
+
+        if (refusedAt is null)
+        {
+            return false;
+        }
+
+        // Only a new failure counts. After an outage, a ledger keeps its old one while it waits for its turn.
+        goal.FailingSince ??= Time.GetTimestamp();
+        if (Time.GetElapsedTime(goal.FailingSince.Value, refusedAt.Value) < MaxFailure)
+        {
+            return false;
+        }
+
+        LogSkipped(log, goal.Shard);
+        return true;
+    }
+
+    private async ValueTask<ulong> ReadOwnHeightAsync(ShardKey shard, FollowedLedger? copy) => copy is { IsLoaded: true }
+        ? copy.Shards[shard.Number].Read(state => state.Height)
+        : (await host.Rows.FindHeadAsync(shard.Ledger))?.Height ?? 0;
+
+    private async Task SaveAsync()
+    {
+        // Otherwise a crash could leave a ready replica without the blocks that it has waited for.
+        await directory.Chains[0].FlushAsync();
+        await host.Ports.Notes.KeepCaughtUpAsync();
+    }
+
+    /// <summary>A shard that the replica waits for.</summary>
+    private sealed class Goal(ShardKey shard)
+    {
+        public ShardKey Shard => shard;
+
+        /// <summary>The source's height; null while the source has not given one.</summary>
+        public ulong? Height { get; set; }
+
+        public ulong OwnHeight { get; set; }
+
+        /// <summary>The timestamp of its first failure since its last progress.</summary>
+        public long? FailingSince { get; set; }
+    }
+}
