@@ -24,7 +24,7 @@ public sealed class SlotProposer
 
     private uint _highestRound;
     private Vote? _highestVote;
-    private ReadOnlyMemory<byte> _proposed;
+    private ReadOnlyMemory<byte>? _proposed;
 
     /// <summary>Creates a proposer that has made no request.</summary>
     /// <param name="self">The incarnation's id, never used by another one.</param>
@@ -56,9 +56,9 @@ public sealed class SlotProposer
     public ReadOnlyMemory<byte>? Adopted => Phase == ProposerPhase.Prepared ? _highestVote?.Value : null;
 
     /// <summary>The value that was chosen.</summary>
-    /// <exception cref="InvalidOperationException">Nothing is known to be chosen.</exception>
-    public ReadOnlyMemory<byte> Chosen => Phase == ProposerPhase.Chosen
-        ? _proposed
+    /// <exception cref="InvalidOperationException">Nothing is known to be chosen, or the value was released.</exception>
+    public ReadOnlyMemory<byte> Chosen => Phase == ProposerPhase.Chosen && _proposed is { } value
+        ? value
         : throw new InvalidOperationException("Nothing is known to be chosen.");
 
     /// <summary>
@@ -161,6 +161,9 @@ public sealed class SlotProposer
 
         Count();
     }
+
+    /// <summary>Drops the reference to the proposed value, for a caller that has it. The used rounds are still remembered.</summary>
+    public void ReleaseValue() => _proposed = null;
 
     private AcceptRequest Propose(Ballot ballot, ReadOnlyMemory<byte> value)
     {

@@ -12,8 +12,8 @@ namespace Synod.Index;
 /// </remarks>
 /// <param name="key">The index's key.</param>
 /// <param name="isInBlobs">See <see cref="FactCheck"/>.</param>
-/// <param name="large">Admits memtables of the full size.</param>
-internal abstract class ShardContents(SipKey key, bool isInBlobs, LargeMemtables large) : IAsyncDisposable
+/// <param name="memtables">The memory for the memtables of all shards.</param>
+internal abstract class ShardContents(SipKey key, bool isInBlobs, MemtableBudget memtables) : IAsyncDisposable
 {
     private const int AccountsAtOnce = 1_024;
 
@@ -21,10 +21,16 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs, LargeMemtables
     private readonly SemaphoreSlim _writing = new(1, 1);
     private readonly FactCheck _newFacts = new(key, isInBlobs);
     private bool _closed;
-    private bool _isLarge;
+    private volatile string? _flushFailure;
 
     /// <summary>The last committed block.</summary>
     public ulong Height { get => Volatile.Read(ref field); protected set => Volatile.Write(ref field, value); }
+
+    /// <summary>Why its last flush failed, while the <see cref="MemtableBudget"/> is exceeded; otherwise null.</summary>
+    public string? FlushFailure => memtables.IsExceeded ? _flushFailure : null;
+
+    /// <summary>The bytes that <see cref="FlushAsync"/> frees. Only for the writer.</summary>
+    protected virtual long MemtableBytes => Facts.MemtableBytes + Past.MemtableBytes + Lines.StagingBytes;
 
     protected TermRecords Terms { get; } = new(key);
 
@@ -39,6 +45,9 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs, LargeMemtables
 
     /// <summary>The runs have search terms from this entry on. After an older program, it is null until the next block.</summary>
     protected ulong? TermsFrom { get; set; }
+
+    // Only for the writer.
+    private MemtableBudget.Account Memory => field ??= memtables.Open(TryFlushAsync);
 
     /// <summary>
     /// Looks transactions up in the filters, which rule out nearly all new ones. Reads no file.
@@ -107,11 +116,13 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs, LargeMemtables
     /// <exception cref="CorruptRecordException">A hash is damaged.</exception>
     public IReadOnlyList<Hash256>? Tile(TileId tile) => Read(() => Hashes.Tile(tile));
 
-    /// <summary>Waits until no other thread writes, and begins to write. Disposing of the result ends it.</summary>
+    /// <summary>
+    /// Waits until no other thread writes, and begins to write. Disposing of the result ends it, and reports the memtables' new size.
+    /// </summary>
     public async ValueTask<IDisposable> BeginWriteAsync(CancellationToken cancellationToken)
     {
         await _writing.WaitAsync(cancellationToken);
-        return new Lease(() => _writing.Release());
+        return new Lease(EndWrite);
     }
 
     /// <summary>Adds a block atomically.</summary>
@@ -120,8 +131,10 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs, LargeMemtables
     public void Append(IndexedBlock block)
     {
         MakeRoom(block);
-        var ofIds = _newFacts.Check(Facts, Items.Of(block.Transactions), block.LookUp as LookUp, block.IsUntrusted);
-        var facts = Terms.Add(ofIds, block.Terms);
+        var idBuffer = FactBuffers.Rent(block.Transactions.Count);
+        var allBuffer = FactBuffers.Rent(block.Terms.Count == 0 ? 0 : block.Transactions.Count + block.Terms.Count);
+        var ofIds = _newFacts.Check(Facts, Items.Of(block.Transactions), block.LookUp as LookUp, block.IsUntrusted, idBuffer);
+        var facts = Terms.Add(ofIds, block.Terms, allBuffer);
         Facts.Stage(facts);
         Past.Stage(block.Corrections);
         Lines.Stage(Items.Of(block.Lines));
@@ -137,6 +150,10 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs, LargeMemtables
             TermsFrom ??= block.Row.FirstIndex;
             Height = block.Row.Height;
         });
+
+        // After a failure the memtable still refers to the buffers, so they are left to the collector.
+        FactBuffers.Return(ref idBuffer);
+        FactBuffers.Return(ref allBuffer);
     }
 
     /// <summary>Waits for readers and the writer, then closes all files.</summary>
@@ -144,7 +161,6 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs, LargeMemtables
     {
         using var writing = await BeginWriteAsync(CancellationToken.None);
         Write(() => _closed = true);
-        AskForLarge(isNeeded: false);
         await Facts.DisposeAsync();
         await Past.Runs.DisposeAsync();
         Lines.Dispose();
@@ -161,17 +177,38 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs, LargeMemtables
     /// <summary>Writes a run if memory would overflow with this block.</summary>
     protected virtual void MakeRoom(IndexedBlock block)
     {
-        var facts = block.Transactions.Count + block.Terms.Count;
-        AskForLarge(Facts.IsLarge(facts) || Past.IsLarge(block.Corrections.Count));
-        if (Facts.IsFull(facts) || (!_isLarge && Facts.IsLarge(facts)))
+        if (Facts.IsFull(block.Transactions.Count + block.Terms.Count))
         {
             WriteFacts();
         }
 
-        if (Past.IsFull(block.Corrections.Count) || (!_isLarge && Past.IsLarge(block.Corrections.Count)))
+        if (Past.IsFull(block.Corrections.Count))
         {
             WriteCorrections();
         }
+    }
+
+    /// <summary>Writes the memtables to files, and frees the buffers that the next block would reuse. The caller is the writer.</summary>
+    /// <exception cref="StoreException">The disk is full, or failed. Nothing is lost.</exception>
+    protected virtual ValueTask FlushAsync()
+    {
+        if (Facts.MemtableBytes > memtables.KeptBytes)
+        {
+            WriteFacts();
+        }
+
+        if (Past.MemtableBytes > memtables.KeptBytes)
+        {
+            WriteCorrections();
+        }
+
+        Write(() =>
+        {
+            Facts.Trim();
+            Past.Trim();
+            Lines.Trim();
+        });
+        return default;
     }
 
     protected void WriteFacts()
@@ -221,14 +258,46 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs, LargeMemtables
         }
     }
 
-    private void AskForLarge(bool isNeeded)
+    private void EndWrite()
     {
-        if (_isLarge && !isNeeded)
+        try
         {
-            large.Release();
+            Memory.Report(_closed ? 0 : MemtableBytes);
+        }
+        finally
+        {
+            _writing.Release();
+        }
+    }
+
+    // Another shard's append calls this. That append must neither wait for this shard's writer, nor fail because of this shard.
+    private async ValueTask TryFlushAsync()
+    {
+        if (!await _writing.WaitAsync(TimeSpan.Zero))
+        {
+            return;
         }
 
-        _isLarge = isNeeded && (_isLarge || large.TryTake());
+        try
+        {
+            if (!_closed)
+            {
+                await FlushAsync();
+                _flushFailure = null;
+            }
+        }
+        catch (StoreException e)
+        {
+            _flushFailure = $"The index cannot free the memory of a shard. {e.Message}";
+        }
+        catch (ObjectDisposedException)
+        {
+            // The shard's index is being closed, which frees its memory too.
+        }
+        finally
+        {
+            EndWrite();
+        }
     }
 
     protected sealed class Lease(Action end) : IDisposable

@@ -86,9 +86,13 @@ internal static class BlockEndpoints
         }
 
         call.Http.Response.Headers.Vary = "Accept";
-        return HeaderInput.Prefers(call.Http.Request, Binary)
-            ? new WholeAnswer(block, Binary)
-            : Answers.Json(BlockBody.From(BlockCodec.Decode(block)));
+        if (HeaderInput.Prefers(call.Http.Request, Binary))
+        {
+            return new WholeAnswer(block, Binary);
+        }
+
+        await call.Turn.ExtendForBlockAsync(block.Length);
+        return Answers.Json(BlockBody.From(BlockCodec.Decode(block)));
     }
 
     private static async Task<IResult> VotesAsync(string ledger, string shard, string height, GatewayCall call)

@@ -17,7 +17,7 @@ internal sealed class BodyLimits(GatewayOptions options, TimeProvider time)
     // Regions are reused, which saves page faults. The pool has room for the concurrent large bodies of a busy server.
     private readonly BodyRegion?[] _idle = new BodyRegion?[8];
     private readonly MemoryBudget _memory = new(
-        Math.Min(options.MaxBodyBytesTogether, Math.Max(options.Memory / 4, options.MinBodyBytesTogether)), time);
+        Math.Min(options.MaxBodyBytesTogether, Math.Max(new HeapPlan(options.Memory).Bodies, options.MinBodyBytesTogether)), time);
 
     /// <summary>There is no memory left for another large body.</summary>
     public Problem Exhausted => Outcomes.ProblemOf(_memory.Exhausted);

@@ -13,10 +13,15 @@ internal sealed class AnswerTurns(GatewayOptions options, TimeProvider time)
     /// <summary>A turn ends after this time at the latest, also if its ledger hangs.</summary>
     public static readonly TimeSpan MaxTurn = TimeSpan.FromSeconds(5);
 
-    // The JSON of a large block takes some 20 MiB while it is made. Such work may take a third of the memory.
+    /// <summary>The heap for each turn. A sixteenth of it is for <see cref="HeapPlan.Pages"/>: one page and its JSON.</summary>
     private const long MemoryPerTurn = 64 << 20;
 
+    // The JSON of a block takes some twenty times the block's size while it is made. So that of a small block fits into a turn.
+    private const int SmallBlock = 128 << 10;
+    private const long MemoryPerLargeBlock = 20 << 20;
+
     private readonly SemaphoreSlim _free = new(CountOf(options));
+    private readonly SemaphoreSlim _largeBlocks = new((int)Math.Max(1, new HeapPlan(options.Memory).BlocksAsJson / MemoryPerLargeBlock));
     private readonly ScanTurns _scans = new(options.MaxScans);
     private readonly TimeProvider _time = time;
 
@@ -44,6 +49,7 @@ internal sealed class AnswerTurns(GatewayOptions options, TimeProvider time)
     {
         private Lease? _scan;
         private Lease? _memory;
+        private Lease? _largeBlock;
 
         /// <summary>Waits for the turn, first come first served.</summary>
         /// <param name="ledger">The ledger that is read.</param>
@@ -76,9 +82,20 @@ internal sealed class AnswerTurns(GatewayOptions options, TimeProvider time)
             });
         }
 
+        /// <summary>Waits for the further memory to show a block of this size as JSON. The request has its turn.</summary>
+        public async Task ExtendForBlockAsync(int bytes)
+        {
+            if (bytes > SmallBlock)
+            {
+                await turns._largeBlocks.WaitAsync(aborted);
+                _largeBlock = new Lease(turns._time, () => turns._largeBlocks.Release());
+            }
+        }
+
         /// <summary>Gives the turn to the next request, if this one has it.</summary>
         public void End()
         {
+            _largeBlock?.Dispose();
             _memory?.Dispose();
             _scan?.Dispose();
         }

@@ -6,7 +6,7 @@ namespace Synod.Grains;
 /// <remarks>It is apart from the callers' budget, in which a large request of this silo would wait for itself.</remarks>
 internal sealed class LeaderMemory
 {
-    public MemoryBudget Commands { get; } = MemoryBudget.ForWrites(MemoryBudget.Heap, ClusterPorts.SiloTime);
+    public MemoryBudget Commands { get; } = MemoryBudget.ForCommands(HeapPlan.OfProcess.LeaderCommands, ClusterPorts.SiloTime);
 
-    public MemoryBudget Pages { get; } = new(MemoryBudget.Heap / 8, ClusterPorts.SiloTime);
+    public MemoryBudget Pages { get; } = new(HeapPlan.OfProcess.LeaderPages, ClusterPorts.SiloTime);
 }

@@ -196,7 +196,7 @@ internal sealed partial class ShardGrain(
 
             return ports.SlotStorageOf(number) is not null
                 ? new GrainAcceptor(grains, key, number, votes)
-                : new StoredAcceptor(key, votes);
+                : new StoredAcceptor(key, votes) { Queue = ports.Acceptors.QueuedVotes };
         }
     }
 

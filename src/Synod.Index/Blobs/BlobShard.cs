@@ -38,7 +38,7 @@ internal sealed partial class BlobShard : ShardContents
     /// <param name="parts">The parts that all shards of the process share.</param>
     /// <param name="draft">The generation of a rebuild, which has a manifest of its own; null for the index in use.</param>
     public BlobShard(ShardBlobs blobs, SharedParts parts, string? draft)
-        : base(blobs.HashKey, isInBlobs: true, blobs.Options.Segments.LargeMemtables)
+        : base(blobs.HashKey, isInBlobs: true, blobs.Options.Segments.Memtables)
     {
         (_blobs, _options, _parts) = (blobs, blobs.Options, parts);
         _manifestName = draft is null ? ShardBlobs.Manifest : $"{draft}/{ShardBlobs.Manifest}";
@@ -77,6 +77,14 @@ internal sealed partial class BlobShard : ShardContents
             }
         }
     }
+
+    /// <inheritdoc/>
+    protected override long MemtableBytes => base.MemtableBytes + GrowingFiles.Sum(file => file.TailBytes);
+
+    // The files whose last page is unfinished. Only for the writer.
+    private IEnumerable<PagedFile> GrowingFiles => _files.Logs
+        .Concat(_journals.Select(journal => journal.File))
+        .Concat(Facts.Runs.Concat<IRun>(Past.Runs).Select(run => (PagedFile)run.File));
 
     /// <summary>Appends the next block, and reads no blob for that. A block that it has already is only compared.</summary>
     /// <exception cref="StoreException">The disk failed, or the index lacks earlier blocks.</exception>
@@ -141,6 +149,16 @@ internal sealed partial class BlobShard : ShardContents
     {
         _rows.CountStaged(block);
         _journals[^1].CountStaged();
+    }
+
+    /// <inheritdoc/>
+    protected override async ValueTask FlushAsync()
+    {
+        await base.FlushAsync();
+        foreach (var file in GrowingFiles)
+        {
+            file.SpillTail();
+        }
     }
 
     private static FactTree NewFacts(ShardFiles files) => new(files, () => new SegmentName(SegmentKind.Run, 0, 0, 0), []);

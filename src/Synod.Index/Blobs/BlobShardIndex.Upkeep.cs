@@ -10,6 +10,7 @@ public sealed partial class BlobShardIndex
     // Guarded by _lock. At most one of each runs.
     private Task _polling = Task.CompletedTask;
     private Task _makingRoom = Task.CompletedTask;
+    private Task _flushing = Task.CompletedTask;
 
     /// <inheritdoc/>
     public IReadOnlyList<string> Warnings =>
@@ -24,6 +25,7 @@ public sealed partial class BlobShardIndex
                     + "It grows until the blobs can be written."
                 : null,
             _shards.Values.Any(held => held.LacksBlocks) ? "Blobs of the index have vanished. It is being rebuilt from the chain." : null,
+            _shards.Values.Select(held => held.FlushFailure).FirstOrDefault(failure => failure is not null),
             Splits.Advice,
         }.OfType<string>(),
         .. _shards.Values.Select(held => held.Damage).OfType<string>().Order(StringComparer.Ordinal).Take(10),
@@ -51,6 +53,12 @@ public sealed partial class BlobShardIndex
             if (_parts.Room.NeedsRoom)
             {
                 Begin(ref _makingRoom, MakeRoomAsync);
+            }
+
+            // Memtables also grow without an append, when a shard adopts a manifest.
+            if (_options.Segments.Memtables.IsExceeded)
+            {
+                Begin(ref _flushing, _options.Segments.Memtables.FlushAsync);
             }
         }
     }

@@ -88,10 +88,16 @@ public sealed partial class BlobShardIndex : ISharedIndex, IAsyncDisposable
         if (block.Row.EntryCount <= FewEntries && _options.IsOnPool)
         {
             await held.AppendAsync(block, cancellationToken);
-            return;
+        }
+        else
+        {
+            await _options.RunAsync(() => held.AppendAsync(block, cancellationToken).AsTask());
         }
 
-        await _options.RunAsync(() => held.AppendAsync(block, cancellationToken).AsTask());
+        if (_options.Segments.Memtables.IsExceeded)
+        {
+            await _options.RunAsync(_options.Segments.Memtables.FlushAsync);
+        }
     }
 
     /// <inheritdoc/>

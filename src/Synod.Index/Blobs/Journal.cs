@@ -20,6 +20,8 @@ internal sealed class Journal(PagedFile file) : IDisposable
     private long _end;
     private long _staged;
 
+    public PagedFile File => file;
+
     public long UnpublishedBytes => file.UnpublishedBytes;
 
     /// <summary>Writes a block's records after the committed ones.</summary>

@@ -17,6 +17,9 @@ internal sealed class ShardFiles(ShardBlobs blobs, PageCache cache) : IndexFiles
 
     public int PageBytes => blobs.Options.PageBytes;
 
+    /// <summary>The logs that were used.</summary>
+    public IEnumerable<PagedFile> Logs => _logs.Select(log => log.Value);
+
     /// <summary>The size of the logs' unpublished pages.</summary>
     public long UnpublishedBytes => _logs.Values.Sum(log => log.UnpublishedBytes);
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
 namespace Synod.Index;
@@ -15,7 +16,6 @@ internal sealed class CorrectionTree(IndexFiles directory, Func<SegmentName> nam
     // Fewer corrections than facts are kept in memory, since reads scan them linearly. A still lower limit would mean more runs, and one
     // more merge of each record.
     private const int PartOfTable = 2;
-    private const int SmallTable = 8 << 10;
 
     private readonly List<CorrectionRecord> _newest = [];
     private IReadOnlyList<Correction> _staged = [];
@@ -30,8 +30,8 @@ internal sealed class CorrectionTree(IndexFiles directory, Func<SegmentName> nam
     /// <param name="more">How many are about to be added.</param>
     public bool IsFull(int more) => _newest.Count > 0 && _newest.Count + more > directory.Options.TableRecords / PartOfTable;
 
-    /// <summary>True if this many more corrections need one of the <see cref="LargeMemtables"/>.</summary>
-    public bool IsLarge(int more) => _newest.Count + more > SmallTable;
+    /// <summary>The memory that the newest corrections take.</summary>
+    public long MemtableBytes => (long)_newest.Capacity * Unsafe.SizeOf<CorrectionRecord>();
 
     /// <summary>Stages corrections, replacing any staged before. Other threads may read meanwhile.</summary>
     public void Stage(IReadOnlyList<Correction> corrections) => _staged = corrections;
@@ -63,8 +63,10 @@ internal sealed class CorrectionTree(IndexFiles directory, Func<SegmentName> nam
     {
         Runs.Add(written);
         _newest.Clear();
-        _newest.Capacity = Math.Min(_newest.Capacity, SmallTable);
     }
+
+    /// <summary>Frees the buffer that <see cref="Replace"/> keeps for the next corrections.</summary>
+    public void Trim() => _newest.TrimExcess();
 
     /// <summary>The corrections of an account: see <see cref="IShardIndex.CorrectionsAsync"/>. Others may read at the same time.</summary>
     /// <exception cref="CorruptRecordException">A run is damaged.</exception>

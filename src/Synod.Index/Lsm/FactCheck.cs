@@ -7,19 +7,19 @@ namespace Synod.Index;
 /// </param>
 internal sealed class FactCheck(SipKey key, bool isInBlobs = false)
 {
-    private FactRecord[] _records = [];
-
-    /// <summary>The block's facts, sorted, and valid until the next call.</summary>
+    /// <summary>Returns the block's facts, sorted.</summary>
     /// <param name="tree">The stored facts.</param>
     /// <param name="lookUp">The lookup of the block's transactions, if there was one that found nothing.</param>
     /// <param name="isUntrusted">See <see cref="IndexedBlock.IsUntrusted"/>. Otherwise the leader's lookup has checked cold runs.</param>
+    /// <param name="buffer">Receives the result. It has room for all facts.</param>
     /// <exception cref="FormatException">They contradict the stored facts.</exception>
     /// <exception cref="ArgumentOutOfRangeException">A position is too high.</exception>
-    public ReadOnlyMemory<FactRecord> Check(FactTree tree, ReadOnlySpan<TransactionFact> facts, LookUp? lookUp, bool isUntrusted)
+    public ReadOnlyMemory<FactRecord> Check(
+        FactTree tree, ReadOnlySpan<TransactionFact> facts, LookUp? lookUp, bool isUntrusted, FactRecord[] buffer)
     {
         var lookedUp = lookUp?.TakeKeys(facts);
         using var keys = lookedUp ?? KeysOf(facts);
-        var records = Take(facts, keys);
+        var records = Take(facts, keys, buffer);
 
         // Asked first, since a filter may be loaded at any time. The creation of a transaction may be in a run that is left out.
         var isPartial = isInBlobs || (!isUntrusted && tree.HasColdRuns);
@@ -46,14 +46,8 @@ internal sealed class FactCheck(SipKey key, bool isInBlobs = false)
         return keys;
     }
 
-    private ReadOnlyMemory<FactRecord> Take(ReadOnlySpan<TransactionFact> facts, OrderedKeys keys)
+    private ReadOnlyMemory<FactRecord> Take(ReadOnlySpan<TransactionFact> facts, OrderedKeys keys, FactRecord[] records)
     {
-        if (_records.Length < facts.Length)
-        {
-            _records = new FactRecord[facts.Length];
-        }
-
-        var records = _records;
         var count = 0;
         for (var i = 0; i < facts.Length; i++)
         {

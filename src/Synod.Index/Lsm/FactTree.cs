@@ -27,8 +27,8 @@ internal sealed class FactTree(IndexFiles directory, Func<SegmentName> names, IE
     /// <param name="more">How many are about to be added.</param>
     public bool IsFull(int more) => _newest.Count > 0 && _newest.Count + more > directory.Options.TableRecords;
 
-    /// <summary>True if this many more facts need one of the <see cref="LargeMemtables"/>.</summary>
-    public bool IsLarge(int more) => _newest.Count + more > NewestFacts.SmallBuffer;
+    /// <summary>The memory that the newest facts take.</summary>
+    public long MemtableBytes => _newest.Bytes;
 
     /// <summary>How many runs were written from memory. While this number is unchanged, all facts added meanwhile are in memory.</summary>
     public long RunsWritten { get; private set; }
@@ -168,6 +168,9 @@ internal sealed class FactTree(IndexFiles directory, Func<SegmentName> names, IE
         _newest.Clear();
         RunsWritten++;
     }
+
+    /// <inheritdoc cref="NewestFacts.Trim"/>
+    public void Trim() => _newest.Trim();
 
     /// <summary>Stops a merge and closes the runs.</summary>
     public async ValueTask DisposeAsync()

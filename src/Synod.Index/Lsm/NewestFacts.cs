@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Numerics;
 
 namespace Synod.Index;
@@ -11,14 +10,6 @@ namespace Synod.Index;
 internal sealed class NewestFacts : IDisposable
 {
     private const int MinFilter = 1 << 10;
-
-    // In records. Two sizes are enough: a shard that outgrows the small buffer soon fills the large one.
-    private const int LargeBuffer = SegmentOptions.DefaultTableRecords;
-    public const int SmallBuffer = LargeBuffer / 8;
-
-    // Pooled: a buffer lives for tens of blocks, and as garbage it would wait for a full collection. All shards share the pool, so that an
-    // idle shard holds only its facts.
-    private static readonly ArrayPool<FactRecord> Buffers = ArrayPool<FactRecord>.Create(LargeBuffer, maxArraysPerBucket: 4);
 
     private readonly List<int> _starts = [];
     private FactRecord[] _facts = [];
@@ -33,6 +24,9 @@ internal sealed class NewestFacts : IDisposable
 
     /// <summary>How many facts there are.</summary>
     public int Count { get; private set; }
+
+    /// <summary>The size of its buffers and its filter.</summary>
+    public long Bytes => ((long)(_facts.Length + _merged.Length) * FactRecord.Bytes) + BloomFilter.BytesFor(_filter.Capacity);
 
     /// <summary>Marks the transactions that may have facts here, and leaves the other marks unchanged.</summary>
     public void MayHave(ReadOnlySpan<IdKey> keys, Span<bool> marks) => _filter.MayHave(keys, marks);
@@ -90,7 +84,7 @@ internal sealed class NewestFacts : IDisposable
         var count = Count + records.Length;
         if (count > Math.Max(_facts.Length, _largerFacts?.Length ?? 0))
         {
-            _largerFacts = Rent(count);
+            _largerFacts = FactBuffers.Rent(count);
         }
 
         if (count > _filter.Capacity)
@@ -115,7 +109,7 @@ internal sealed class NewestFacts : IDisposable
         }
 
         _staged = default;
-        GiveBack(ref _merged);
+        FactBuffers.Return(ref _merged);
     }
 
     /// <summary>
@@ -134,8 +128,19 @@ internal sealed class NewestFacts : IDisposable
         _starts.Clear();
         _filter.Clear();
         Count = 0;
-        GiveBack(ref _facts);
-        GiveBack(ref _merged);
+        FactBuffers.Return(ref _facts);
+        FactBuffers.Return(ref _merged);
+    }
+
+    /// <summary>Frees the large filter that <see cref="Clear"/> keeps for the next facts. No thread may read meanwhile.</summary>
+    public void Trim()
+    {
+        if (Count == 0 && _filter.Capacity > MinFilter)
+        {
+            var large = _filter;
+            _filter = new BloomFilter(MinFilter);
+            large.Dispose();
+        }
     }
 
     /// <summary>Frees the filter's memory.</summary>
@@ -145,23 +150,12 @@ internal sealed class NewestFacts : IDisposable
         _largerFilter?.Dispose();
     }
 
-    private static FactRecord[] Rent(int count) => Buffers.Rent(count > SmallBuffer ? Math.Max(count, LargeBuffer) : count);
-
-    private static void GiveBack(ref FactRecord[] buffer)
-    {
-        if (buffer.Length > 0)
-        {
-            Buffers.Return(buffer);
-            buffer = [];
-        }
-    }
-
     private void Grow()
     {
         if (_largerFacts is { } facts)
         {
             _facts.AsSpan(0, Count).CopyTo(facts);
-            GiveBack(ref _facts);
+            FactBuffers.Return(ref _facts);
             (_facts, _largerFacts) = (facts, null);
         }
 
@@ -179,8 +173,8 @@ internal sealed class NewestFacts : IDisposable
         var length = Count - StartOf(first) + more.Length;
         if (_merged.Length < length)
         {
-            GiveBack(ref _merged);
-            _merged = Rent(length);
+            FactBuffers.Return(ref _merged);
+            _merged = FactBuffers.Rent(length);
         }
 
         var all = _merged.AsSpan(0, length);

@@ -13,11 +13,6 @@ internal static class RunFilters
     /// <summary>An empty filter for a run, whose disposal releases its memory; null if there is none.</summary>
     public static BloomFilter? TryCreate(this FilterBudget budget, long records, RunShape shape = default)
     {
-        if (budget.IsSmall(records))
-        {
-            return new BloomFilter(records);
-        }
-
         var size = BloomFilter.BytesFor(records);
         return budget.TryTake(size, shape.HasIds) ? new BloomFilter(records, () => budget.Release(size)) : null;
     }

@@ -18,8 +18,6 @@ internal sealed class TermRecords(SipKey key)
     // A section sign, the digits of a part, and a space.
     private const int MaxPrefixSize = 2 + 20 + 1;
 
-    private FactRecord[] _records = [];
-
     /// <summary>The part of the tree that an entry belongs to: a search looks up one part at a time.</summary>
     public static ulong PartOf(ulong entry) => entry >> PartBits;
 
@@ -51,34 +49,30 @@ internal sealed class TermRecords(SipKey key)
         return new IdKey(high, low);
     }
 
-    /// <summary>A block's records, sorted, and valid until the next call.</summary>
+    /// <summary>Returns a block's records, sorted.</summary>
     /// <param name="facts">The facts of its transactions, in order.</param>
     /// <param name="terms">Their search terms.</param>
-    public ReadOnlyMemory<FactRecord> Add(ReadOnlyMemory<FactRecord> facts, IReadOnlyList<TermFact> terms)
+    /// <param name="buffer">Receives the result, if there are terms. It has room for the facts and the terms.</param>
+    public ReadOnlyMemory<FactRecord> Add(ReadOnlyMemory<FactRecord> facts, IReadOnlyList<TermFact> terms, FactRecord[] buffer)
     {
         if (terms.Count == 0)
         {
             return facts;
         }
 
-        var count = facts.Length + terms.Count;
-        if (_records.Length < count)
-        {
-            _records = new FactRecord[BitOperations.RoundUpToPowerOf2((uint)count)];
-        }
-
-        var unsorted = ArrayPool<FactRecord>.Shared.Rent(terms.Count);
+        var unsorted = FactBuffers.Rent(terms.Count);
         for (var i = 0; i < terms.Count; i++)
         {
             var (term, entry) = terms[i];
             unsorted[i] = FactRecord.OfTerm(KeyOf(term, PartOf(entry)), entry);
         }
 
-        var added = _records.AsSpan(facts.Length, terms.Count);
+        var added = buffer.AsSpan(facts.Length, terms.Count);
         Sort(unsorted.AsSpan(0, terms.Count), added);
-        ArrayPool<FactRecord>.Shared.Return(unsorted);
-        FactRecord.Merge(facts.Span, added, _records.AsSpan(0, count));
-        return _records.AsMemory(0, count);
+        FactBuffers.Return(ref unsorted);
+        var all = buffer.AsMemory(0, facts.Length + terms.Count);
+        FactRecord.Merge(facts.Span, added, all.Span);
+        return all;
     }
 
     // A stable counting sort by the keys' first bits, which are uniform. Most buckets then have one key, whose entries came in order.

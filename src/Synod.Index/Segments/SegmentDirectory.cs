@@ -194,8 +194,8 @@ internal sealed record SegmentOptions(int TableRecords = SegmentOptions.DefaultT
 {
     public const int DefaultTableRecords = 128 << 10;
 
-    /// <summary>The shards that may keep that many facts in memory.</summary>
-    public LargeMemtables LargeMemtables { get; init; } = LargeMemtables.Shared;
+    /// <summary>The memory for those facts, and for the other data that a flush frees.</summary>
+    public MemtableBudget Memtables { get; init; } = MemtableBudget.Shared;
 
     /// <summary>The memory for the filters of runs.</summary>
     public FilterBudget Filters { get; init; } = FilterBudget.Shared;

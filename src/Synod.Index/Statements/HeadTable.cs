@@ -6,7 +6,7 @@ internal sealed class HeadTable
     /// <summary>How many neighbours are staged together: one or two cache lines.</summary>
     public const int GroupSize = 4;
 
-    private const int PageSize = 1 << 10;
+    private const int PageSize = 256;
 
     // Pages, so that growth copies nothing. They have no references, so the garbage collector does not scan them.
     private readonly List<AccountHead[]> _pages = [];

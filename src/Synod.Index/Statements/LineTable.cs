@@ -15,8 +15,8 @@ internal sealed class LineTable(LineFiles files, HeadTable heads, uint epoch) : 
     private const int LinesAtOnce = 64;
     private const int BufferBytes = 64 << 10;
 
-    private readonly StagedHeads _staged = new(heads);
-    private readonly StatementSkipPointers _stagedPointers = new();
+    private StagedHeads _staged = new(heads);
+    private StatementSkipPointers _stagedPointers = new();
 
     // Small enough to stay in the processor's cache until the operating system has copied it. It is rented only while lines are
     // staged, since there may be thousands of shards.
@@ -29,6 +29,9 @@ internal sealed class LineTable(LineFiles files, HeadTable heads, uint epoch) : 
     public HeadTable Heads => heads;
 
     public LineFiles Files => files;
+
+    /// <summary>The memory that it keeps for staging the next block.</summary>
+    public long StagingBytes => _staged.Bytes;
 
     /// <summary>A page of an account's statement. Other threads may read or stage lines meanwhile.</summary>
     /// <param name="place">The account's number.</param>
@@ -73,6 +76,13 @@ internal sealed class LineTable(LineFiles files, HeadTable heads, uint epoch) : 
         heads.EndOfEntries = _endOfEntries;
         files.Count(_written);
         Forget();
+    }
+
+    /// <summary>Frees the memory for staging. Only between two blocks.</summary>
+    public void Trim()
+    {
+        _staged = new StagedHeads(heads);
+        _stagedPointers = new StatementSkipPointers();
     }
 
     // Counted in lines, since an entry may have thousands. The pool would keep a buffer of megabytes for each thread.

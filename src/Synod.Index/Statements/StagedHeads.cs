@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
 
 namespace Synod.Index;
 
@@ -16,6 +17,9 @@ internal sealed class StagedHeads(HeadTable heads)
     private AccountHead[] _staged = new AccountHead[HeadTable.GroupSize];
     private int _count;
     private int _end;
+
+    /// <summary>The size of its arrays, which it keeps for the next block.</summary>
+    public long Bytes => ((long)(_copies.Length + _groups.Length) * sizeof(int)) + ((long)_staged.Length * Unsafe.SizeOf<AccountHead>());
 
     /// <summary>The head of an account. The reference is valid until the next call.</summary>
     public ref AccountHead this[int place]

@@ -48,6 +48,9 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
     public IEnumerable<string> Warnings =>
         Plan.All.Select(place => LossProblem(place.Number)).Append(Trouble).OfType<string>().Concat(Unreached);
 
+    /// <summary>The memory for the blocks of all shards that wait for a slow acceptor.</summary>
+    internal ByteQuota QueuedVotes { get; } = new(HeapPlan.OfProcess.QueuedVotes);
+
     /// <summary>Why the change that this process carries out is stalled; null if it is not.</summary>
     internal string? Trouble { get; set; }
 
@@ -78,7 +81,8 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
     public abstract string Describe(AcceptorPlace place);
 
     /// <inheritdoc/>
-    public virtual IAcceptor? Open(int number, ShardKey shard) => VotesOf(number) is { } votes ? new StoredAcceptor(shard, votes) : null;
+    public virtual IAcceptor? Open(int number, ShardKey shard) =>
+        VotesOf(number) is { } votes ? new StoredAcceptor(shard, votes) { Queue = QueuedVotes } : null;
 
     /// <inheritdoc/>
     public async ValueTask RefreshAsync(CancellationToken cancellationToken) => await AdoptAsync(await ReadPlanAsync(cancellationToken));

@@ -15,8 +15,8 @@ namespace Synod.Runtime;
     "Reliability", "CA1001", Justification = "A SemaphoreSlim holds nothing to dispose of unless its wait handle is used.")]
 public sealed class StoredAcceptor(ShardKey shard, ISlotStore store) : IAcceptor
 {
-    // A majority goes on without a stalled store, and the blocks for that store would pile up in memory.
-    private const long MaxWaitingBytes = 64 << 20;
+    // An idle shard keeps its cache, and a request seldom follows a vote in the same slot.
+    private const int MaxCachedBytes = 4 << 10;
 
     // Requests of one shard's acceptor run one after another: a decision and its write belong together. The store's
     // condition would catch an overlap, but only by reading everything again.
@@ -24,7 +24,12 @@ public sealed class StoredAcceptor(ShardKey shard, ISlotStore store) : IAcceptor
 
     // Guarded by _gate. Null whenever memory and store might differ.
     private Remembered? _memory;
-    private long _waitingBytes;
+
+    // The requests that wait for the gate.
+    private int _waiting;
+
+    /// <summary>The memory for queued blocks. A store gives all its acceptors the same one.</summary>
+    internal ByteQuota Queue { get; init; } = new(HeapPlan.OfProcess.QueuedVotes);
 
     /// <summary>A factory for each shard's acceptor over a store; null if the store is lost.</summary>
     public static Func<ShardKey, IAcceptor>? Over(ISlotStore? store) =>
@@ -33,17 +38,7 @@ public sealed class StoredAcceptor(ShardKey shard, ISlotStore store) : IAcceptor
     /// <inheritdoc/>
     public async ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken)
     {
-        var bytes = request is AcceptRequest accept ? accept.Value.Length : 0;
-        if (Interlocked.Add(ref _waitingBytes, bytes) > MaxWaitingBytes)
-        {
-            Interlocked.Add(ref _waitingBytes, -bytes);
-            throw new StoreException($"{MaxWaitingBytes >> 20} MiB of blocks of {shard} wait for an acceptor.");
-        }
-
-        // Without the token: a semaphore that can be cancelled leaves the caller's scheduler. A caller that gave up while it waited passes
-        // the gate later, and does nothing.
-        await _gate.WaitAsync(CancellationToken.None);
-        Interlocked.Add(ref _waitingBytes, -bytes);
+        await EnterAsync(request is AcceptRequest accept ? accept.Value.Length : 0);
         try
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -63,7 +58,7 @@ public sealed class StoredAcceptor(ShardKey shard, ISlotStore store) : IAcceptor
                 var write = await store.WriteAsync(shard, request.Slot, step.State, known.Version, cancellationToken);
                 if (write.Written)
                 {
-                    _memory = new Remembered(request.Slot, new StoredSlot(step.State, write.Version));
+                    Remember(request.Slot, new StoredSlot(step.State, write.Version));
                     return step.Answer;
                 }
 
@@ -108,6 +103,32 @@ public sealed class StoredAcceptor(ShardKey shard, ISlotStore store) : IAcceptor
         AcceptRequest accept => SlotAcceptor.Accept(state, request.Ballot, accept.Value),
         _ => throw new ArgumentException("An acceptor is asked to promise or to vote.", nameof(request)),
     };
+
+    // A majority goes on without a stalled store, and the blocks for that store would pile up in memory. The first request to wait needs no
+    // quota, so that a stalled acceptor cannot make a healthy one refuse.
+    private async ValueTask EnterAsync(int blockBytes)
+    {
+        var counted = Interlocked.Increment(ref _waiting) > 1 ? blockBytes : 0;
+        if (counted > 0 && !Queue.TryTake(counted))
+        {
+            Interlocked.Decrement(ref _waiting);
+            throw new StoreException($"Too many blocks wait for a slow acceptor, so this one of {shard} was not sent to it.");
+        }
+
+        // Without a token: a semaphore that can be cancelled leaves the caller's scheduler. A caller that gave up while it waited passes
+        // the gate later, and does nothing.
+        await _gate.WaitAsync(CancellationToken.None);
+        Interlocked.Decrement(ref _waiting);
+        Queue.Release(counted);
+    }
+
+    private void Remember(Slot slot, StoredSlot stored)
+    {
+        if (stored.State.Vote is not { Value.Length: > MaxCachedBytes })
+        {
+            _memory = new Remembered(slot, stored);
+        }
+    }
 
     // The slot's presumed state. If it is wrong, the conditional write fails.
     private ValueTask<StoredSlot> RecallOrReadAsync(SlotRequest request, CancellationToken cancellationToken)

@@ -6,20 +6,20 @@ namespace Synod.Runtime;
 /// Caches the offsets of the parts of large blocks that were read before. A list of transactions that are far apart can then read one part
 /// of each block, and not all of it.
 /// </summary>
-internal sealed class BlockOutlines
+/// <param name="cache">The memory for the outlines of all shards.</param>
+internal sealed class BlockOutlines(BlockCache cache)
 {
     // A smaller block is read as quickly as a part of it.
     private const int LargeBytes = 64 << 10;
 
-    // Each takes about five kilobytes.
-    private const int MaxCached = 4_096;
+    // The objects around an outline, with its row's checkpoint, and the size of each part.
+    private const int BytesPerOutline = 1_024;
+    private const int BytesPerPart = 32;
 
-    private readonly Lock _lock = new();
+    // Guarded by the cache's lock: in the order of the chain.
+    private readonly List<Item> _outlines = [];
 
-    // Guarded by _lock: in the order of the chain.
-    private readonly List<BlockOutline> _outlines = [];
-
-    // Guarded by _lock: the block of the last part that was asked for.
+    // Guarded by the cache's lock: the block of the last part that was asked for.
     private ulong _lastHeight;
 
     /// <summary>Remembers the parts of a whole block.</summary>
@@ -30,19 +30,14 @@ internal sealed class BlockOutlines
             return;
         }
 
-        var outline = BlockOutline.Of(block);
-        lock (_lock)
+        var item = new Item(this, BlockOutline.Of(block));
+        lock (cache.Lock)
         {
-            if (_outlines.Count == MaxCached)
-            {
-                // Outlines that are still in use are added again.
-                _outlines.Clear();
-            }
-
             var at = IndexOf(block.Row.FirstIndex);
-            if (at < 0 || _outlines[at].Row.Height != block.Row.Height)
+            if (at < 0 || _outlines[at].Outline.Row.Height != block.Row.Height)
             {
-                _outlines.Insert(at + 1, outline);
+                _outlines.Insert(at + 1, item);
+                cache.Add(item.Node);
             }
         }
     }
@@ -50,9 +45,12 @@ internal sealed class BlockOutlines
     /// <summary>Forgets all of them.</summary>
     public void Clear()
     {
-        lock (_lock)
+        lock (cache.Lock)
         {
-            _outlines.Clear();
+            while (_outlines is [.., var last])
+            {
+                cache.Remove(last.Node);
+            }
         }
     }
 
@@ -63,7 +61,7 @@ internal sealed class BlockOutlines
     public IReadOnlyList<OutlinedPart> PartsOf(IReadOnlyList<ulong> entries)
     {
         var parts = new List<OutlinedPart>(entries.Count);
-        lock (_lock)
+        lock (cache.Lock)
         {
             foreach (var entry in entries)
             {
@@ -73,10 +71,11 @@ internal sealed class BlockOutlines
                     continue;
                 }
 
-                var found = _outlines[at];
+                var found = _outlines[at].Outline;
                 if (found.Row.Height != _lastHeight && found.Has(entry))
                 {
                     _lastHeight = found.Row.Height;
+                    cache.Touch(_outlines[at].Node);
                     parts.Add(found.PartOf(entry));
                 }
             }
@@ -93,7 +92,7 @@ internal sealed class BlockOutlines
         while (from < after)
         {
             var middle = (from + after) / 2;
-            if (_outlines[middle].Row.FirstIndex <= entry)
+            if (_outlines[middle].Outline.Row.FirstIndex <= entry)
             {
                 from = middle + 1;
             }
@@ -104,6 +103,26 @@ internal sealed class BlockOutlines
         }
 
         return from - 1;
+    }
+
+    private sealed class Item(BlockOutlines owner, BlockOutline outline) : BlockCache.IItem
+    {
+        public BlockOutline Outline => outline;
+
+        public LinkedListNode<BlockCache.IItem> Node => field ??= new(this);
+
+        public int Bytes => BytesPerOutline + (BytesPerPart * outline.Parts.Length);
+
+        public bool IsExpired => false;
+
+        public void Unlist()
+        {
+            owner._outlines.RemoveAt(owner.IndexOf(outline.Row.FirstIndex));
+            if (owner._outlines.Count == 0)
+            {
+                owner._outlines.TrimExcess();
+            }
+        }
     }
 }
 

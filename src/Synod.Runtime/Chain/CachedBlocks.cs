@@ -7,6 +7,8 @@ internal sealed class CachedBlocks(BlockCache cache, TimeProvider time)
     private const int BytesPerBlock = 1_280;
     private const int BytesPerEntry = 32;
 
+    private const int MinCapacity = 32;
+
     // Use does not extend it: a deposed leader, or an acceptor that missed an erasure, has the erased metadata under the same hash.
     private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(1);
 
@@ -133,6 +135,12 @@ internal sealed class CachedBlocks(BlockCache cache, TimeProvider time)
             owner._byHeight.Remove(block.Row.Height);
             owner._byEntry.Remove(Entries);
             owner._last = null;
+
+            // A shard whose blocks were evicted must not keep the table that they needed.
+            if (owner._byHeight.EnsureCapacity(0) > Math.Max(MinCapacity, 4 * owner._byHeight.Count))
+            {
+                owner._byHeight.TrimExcess();
+            }
         }
     }
 }

@@ -10,7 +10,7 @@ internal sealed partial class ChosenBlocks(
     ShardKey shard, ShardAcceptors acceptors, TrailingIndex index, BlockCache cache, TimeProvider time)
 {
     private readonly CachedBlocks _cached = new(cache, time);
-    private readonly BlockOutlines _outlines = new();
+    private readonly BlockOutlines _outlines = new(cache.Outlines);
 
     /// <summary>The block at a height; null if none is chosen there as far as the index knows.</summary>
     /// <exception cref="CorruptRecordException">No acceptor has the block that the index names.</exception>
@@ -29,13 +29,13 @@ internal sealed partial class ChosenBlocks(
     /// <exception cref="CorruptRecordException">The index has no such block, or no acceptor has it.</exception>
     public async ValueTask<SignedBlock> SignedAsync(ulong height, CancellationToken cancellationToken)
     {
-        if (index.Recent.Find(height) is { } recent)
+        if (index.Recent.Find(height, cache) is { } recent)
         {
             return recent;
         }
 
         await index.DrainAsync();
-        if (index.Recent.Find(height) is { } newest)
+        if (index.Recent.Find(height, cache) is { } newest)
         {
             return newest;
         }

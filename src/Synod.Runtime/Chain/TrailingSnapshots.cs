@@ -12,8 +12,9 @@ internal sealed class TrailingSnapshots(ShardKey shard, ILogger log)
 {
     private Task _newest = Task.CompletedTask;
 
-    // Kept to reuse its memory. As garbage, many copies would pile up until a full collection.
-    private StateCopy? _copy;
+    // Its memory is reused, since many copies would pile up until a full collection. The reference is weak, since the copy also has
+    // pending transactions and grants that may have ended since.
+    private WeakReference<StateCopy>? _copy;
 
     private volatile string? _trouble;
     private long _bytes;
@@ -36,8 +37,11 @@ internal sealed class TrailingSnapshots(ShardKey shard, ILogger log)
     public async ValueTask BeginAsync(ShardState state, TrailingIndex index, CancellationToken cancellationToken)
     {
         await DrainAsync();
-        _copy = state.Copy(_copy);
-        _newest = RunAsync(_copy, index, cancellationToken);
+        StateCopy? used = null;
+        _copy?.TryGetTarget(out used);
+        var copy = state.Copy(used);
+        _copy = new WeakReference<StateCopy>(copy);
+        _newest = RunAsync(copy, index, cancellationToken);
     }
 
     /// <summary>Frees the last copy, once it is written.</summary>

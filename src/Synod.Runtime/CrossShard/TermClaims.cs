@@ -10,6 +10,8 @@ namespace Synod.Runtime;
 /// <param name="heights">For each shard, the block that has the term's entry. No older term brings an id into a later block.</param>
 internal sealed class TermClaims(long term, ulong[] heights)
 {
+    private const int MaxIdleCapacity = 256;
+
     // One id may be claimed several times for its home: by a command and its repeats.
     private readonly Dictionary<Key, (byte Home, int Claims)> _ids = [];
     private readonly Dictionary<long, LinkedListNode<Claimed>> _unreleased = [];
@@ -74,6 +76,13 @@ internal sealed class TermClaims(long term, ulong[] heights)
         if (release.Unknown.Count == 0)
         {
             _byAge.Remove(claim);
+        }
+
+        // An idle ledger must not keep the room that a large batch needed.
+        if (_unreleased.Count == 0 && _ids.EnsureCapacity(0) > MaxIdleCapacity)
+        {
+            _ids.TrimExcess();
+            _unreleased.TrimExcess();
         }
     }
 

@@ -51,7 +51,7 @@ public sealed class ShardStandby
     private readonly Lock _lock = new();
 
     // Guarded by _lock: the pushed blocks by height, the height that the loop waits for, and the signal that wakes it.
-    private readonly SortedDictionary<ulong, ReadOnlyMemory<byte>> _heard = [];
+    private readonly PushedBlocks _heard;
     private ulong _awaited;
     private ulong? _newestHeard;
     private volatile bool _isResting;
@@ -74,6 +74,7 @@ public sealed class ShardStandby
         _time = ports.Time;
         _clock = ports.Clock;
         _log = log;
+        _heard = new PushedBlocks(ports.PushedBlocks);
         Chain = new ShardChain(key, new ShardAcceptors(key, ports, options), ports.Index, ports.Signer, options, ports.Time, log)
         {
             Counted = ports.CountStateOf(key),
@@ -126,19 +127,29 @@ public sealed class ShardStandby
     {
         var isGroup = blocks.Count > 1;
         var limit = isGroup ? MaxHeardInGroups : MaxHeard;
+        var lacksMemory = false;
         lock (_lock)
         {
             for (var i = 0; i < blocks.Count && _heard.Count < limit; i++)
             {
                 // Repairs and erasures write the votes of old blocks.
                 var height = first + (ulong)i;
-                if (height >= _awaited)
+                if (height < _awaited)
                 {
-                    (_heard[height], _newestHeard) = (blocks[i], height);
+                    continue;
+                }
+
+                if (_heard.TryAdd(height, blocks[i]))
+                {
+                    _newestHeard = height;
+                }
+                else
+                {
+                    lacksMemory = true;
                 }
             }
 
-            _isPatient = isGroup && _heard.Count < limit;
+            _isPatient = isGroup && _heard.Count < limit && !lacksMemory;
             if (HasBatch(_awaited) || (_isResting && first + (ulong)blocks.Count > _awaited))
             {
                 _news.TrySetResult();
@@ -200,6 +211,15 @@ public sealed class ShardStandby
 
     /// <summary>Follows the chain until it is stopped. It never throws.</summary>
     public async Task RunAsync(CancellationToken stop)
+    {
+        await FollowAsync(stop);
+        lock (_lock)
+        {
+            _heard.Close();
+        }
+    }
+
+    private async Task FollowAsync(CancellationToken stop)
     {
         var pause = MinPause;
         while (!stop.IsCancellationRequested)
@@ -279,11 +299,7 @@ public sealed class ShardStandby
         var next = Height + 1;
         lock (_lock)
         {
-            foreach (var old in _heard.Keys.TakeWhile(height => height < next).ToArray())
-            {
-                _heard.Remove(old);
-            }
-
+            _heard.RemoveBelow(next);
             if (!HasHeard(next))
             {
                 return null;
@@ -297,7 +313,7 @@ public sealed class ShardStandby
 
     // A pushed block that its pushed successor names.
     private ReadOnlyMemory<byte>? FindChosen(ulong height) =>
-        _heard.TryGetValue(height, out var block) && _heard.TryGetValue(height + 1, out var above)
+        _heard.TryGet(height, out var block) && _heard.TryGet(height + 1, out var above)
         && BlockCodec.TryReadHash(block, out var hash) && BlockCodec.TryReadPrevious(above, out var named) && named == hash
             ? block
             : default(ReadOnlyMemory<byte>?);
@@ -312,11 +328,11 @@ public sealed class ShardStandby
     }
 
     // A pushed block can be applied only together with its successor.
-    private bool HasHeard(ulong height) => _heard.ContainsKey(height) && _heard.ContainsKey(height + 1);
+    private bool HasHeard(ulong height) => _heard.Contains(height) && _heard.Contains(height + 1);
 
     // The silo's list of ledgers must not lag.
     private bool HasBatch(ulong first) => HasHeard(first)
-        && (Key == ShardKey.Directory || _heard.Count > BatchBlocks || _heard.Values.Sum(block => block.Length) >= BatchBytes);
+        && (Key == ShardKey.Directory || _heard.Count > BatchBlocks || _heard.Bytes >= BatchBytes);
 
     // True if the chain ends with the last pushed block. Pushes arrive then, and polls before the next one would find nothing.
     private bool HasAllHeard()
@@ -340,16 +356,17 @@ public sealed class ShardStandby
         Task news;
         lock (_lock)
         {
+            _heard.RemoveBelow(next);
             if (HasBatch(next))
             {
                 return;
             }
 
             // The next block is here and its successor is likely to follow, so reading it from the acceptors would be wasted.
-            pause = _heard.ContainsKey(next) ? MaxPause : pause;
+            pause = _heard.Contains(next) ? MaxPause : pause;
 
             // The last block of a group waits for the next group. Every silo follows the directory, and only one hears of its blocks.
-            var lacksNone = _isPatient ? _heard.Keys.All(old => old <= next) : pause == MaxPause && _heard.Keys.All(old => old < next);
+            var lacksNone = _isPatient ? _heard.Heights.All(height => height == next) : pause == MaxPause && _heard.Count == 0;
             _isResting = lacksNone && _caughtUp is not null && Key != ShardKey.Directory;
             _awaited = next;
             _news = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

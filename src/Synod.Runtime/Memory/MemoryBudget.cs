@@ -26,7 +26,7 @@ public sealed class MemoryBudget(long limit, TimeProvider time)
     private MemoryLease? _oversized;
 
     /// <summary>The most memory of this process's heap: its own limit, or that of its container or machine.</summary>
-    public static long Heap { get; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+    public static long Heap => HeapPlan.OfProcess.Heap;
 
     /// <summary>The refusal of a request that does not fit.</summary>
     public UnavailableException Exhausted => new(
@@ -37,7 +37,10 @@ public sealed class MemoryBudget(long limit, TimeProvider time)
     private long Modest { get; init; }
 
     /// <summary>The budget for the writes of a process with a heap of this size.</summary>
-    public static MemoryBudget ForWrites(long heap, TimeProvider time) => new(heap / 4, time) { Modest = MemoryCosts.OfSingleAction };
+    public static MemoryBudget ForWrites(long heap, TimeProvider time) => ForCommands(new HeapPlan(heap).Writes, time);
+
+    /// <summary>A budget of this size in which large batches leave room for single captures and refunds.</summary>
+    internal static MemoryBudget ForCommands(long limit, TimeProvider time) => new(limit, time) { Modest = MemoryCosts.OfSingleAction };
 
     /// <summary>Creates an empty lease.</summary>
     public MemoryLease Lease(LedgerName ledger) => new(this, ledger);

@@ -11,13 +11,16 @@ namespace Synod.Runtime;
 public sealed class BlockCache(long maxBytes)
 {
     private const int MaxPrefetches = 128;
+    private const long MaxDefaultBytes = 64 << 20;
 
     // The most recently used comes first.
     private readonly LinkedList<IItem> _items = new();
 
-    /// <summary>A cache of 64 MiB, or a sixteenth of the memory of a process that has less than 1 GiB.</summary>
+    private BlockCache? _outlines;
+
+    /// <summary>A cache of up to 64 MiB. With its <see cref="Outlines"/> it stays within <see cref="HeapPlan.BlockCache"/>.</summary>
     public BlockCache()
-        : this(Math.Min(64 << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 16))
+        : this(Math.Min(MaxDefaultBytes, HeapPlan.OfProcess.BlockCache / 4 * 3))
     {
     }
 
@@ -37,6 +40,9 @@ public sealed class BlockCache(long maxBytes)
 
     /// <summary>Limits the prefetches in flight, so that many readers cannot crowd out the votes.</summary>
     internal SemaphoreSlim Prefetches { get; } = new(MaxPrefetches);
+
+    /// <summary>A cache of a third of this size for the outlines of large blocks. One scan of whole blocks would evict them here.</summary>
+    internal BlockCache Outlines => LazyInitializer.EnsureInitialized(ref _outlines, () => new BlockCache(maxBytes / 3));
 
     /// <summary>The memory in use.</summary>
     internal long Bytes { get; private set; }

@@ -28,7 +28,7 @@ public sealed record ShardOptions
     public int CommandsPerBlock { get; init; } = Block.MaxEntries;
 
     /// <summary>The most memory for the earlier transactions that an atomic batch names, or for the results of a preview.</summary>
-    internal long MaxBytesTogether { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2;
+    internal long MaxBytesTogether { get; init; } = HeapPlan.OfProcess.Heap / 2;
 
     /// <summary>
     /// How many due grants and reservations may expire at the start of a block. As many more reservations may expire when its commands need
@@ -93,7 +93,7 @@ public sealed record ShardOptions
     public int? StateLimitMib { get; init; }
 
     /// <summary>The most bytes of the process's heap.</summary>
-    internal long Heap { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+    internal long Heap { get; init; } = HeapPlan.OfProcess.Heap;
 
     /// <summary>Tells whether the heap holds more than so many bytes, without its garbage.</summary>
     internal Func<long, bool> HasMoreLiveBytes { get; init; } =

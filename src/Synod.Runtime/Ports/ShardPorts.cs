@@ -78,6 +78,9 @@ public sealed record ShardPorts(
     /// <summary>In a read replica, finds the source's signature of a block's checkpoint by its height; otherwise null.</summary>
     internal Func<ulong, byte[]?>? CopiedSignature { get; init; }
 
+    /// <summary>The memory for blocks that leaders have pushed. A host gives all its standbys the same one.</summary>
+    internal ByteQuota PushedBlocks { get; init; } = new(HeapPlan.OfProcess.PushedBlocks);
+
     /// <summary>A new chain's part of the <see cref="Memory"/>.</summary>
     internal CountedState? CountStateOf(ShardKey shard) => Memory is null ? null : new CountedState(Memory, shard);
 }

@@ -29,7 +29,7 @@ public sealed class StateMemory(ShardOptions options, ILogger log)
     private bool _wasAlwaysLimited;
 
     // Guarded by _lock: the count at which the heap is measured next, and the limit since a measurement found it nearly full.
-    private long _measureAt = options.Heap / 2;
+    private long _measureAt = new HeapPlan(options.Heap).State;
     private long? _ceiling;
 
     /// <summary>The counted bytes as a share of their limit, or of the heap if the limit is lifted.</summary>
@@ -49,7 +49,7 @@ public sealed class StateMemory(ShardOptions options, ILogger log)
 
     private bool IsNearLimit => _bytes >= WarningShare * Scale;
 
-    private long DefaultLimit => options.Heap / 2;
+    private long DefaultLimit => new HeapPlan(options.Heap).State;
 
     // An earlier release had no limit. Its stores must go on working until an operator sets one.
     private bool OnlyWarns => options.StateLimitMib is null && !_wasAlwaysLimited && _loadedBytes > DefaultLimit;

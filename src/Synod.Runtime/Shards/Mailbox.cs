@@ -4,7 +4,9 @@ namespace Synod.Runtime;
 /// The queue of a shard's loop: submissions in the order of their arrival, and reads that wait for a confirmation of leadership. Many
 /// callers add to it; only the loop takes from it.
 /// </summary>
-internal sealed class Mailbox(int maxCommands)
+/// <param name="maxCommands">The most unanswered commands.</param>
+/// <param name="onAnswered">Is called after answered submissions were removed.</param>
+internal sealed class Mailbox(int maxCommands, Action onAnswered)
 {
     private readonly Lock _lock = new();
 
@@ -217,6 +219,8 @@ internal sealed class Mailbox(int maxCommands)
                 _signal = NewSignal();
             }
         }
+
+        onAnswered();
     }
 
     /// <summary>Fails all waiting commands. Those not taken did not happen; those taken may have.</summary>
@@ -236,6 +240,7 @@ internal sealed class Mailbox(int maxCommands)
             _confirmations = [];
         }
 
+        onAnswered();
         foreach (var confirmation in confirmations)
         {
             confirmation.Done.TrySetException(notTaken);

@@ -41,7 +41,7 @@ public sealed partial class Shard : IShard, ILeadership
         _ports = ports;
         _options = options;
         _failures = new RoundFailures(log);
-        _mailbox = new Mailbox(options.MaxWaitingCommands);
+        _mailbox = new Mailbox(options.MaxWaitingCommands, onAnswered: () => _deadline!.ForgetAnswered());
         _acceptors = new ShardAcceptors(key, ports, options);
 
         // A leader's chain signs its checkpoints. The other chains are given the signatures.

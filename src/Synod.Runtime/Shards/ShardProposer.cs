@@ -82,6 +82,9 @@ internal sealed class ShardProposer(ProposerId self, ShardAcceptors acceptors, S
             ? slot.ProposeOwn(value)
             : slot.ProposeInRoundZero(new ProposerId(chain.State.HeadProposer), value);
         await RunAsync(slot, request, cancellationToken, isOwnBlock: true);
+
+        // An idle shard keeps this proposer until its next block.
+        slot.ReleaseValue();
     }
 
     /// <summary>

@@ -9,6 +9,8 @@ namespace Synod.Runtime;
 /// <param name="deciders">Who decides the shard's blocks, for the message.</param>
 internal sealed class SubmitDeadline(TimeSpan limit, TimeProvider time, string deciders)
 {
+    private const int MaxIdleCapacity = 256;
+
     private readonly Lock _lock = new();
 
     // Both guarded by _lock. The first of the queue has waited longest.
@@ -20,8 +22,12 @@ internal sealed class SubmitDeadline(TimeSpan limit, TimeProvider time, string d
     {
         lock (_lock)
         {
-            // Each arrival removes the answered submissions, so that the queue holds only waiting ones.
-            DropFinished();
+            // The loop may have answered it already, and would not remove it before its next block.
+            if (submission.IsFinished)
+            {
+                return;
+            }
+
             _waiting.Enqueue((submission, time.GetTimestamp()));
             if (_isWatching)
             {
@@ -34,12 +40,16 @@ internal sealed class SubmitDeadline(TimeSpan limit, TimeProvider time, string d
         _ = WatchAsync();
     }
 
-    /// <summary>Lets go of the answered submissions, whose results refer to the shard's state.</summary>
+    /// <summary>Drops the answered submissions. Their commands and results may take megabytes, and refer to the shard's state.</summary>
     public void ForgetAnswered()
     {
         lock (_lock)
         {
             DropFinished();
+            if (_waiting.Count == 0 && _waiting.EnsureCapacity(0) > MaxIdleCapacity)
+            {
+                _waiting.TrimExcess();
+            }
         }
     }
 

@@ -47,9 +47,9 @@ internal static class IndexReader
 
     /// <summary>The filter of a shard's aborts in the table.</summary>
     /// <exception cref="FormatException">A row is damaged.</exception>
-    public static AbortFilter FilterOfAborts(SqliteSession session, long shard)
+    public static AbortFilter FilterOfAborts(SqliteSession session, long shard, AbortedIds all)
     {
-        var filter = new AbortFilter();
+        var filter = new AbortFilter(all);
         using var row = session.Query(SelectAbortedIds, shard);
         for (var count = 0; row.Read(); count++)
         {

@@ -4,10 +4,13 @@ using Synod.Ledger;
 namespace Synod.Storage.Sqlite;
 
 /// <summary>The open shards of an index. A shard is taken over, and its files are opened, at its first use.</summary>
-internal sealed class OpenShards(SqliteFile file, SegmentDirectory directory, bool readsOnly) : IAsyncDisposable
+/// <param name="saveRows">Writes a shard's unsaved rows into the tables. Its caller is the shard's writer.</param>
+internal sealed class OpenShards(
+    SqliteFile file, SegmentDirectory directory, bool readsOnly, Func<ShardKey, ShardSegments, ValueTask> saveRows) : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<ShardKey, ShardSegments> _opened = new();
     private readonly SemaphoreSlim _opening = new(1, 1);
+    private readonly AbortedIds _aborted = new();
 
     // Guarded by _opening.
     private readonly HashSet<ShardKey> _deleted = [];
@@ -140,6 +143,8 @@ internal sealed class OpenShards(SqliteFile file, SegmentDirectory directory, bo
         // Deletes the files of earlier processes that the manifest does not name. No later manifest can name them, since manifests of those
         // processes are refused from now on.
         directory.DeleteOthers(id, manifest.Files(id));
-        return ShardSegments.Open(directory, id, epoch, manifest, IndexReader.FilterOfAborts(session, id));
+        var segments = ShardSegments.Open(directory, id, epoch, manifest, IndexReader.FilterOfAborts(session, id, _aborted));
+        segments.SaveRows = () => saveRows(shard, segments);
+        return segments;
     }
 }

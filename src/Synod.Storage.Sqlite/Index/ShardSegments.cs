@@ -32,7 +32,7 @@ internal sealed partial class ShardSegments : ShardContents
         LineFiles files,
         HashFiles hashes,
         AbortFilter? aborts)
-        : base(directory.Key, isInBlobs: false, directory.Options.LargeMemtables)
+        : base(directory.Key, isInBlobs: false, directory.Options.Memtables)
     {
         _directory = directory;
         _rows = new UnsavedRows(aborts);
@@ -65,6 +65,9 @@ internal sealed partial class ShardSegments : ShardContents
     /// <summary>The seed of the checksum of the shard's manifest.</summary>
     public ulong ManifestSeed => ShardManifest.Seed(_directory.Key, Shard);
 
+    /// <summary>Writes the unsaved rows into the tables, for a flush; null in a process that only reads.</summary>
+    public Func<ValueTask>? SaveRows { get; set; }
+
     /// <summary>The running merge of facts, and the loading of filters, for tests.</summary>
     public Task Background => Task.WhenAll(_filters.Running, Facts.Runs.Merge ?? Task.CompletedTask);
 
@@ -75,8 +78,8 @@ internal sealed partial class ShardSegments : ShardContents
         {
             try
             {
-                return Read(() =>
-                    Facts.Runs.Select(run => run.FilterFailure).Append(Facts.Runs.Failure ?? Past.Runs.Failure).OfType<string>().ToArray());
+                return Read(() => Facts.Runs.Select(run => run.FilterFailure)
+                    .Append(Facts.Runs.Failure ?? Past.Runs.Failure ?? FlushFailure).OfType<string>().ToArray());
             }
             catch (ObjectDisposedException)
             {
@@ -84,6 +87,9 @@ internal sealed partial class ShardSegments : ShardContents
             }
         }
     }
+
+    /// <inheritdoc/>
+    protected override long MemtableBytes => base.MemtableBytes + _rows.Bytes;
 
     /// <summary>Opens the files that a manifest names.</summary>
     /// <exception cref="CorruptRecordException">A file is missing or damaged.</exception>
@@ -216,6 +222,16 @@ internal sealed partial class ShardSegments : ShardContents
         foreach (var one in _joined ?? [block])
         {
             _rows.Add(one);
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override async ValueTask FlushAsync()
+    {
+        await base.FlushAsync();
+        if (_rows.Bytes > 0 && SaveRows is { } save)
+        {
+            await save();
         }
     }
 

@@ -42,7 +42,7 @@ public sealed partial class SqliteShardIndex : IShardIndex, ILateCheckpoints, IA
     {
         _file = file;
         _readsOnly = readsOnly;
-        _shards = new OpenShards(file, segments, readsOnly);
+        _shards = new OpenShards(file, segments, readsOnly, (shard, open) => SaveRowsAsync(shard, open, CancellationToken.None));
         Segments = segments;
     }
 
@@ -125,18 +125,21 @@ public sealed partial class SqliteShardIndex : IShardIndex, ILateCheckpoints, IA
     public async ValueTask AppendAsync(ShardKey shard, IndexedBlock block, CancellationToken cancellationToken)
     {
         var segments = await SegmentsAsync(shard, cancellationToken);
-        using var writing = await segments.BeginWriteAsync(cancellationToken);
-        if (!IsNext(segments, shard, block.Row.Height))
+        using (await segments.BeginWriteAsync(cancellationToken))
         {
-            return;
+            if (!IsNext(segments, shard, block.Row.Height))
+            {
+                return;
+            }
+
+            await SaveManyRowsAsync(shard, segments, cancellationToken);
+
+            // An append may wait for the disk, so it must not run in a grain's turn or on the thread that polls the sockets.
+            var isOnPool = Thread.CurrentThread.IsThreadPoolThread && TaskScheduler.Current == TaskScheduler.Default;
+            _ = block.Row.EntryCount <= FewEntries && isOnPool ? Append() : await Task.Run(Append, cancellationToken);
         }
 
-        await SaveManyRowsAsync(shard, segments, cancellationToken);
-
-        // An append may wait for the disk, so it must not run in a grain's turn or on the thread that polls the sockets.
-        _ = block.Row.EntryCount <= FewEntries && Thread.CurrentThread.IsThreadPoolThread && TaskScheduler.Current == TaskScheduler.Default
-            ? Append()
-            : await Task.Run(Append, cancellationToken);
+        await FitMemtablesAsync();
 
         bool Append() => Describe(() =>
         {
@@ -149,17 +152,21 @@ public sealed partial class SqliteShardIndex : IShardIndex, ILateCheckpoints, IA
     public async ValueTask AppendManyAsync(ShardKey shard, IReadOnlyList<IndexedBlock> blocks, CancellationToken cancellationToken)
     {
         var segments = await SegmentsAsync(shard, cancellationToken);
-        using var writing = await segments.BeginWriteAsync(cancellationToken);
-        var rest = blocks.SkipWhile(block => !IsNext(segments, shard, block.Row.Height)).ToArray();
-        if (rest.Length == 0)
+        using (await segments.BeginWriteAsync(cancellationToken))
         {
-            return;
+            var rest = blocks.SkipWhile(block => !IsNext(segments, shard, block.Row.Height)).ToArray();
+            if (rest.Length == 0)
+            {
+                return;
+            }
+
+            await SaveManyRowsAsync(shard, segments, cancellationToken);
+            await Task.Run(() => Append(rest), cancellationToken);
         }
 
-        await SaveManyRowsAsync(shard, segments, cancellationToken);
-        await Task.Run(Append, cancellationToken);
+        await FitMemtablesAsync();
 
-        bool Append() => Describe(() =>
+        bool Append(IndexedBlock[] rest) => Describe(() =>
         {
             segments.AppendMany(rest);
             return true;
@@ -432,10 +439,19 @@ public sealed partial class SqliteShardIndex : IShardIndex, ILateCheckpoints, IA
     {
         if (segments.HasManyRows)
         {
-            await BeforeSave((shard, segments.Height));
-            await WriteAsync(session => SaveRows(session, segments), cancellationToken);
+            await SaveRowsAsync(shard, segments, cancellationToken);
         }
     }
+
+    private async ValueTask SaveRowsAsync(ShardKey shard, ShardSegments segments, CancellationToken cancellationToken)
+    {
+        await BeforeSave((shard, segments.Height));
+        await WriteAsync(session => SaveRows(session, segments), cancellationToken);
+    }
+
+    // The append waits for the flush, so that appends cannot outrun it.
+    private Task FitMemtablesAsync() =>
+        Segments.Options.Memtables is { IsExceeded: true } budget ? Task.Run(budget.FlushAsync) : Task.CompletedTask;
 
     // The rows of this process that are not in the tables yet. No other process has them.
     private T? Unsaved<T>(ShardKey shard, Func<UnsavedRows, T?> read)

@@ -13,12 +13,19 @@ internal sealed class UnsavedRows(AbortFilter? filter)
     private const int MaxBlocksOfCatchUp = 512;
     private const int MaxAborts = 1 << 15;
 
+    // Estimates: a row without its checkpoint, and an abort with its id.
+    private const int BytesPerRow = 160;
+    private const int BytesPerAbort = 160;
+
     private readonly List<BlockRow> _blocks = [];
     private readonly HashSet<ulong> _optionalCheckpoints = [];
     private readonly Dictionary<TransactionId, ulong> _aborts = [];
 
     // No client waits for the writes of a catch-up, and each costs a read replica a flush of its votes.
     private bool _isCatchUp;
+
+    /// <summary>The estimated memory of the rows.</summary>
+    public long Bytes { get; private set; }
 
     /// <summary>True if the rows should be written to the tables. A leader's rows end at a signed block.</summary>
     public bool IsFull => _aborts.Count >= MaxAborts
@@ -41,6 +48,7 @@ internal sealed class UnsavedRows(AbortFilter? filter)
     public void Add(IndexedBlock block)
     {
         _blocks.Add(block.Row);
+        Bytes += BytesPerRow + (sizeof(char) * block.Row.Checkpoint.Length);
         _isCatchUp |= block.Row.Checkpoint.Length == 0 && !block.IsCheckpointDeferred;
         if (block.IsCheckpointOptional)
         {
@@ -51,7 +59,9 @@ internal sealed class UnsavedRows(AbortFilter? filter)
         {
             if (fact.Kind == TransactionFactKind.Aborted)
             {
-                _aborts[fact.Id] = Math.Max(fact.Index, _aborts.GetValueOrDefault(fact.Id));
+                // The id may be a part of its block's bytes, and would keep all of them in memory.
+                _aborts[TransactionId.Parse(fact.Id.Value)] = Math.Max(fact.Index, _aborts.GetValueOrDefault(fact.Id));
+                Bytes += BytesPerAbort;
                 filter?.Add(fact.Id);
             }
         }
@@ -80,6 +90,10 @@ internal sealed class UnsavedRows(AbortFilter? filter)
         _optionalCheckpoints.Clear();
         _aborts.Clear();
         _isCatchUp = false;
+        Bytes = 0;
+        _blocks.TrimExcess();
+        _optionalCheckpoints.TrimExcess();
+        _aborts.TrimExcess();
     }
 
     /// <summary>A block's row, if it is here.</summary>

@@ -15,24 +15,33 @@ public class StoredAcceptorTests
     private readonly FaultySlotStore _store = new();
 
     [Fact]
-    public async Task Blocks_do_not_pile_up_for_a_store_that_stands_still()
+    public async Task The_blocks_of_all_shards_share_one_queue_for_a_store_that_stands_still()
     {
         var goesOn = new TaskCompletionSource();
-        var acceptor = new StoredAcceptor(Machine.BankShard, new FaultySlotStore { BeforeWrite = (_, _, _) => goesOn.Task });
+        var stalled = new FaultySlotStore { BeforeWrite = (_, _, _) => goesOn.Task };
+        var queue = new ByteQuota(8 << 20);
+        var first = new StoredAcceptor(Machine.BankShard, stalled) { Queue = queue };
+        var second = new StoredAcceptor(ShardKey.Directory, stalled) { Queue = queue };
         using var givesUp = new CancellationTokenSource();
         var block = new byte[1 << 20];
 
-        // One is being written, and 64 wait.
-        var asked = Enumerable.Range(1, 66).Select(slot => AcceptAsync(slot, givesUp.Token)).ToArray();
-        await Assert.ThrowsAsync<StoreException>(() => asked[65]);
-        Assert.DoesNotContain(asked[..65], answer => answer.IsCompleted);
+        // Each shard has one block that is being written, and one that waits without the queue's memory.
+        Task[] asked =
+        [
+            .. Enumerable.Range(1, 2 + 8).Select(slot => AcceptAsync(first, slot, givesUp.Token)),
+            .. Enumerable.Range(1, 2).Select(slot => AcceptAsync(second, slot, givesUp.Token)),
+        ];
+        await Assert.ThrowsAsync<StoreException>(() => AcceptAsync(first, 11, default));
+        await Assert.ThrowsAsync<StoreException>(() => AcceptAsync(second, 3, default));
+        Assert.DoesNotContain(asked, answer => answer.IsCompleted);
 
         givesUp.Cancel();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(asked[..65]));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(asked));
         goesOn.SetResult();
-        Assert.IsType<Accepted>(await AcceptAsync(67, default));
+        Assert.IsType<Accepted>(await AcceptAsync(first, 12, default));
+        Assert.Equal(0, queue.Used);
 
-        Task<SlotAnswer> AcceptAsync(int slot, CancellationToken token) =>
+        Task<SlotAnswer> AcceptAsync(StoredAcceptor acceptor, int slot, CancellationToken token) =>
             acceptor.AskAsync(new AcceptRequest(new Slot((ulong)slot), new Ballot(0, new ProposerId(1)), block), token).AsTask();
     }
 

@@ -112,7 +112,7 @@ public class MemoryBudgetTests
     [Fact]
     public void Single_actions_pass_a_full_share_but_not_in_any_number()
     {
-        var (writes, ledger) = (MemoryBudget.ForWrites(256 * Mib, Simulated.Time), LedgerName.Parse("a"));
+        var (writes, ledger) = (MemoryBudget.ForCommands(64 * Mib, Simulated.Time), LedgerName.Parse("a"));
         writes.Lease(ledger).GrowTo(32 * Mib);
         writes.Lease(ledger).GrowTo(100 * Mib);
         var cost = MemoryCosts.Of([new VoidPending(TransactionId.Parse("t"))], maySpanShards: true);

@@ -60,9 +60,9 @@ internal static class FollowerBugs
             Harm = "A follower applies a block as soon as it hears of it, and the next leader goes on from there though the block lost.",
             Edits =
             [
-                new(Follower, "_heard.ContainsKey(height) && _heard.ContainsKey(height + 1)", "_heard.ContainsKey(height)"),
+                new(Follower, "_heard.Contains(height) && _heard.Contains(height + 1)", "_heard.Contains(height)"),
                 new(Follower, "_heard.Count > BatchBlocks", "_heard.Count > 0"),
-                new(Follower, "var chosen = FindChosen(next);", "ReadOnlyMemory<byte>? chosen = _heard[next];"),
+                new(Follower, "var chosen = FindChosen(next);", "_heard.TryGet(next, out var own); ReadOnlyMemory<byte>? chosen = own;"),
                 new(
                     Chain,
                     """

@@ -18,7 +18,7 @@ internal static class StoredAcceptorBugs
         var write = await store.WriteAsync(shard, request.Slot, step.State, known.Version, cancellationToken);
         if (write.Written)
         {
-            _memory = new Remembered(request.Slot, new StoredSlot(step.State, write.Version));
+            Remember(request.Slot, new StoredSlot(step.State, write.Version));
             return step.Answer;
         }
 
@@ -57,7 +57,7 @@ internal static class StoredAcceptorBugs
                     WriteAndAnswer,
                     """
                     var write = await store.WriteAsync(shard, request.Slot, step.State, known.Version, cancellationToken);
-                    _memory = new Remembered(request.Slot, new StoredSlot(step.State, write.Version));
+                    Remember(request.Slot, new StoredSlot(step.State, write.Version));
                     return step.Answer;
                     """),
             ],

@@ -27,6 +27,7 @@ internal sealed partial class BlobsSimulation
     private readonly ulong _length;
     private readonly int _blocksPerSnapshot;
     private readonly (long Bytes, long SmallBytes) _filters;
+    private readonly int _memtableBytes;
     private double _diskFailures;
     private int _starts;
     private int _answered;
@@ -48,7 +49,8 @@ internal sealed partial class BlobsSimulation
             LinesPerTotals = 4096,
             Segments = new SegmentOptions(_random.Pick([16, 256])) { FullRun = _random.Pick([8, 16, 64, 1 << 25]) },
         };
-        _filters = _random.Pick<(long, long)>([(0, 0), (0, 0), (512, 0), (0, 1 << 20)]);
+        _filters = _random.Pick<(long, long)>([(0, 0), (0, 0), (512, 0), (512, 1 << 20), (1 << 30, 1 << 20)]);
+        _memtableBytes = _random.Pick([0, 1 << 30]);
         _contents = new BlobChecker(_blobs, _options);
         (_length, _blocksPerSnapshot) = ((ulong)_random.Between(40, 140), _random.Pick([3, 8, 20]));
         _weather.Changed = name =>
@@ -112,7 +114,12 @@ internal sealed partial class BlobsSimulation
             Time = process.Time,
             Scheduler = scheduler,
             Entropy = new SimEntropy(_random.Fork()),
-            Segments = _options.Segments with { Filters = new FilterBudget(_filters.Bytes, _filters.SmallBytes), Splits = splits },
+            Segments = _options.Segments with
+            {
+                Filters = new FilterBudget(_filters.Bytes, _filters.SmallBytes),
+                Memtables = new MemtableBudget(_memtableBytes, uncountedBytes: 6 << 10),
+                Splits = splits,
+            },
         };
     }
 

@@ -40,6 +40,6 @@ public class TermRecordsTests
 
         Assert.Equal(
             terms.Select(fact => FactRecord.OfTerm(records.KeyOf(fact.Term, 0), fact.Index)).Order(),
-            records.Add(default, terms).ToArray());
+            records.Add(default, terms, new FactRecord[count]).ToArray());
     }
 }

@@ -161,5 +161,5 @@ public sealed class SplitRunTests : IDisposable
     }
 
     private SqliteShardIndex Open(int format, int smallFilter = 0) =>
-        GrowingIndex.Open(_scratch, Options(format) with { Filters = new FilterBudget(0, smallFilter) });
+        GrowingIndex.Open(_scratch, Options(format) with { Filters = new FilterBudget(smallFilter == 0 ? 0 : 1 << 30, smallFilter) });
 }

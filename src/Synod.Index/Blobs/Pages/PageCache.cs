@@ -50,7 +50,7 @@ internal sealed class PageCache(IPageDisk disk, long limit)
     /// <exception cref="StoreException">The disk is full, or failed.</exception>
     public void Add(ConcurrentDictionary<long, CachedPage> file, long page, ReadOnlySpan<byte> bytes, bool isPublished)
     {
-        var size = bytes.Length < DiskBlockBytes ? bytes.Length : (bytes.Length + DiskBlockBytes - 1) / DiskBlockBytes * DiskBlockBytes;
+        var size = SizeOf(bytes);
         var added = new CachedPage(file, page, Interlocked.Increment(ref _number), size);
         if (MakeRoom(size) || !isPublished)
         {
@@ -64,6 +64,36 @@ internal sealed class PageCache(IPageDisk disk, long limit)
                 }
             }
         }
+    }
+
+    /// <summary>Stores the unfinished last page of a file. It counts as neither published nor unpublished: no upload frees it.</summary>
+    /// <exception cref="StoreException">The disk is full, or failed.</exception>
+    public SpilledTail Spill(ReadOnlySpan<byte> bytes)
+    {
+        var tail = new SpilledTail(Interlocked.Increment(ref _number), bytes.Length, SizeOf(bytes));
+        MakeRoom(tail.Size);
+        Write(tail.Number, bytes, mayEvict: true);
+        lock (_lock)
+        {
+            _bytes += tail.Size;
+        }
+
+        return tail;
+    }
+
+    /// <summary>Fills a buffer from a spilled page.</summary>
+    /// <exception cref="StoreException">The disk failed.</exception>
+    public void Read(SpilledTail tail, Span<byte> bytes, int offset) => disk.Read(tail.Number, bytes, offset);
+
+    /// <summary>Deletes a spilled page.</summary>
+    public void Remove(SpilledTail tail)
+    {
+        lock (_lock)
+        {
+            _bytes -= tail.Size;
+        }
+
+        disk.Delete(tail.Number);
     }
 
     /// <summary>Lets a page be evicted.</summary>
@@ -158,6 +188,9 @@ internal sealed class PageCache(IPageDisk disk, long limit)
         return true;
     }
 
+    private static int SizeOf(ReadOnlySpan<byte> page) =>
+        page.Length < DiskBlockBytes ? page.Length : (page.Length + DiskBlockBytes - 1) / DiskBlockBytes * DiskBlockBytes;
+
     // The disk may be full before the limit is reached. Pages that have a copy in blobs must not stop appends then.
     private void Write(long number, ReadOnlySpan<byte> bytes, bool mayEvict)
     {
@@ -183,6 +216,12 @@ internal sealed class PageCache(IPageDisk disk, long limit)
         }
     }
 }
+
+/// <summary>The unfinished last page of a file, while it is on the disk instead of in memory.</summary>
+/// <param name="Number">Its number on the disk.</param>
+/// <param name="Length">How many bytes it has.</param>
+/// <param name="Size">The bytes that it takes on the disk.</param>
+internal sealed record SpilledTail(long Number, int Length, int Size);
 
 /// <summary>A page on the disk. Only <see cref="PageCache"/> changes it.</summary>
 /// <param name="file">The pages of its file, from which it is removed when it is evicted.</param>

@@ -4,7 +4,7 @@ namespace Synod.Index;
 
 /// <summary>
 /// A file of an index in blobs. Its published pages are in blobs, and maybe in the cache. Its other full pages are in the cache, and its
-/// unfinished last page is in memory.
+/// unfinished last page is in memory, unless a flush has spilled it to the cache.
 /// </summary>
 /// <remarks>A read never waits for the network: it throws <see cref="MissingPagesException"/>. Any thread may use the file.</remarks>
 internal sealed class PagedFile(ShardBlobs blobs, PageCache cache, ulong seed) : IndexFile(default, seed)
@@ -17,7 +17,8 @@ internal sealed class PagedFile(ShardBlobs blobs, PageCache cache, ulong seed) :
     private readonly Dictionary<long, (byte[] Bytes, int Users)> _pinned = [];
     private readonly Dictionary<long, Task<byte[]>> _loading = [];
 
-    // The bytes from _tailStart on.
+    // The bytes from _tailStart on: first those that a flush has spilled, and then those in memory.
+    private SpilledTail? _spilled;
     private byte[] _tail = [];
     private long _tailStart;
     private long _length;
@@ -36,6 +37,11 @@ internal sealed class PagedFile(ShardBlobs blobs, PageCache cache, ulong seed) :
     /// <summary>The size of its unpublished pages in the cache.</summary>
     public long UnpublishedBytes => Math.Max(0, Volatile.Read(ref _tailStart) - (Volatile.Read(ref _publishedPages) * _pageBytes));
 
+    /// <summary>The memory that <see cref="SpillTail"/> frees.</summary>
+    public int TailBytes => Volatile.Read(ref _tail).Length;
+
+    private int SpilledBytes => _spilled?.Length ?? 0;
+
     /// <summary>Gives an empty file the length of a published one.</summary>
     /// <param name="tail">The unfinished last page of a file that will grow.</param>
     public void Open(long length, byte[] tail) => (_length, _tailStart, _tail) = (length, length - tail.Length, tail);
@@ -46,7 +52,11 @@ internal sealed class PagedFile(ShardBlobs blobs, PageCache cache, ulong seed) :
         lock (_lock)
         {
             Publish(blobs.PagesOf(file.Length), (page, count) => blobs.Locate(file, page, count));
-            var (page, tail) = (_tailStart / _pageBytes, _tail.AsSpan(0, (int)(_length - _tailStart)).ToArray());
+
+            // A spilled tail is fetched from its blob when it is read.
+            var page = _tailStart / _pageBytes;
+            var tail = _spilled is null ? _tail[..(int)(_length - _tailStart)] : [];
+            RemoveSpilled();
             (_tail, _tailStart) = ([], _length);
             if (tail.Length > 0)
             {
@@ -91,9 +101,13 @@ internal sealed class PagedFile(ShardBlobs blobs, PageCache cache, ulong seed) :
             {
                 var (page, at) = Math.DivRem(offset + done, _pageBytes);
                 var part = bytes.Slice(done, (int)Math.Min(count - done, _pageBytes - at));
-                if ((offset + done >= _tailStart ? _tail : _pinned.GetValueOrDefault(page).Bytes) is { } inMemory)
+                if (offset + done >= _tailStart)
                 {
-                    inMemory.AsSpan((int)at, part.Length).CopyTo(part);
+                    ReadTail(part, (int)at);
+                }
+                else if (_pinned.GetValueOrDefault(page).Bytes is { } pinned)
+                {
+                    pinned.AsSpan((int)at, part.Length).CopyTo(part);
                 }
                 else if (!_pages.TryGetValue(page, out var cached) || !cache.TryRead(cached, part, (int)at))
                 {
@@ -114,10 +128,17 @@ internal sealed class PagedFile(ShardBlobs blobs, PageCache cache, ulong seed) :
         lock (_lock)
         {
             ArgumentOutOfRangeException.ThrowIfGreaterThan(offset, _length);
+
+            // A small append leaves the spilled bytes on the disk.
+            if (offset < _tailStart + SpilledBytes || offset + bytes.Length >= _tailStart + _pageBytes)
+            {
+                RestoreTail();
+            }
+
             Truncate(offset);
             while (!bytes.IsEmpty)
             {
-                var at = (int)(_length - _tailStart);
+                var at = (int)(_length - _tailStart) - SpilledBytes;
                 var count = Math.Min(bytes.Length, _pageBytes - at);
                 if (_tail.Length < at + count)
                 {
@@ -134,6 +155,23 @@ internal sealed class PagedFile(ShardBlobs blobs, PageCache cache, ulong seed) :
                 bytes = bytes[count..];
                 _length += count;
             }
+        }
+    }
+
+    /// <summary>Moves the unfinished last page to the disk.</summary>
+    /// <exception cref="StoreException">The disk is full, or failed. The page stays in memory.</exception>
+    public void SpillTail()
+    {
+        lock (_lock)
+        {
+            if (_length > _tailStart + SpilledBytes)
+            {
+                var spilled = cache.Spill(CopyTail());
+                RemoveSpilled();
+                _spilled = spilled;
+            }
+
+            _tail = [];
         }
     }
 
@@ -255,6 +293,12 @@ internal sealed class PagedFile(ShardBlobs blobs, PageCache cache, ulong seed) :
         {
             _isDisposed = true;
             RemovePages(_ => true);
+            if (_spilled is not null)
+            {
+                // Like its other unpublished pages, the tail is missing from now on.
+                RemoveSpilled();
+                _tailStart = _length;
+            }
         }
     }
 
@@ -269,6 +313,45 @@ internal sealed class PagedFile(ShardBlobs blobs, PageCache cache, ulong seed) :
         }
 
         return blobs.ReadAsync(range);
+    }
+
+    private void ReadTail(Span<byte> bytes, int offset)
+    {
+        var fromDisk = Math.Clamp(SpilledBytes - offset, 0, bytes.Length);
+        if (fromDisk > 0)
+        {
+            cache.Read(_spilled!, bytes[..fromDisk], offset);
+        }
+
+        if (fromDisk < bytes.Length)
+        {
+            _tail.AsSpan(offset + fromDisk - SpilledBytes, bytes.Length - fromDisk).CopyTo(bytes[fromDisk..]);
+        }
+    }
+
+    private byte[] CopyTail()
+    {
+        var tail = new byte[_length - _tailStart];
+        ReadTail(tail, 0);
+        return tail;
+    }
+
+    private void RestoreTail()
+    {
+        if (_spilled is not null)
+        {
+            _tail = CopyTail();
+            RemoveSpilled();
+        }
+    }
+
+    private void RemoveSpilled()
+    {
+        if (_spilled is { } spilled)
+        {
+            _spilled = null;
+            cache.Remove(spilled);
+        }
     }
 
     private void Truncate(long length)

@@ -390,6 +390,10 @@ internal sealed partial class BlockOverlay(
         Pendings.MergeInto(target.PendingBook);
         Holds.MergeInto(target.HoldBook);
         Grants.MergeInto(target.GrantBook);
+        target.AccountBook.Trim();
+        target.PendingBook.Trim();
+        target.HoldBook.Trim();
+        target.GrantBook.Trim();
         MergeLimitsInto(target.LimitBook);
         target.Closing = Closing;
         target.Settings = Settings;

@@ -169,6 +169,9 @@ internal sealed class AccountBook : IReadOnlyList<Account>
         return true;
     }
 
+    /// <summary>Frees the room of totals that are no longer wide.</summary>
+    public void Trim() => _wideTotals.TrimIfSparse();
+
     /// <summary>A copy that later changes do not affect.</summary>
     /// <param name="used">An older copy that is no longer read: its arrays are reused. Null for none.</param>
     public AccountsCopy Copy(AccountsCopy? used) => new(_pages, Count, _wideTotals, _terms, _changed, used);
@@ -190,7 +193,7 @@ internal sealed class AccountBook : IReadOnlyList<Account>
         NameBytes += name.Length;
         if (place % AccountPage.Size == 0)
         {
-            _pages.Add(new AccountPage());
+            _pages.Add(new AccountPage(isFirst: place == 0));
         }
 
         PageOf(place).Add(place % AccountPage.Size, name, NumberOf(terms), openedAt);

@@ -4,14 +4,16 @@ namespace Synod.Ledger;
 /// A block of accounts: rows of a fixed size, and the bytes of their names. Names, terms and opening positions never change, so
 /// any thread may read them while the owner adds accounts and changes totals.
 /// </summary>
-internal sealed class AccountPage
+/// <param name="isFirst">True for a shard's first page, which grows with its accounts. Many shards have only a few.</param>
+internal sealed class AccountPage(bool isFirst)
 {
     /// <summary>The most accounts of a page.</summary>
     public const int Size = 1_024;
 
+    private const int MinRows = 16;
     private const int MinNames = 1_024;
 
-    private readonly Row[] _rows = new Row[Size];
+    private Row[] _rows = new Row[isFirst ? MinRows : Size];
 
     // Each name follows its length, one byte.
     private byte[] _names = new byte[MinNames];
@@ -53,6 +55,11 @@ internal sealed class AccountPage
         if (_nameBytes > _names.Length)
         {
             Array.Resize(ref _names, Math.Max(_nameBytes, 2 * _names.Length));
+        }
+
+        if (row == _rows.Length)
+        {
+            Array.Resize(ref _rows, 2 * row);
         }
 
         _names[at] = checked((byte)name.Length);

@@ -51,6 +51,14 @@ internal sealed class GrantBook
         }
     }
 
+    /// <summary>Frees the room of grants and notes that have ended.</summary>
+    public void Trim()
+    {
+        _byHolder.TrimIfSparse();
+        _byGiver.TrimIfSparse();
+        Notes.Trim();
+    }
+
     public void SetGiven(AccountId giver, UInt128 sum)
     {
         if (sum == 0)

@@ -37,6 +37,9 @@ internal sealed class GrantNotes
         }
     }
 
+    /// <summary>Frees the room of removed notes.</summary>
+    public void Trim() => _notes.TrimIfSparse();
+
     /// <summary>Frees the memory of notes that no longer count at a time.</summary>
     public void RemoveEnded(Timestamp time)
     {

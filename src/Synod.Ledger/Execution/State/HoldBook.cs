@@ -10,10 +10,10 @@ internal sealed class HoldBook : IReadOnlyCollection<Hold>
     // Holds are linked in a list for each account, by its place. One more list has all of them.
     private const int All = -1;
 
-    private readonly ReusedRows<(PlacedHold Placed, int Link)> _rows = new();
-    private readonly Dictionary<TransactionId, int> _byId = [];
-    private readonly LinkedLists<int> _lists = new(new Dictionary<int, int>());
-    private readonly Dictionary<int, Held> _sums = [];
+    private ReusedRows<(PlacedHold Placed, int Link)> _rows = new();
+    private Dictionary<TransactionId, int> _byId = [];
+    private LinkedLists<int> _lists = new(new Dictionary<int, int>());
+    private Dictionary<int, Held> _sums = [];
     private int _smallCredits;
 
     /// <inheritdoc/>
@@ -86,6 +86,27 @@ internal sealed class HoldBook : IReadOnlyCollection<Hold>
             var (place, held) = placed[i];
             _lists.Trim(place);
             Subtract(place, held);
+        }
+    }
+
+    /// <summary>Moves the holds into smaller tables, if most have ended. Their order stays.</summary>
+    public void Trim()
+    {
+        if (!_rows.IsSparse)
+        {
+            return;
+        }
+
+        var open = _lists.Of(All).Select(row => _rows[row].Placed).ToArray();
+        _rows = new ReusedRows<(PlacedHold Placed, int Link)>();
+        _byId = new Dictionary<TransactionId, int>(open.Length);
+        _lists = new LinkedLists<int>(new Dictionary<int, int>());
+        _sums = [];
+        _smallCredits = 0;
+        PendingBytes = 0;
+        foreach (var placed in open)
+        {
+            Add(placed);
         }
     }
 

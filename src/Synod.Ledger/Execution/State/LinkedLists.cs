@@ -136,12 +136,15 @@ internal readonly record struct AccountSide(AccountId Account, bool IsDebit)
 internal sealed class ReusedRows<T>
     where T : struct
 {
-    // Pages, so that growth copies no rows.
-    private const int PageSize = 1_024;
+    // Pages, so that growth copies no rows. They are small, since a process may have thousands of shards with a few rows each.
+    private const int PageSize = 64;
 
     private readonly List<T[]> _pages = [];
     private readonly Stack<int> _free = [];
     private int _end;
+
+    /// <summary>True if most rows were removed, so that a new table with the others would free memory.</summary>
+    public bool IsSparse => SparseTables.IsSparse(_end - _free.Count, _end);
 
     /// <summary>A row.</summary>
     public ref T this[int row] => ref _pages[row / PageSize][row % PageSize];

@@ -6,13 +6,13 @@ namespace Synod.Ledger;
 /// <summary>A shard's open reservations: found by id, by account, and in the order in which they expire.</summary>
 internal sealed class PendingBook
 {
-    private readonly ReusedRows<Row> _rows = new();
-    private readonly Dictionary<TransactionId, int> _byId = [];
-    private readonly ListsByAccount _byAccount = new();
+    private ReusedRows<Row> _rows = new();
+    private Dictionary<TransactionId, int> _byId = [];
+    private ListsByAccount _byAccount = new();
 
     // Reservations that expire together are in one list: the one that was made first goes first.
     private readonly SortedDictionary<Timestamp, int> _expiries = [];
-    private readonly LinkedLists<Timestamp> _byExpiry;
+    private LinkedLists<Timestamp> _byExpiry;
 
     private ulong _nextNumber;
 
@@ -92,6 +92,27 @@ internal sealed class PendingBook
         {
             _byExpiry.Remove(removed.InExpiry);
             _byExpiry.Trim(expiry);
+        }
+    }
+
+    /// <summary>Moves the reservations into smaller tables, if most have ended. Their order stays.</summary>
+    public void Trim()
+    {
+        if (!_rows.IsSparse)
+        {
+            return;
+        }
+
+        var open = Numbered.OrderBy(one => one.Number).ToArray();
+        _rows = new ReusedRows<Row>();
+        _byId = new Dictionary<TransactionId, int>(open.Length);
+        _byAccount = new ListsByAccount();
+        _expiries.Clear();
+        _byExpiry = new LinkedLists<Timestamp>(_expiries);
+        Bytes = 0;
+        foreach (var (_, reservation) in open)
+        {
+            Add(reservation);
         }
     }
 

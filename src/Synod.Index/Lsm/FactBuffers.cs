@@ -1,0 +1,38 @@
+using System.Buffers;
+using System.Numerics;
+
+namespace Synod.Index;
+
+/// <summary>
+/// The pool of buffers for facts, which all shards of a process share. A memtable lives for tens of blocks, and as garbage it would wait
+/// for a full collection. The pool of .NET would keep buffers for each thread, whatever the heap's size.
+/// </summary>
+internal static class FactBuffers
+{
+    private const int BuffersPerSize = 4;
+
+    // Sizes are powers of two, so the buffers of all sizes take twice as much as those of the largest.
+    private const int PooledBytesPerRecord = 2 * BuffersPerSize * FactRecord.Bytes;
+
+    private static readonly int MaxRecords = LargestPooled(HeapPlan.OfProcess.Memtables / 3);
+    private static readonly ArrayPool<FactRecord> Pool = ArrayPool<FactRecord>.Create(MaxRecords, BuffersPerSize);
+
+    /// <summary>The most bytes that the pool keeps: up to a third of <see cref="HeapPlan.Memtables"/>.</summary>
+    public static long MaxPooledBytes => (long)MaxRecords * PooledBytesPerRecord;
+
+    /// <summary>A buffer for at least this many records, with arbitrary contents.</summary>
+    public static FactRecord[] Rent(int records) => Pool.Rent((int)BitOperations.RoundUpToPowerOf2((uint)records));
+
+    /// <summary>Gives a buffer back, and replaces it by an empty one.</summary>
+    public static void Return(ref FactRecord[] buffer)
+    {
+        Pool.Return(buffer);
+        buffer = [];
+    }
+
+    private static int LargestPooled(long poolBytes)
+    {
+        var records = Math.Clamp(poolBytes / PooledBytesPerRecord, 1, SegmentOptions.DefaultTableRecords);
+        return 1 << BitOperations.Log2((uint)records);
+    }
+}

@@ -1,0 +1,26 @@
+namespace Synod.Runtime;
+
+/// <summary>Memory that the shards of a process share for data that they can do without. Any thread may use it.</summary>
+/// <param name="limit">The most bytes.</param>
+internal sealed class ByteQuota(long limit)
+{
+    private long _used;
+
+    /// <summary>The bytes that are taken.</summary>
+    public long Used => Volatile.Read(ref _used);
+
+    /// <summary>Takes bytes; false, with no change, if they do not fit.</summary>
+    public bool TryTake(long bytes)
+    {
+        if (Interlocked.Add(ref _used, bytes) <= limit)
+        {
+            return true;
+        }
+
+        Release(bytes);
+        return false;
+    }
+
+    /// <summary>Gives back bytes that were taken.</summary>
+    public void Release(long bytes) => Interlocked.Add(ref _used, -bytes);
+}
