@@ -56,6 +56,12 @@ internal sealed class WaitingCommands(IReadOnlyList<Command> commands, Validity 
     /// <summary>True if the commands are columns. A command's object is then created on access.</summary>
     public bool AreColumns => Transactions is not null || Steps is not null;
 
+    /// <summary>True if a full mailbox must take the commands too. Their callers are limited elsewhere.</summary>
+    public bool PassesFullQueue => CommandPriority.AreSteps(commands) || CommandPriority.EndReservations(commands);
+
+    /// <inheritdoc cref="CommandPriority.MayBeDropped"/>
+    public bool MayBeDropped => CommandPriority.MayBeDropped(commands);
+
     /// <summary>True if nothing is left to take and everything is answered.</summary>
     public bool IsFinished => _done.Task.IsCompleted;
 

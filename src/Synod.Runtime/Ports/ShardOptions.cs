@@ -21,7 +21,7 @@ public sealed record ShardOptions
     /// <summary>The pause does not grow past this.</summary>
     public TimeSpan BackoffMax { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>How many commands may wait; more are answered "overloaded".</summary>
+    /// <summary>How many commands may wait; more are answered "overloaded", except ends of reservations and cross-shard steps.</summary>
     public int MaxWaitingCommands { get; init; } = 8 * Block.MaxEntries;
 
     /// <summary>How many commands go into one block at most.</summary>

@@ -29,7 +29,7 @@ internal sealed class Mailbox(int maxCommands, Action onAnswered)
                 return _closed;
             }
 
-            if (_commands > 0 && _commands + submission.Count > maxCommands)
+            if (_commands > 0 && _commands + submission.Count > maxCommands && !submission.PassesFullQueue)
             {
                 return new UnavailableException(
                     UnavailableReason.Overloaded, $"Too many commands are waiting: a shard queues at most {maxCommands}.");
@@ -41,6 +41,30 @@ internal sealed class Mailbox(int maxCommands, Action onAnswered)
             _more?.TrySetResult();
             _more = null;
             return null;
+        }
+    }
+
+    /// <summary>Waits for the results of a submission. If its caller gives up, the commands that are not taken yet are dropped.</summary>
+    /// <remarks>The caller's share of the memory ends with its wait, so its commands must not stay queued.</remarks>
+    public async ValueTask<IReadOnlyList<CommandResult>> AwaitResultsAsync(WaitingCommands submission, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await submission.Done.WaitAsync(cancellationToken);
+        }
+        catch (OperationCanceledException e) when (submission.MayBeDropped)
+        {
+            var unread = new CommandResult.Failed(e);
+            submission.GiveUp(notTaken: unread, taken: unread);
+            lock (_lock)
+            {
+                if (_submissions.Remove(submission))
+                {
+                    _commands -= submission.Count;
+                }
+            }
+
+            throw;
         }
     }
 

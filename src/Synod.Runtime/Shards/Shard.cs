@@ -252,7 +252,7 @@ public sealed partial class Shard : IShard, ILeadership
 
         _deadline.Watch(submission);
         Role.OnQueued();
-        return new(submission.Done.WaitAsync(cancellationToken));
+        return cancellationToken.CanBeCanceled ? _mailbox.AwaitResultsAsync(submission, cancellationToken) : new(submission.Done);
     }
 
     /// <summary>The same result for each command.</summary>
