@@ -14,6 +14,7 @@ internal static class PendingEndpoints
             .Produces<TransactionDetails>(201).Produces<TransactionDetails>().Document(new()
             {
                 Id = "PostTransaction",
+                EndsReservation = true,
                 Right = Right.Write,
                 Tag = TransactionEndpoints.Tag,
                 Summary = "Posts a pending transaction, in full or in part",
@@ -31,6 +32,7 @@ internal static class PendingEndpoints
             .Produces<TransactionDetails>(201).Produces<TransactionDetails>().Document(new()
             {
                 Id = "VoidTransaction",
+                EndsReservation = true,
                 Right = Right.Write,
                 Tag = TransactionEndpoints.Tag,
                 Summary = "Releases a pending transaction",

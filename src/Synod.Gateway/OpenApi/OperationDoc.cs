@@ -54,6 +54,9 @@ internal sealed record OperationDoc
     /// <summary>True if the operation may wait for long, until something happens.</summary>
     public bool Waits { get; init; }
 
+    /// <summary>True if the operation ends a reservation, so that it passes the queue of other requests.</summary>
+    public bool EndsReservation { get; init; }
+
     /// <summary>
     /// The right needed if the service has keys. Null means <see cref="Runtime.Right.Read"/> for reads, and
     /// <see cref="Runtime.Right.Administer"/> for everything else.

@@ -15,9 +15,17 @@ internal sealed class ConcurrencyMiddleware(RequestDelegate next, RequestLimits 
         }
 
         var (request, doc) = (httpContext.Request, httpContext.GetEndpoint()!.Metadata.GetMetadata<OperationDoc>());
-        return Waits(request, doc) ? WaitAsync(httpContext)
-            : HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method) ? PassAsync(limits.Reading, httpContext, WorkAsync)
-            : WorkAsync(httpContext);
+        if (Waits(request, doc))
+        {
+            return WaitAsync(httpContext);
+        }
+
+        if (HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method))
+        {
+            return PassAsync(limits.Reading, httpContext, WorkAsync);
+        }
+
+        return doc?.EndsReservation == true ? EndReservationAsync(httpContext) : WorkAsync(httpContext);
     }
 
     // A stream ignores "wait". Receipts that wait for absent witnesses must not take the places of payments either.
@@ -43,6 +51,12 @@ internal sealed class ConcurrencyMiddleware(RequestDelegate next, RequestLimits 
         {
             readers.Release(id);
         }
+    }
+
+    private async Task EndReservationAsync(HttpContext httpContext)
+    {
+        using var lease = limits.Ending.AttemptAcquire();
+        await (lease.IsAcquired ? next(httpContext) : WorkAsync(httpContext));
     }
 
     private Task WorkAsync(HttpContext httpContext) => PassAsync(limits.Working, httpContext, next);

@@ -14,6 +14,9 @@ internal sealed class RequestLimits(GatewayOptions options, AccessControl access
     /// <summary>A read needs one of these places first, so that reads leave a quarter of the working places to writes.</summary>
     public ConcurrencyLimiter Reading { get; } = LimiterOf(MaxReads(options), options.MaxQueuedRequests);
 
+    /// <summary>Further places for posts, captures and voids. In the queue, their reservations might expire.</summary>
+    public ConcurrencyLimiter Ending { get; } = LimiterOf(Math.Max(1, options.MaxConcurrentRequests / 4), queued: 0);
+
     /// <summary>Lets a few requests of each key or token pass the queues, which other callers may keep full with slow requests.</summary>
     public PermitPool Reserve { get; } = new(pool: 0, reserve: options.MaxConcurrentRequests);
 

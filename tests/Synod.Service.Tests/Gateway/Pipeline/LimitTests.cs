@@ -116,6 +116,26 @@ public class LimitTests(QuietHost quiet) : IClassFixture<QuietHost>
         Assert.Equal([200, 201, 429], statuses);
     }
 
+    [Theory]
+    [InlineData("post")]
+    [InlineData("void")]
+    public async Task The_end_of_a_reservation_passes_a_full_gateway(string end)
+    {
+        await using var host = await GatewayHost.StartAsync(new GatewayOptions { MaxConcurrentRequests = 1, MaxQueuedRequests = 0 });
+        await host.PutAsync("/v1/ledgers/bank");
+        var gate = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        host.Ledgers.Gate = gate.Task;
+        var running = host.PostAsync(Accounts, Account);
+        await host.Ledgers.Arrived;
+        host.Ledgers.Gate = null;
+
+        await (await host.PostAsync(Accounts, Account)).ProblemAsync(429, "overloaded");
+        await (await host.PostAsync($"/v1/ledgers/bank/transactions/none/{end}", null)).ProblemAsync(404, "transaction-not-found");
+
+        gate.SetResult();
+        Assert.Equal(HttpStatusCode.Created, (await running).StatusCode);
+    }
+
     [Fact]
     public async Task A_client_that_goes_away_is_no_error()
     {
