@@ -12,7 +12,33 @@ internal static class ApiPath
         : $"v1/ledgers/{ledger}";
 
     /// <summary>The ledger that a path is about; null if there is none.</summary>
-    public static string? LedgerIn(string path) => path.Split('?')[0].Split('/') is ["v1", "ledgers", var name, ..] ? name : null;
+    public static string? LedgerIn(ReadOnlySpan<char> path)
+    {
+        const string Prefix = "v1/ledgers/";
+        if (!path.StartsWith(Prefix))
+        {
+            return null;
+        }
+
+        var rest = path[Prefix.Length..];
+        var end = rest.IndexOfAny('/', '?');
+        return (end < 0 ? rest : rest[..end]).ToString();
+    }
+
+    /// <summary>How a limit of calls treats a request of this client, or of an earlier version.</summary>
+    public static CallKind KindOf(string method, ReadOnlySpan<char> path)
+    {
+        var mark = path.IndexOf('?');
+        var route = mark < 0 ? path : path[..mark];
+        var query = path[route.Length..];
+        var awaitsEvents = query.Contains("&wait=", StringComparison.Ordinal) && !query.Contains("&wait=0", StringComparison.Ordinal);
+        if (awaitsEvents || query.Contains("witnessed=true", StringComparison.Ordinal) || route.StartsWith("health/"))
+        {
+            return CallKind.Unlimited;
+        }
+
+        return method == "POST" && (route.EndsWith("/post") || route.EndsWith("/void")) ? CallKind.Urgent : CallKind.Ordinary;
+    }
 
     public const string Caller = "v1/caller";
 

@@ -14,7 +14,7 @@ namespace Synod.Client;
 /// <see cref="SynodUnavailableException"/> says that nothing happened, <see cref="SynodOutcomeUnknownException"/> that it may have: repeat
 /// the call with the same id to learn the outcome.
 /// </para>
-/// <para>A client's only state is the address in use: many threads may share one. It does not own the HTTP client.</para>
+/// <para>Many threads may share a client, and with it the limit of calls in flight. It does not own the HTTP client.</para>
 /// </remarks>
 public sealed partial class SynodClient : ISynodClient
 {
@@ -23,16 +23,24 @@ public sealed partial class SynodClient : ISynodClient
 
     /// <summary>A client of the service at <see cref="SynodClientOptions.Addresses"/>, or else at the HTTP client's base address.</summary>
     /// <remarks>Turn <c>AllowAutoRedirect</c> off in the HTTP client's handler: a redirect drops the access key.</remarks>
-    /// <exception cref="ArgumentException">There is no address, or one is not a URL.</exception>
+    /// <exception cref="ArgumentException">There is no address, one is not a URL, or the limit of calls is below 1.</exception>
     public SynodClient(HttpClient http, SynodClientOptions? options = null)
-        : this(http, options, ServiceAddresses.Of(http, options))
+        : this(http, options, ServiceAddresses.Of(http, options), CreateLimiter(options))
     {
     }
 
-    internal SynodClient(HttpClient http, SynodClientOptions? options, ServiceAddresses addresses)
+    internal SynodClient(HttpClient http, SynodClientOptions? options, ServiceAddresses addresses, CallLimiter limiter)
     {
         _options = options ?? new SynodClientOptions();
-        _sender = new RetryingSender(http, addresses, _options);
+        _sender = new RetryingSender(http, addresses, limiter, _options);
+    }
+
+    /// <summary>Creates the limit of calls in flight, which several clients may share.</summary>
+    /// <exception cref="ArgumentException">The limit in the options is below 1.</exception>
+    internal static CallLimiter CreateLimiter(SynodClientOptions? options)
+    {
+        options ??= new SynodClientOptions();
+        return new CallLimiter(CallLimits.OfClient(options, CallLimits.OfRemoteClient), options.Clock);
     }
 
     /// <summary>

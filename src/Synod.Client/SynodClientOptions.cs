@@ -14,6 +14,17 @@ public sealed record SynodClientOptions
     /// <summary>When to give up.</summary>
     public RetryPolicy Retry { get; init; } = new();
 
+    /// <summary>
+    /// The most calls that are sent and not answered yet; null for 1,024, or 65,536 with an embedded ledger. Further calls wait in the
+    /// client, in no fixed order. Reads that wait for events or witnesses do not count.
+    /// </summary>
+    /// <remarks>
+    /// The wait counts towards <see cref="RetryPolicy.TotalTime"/>, but not <see cref="RetryPolicy.AttemptTime"/>. A call that was never
+    /// sent ends with a <see cref="SynodUnavailableException"/>: after nine tenths of that time, or at once if the waiting calls hold a
+    /// quarter of the heap.
+    /// </remarks>
+    public int? MaxCallsInFlight { get; init; }
+
     /// <summary>The keys whose checkpoints are trusted. A key that the service itself hands out proves nothing about it.</summary>
     public IReadOnlyList<VerifierKey> TrustedKeys { get; init; } = [];
 

@@ -16,7 +16,7 @@ public static class SynodClientServices
     /// <param name="address">The service's address, or several separated by commas; by default that of <c>synod serve</c> here.</param>
     /// <param name="options">How the client behaves.</param>
     /// <returns>The builder of its HTTP client, for handlers of your own.</returns>
-    /// <exception cref="ArgumentException">The address is not a URL.</exception>
+    /// <exception cref="ArgumentException">The address is not a URL, or the limit of calls is below 1.</exception>
     public static IHttpClientBuilder AddSynodClient(
         this IServiceCollection services, string address = "http://127.0.0.1:5080", SynodClientOptions? options = null)
     {
@@ -28,10 +28,12 @@ public static class SynodClientServices
                 : throw new ArgumentException(
                     $"The service's address must be a URL such as http://127.0.0.1:5080, not '{one}'.", nameof(address)));
 
-        // Each injection gets a new client. The clients share the address in use, so that only the first waits for a hung node.
+        // Each injection gets a new client. The clients share the address in use, so that only the first waits for a hung node, and
+        // the limit of calls in flight.
         var shared = (options?.Addresses is { Count: > 0 } given ? given : servers.Length > 1 ? servers : null) is { } several
             ? new ServiceAddresses(several)
             : null;
+        var limiter = SynodClient.CreateLimiter(options);
         services.AddTransient<ISynodClient>(provider => provider.GetRequiredService<SynodClient>());
 
         // After all other configuration, since the application may replace the primary handler.
@@ -44,7 +46,7 @@ public static class SynodClientServices
                 (http.BaseAddress, http.Timeout) = (servers[0], Timeout.InfiniteTimeSpan);
             })
             .ConfigureAdditionalHttpMessageHandlers((handlers, _) => RemoveResilience(handlers))
-            .AddTypedClient(http => new SynodClient(http, options, shared ?? ServiceAddresses.Of(http, options)));
+            .AddTypedClient(http => new SynodClient(http, options, shared ?? ServiceAddresses.Of(http, options), limiter));
     }
 
     /// <summary>Adds a health check of the application's <see cref="ISynodClient"/>, whether its ledgers are remote or embedded.</summary>

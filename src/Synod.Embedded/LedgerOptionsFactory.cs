@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Options;
+using Synod.Client;
 using Synod.Hosting;
 using Synod.Ledger;
 
@@ -58,6 +59,7 @@ internal sealed class LedgerOptionsFactory(
                     : null,
                 options.StateLimitMib < 0 ? $"StateLimitMib must be at least 0, not {options.StateLimitMib}, or left out." : null,
                 retry.MaxAttempts < 1 ? $"Client:Retry:MaxAttempts must be at least 1, not {retry.MaxAttempts}." : null,
+                CallLimits.FindFault(options.Client) is { } limit ? "Client:" + limit : null,
                 Negative(nameof(retry.TotalTime), retry.TotalTime),
                 Negative(nameof(retry.FirstDelay), retry.FirstDelay),
                 Negative(nameof(retry.MaxDelay), retry.MaxDelay),

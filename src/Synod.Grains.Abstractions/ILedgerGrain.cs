@@ -8,7 +8,8 @@ namespace Synod.Grains;
 /// Refusals by the ledger's rules are values. Exceptions are for failures that are not the client's fault:
 /// <see cref="LedgerNotFoundException"/>, <see cref="UnavailableException"/> (nothing happened; ask again later) and
 /// <see cref="OutcomeUnknownException"/> (it may have happened; repeat with the same id to learn). A call that Orleans itself gives up, by
-/// a timeout or since a silo was lost, is an unknown outcome too. A cancelled token stops the wait, but not the submitted commands.
+/// a timeout or since a silo was lost, is an unknown outcome too. So is a cancelled call: its commands may be dropped or executed.
+/// A silo that has no time for a call refuses it as <see cref="UnavailableReason.Overloaded"/>, before the caller's timeout.
 /// </remarks>
 [Alias("synod.ILedgerGrain")]
 public interface ILedgerGrain : IGrainWithStringKey

@@ -21,6 +21,11 @@ public static class SynodGrains
         silo.Services.AddSingleton(ports);
         silo.Services.AddSingleton(services => new BackgroundTasks(services.GetRequiredService<ILogger<BackgroundTasks>>()));
         silo.Configure<GrainTypeOptions>(types => types.Classes.UnionWith(FrontClasses.Current));
+        silo.Services.AddSingleton<RefusedCalls>();
+        silo.Services.AddSingleton(services => CallAdmission.CreateLimiter(() => services.GetRequiredService<SiloShards>().Memory.Share));
+
+        // In this order, so that a key is checked after the wait, and a refused call does not count against its rate.
+        silo.AddIncomingGrainCallFilter<CallAdmission>();
         silo.AddIncomingGrainCallFilter<GrainAccess>();
         silo.AddOutgoingGrainCallFilter<GrainAccess>();
         silo.Services.AddSingleton<IGrainPropertiesProvider, LedgerMark.Publisher>();

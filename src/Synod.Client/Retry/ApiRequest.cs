@@ -17,6 +17,9 @@ internal sealed record ApiRequest(HttpMethod Method, string Path, byte[]? Body, 
 {
     private const string Json = "application/json";
 
+    /// <summary>The option of a message with the time for its attempt. The transport over grains reads it, and tells the silo.</summary>
+    public static readonly HttpRequestOptionsKey<TimeSpan> AttemptTimeKey = new("Synod.AttemptTime");
+
     /// <summary>The type of the body.</summary>
     public string ContentType { get; init; } = Json;
 

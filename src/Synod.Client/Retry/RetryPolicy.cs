@@ -9,7 +9,7 @@ public sealed record RetryPolicy
     /// <summary>The maximum number of attempts, including the first; 1 for no retries.</summary>
     public int MaxAttempts { get; init; } = 10;
 
-    /// <summary>The longest time for all attempts and the waits between them.</summary>
+    /// <summary>The longest time for all attempts, and for the waits before and between them.</summary>
     public TimeSpan TotalTime { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>The longest time for one attempt.</summary>
@@ -54,6 +54,12 @@ internal sealed class RetrySchedule(RetryPolicy policy, TimeProvider clock, Func
             return left > TimeSpan.Zero ? left : TimeSpan.Zero;
         }
     }
+
+    /// <summary>
+    /// How long the next attempt may wait for its turn. Some time is kept for the attempt itself: a write that is sent at the last moment
+    /// would end with an unknown outcome.
+    /// </summary>
+    public TimeSpan Patience => Remaining - (policy.AttemptTime < policy.TotalTime / 10 ? policy.AttemptTime : policy.TotalTime / 10);
 
     /// <summary>Waits until the next attempt is due. Returns false at once if no attempt is left.</summary>
     public async Task<bool> WaitAsync(TimeSpan? retryAfter, CancellationToken cancellationToken)

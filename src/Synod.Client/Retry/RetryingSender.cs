@@ -10,7 +10,7 @@ namespace Synod.Client;
 /// Sends a request until it is answered, within the bounds of the <see cref="RetryPolicy"/>. It remembers whether any attempt may have
 /// reached the ledger: only then is a failed write's outcome unknown.
 /// </summary>
-internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses, SynodClientOptions options)
+internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses, CallLimiter limiter, SynodClientOptions options)
 {
     // With several addresses, a node that has not answered is probed: a few times soon, and then less often.
     private const int EarlyProbes = 3;
@@ -30,28 +30,51 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
     {
         var schedule = Begin();
         var mayHaveHappened = false;
-        var ledger = addresses.Count > 1 ? ApiPath.LedgerIn(request.Path) : null;
+        var kind = ApiPath.KindOf(request.Method.Method, request.Path);
+        var ledger = ApiPath.LedgerIn(request.Path);
+        var routed = addresses.Count > 1 ? ledger : null;
+        (Uri Server, Attempt Attempt)? last = null;
         while (true)
         {
-            var server = addresses.For(ledger);
-            var attempt = await TryAtAsync(server, request, schedule.Remaining, cancellationToken);
-            if (ledger is not null && !attempt.IsFaultOfMachine)
+            if (kind != CallKind.Unlimited && !limiter.TryEnter(ledger ?? ""))
             {
-                foreach (var address in addresses.Leaders.Learn(server, ledger, attempt.Answer!, _clock))
+                // Only another attempt can settle an unknown outcome.
+                var isUrgent = kind == CallKind.Urgent || mayHaveHappened;
+                var waiting = new WaitingCall(ledger ?? "", isUrgent, request.Body?.Length ?? 0, schedule.Patience);
+                if (!await limiter.WaitAsync(waiting, cancellationToken))
                 {
-                    _ = IdentifyAsync(address);
+                    cancellationToken.ThrowIfCancellationRequested();
+                    throw last is { } failed
+                        ? GiveUp(failed.Server, failed.Attempt, mayHaveHappened, schedule.Attempts - 1)
+                        : limiter.Limits.NotSent();
                 }
             }
 
+            var server = addresses.For(routed);
+            Attempt attempt;
+            try
+            {
+                attempt = await TryAtAsync(server, request, schedule.Remaining, cancellationToken);
+            }
+            finally
+            {
+                if (kind != CallKind.Unlimited)
+                {
+                    limiter.Leave(ledger ?? "");
+                }
+            }
+
+            LearnLeader(server, routed, attempt);
             if (attempt.Answer is { IsSuccess: true } answer)
             {
                 return mayHaveHappened ? answer with { FollowsUnknown = true } : answer;
             }
 
             mayHaveHappened |= request.IsWrite && attempt.MayHaveHappened;
+            last = (server, attempt);
 
             // Retry-After is about the node that answered.
-            var retryAfter = addresses.For(ledger) == server ? attempt.Answer?.RetryAfter : null;
+            var retryAfter = addresses.For(routed) == server ? attempt.Answer?.RetryAfter : null;
             if (!attempt.IsWorthRepeating || !await schedule.WaitAsync(retryAfter, cancellationToken))
             {
                 throw GiveUp(server, attempt, mayHaveHappened, schedule.Attempts);
@@ -92,6 +115,19 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
         }
 
         return attempt;
+    }
+
+    private void LearnLeader(Uri server, string? ledger, Attempt attempt)
+    {
+        if (ledger is null || attempt.IsFaultOfMachine)
+        {
+            return;
+        }
+
+        foreach (var address in addresses.Leaders.Learn(server, ledger, attempt.Answer!, _clock))
+        {
+            _ = IdentifyAsync(address);
+        }
     }
 
     // Runs in the background, so it ignores all exceptions: the application may dispose of its HTTP client meanwhile.
@@ -142,6 +178,7 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
         try
         {
             using var message = request.ToMessage(server);
+            message.Options.Set(ApiRequest.AttemptTimeKey, limit);
             if (options.ApiKey is { } key)
             {
                 message.Headers.Authorization = new AuthenticationHeaderValue("Bearer", key);

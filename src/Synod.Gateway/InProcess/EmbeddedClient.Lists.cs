@@ -129,6 +129,7 @@ internal sealed partial class EmbeddedClient
         while (true)
         {
             var page = await AskAsync(
+                CallKind.Unlimited,
                 call => cursors.NameLossAsync(call.AskAsync(ledger, new ReadEvents(filter, start, SynodClient.MaxPage, EventTimeout))),
                 cancellationToken);
             foreach (var happened in Details.EventsOf(page, ledger, cursors))

@@ -88,6 +88,7 @@ internal sealed partial class EmbeddedClient
 
     private Task<byte[]> ReadProofAsync(LedgerName ledger, Func<LedgerCall, Task<string>> read, CancellationToken cancellationToken) =>
         AskAsync(
+            options.Witnessed ? CallKind.Unlimited : CallKind.Ordinary,
             async call =>
             {
                 var file = await read(call);

@@ -94,6 +94,7 @@ internal sealed partial class EmbeddedClient
     {
         Failures.ThrowIfMalformed(CommandSyntax.Problem(command));
         return AskAsync(
+            command is PostPending or CapturePending or VoidPending ? CallKind.Urgent : CallKind.Ordinary,
             async call =>
             {
                 var done = Outcomes.Done(command is SubmitTransaction submit

@@ -15,6 +15,11 @@ namespace Synod.Embedded;
 internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOptions options, GatewayOptions gateway)
     : ISynodClient, IEventPages
 {
+    // The client does not tell ledgers apart: its limit is far above what one shard needs.
+    private const string AnyLedger = "";
+
+    private readonly CallLimiter _limiter = new(CallLimits.OfClient(options, CallLimits.OfEmbeddedClient), options.Clock);
+
     /// <summary>The memory for writes, which a host shares with its gateway.</summary>
     public MemoryBudget Memory { get; init; } = MemoryBudget.ForWrites(gateway.Memory, options.Clock);
 
@@ -103,16 +108,31 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
             : await ledgers.ReadHeadsAsync(cancellationToken);
 
     /// <summary>Asks until there is an answer, within the bounds of the <see cref="RetryPolicy"/>, as a client over HTTP does.</summary>
-    private async Task<T> AskAsync<T>(Func<DirectCall, Task<T>> ask, CancellationToken cancellationToken)
+    private Task<T> AskAsync<T>(Func<DirectCall, Task<T>> ask, CancellationToken cancellationToken) =>
+        AskAsync(CallKind.Ordinary, ask, cancellationToken);
+
+    private async Task<T> AskAsync<T>(CallKind kind, Func<DirectCall, Task<T>> ask, CancellationToken cancellationToken)
     {
         // A call may start work that other callers wait for, such as a group of payments. That must not depend on this caller's thread.
         // The caller gets its context back when this method returns its task.
         SynchronizationContext.SetSynchronizationContext(null);
         RetrySchedule? schedule = null;
         SynodOutcomeUnknownException? unknown = null;
+        SynodException? failure = null;
         while (true)
         {
-            SynodException failure;
+            if (kind != CallKind.Unlimited && !_limiter.TryEnter(AnyLedger))
+            {
+                schedule ??= Begin();
+                var isUrgent = kind == CallKind.Urgent || unknown is not null;
+                var waiting = new WaitingCall(AnyLedger, isUrgent, ContentBytes: 0, schedule.Patience);
+                if (!await _limiter.WaitAsync(waiting, cancellationToken))
+                {
+                    cancellationToken.ThrowIfCancellationRequested();
+                    throw unknown ?? failure ?? _limiter.Limits.NotSent();
+                }
+            }
+
             try
             {
                 return await ask(new DirectCall(await host.OpenedAsync(cancellationToken), Memory, cancellationToken));
@@ -120,6 +140,13 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
             catch (Exception e) when (Failures.Of(e) is { } known)
             {
                 failure = known;
+            }
+            finally
+            {
+                if (kind != CallKind.Unlimited)
+                {
+                    _limiter.Leave(AnyLedger);
+                }
             }
 
             unknown = failure as SynodOutcomeUnknownException ?? unknown;

@@ -5,6 +5,9 @@ namespace Synod.Grains;
 /// <summary>Turns the messages of a client into <see cref="ApiCall"/>s. It opens no connection.</summary>
 internal sealed class ApiHandler(Func<ApiCall, CancellationToken, Task<ApiReply>> send) : HttpMessageHandler
 {
+    // SynodClient sets this option of each message.
+    private static readonly HttpRequestOptionsKey<TimeSpan> AttemptTimeKey = new("Synod.AttemptTime");
+
     /// <summary>A client on this handler. Its address only appears in error messages.</summary>
     public HttpClient CreateClient() => new(this) { BaseAddress = new Uri("http://orleans"), Timeout = Timeout.InfiniteTimeSpan };
 
@@ -13,7 +16,8 @@ internal sealed class ApiHandler(Func<ApiCall, CancellationToken, Task<ApiReply>
         var call = new ApiCall(
             request.Method.Method, request.RequestUri!.PathAndQuery, request.Headers.Authorization?.ToString(),
             request.Headers.Accept.ToString(), request.Content?.Headers.ContentType?.ToString(),
-            request.Content is null ? [] : await request.Content.ReadAsByteArrayAsync(cancellationToken));
+            request.Content is null ? [] : await request.Content.ReadAsByteArrayAsync(cancellationToken),
+            request.Options.TryGetValue(AttemptTimeKey, out var attemptTime) ? attemptTime : null);
         var reply = await send(call, cancellationToken).WaitAsync(cancellationToken);
 
         // The gateway answers a cancelled request too, with a status for its logs.

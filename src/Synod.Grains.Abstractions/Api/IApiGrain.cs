@@ -14,8 +14,10 @@ internal interface IApiGrain : IGrainWithIntegerKey
 }
 
 /// <summary>A request. Its target is the escaped path with the query.</summary>
+/// <remarks>The client gives it up after <c>AttemptTime</c>. Versions before 1.10 neither send nor heed that field.</remarks>
 [GenerateSerializer, Immutable, Alias("synod.ApiCall")]
-internal sealed record ApiCall(string Method, string Target, string? Authorization, string Accept, string? ContentType, byte[] Body)
+internal sealed record ApiCall(
+    string Method, string Target, string? Authorization, string Accept, string? ContentType, byte[] Body, TimeSpan? AttemptTime = null)
 {
     // An application's call filter may log arguments, and a record would print the key.
     public override string ToString() => $"{Method} {Target}";

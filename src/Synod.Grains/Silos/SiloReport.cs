@@ -3,7 +3,7 @@ namespace Synod.Grains;
 /// <summary>The report of this silo for load balancers and operators.</summary>
 internal sealed class SiloReport(
     SiloShards shards, SiloReadiness readiness, SiloHeartbeats heartbeats, ShardLocations places, ClusterPorts ports, SiloFencing fencing,
-    BackgroundTasks background, ShardOptions options, FormatGate format, SiloLabel? label = null)
+    BackgroundTasks background, ShardOptions options, FormatGate format, RefusedCalls refused, SiloLabel? label = null)
     : IDisposable
 {
     private readonly TroubleGauge? _gauge = ports.HasGauges ? new(() => background.Troubles) : null;
@@ -18,6 +18,7 @@ internal sealed class SiloReport(
         .. shards.LedHere.SelectMany(shard => shard.Damage).Select(damage => $"{damage}"),
         .. WebhookTrouble.WarningsOf(shards.LedHere),
         .. heartbeats.Warnings,
+        .. refused.Warnings,
         .. format.Warnings,
         .. shards.Memory.Warnings,
         .. LedgerService.AdviseSleep(ports.Acceptors, options, shards.FindLed(ShardKey.Directory)?.Census),

@@ -17,6 +17,7 @@ public sealed partial class LimitsPageTests
     {
         string[] projects = ["Consensus", "Proofs", "Ledger", "Runtime", "Hosting", "Import", "Gateway", "Server.Shared", "Server"];
         var types = projects.Select(name => Assembly.Load("Synod." + name)).Append(typeof(ExitCode).Assembly)
+            .Append(Assembly.Load("Synod.Grains"))
             .SelectMany(assembly => assembly.GetTypes()).Append(typeof(ushort)).ToLookup(type => type.Name);
         var figures = Page.Split('\n').Where(line => line.StartsWith('|'))
             .SelectMany(row => Figure().Matches(Code().Replace(row.Split('|')[2], ""))).ToArray();

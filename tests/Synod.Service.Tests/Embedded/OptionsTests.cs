@@ -49,6 +49,7 @@ public sealed class OptionsTests : IDisposable
     [InlineData("\"Gateway\": {\"BodyTimeout\": \"2 minutes\"}", "Synod:Gateway:BodyTimeout")]
     [InlineData("\"Gateway\": {\"MaxItem\": 5}", "'MaxItem'")]
     [InlineData("\"Client\": {\"Retry\": {\"MaxAttempts\": 0}}", "Synod:Client:Retry:MaxAttempts must be at least 1, not 0.")]
+    [InlineData("\"Client\": {\"MaxCallsInFlight\": 0}", "Synod:Client:MaxCallsInFlight must be at least 1, not 0")]
     [InlineData("\"WarnAt\": {\"DiskFreePercent\": 101}", "Synod:WarnAt:DiskFreePercent must be from 0 to 100, not 101.")]
     [InlineData("\"SleepAfter\": \"00:00:00\"", "Synod:SleepAfter must be above 0")]
     [InlineData("\"StateLimitMib\": -1", "Synod:StateLimitMib must be at least 0")]

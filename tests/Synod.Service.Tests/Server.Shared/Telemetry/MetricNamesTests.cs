@@ -19,6 +19,9 @@ public sealed partial class MetricNamesTests : IDisposable
     // The terminal writes it to a file: see MirrorTests.
     private const string MirrorGauge = "synod_mirror_up_to_date_timestamp_seconds";
 
+    // Only an overloaded silo has them: see BackPressureTests.
+    private static readonly string[] OfSilos = ["synod_calls_waiting", "synod_calls_refused_total"];
+
     private readonly string _data = Directory.CreateTempSubdirectory("synod-").FullName;
 
     [Fact]
@@ -30,7 +33,7 @@ public sealed partial class MetricNamesTests : IDisposable
         {
             var text = await File.ReadAllTextAsync(Path.Combine(docs, file));
             Assert.NotEmpty(NamePattern().Matches(text));
-            foreach (var name in NamePattern().Matches(text).Select(match => match.Value).Distinct().Except([MirrorGauge]))
+            foreach (var name in NamePattern().Matches(text).Select(match => match.Value).Distinct().Except([MirrorGauge, .. OfSilos]))
             {
                 // The text may name a histogram, which is exported with suffixes such as _bucket.
                 Assert.True(Regex.IsMatch(metrics, $"^{name}(_bucket)?{{", RegexOptions.Multiline), $"{file}: {name}");

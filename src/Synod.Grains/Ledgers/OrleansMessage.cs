@@ -1,0 +1,38 @@
+using System.Reflection;
+
+namespace Synod.Grains;
+
+/// <summary>Reads the message of an incoming call. Orleans keeps it internal, so this uses reflection. Only waiting calls need it.</summary>
+/// <remarks>With a version of Orleans that has other names, each method returns null, and callers fall back on defaults.</remarks>
+internal static class OrleansMessage
+{
+    private const BindingFlags AnyInstance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+    private const string Cancellation = "Orleans.Runtime.IGrainCallCancellationExtension";
+
+    private static readonly Type? Context = typeof(IClientBuilder).Assembly.GetType("Orleans.Runtime.GrainMethodInvoker");
+    private static readonly FieldInfo? Message = Context?.GetField("message", AnyInstance);
+    private static readonly PropertyInfo? TimeToLive = Message?.FieldType.GetProperty("TimeToLive", AnyInstance);
+    private static readonly PropertyInfo? Id = Message?.FieldType.GetProperty("Id", AnyInstance);
+
+    /// <summary>The time until the caller's response timeout; null if the message does not expire.</summary>
+    public static TimeSpan? FindTimeLeft(IIncomingGrainCallContext context) => Read(context, TimeToLive) as TimeSpan?;
+
+    /// <summary>The id by which the caller may cancel this call.</summary>
+    public static CallId? FindId(IIncomingGrainCallContext context) =>
+        context.SourceId is { } sender && Read(context, Id) is { } number ? new CallId(sender, number) : null;
+
+    /// <summary>The call that this one cancels; null if it is no cancellation.</summary>
+    public static CallId? FindCancelled(IIncomingGrainCallContext context) =>
+        context.InterfaceMethod.DeclaringType?.FullName == Cancellation && context.Request.GetArgumentCount() >= 2
+        && context.Request.GetArgument(0) is GrainId sender && context.Request.GetArgument(1) is { } number
+            ? new CallId(sender, number)
+            : null;
+
+    private static object? Read(IIncomingGrainCallContext context, PropertyInfo? property) =>
+        context.GetType() == Context ? property?.GetValue(Message!.GetValue(context)) : null;
+}
+
+/// <summary>Identifies a call among those of all callers.</summary>
+/// <param name="Sender">The calling grain or client app.</param>
+/// <param name="Number">The sender's correlation id, whose type is internal to Orleans.</param>
+internal readonly record struct CallId(GrainId Sender, object Number);
