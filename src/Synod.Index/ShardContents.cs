@@ -8,7 +8,8 @@ namespace Synod.Index;
 /// </summary>
 /// <remarks>
 /// One thread writes at a time, the one that holds <see cref="BeginWriteAsync"/>. Readers see a block wholly or not at all: it is first
-/// staged in files, and then committed by a change in memory, which cannot fail. If the staging fails, the next block overwrites it.
+/// staged in files, and then committed by a change in memory. If the staging fails, the next block overwrites it. The commit fails only
+/// if the heap is full, which leaves the contents <see cref="IsTorn"/>.
 /// </remarks>
 /// <param name="key">The index's key.</param>
 /// <param name="isInBlobs">See <see cref="FactCheck"/>.</param>
@@ -22,12 +23,19 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs, MemtableBudget
     private readonly FactCheck _newFacts = new(key, isInBlobs);
     private bool _closed;
     private volatile string? _flushFailure;
+    private volatile bool _isTorn;
 
     /// <summary>The last committed block.</summary>
     public ulong Height { get => Volatile.Read(ref field); protected set => Volatile.Write(ref field, value); }
 
     /// <summary>Why its last flush failed, while the <see cref="MemtableBudget"/> is exceeded; otherwise null.</summary>
     public string? FlushFailure => memtables.IsExceeded ? _flushFailure : null;
+
+    /// <summary>
+    /// True if a change has run out of memory, and may be half made. All reads and writes then fail with
+    /// <see cref="InsufficientMemoryException"/>. The saved files are whole, so the shard can be closed and opened again.
+    /// </summary>
+    public bool IsTorn => _isTorn;
 
     /// <summary>The bytes that <see cref="FlushAsync"/> frees. Only for the writer.</summary>
     protected virtual long MemtableBytes => Facts.MemtableBytes + Past.MemtableBytes + Lines.StagingBytes;
@@ -121,8 +129,14 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs, MemtableBudget
     /// </summary>
     public async ValueTask<IDisposable> BeginWriteAsync(CancellationToken cancellationToken)
     {
-        await _writing.WaitAsync(cancellationToken);
-        return new Lease(EndWrite);
+        var lease = await WaitForWriterAsync(cancellationToken);
+        if (_isTorn)
+        {
+            lease.Dispose();
+            throw Torn();
+        }
+
+        return lease;
     }
 
     /// <summary>Adds a block atomically.</summary>
@@ -130,37 +144,26 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs, MemtableBudget
     /// <exception cref="StoreException">The disk is full, or failed.</exception>
     public void Append(IndexedBlock block)
     {
-        MakeRoom(block);
-        var idBuffer = FactBuffers.Rent(block.Transactions.Count);
-        var allBuffer = FactBuffers.Rent(block.Terms.Count == 0 ? 0 : block.Transactions.Count + block.Terms.Count);
-        var ofIds = _newFacts.Check(Facts, Items.Of(block.Transactions), block.LookUp as LookUp, block.IsUntrusted, idBuffer);
-        var facts = Terms.Add(ofIds, block.Terms, allBuffer);
-        Facts.Stage(facts);
-        Past.Stage(block.Corrections);
-        Lines.Stage(Items.Of(block.Lines));
-        Hashes.Stage(block.Tiles);
-        Stage(block, facts.Span);
-        Write(() =>
+        try
         {
-            Facts.CountStaged();
-            Past.CountStaged();
-            Lines.CountStaged();
-            Hashes.CountStaged();
-            CountStaged(block);
-            TermsFrom ??= block.Row.FirstIndex;
-            Height = block.Row.Height;
-        });
-
-        // After a failure the memtable still refers to the buffers, so they are left to the collector.
-        FactBuffers.Return(ref idBuffer);
-        FactBuffers.Return(ref allBuffer);
+            StageAndCommit(block);
+        }
+        catch (OutOfMemoryException)
+        {
+            _isTorn = true;
+            throw;
+        }
     }
 
     /// <summary>Waits for readers and the writer, then closes all files.</summary>
     public virtual async ValueTask DisposeAsync()
     {
-        using var writing = await BeginWriteAsync(CancellationToken.None);
-        Write(() => _closed = true);
+        // Unlike other changes, closing works on torn contents.
+        using var writing = await WaitForWriterAsync(CancellationToken.None);
+        ObjectDisposedException.ThrowIf(_closed, this);
+        _lock.EnterWriteLock();
+        _closed = true;
+        _lock.ExitWriteLock();
         await Facts.DisposeAsync();
         await Past.Runs.DisposeAsync();
         Lines.Dispose();
@@ -171,7 +174,7 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs, MemtableBudget
     /// <param name="facts">Its facts and search terms, sorted.</param>
     protected abstract void Stage(IndexedBlock block, ReadOnlySpan<FactRecord> facts);
 
-    /// <summary>Commits that part, under the write lock. It must not fail.</summary>
+    /// <summary>Commits that part, under the write lock. Only a full heap may make it fail.</summary>
     protected abstract void CountStaged(IndexedBlock block);
 
     /// <summary>Writes a run if memory would overflow with this block.</summary>
@@ -235,7 +238,7 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs, MemtableBudget
         _lock.EnterReadLock();
         try
         {
-            ObjectDisposedException.ThrowIf(_closed, this);
+            ThrowIfUnusable();
             return read();
         }
         finally
@@ -249,13 +252,65 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs, MemtableBudget
         _lock.EnterWriteLock();
         try
         {
-            ObjectDisposedException.ThrowIf(_closed, this);
+            ThrowIfUnusable();
             write();
+        }
+        catch (OutOfMemoryException)
+        {
+            _isTorn = true;
+            throw;
         }
         finally
         {
             _lock.ExitWriteLock();
         }
+    }
+
+    private static InsufficientMemoryException Torn() => new("The index ran out of memory during a change, and must be opened again.");
+
+    private void StageAndCommit(IndexedBlock block)
+    {
+        MakeRoom(block);
+        var idBuffer = FactBuffers.Rent(block.Transactions.Count);
+        var allBuffer = FactBuffers.Rent(block.Terms.Count == 0 ? 0 : block.Transactions.Count + block.Terms.Count);
+        var ofIds = _newFacts.Check(Facts, Items.Of(block.Transactions), block.LookUp as LookUp, block.IsUntrusted, idBuffer);
+        var facts = Terms.Add(ofIds, block.Terms, allBuffer);
+        Facts.Stage(facts);
+        Past.Stage(block.Corrections);
+        Lines.Stage(Items.Of(block.Lines));
+        Hashes.Stage(block.Tiles);
+        Stage(block, facts.Span);
+        Write(() =>
+        {
+            Facts.CountStaged();
+            Past.CountStaged();
+            Lines.CountStaged();
+            Hashes.CountStaged();
+            CountStaged(block);
+            TermsFrom ??= block.Row.FirstIndex;
+            Height = block.Row.Height;
+        });
+
+        // After a failure the memtable still refers to the buffers, so they are left to the collector.
+        FactBuffers.Return(ref idBuffer);
+        FactBuffers.Return(ref allBuffer);
+    }
+
+    private void ThrowIfUnusable()
+    {
+        ObjectDisposedException.ThrowIf(_closed, this);
+        if (_isTorn)
+        {
+            throw Torn();
+        }
+    }
+
+    private async ValueTask<Lease> WaitForWriterAsync(CancellationToken cancellationToken)
+    {
+        // Allocated first: a failure after the wait would never release the semaphore.
+        var lease = new Lease(EndWrite);
+        await _writing.WaitAsync(cancellationToken);
+        return lease;
     }
 
     private void EndWrite()
@@ -280,7 +335,7 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs, MemtableBudget
 
         try
         {
-            if (!_closed)
+            if (!_closed && !_isTorn)
             {
                 await FlushAsync();
                 _flushFailure = null;
@@ -293,6 +348,11 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs, MemtableBudget
         catch (ObjectDisposedException)
         {
             // The shard's index is being closed, which frees its memory too.
+        }
+        catch (OutOfMemoryException)
+        {
+            // The shard learns of it at its next call.
+            _isTorn = true;
         }
         finally
         {

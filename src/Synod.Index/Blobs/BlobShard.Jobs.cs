@@ -109,7 +109,7 @@ internal sealed partial class BlobShard
         {
             NoteDamage(e);
         }
-        catch (Exception e) when (e is StoreException or MissingBlobException or OperationCanceledException)
+        catch (Exception e) when (e is StoreException or MissingBlobException or OperationCanceledException or OutOfMemoryException)
         {
             // The next manifest begins the job again. The status shows an outage.
         }
@@ -125,7 +125,7 @@ internal sealed partial class BlobShard
         {
             await EndAsync(job, result);
         }
-        catch (StoreException)
+        catch (Exception e) when (e is StoreException or OutOfMemoryException)
         {
             // The uploads are deleted after the next manifest.
         }

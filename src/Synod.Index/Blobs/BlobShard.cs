@@ -71,7 +71,7 @@ internal sealed partial class BlobShard : ShardContents
                 return Read(() => _files.UnpublishedBytes + _journals.Sum(journal => journal.UnpublishedBytes)
                     + Facts.Runs.Concat<IRun>(Past.Runs).Sum(run => ((PagedFile)run.File).UnpublishedBytes));
             }
-            catch (ObjectDisposedException)
+            catch (Exception e) when (e is ObjectDisposedException or InsufficientMemoryException)
             {
                 return 0;
             }
@@ -126,7 +126,8 @@ internal sealed partial class BlobShard : ShardContents
     /// <summary>Ends its background work, and frees its memory and its pages. Unpublished blocks are lost.</summary>
     public override async ValueTask DisposeAsync()
     {
-        await Opened;
+        // An opening that has run out of memory must still free its pages.
+        await Opened.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         await StopJobsAsync(letsSmallOneEnd: true);
         using var turn = await TakeTurnAsync();
         if (!_isClosed)
@@ -190,8 +191,10 @@ internal sealed partial class BlobShard : ShardContents
 
     private async ValueTask<IDisposable> TakeTurnAsync()
     {
+        // Allocated first: a failure after the wait would never release the semaphore.
+        var lease = new Lease(() => _turn.Release());
         await _turn.WaitAsync();
-        return new Lease(() => _turn.Release());
+        return lease;
     }
 
     // The caller is the writer. Only a local key defers a checkpoint, so this waits for no network.

@@ -101,9 +101,9 @@ internal sealed class MergingRuns<TRun>(IndexFiles directory, Func<SegmentName> 
         {
             case OperationCanceledException:
                 return [];
-            case StoreException error and not CorruptRecordException:
+            case (StoreException and not CorruptRecordException) or OutOfMemoryException:
                 // For example, a full disk. The runs are unchanged. A merge is retried with the next block, and a split after a save.
-                Failure = $"The index cannot merge its runs, so lookups get slower. {error.Message}";
+                Failure = $"The index cannot merge its runs, so lookups get slower. {merge.Exception.InnerException.Message}";
                 return [];
             case { } error:
                 throw error;

@@ -9,6 +9,8 @@ namespace Synod.Runtime;
 /// <remarks>
 /// Blocks are appended in order. Appending a block that is there already changes nothing, so two processes may append the same chosen
 /// block; appending across a gap is an error of the caller. Reads may run while an append runs, and see the index before or after it.
+/// After an <see cref="OutOfMemoryException"/> of a write, the caller closes the shard. An index that may be left with half a change fails
+/// all calls for that shard with <see cref="InsufficientMemoryException"/> until then.
 /// </remarks>
 public interface IShardIndex
 {

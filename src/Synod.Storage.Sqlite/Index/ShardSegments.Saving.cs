@@ -23,21 +23,23 @@ internal sealed partial class ShardSegments
     // True from the start of a manifest's commit until a commit is known to have succeeded.
     private bool _isInDoubt;
 
-    /// <summary>True if there are blocks after the last saved manifest.</summary>
-    public bool HasUnsaved => Height != _saved.Height;
+    /// <summary>True if there are blocks after the last saved manifest, and they can be saved.</summary>
+    public bool HasUnsaved => !IsTorn && Height != _saved.Height;
 
     /// <summary>
     /// Waits until no other save is under way, and begins one. Disposing of the result ends it, whether it succeeded or not.
     /// </summary>
     public async ValueTask<IDisposable> BeginSaveAsync(CancellationToken cancellationToken)
     {
-        await _saving.WaitAsync(cancellationToken);
-        return new Lease(() =>
+        // Allocated first: a failure after the wait would never release the semaphore.
+        var lease = new Lease(() =>
         {
             Interlocked.Exchange(ref _headsFile, null)?.Dispose();
             Volatile.Write(ref _savedRuns, null);
             _saving.Release();
         });
+        await _saving.WaitAsync(cancellationToken);
+        return lease;
     }
 
     /// <summary>True if the saved snapshot is newer than this block.</summary>

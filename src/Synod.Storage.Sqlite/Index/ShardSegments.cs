@@ -81,7 +81,7 @@ internal sealed partial class ShardSegments : ShardContents
                 return Read(() => Facts.Runs.Select(run => run.FilterFailure)
                     .Append(Facts.Runs.Failure ?? Past.Runs.Failure ?? FlushFailure).OfType<string>().ToArray());
             }
-            catch (ObjectDisposedException)
+            catch (Exception e) when (e is ObjectDisposedException or InsufficientMemoryException)
             {
                 return [];
             }

@@ -350,6 +350,11 @@ public sealed partial class SqliteShardIndex : IShardIndex, ILateCheckpoints, IA
         shard,
         async segments =>
         {
+            if (segments.IsTorn)
+            {
+                return;
+            }
+
             using var writing = await segments.BeginWriteAsync(CancellationToken.None);
             if (segments.HasUnsaved)
             {
