@@ -20,6 +20,18 @@ groups:
         annotations:
           summary: "{{ $labels.shard }} is read and not written"
           action: "synod status says why; docs/operate/runbooks.md has what to do."
+      - alert: SynodShardHasStopped
+        expr: max by (shard) (synod_shard_stopped) > 0
+        annotations:
+          summary: "{{ $labels.shard }} has stopped permanently, after corrupt data or a broken invariant"
+          action: "synod status and the log say why; docs/operate/runbooks.md has what to do."
+      # A shard that opens again within two minutes needs no operator.
+      - alert: SynodShardIsOutOfMemory
+        expr: max by (shard) (synod_shard_out_of_memory) > 0
+        for: 2m
+        annotations:
+          summary: "{{ $labels.shard }} ran out of memory, and waits for room to open again"
+          action: "Free memory, or give the process more; docs/operate/runbooks.md has the steps."
       - alert: SynodSiloIsDemoted
         expr: synod_silo_demoted > 0
         for: 10m

@@ -33,6 +33,7 @@ internal sealed partial class SiloHeartbeats
     private (long Revision, Demotion[] Demoted) _applied = (0, []);
     private (IReadOnlyList<SiloAddress> Active, string[] Others) _view = ([], []);
     private QuorumProbe? _quorum;
+    private bool _isShortOfMemory;
     private (Timestamp Time, long Ticks) _newestBlock;
 
     public SiloHeartbeats(
@@ -46,6 +47,7 @@ internal sealed partial class SiloHeartbeats
         _rule = new FailoverRule(_address, _tick);
         places.Called = Rouse;
         shards.Memory.FindStandby = shard => _reports.Find(places.FollowerOf(shard.ToString()));
+        shards.Memory.FindLeader = shard => _reports.Find(places.LeaderOf(shard.ToString()));
     }
 
     /// <summary>Why a load balancer should avoid this silo; null if there is no reason.</summary>
@@ -59,6 +61,9 @@ internal sealed partial class SiloHeartbeats
 
     /// <summary>A sentence for each demoted silo.</summary>
     public IEnumerable<string> Warnings => Read(rule => rule.Demoted).Select(Describe);
+
+    /// <summary>The <see cref="Warnings"/> that a rollout waits for. A silo that lacks memory may need that rollout to get more.</summary>
+    public IEnumerable<string> Gaps => Read(rule => rule.Demoted).Where(one => one.Cause is not DemotionCause.OutOfMemory).Select(Describe);
 
     /// <summary>The silence after which a silo is demoted now. It grows while this silo is starved.</summary>
     public TimeSpan Limit => Read(rule => rule.Limit) * _tick;
@@ -114,7 +119,7 @@ internal sealed partial class SiloHeartbeats
     private Heartbeat BeatOf(FailoverRule rule) => rule.Beat(Time.GetUtcNow()) with
     {
         NewestBlock = _ports.Clock.NewestBlock,
-        Memory = _shards.Memory.ReportAs(_address),
+        Memory = _shards.Memory.ReportAs(_address, _isShortOfMemory),
     };
 
     private void Tick(TimeSpan sinceLast, TimeSpan dozed)
@@ -128,6 +133,7 @@ internal sealed partial class SiloHeartbeats
                 _reports.KeepOnly(_view.Others);
             }
 
+            _isShortOfMemory = health.IsShortOfMemory;
             _roused = new(TaskCreationOptions.RunContinuationsAsynchronously);
             var newest = _ports.Clock.NewestBlock;
             _newestBlock = (newest, newest == _newestBlock.Time ? _newestBlock.Ticks + 1 : 0);
@@ -172,7 +178,8 @@ internal sealed partial class SiloHeartbeats
         var recipients = _rule.Recipients(isBeatDue, isListNew: _applied.Revision != _rule.Revision);
 
         // Any silo may lead a shard that this one stands by for.
-        foreach (var silo in isBeatDue && _shards.Memory.IsTight ? recipients.Union(_view.Others) : recipients)
+        var tellsAll = isBeatDue && (_isShortOfMemory || _shards.Memory.IsTight);
+        foreach (var silo in tellsAll ? recipients.Union(_view.Others) : recipients)
         {
             _ = SendAsync(silo, beat, timeout: 4 * _rule.Limit * _tick);
         }
@@ -227,7 +234,8 @@ internal sealed partial class SiloHeartbeats
 [GenerateSerializer, Alias("synod.Heartbeat")]
 internal readonly record struct HeartbeatSurrogate(
     long Version, string[] Silos, string[] Reasons, bool CanTakeOver, DateTimeOffset Clock, Timestamp NewestBlock,
-    string[]? OutageSilos, int[]? OutageNumbers, int[]? OutageStages, string? Sender, long StateLimit, long StateBytes);
+    string[]? OutageSilos, int[]? OutageNumbers, int[]? OutageStages, string? Sender, long StateLimit, long StateBytes,
+    bool IsShortOfMemory);
 
 [RegisterConverter]
 internal sealed class HeartbeatConverter : IConverter<Heartbeat, HeartbeatSurrogate>
@@ -237,7 +245,9 @@ internal sealed class HeartbeatConverter : IConverter<Heartbeat, HeartbeatSurrog
         surrogate.CanTakeOver, surrogate.Clock)
     {
         NewestBlock = surrogate.NewestBlock,
-        Memory = surrogate.Sender is { } sender ? new MemoryReport(sender, surrogate.StateLimit, surrogate.StateBytes) : null,
+        Memory = surrogate.Sender is { } sender
+            ? new MemoryReport(sender, surrogate.StateLimit, surrogate.StateBytes) { IsShort = surrogate.IsShortOfMemory }
+            : null,
         Outages =
         [
             .. (surrogate.OutageSilos ?? []).Zip(surrogate.OutageNumbers ?? [], surrogate.OutageStages ?? [])
@@ -249,5 +259,6 @@ internal sealed class HeartbeatConverter : IConverter<Heartbeat, HeartbeatSurrog
         value.List.Version, [.. value.List.Silos.Select(one => one.Silo)], [.. value.List.Silos.Select(one => one.Reason)],
         value.CanTakeOver, value.Clock, value.NewestBlock,
         [.. value.Outages.Select(one => one.Silo)], [.. value.Outages.Select(one => one.Number)],
-        [.. value.Outages.Select(one => (int)one.Stage)], value.Memory?.Silo, value.Memory?.Limit ?? 0, value.Memory?.Bytes ?? 0);
+        [.. value.Outages.Select(one => (int)one.Stage)], value.Memory?.Silo, value.Memory?.Limit ?? 0, value.Memory?.Bytes ?? 0,
+        value.Memory?.IsShort ?? false);
 }

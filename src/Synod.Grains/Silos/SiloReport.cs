@@ -16,6 +16,7 @@ internal sealed class SiloReport(
     [
         .. ports.Warnings().Union(Troubles.Select(trouble => trouble.Text)),
         .. shards.LedHere.SelectMany(shard => shard.Damage).Select(damage => $"{damage}"),
+        .. Shard.WarnOfOutages(shards.LedHere),
         .. WebhookTrouble.WarningsOf(shards.LedHere),
         .. heartbeats.Warnings,
         .. refused.Warnings,
@@ -37,8 +38,9 @@ internal sealed class SiloReport(
         ?? await _quorum.FindProblemAsync(cancellationToken);
 
     /// <summary>Why the cluster is not whole; null if no silo is demoted, and no acceptor or vote is missing.</summary>
+    /// <remarks>A demotion for lack of memory does not count.</remarks>
     public async ValueTask<UnavailableException?> FindGapAsync(CancellationToken cancellationToken) =>
-        (heartbeats.Warnings.FirstOrDefault() ?? await FindSilentAcceptorAsync(cancellationToken)) is { } gap
+        (heartbeats.Gaps.FirstOrDefault() ?? await FindSilentAcceptorAsync(cancellationToken)) is { } gap
             ? new UnavailableException(UnavailableReason.NoQuorum, gap)
             : shards.Repair?.WhyNotWhole;
 
@@ -54,7 +56,7 @@ internal sealed class SiloReport(
             Disk = ports.Index.Disk,
             Led = shards.LedStatus,
             Followed = [.. shards.StandbysHere.Select(standby => (standby.Key, standby.Height))],
-            AwaitingRepair = [.. shards.StandbysHere.Where(standby => standby.AwaitsRepair).Select(standby => standby.Key)],
+            AwaitingRepair = [.. shards.StandbysHere.Where(one => one.AwaitsRepair || one.IsOutOfMemory).Select(one => one.Key)],
         };
 
     public void Dispose() => _gauge?.Dispose();

@@ -43,9 +43,10 @@ internal sealed class IndexHolders(IShardIndex index)
     /// <exception cref="StoreException">See <see cref="IShardIndex.CloseAsync"/>.</exception>
     public async ValueTask LeaveAsync(ShardKey shard)
     {
-        var closing = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource closing;
         lock (_lock)
         {
+            // Before any allocation: a count that a full heap has left too high would keep the shard open permanently.
             _counts[shard]--;
             if (_counts[shard] > 0)
             {
@@ -53,6 +54,7 @@ internal sealed class IndexHolders(IShardIndex index)
             }
 
             _counts.Remove(shard);
+            closing = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             _closing.Add(shard, closing);
         }
 

@@ -71,11 +71,13 @@ internal sealed partial class ShardChain(
     /// <summary>The index. Readers find every block of the state in it.</summary>
     public TrailingIndex Index { get; } = new(shard, index);
 
-    /// <summary>Reads the state as it is between two blocks.</summary>
+    /// <summary>Reads the state as it is between two blocks. Status and background work use <see cref="Observe"/> instead.</summary>
+    /// <exception cref="UnavailableException">The chain has run out of memory.</exception>
     public T Read<T>(Func<ShardState, T> read)
     {
         lock (_lock)
         {
+            Shortage.ThrowIfNoted();
             return read(_state);
         }
     }
@@ -87,7 +89,7 @@ internal sealed partial class ShardChain(
         var waiter = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (_lock)
         {
-            if (_state.TreeSize > size)
+            if (_state.TreeSize > size || _isReplaced)
             {
                 return;
             }
@@ -164,7 +166,7 @@ internal sealed partial class ShardChain(
         lock (_lock)
         {
             _state = state;
-            WakeReaders();
+            NoteGrowth();
         }
 
         Counted?.Count(state.Size);
@@ -352,12 +354,7 @@ internal sealed partial class ShardChain(
             await CheckIndexAsync(header, cancellationToken);
         }
 
-        lock (_lock)
-        {
-            _state.Commit(draft);
-            WakeReaders();
-        }
-
+        CommitToState(draft);
         Counted?.Count(_state.Size);
         var bySize = (_state.RowCount / RowsPerEntry) + (_state.Ledgers.Count / LedgersPerEntry);
         var interval = Math.Max(HasManyNewBlocks ? 1 : options.SnapshotEveryEntries, bySize);

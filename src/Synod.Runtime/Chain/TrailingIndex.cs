@@ -9,6 +9,7 @@ namespace Synod.Runtime;
 /// <remarks>
 /// Two appends may be in flight, so that one long write does not hold up the loop. They run in order, one at a time. A failed append is
 /// retried by the next user of the index, which may be the loop. If it fails again, that user gets the exception.
+/// A write that runs out of memory is never retried: it is noted in <see cref="Shortage"/>, and all later calls fail.
 /// A catch-up collects its small blocks in a batch, which is appended when it is full, or when any later call needs it.
 /// </remarks>
 internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardIndex
@@ -40,6 +41,9 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     /// <summary>The damage that reads of the shard have found.</summary>
     public FoundDamage Damage { get; } = new(shard, () => (index as ISharedIndex)?.StateOf(shard).Generation);
 
+    /// <summary>Says whether this index, or the rest of its chain, has run out of memory.</summary>
+    public MemoryShortage Shortage { get; } = new(shard.Ledger);
+
     /// <summary>True for an <see cref="ISharedIndex"/>, whose reads may each take a round trip.</summary>
     public bool IsShared => index is ISharedIndex;
 
@@ -63,15 +67,25 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     /// <exception cref="StoreException">See <see cref="IShardIndex.CloseAsync"/>.</exception>
     public async ValueTask CloseAsync()
     {
+        lock (_lock)
+        {
+            _isClosed = true;
+        }
+
+        await _calls.WhenIdleAsync();
         bool wasHeld;
         lock (_lock)
         {
             wasHeld = _isHeld;
             _isHeld = false;
-            _isClosed = true;
+
+            // The drafts of failed appends refer to the state.
+            if (Shortage.Cause is not null)
+            {
+                _behind.Clear();
+            }
         }
 
-        await _calls.WhenIdleAsync();
         if (wasHeld)
         {
             await IndexHolders.Of(index).LeaveAsync(shard);
@@ -79,9 +93,10 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     }
 
     /// <summary>Runs a call of the index while the shard is open. A late read would open it again, and miss its newest blocks.</summary>
-    /// <exception cref="UnavailableException">The shard is closed.</exception>
+    /// <exception cref="UnavailableException">The shard is closed, or has run out of memory.</exception>
     public async ValueTask<T> WhileOpenAsync<T>(Func<ValueTask<T>> call)
     {
+        Shortage.ThrowIfNoted();
         lock (_lock)
         {
             if (_isClosed)
@@ -94,7 +109,17 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
 
         try
         {
-            return await call();
+            var result = await call();
+
+            // The call may have seen half of a block.
+            Shortage.ThrowIfNoted();
+            return result;
+        }
+        catch (InsufficientMemoryException e)
+        {
+            // The index's own background work has run out of memory, or another chain of the shard has.
+            Shortage.Note(e);
+            throw Shortage.NewRefusal();
         }
         finally
         {
@@ -211,22 +236,14 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     public async ValueTask EraseTermsAsync(ShardKey shard, IReadOnlyList<TermFact> terms, CancellationToken cancellationToken)
     {
         await DrainAsync();
-        await WhileOpenAsync(async () =>
-        {
-            await index.EraseTermsAsync(shard, terms, cancellationToken);
-            return true;
-        });
+        await WriteAsync(() => index.EraseTermsAsync(shard, terms, cancellationToken));
     }
 
     /// <summary>See <see cref="ISharedIndex.EraseOtherTermsAsync"/>. Only if <see cref="IsShared"/>.</summary>
     public async ValueTask EraseOtherTermsAsync(ShardKey shard, TransactionFact creation, IReadOnlyList<SearchTerm> kept)
     {
         await DrainAsync();
-        await WhileOpenAsync(async () =>
-        {
-            await ((ISharedIndex)index).EraseOtherTermsAsync(shard, creation, kept, CancellationToken.None);
-            return true;
-        });
+        await WriteAsync(() => ((ISharedIndex)index).EraseOtherTermsAsync(shard, creation, kept, CancellationToken.None));
     }
 
     public async ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken)
@@ -320,7 +337,7 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         ShardKey shard, ulong height, Action<Stream> write, CancellationToken cancellationToken)
     {
         await DrainAsync();
-        await index.SaveSnapshotAsync(shard, height, write, cancellationToken);
+        await NoteShortageOfAsync(() => index.SaveSnapshotAsync(shard, height, write, cancellationToken));
     }
 
     /// <summary>Waits for the appends that concern these transactions. For new transactions there are none.</summary>
@@ -367,6 +384,25 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         }
     }
 
+    private async ValueTask WriteAsync(Func<ValueTask> write) => await WhileOpenAsync(async () =>
+    {
+        await NoteShortageOfAsync(write);
+        return true;
+    });
+
+    private async ValueTask NoteShortageOfAsync(Func<ValueTask> write)
+    {
+        try
+        {
+            await write();
+        }
+        catch (Exception e) when (MemoryShortage.HasCaused(e))
+        {
+            Shortage.Note(e);
+            throw Shortage.NewRefusal();
+        }
+    }
+
     private async ValueTask DrainAsync(int atMost)
     {
         try
@@ -382,6 +418,7 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
 
     private Task RunningAsync(int atMost)
     {
+        Shortage.ThrowIfNoted();
         lock (_lock)
         {
             RetryFailed();
@@ -394,8 +431,8 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     {
         if (_batch is { } batch)
         {
-            _batch = null;
             Begin(new Append(null, async () => await index.AppendManyAsync(shard, batch.Blocks, batch.Cancellation)));
+            _batch = null;
         }
     }
 
@@ -403,7 +440,16 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     {
         var before = _behind.Count > 0 ? _behind[^1].Running : Task.CompletedTask;
         _behind.Add(append);
-        append.Running = RunAsync(append, before);
+        try
+        {
+            append.Running = RunAsync(append, before);
+        }
+        catch (OutOfMemoryException e)
+        {
+            // The append would count as written.
+            Shortage.Note(e);
+            throw;
+        }
     }
 
     private void RetryFailed()
@@ -434,9 +480,15 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         }
 
         await before;
+        Shortage.ThrowIfNoted();
         try
         {
             await append.Run();
+        }
+        catch (Exception e) when (MemoryShortage.HasCaused(e))
+        {
+            Shortage.Note(e);
+            throw Shortage.NewRefusal();
         }
         catch (OperationCanceledException e)
         {

@@ -7,9 +7,12 @@ namespace Synod.Runtime;
 /// </summary>
 /// <remarks>
 /// At most one snapshot is written at a time. Only the loop may call this class. An unexpected exception surfaces at the loop's next call.
+/// Copying and encoding change nothing, so a full heap there costs only the snapshot.
 /// </remarks>
 internal sealed class TrailingSnapshots(ShardKey shard, ILogger log)
 {
+    private const string NoMemory = "The process has too little free memory for it.";
+
     private Task _newest = Task.CompletedTask;
 
     // Its memory is reused, since many copies would pile up until a full collection. The reference is weak, since the copy also has
@@ -39,7 +42,18 @@ internal sealed class TrailingSnapshots(ShardKey shard, ILogger log)
         await DrainAsync();
         StateCopy? used = null;
         _copy?.TryGetTarget(out used);
-        var copy = state.Copy(used);
+        StateCopy copy;
+        try
+        {
+            copy = state.Copy(used);
+        }
+        catch (OutOfMemoryException)
+        {
+            _copy = null;
+            NoteFailure(state.Height, NoMemory);
+            return;
+        }
+
         _copy = new WeakReference<StateCopy>(copy);
         _newest = RunAsync(copy, index, cancellationToken);
     }
@@ -69,8 +83,7 @@ internal sealed class TrailingSnapshots(ShardKey shard, ILogger log)
         }
         catch (StoreException e)
         {
-            _trouble = $"No snapshot of {shard} was saved, so its next start takes longer. {e.Message}";
-            log.LogWarning("No snapshot of {Shard} at block {Height}: {Reason}", shard, state.Height, e.Message);
+            NoteFailure(state.Height, e.Message);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
@@ -79,8 +92,23 @@ internal sealed class TrailingSnapshots(ShardKey shard, ILogger log)
 
         void Write(Stream destination)
         {
-            SnapshotCodec.Encode(state, destination);
+            try
+            {
+                SnapshotCodec.Encode(state, destination);
+            }
+            catch (OutOfMemoryException)
+            {
+                // Without the inner exception, which would count as a failure of the index.
+                throw new StoreException(NoMemory);
+            }
+
             NoteSize(destination);
         }
+    }
+
+    private void NoteFailure(ulong height, string reason)
+    {
+        _trouble = $"No snapshot of {shard} was saved, so its next start takes longer. {reason}";
+        log.LogWarning("No snapshot of {Shard} at block {Height}: {Reason}", shard, height, reason);
     }
 }

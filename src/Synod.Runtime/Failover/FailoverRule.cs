@@ -122,6 +122,9 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
 
     private bool IsListed => _listed.Any(one => one.Silo == self);
 
+    // Such a silo returns only once it holds its shards again. Otherwise it would take them back, and fail again.
+    private bool IsDemotedForMemory => _listed.Any(one => one.Silo == self && one.Cause is DemotionCause.OutOfMemory);
+
     private bool IsResting => IsListed || IsLeftOut;
 
     private bool HearsHalf => 2 * _peers.Values.Count(peer => !IsHeard(peer)) <= _others.Length + 1;
@@ -239,7 +242,8 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
         var longestTurn = (IsFull || _ticks < ColdTicks ? LongTimeout : Limits(2)) * tick;
         var stuck = shards.Failure ?? (shards.LongestTurn > longestTurn ? "One of its shards was stuck in a block." : null);
         var unfit = IsSlow ? Demotion.Slow : HasWrongClock ? Demotion.WrongClock : null;
-        _isWell = (stuck ?? unfit) is null && shards.FollowsAll && shards.QuorumWait <= longestTurn && !shards.LacksMajority;
+        _isWell = (stuck ?? unfit) is null && shards.FollowsAll && shards.QuorumWait <= longestTurn && !shards.LacksMajority
+            && !(shards.HasLessRoomThanLeader && IsDemotedForMemory);
         _ticksCutOff = shards.LacksMajority && !AllLeaveOut && Neighbours.Any(peer => peer.CanTakeOver) ? _ticksCutOff + 1 : 0;
         TickOutages(shards.LacksMajority);
         if (_others.Length == 0 && Newest.Silos.Any(one => one.Silo == self && HasJustStarted(one)))

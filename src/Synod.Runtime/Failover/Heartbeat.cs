@@ -48,6 +48,7 @@ public sealed record Demotion(string Silo, string Reason)
     internal const string Slow = "It was starved of CPU.";
     internal const string WrongClock = "Its clock was far from those of the others.";
     internal const string NoMajority = "It did not reach a majority of the acceptors.";
+    internal const string OutOfMemory = "One of its shards ran out of memory.";
 
     /// <summary>The start of an accusation. The accuser's address follows.</summary>
     internal const string Silent = "It did not answer ";
@@ -58,6 +59,7 @@ public sealed record Demotion(string Silo, string Reason)
         Slow => DemotionCause.Slow,
         WrongClock => DemotionCause.WrongClock,
         NoMajority => DemotionCause.NoMajority,
+        OutOfMemory => DemotionCause.OutOfMemory,
         _ => Reason.StartsWith(Silent, StringComparison.Ordinal) ? DemotionCause.Silent : DemotionCause.FailingShard,
     };
 }
@@ -71,6 +73,7 @@ internal enum DemotionCause
     WrongClock,
     NoMajority,
     FailingShard,
+    OutOfMemory,
 }
 
 /// <summary>A list of demoted silos. Every silo keeps the newest one that it has seen, in memory only.</summary>
@@ -104,6 +107,12 @@ public readonly record struct ShardsHealth(string? Failure, TimeSpan LongestTurn
 
     /// <summary>True if the silo's last periodic read has got no majority of the acceptors.</summary>
     internal bool LacksMajority { get; init; }
+
+    /// <inheritdoc cref="MemoryReport.IsShort"/>
+    internal bool IsShortOfMemory { get; init; }
+
+    /// <summary>True if a standby has run out of memory although the silo that leads its shard has room.</summary>
+    internal bool HasLessRoomThanLeader { get; init; }
 
     /// <summary>Leaves out the time that a request to shared storage may take. It would be as slow on the next leader.</summary>
     public ShardsHealth Excuse(TimeSpan request) => this with { LongestTurn = LongestTurn - request, QuorumWait = QuorumWait - request };

@@ -25,7 +25,7 @@ namespace Synod.Runtime;
 /// the votes.
 /// </para>
 /// </remarks>
-public sealed class ShardStandby
+public sealed partial class ShardStandby
 {
     // Polls often while blocks arrive, and seldom when the shard is idle: each poll is a request to every acceptor.
     private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(50);
@@ -45,6 +45,8 @@ public sealed class ShardStandby
     private const int BatchBlocks = 8;
     private const int BatchBytes = 64 << 10;
 
+    private readonly ShardPorts _ports;
+    private readonly ShardOptions _options;
     private readonly TimeProvider _time;
     private readonly ProcessClock _clock;
     private readonly ILogger _log;
@@ -57,6 +59,7 @@ public sealed class ShardStandby
     private volatile bool _isResting;
     private volatile bool _isPatient;
     private TaskCompletionSource _news = new();
+    private volatile ShardChain _chain;
     private bool _isLoaded;
     private bool _isBroken;
     private volatile string? _trouble;
@@ -71,32 +74,30 @@ public sealed class ShardStandby
     public ShardStandby(ShardKey key, ShardPorts ports, ShardOptions options, ILogger log)
     {
         Key = key;
+        _ports = ports;
+        _options = options;
         _time = ports.Time;
         _clock = ports.Clock;
         _log = log;
         _heard = new PushedBlocks(ports.PushedBlocks);
-        Chain = new ShardChain(key, new ShardAcceptors(key, ports, options), ports.Index, ports.Signer, options, ports.Time, log)
-        {
-            Counted = ports.CountStateOf(key),
-            IsStandby = true,
-        };
+        _chain = NewChain();
     }
 
     /// <summary>Which shard.</summary>
     public ShardKey Key { get; }
 
     /// <summary>The height of the newest block that was read.</summary>
-    public ulong Height => Chain.Read(state => state.Height);
+    public ulong Height => Chain.Height;
 
     /// <summary>The ledgers that the shard lists, if it is the directory's.</summary>
-    public IReadOnlyList<LedgerInfo> Ledgers => Chain.Read(LedgerInfo.ListedIn);
+    public IReadOnlyList<LedgerInfo> Ledgers => Chain.Observe(LedgerInfo.ListedIn);
 
     /// <inheritdoc cref="Shard.Census"/>
-    public LedgerCensus Census => Chain.Read(LedgerCensus.In);
+    public LedgerCensus Census => Chain.Observe(LedgerCensus.In);
 
     /// <summary>True while it cannot read the votes or write its index, or is far behind. One that has ended permanently is not.</summary>
-    /// <remarks>Neither is one that <see cref="AwaitsRepair"/>.</remarks>
-    public bool IsBehind => !_hasEnded && !_isResting && !_awaitsRepair && !HasJustCaughtUp;
+    /// <remarks>Neither is one that <see cref="AwaitsRepair"/>, or has run out of memory.</remarks>
+    public bool IsBehind => !_hasEnded && !_isResting && !_awaitsRepair && !_isOutOfMemory && !HasJustCaughtUp;
 
     /// <summary>True if it has reached the end of the chain within the last seconds.</summary>
     public bool HasJustCaughtUp => _caughtUp is { } at && _time.GetElapsedTime(at.Value) <= 1.5 * MaxPause;
@@ -108,16 +109,16 @@ public sealed class ShardStandby
     internal bool HasReadOnce => _hasReadOnce;
 
     /// <summary>True if a leader can continue from the chain; false if it must be loaded again.</summary>
-    internal bool IsSound => _isLoaded && !_isBroken;
+    internal bool IsSound => _isLoaded && !_isBroken && !Chain.IsOutOfMemory;
 
     /// <summary>The state and the index.</summary>
-    internal ShardChain Chain { get; }
+    internal ShardChain Chain => _chain;
 
     /// <inheritdoc cref="Shard.DeletionsAfter"/>
-    public DeletionSteps DeletionsAfter(ulong position) => Chain.Read(state => DeletionSteps.In(state, position));
+    public DeletionSteps DeletionsAfter(ulong position) => Chain.Observe(state => DeletionSteps.In(state, position));
 
     /// <inheritdoc cref="Shard.FindListed"/>
-    public LedgerInfo? FindListed(LedgerName name) => Chain.Read(state => LedgerInfo.FindIn(state, name));
+    public LedgerInfo? FindListed(LedgerName name) => Chain.Observe(state => LedgerInfo.FindIn(state, name));
 
     /// <summary>Receives a block that the leader proposes. The block may never be chosen, and may be dropped here.</summary>
     public void Hear(ulong height, ReadOnlyMemory<byte> block) => HearAll(height, [block]);
@@ -166,6 +167,8 @@ public sealed class ShardStandby
         var before = Height;
         try
         {
+            Chain.Shortage.ThrowIfNoted();
+
             // Only the reading is cancellable, so that a block is never half applied.
             if (!_isLoaded)
             {
@@ -188,20 +191,23 @@ public sealed class ShardStandby
         {
             // A normal stop, which happens between two blocks.
         }
+        catch (Exception e) when (Chain.IsShortage(e))
+        {
+            Chain.Shortage.Note(e);
+            await DropAsync();
+            throw;
+        }
         catch (Exception e) when (!IsPassing(e))
         {
             _isBroken = true;
-            if (e is OutOfMemoryException && Key != ShardKey.Directory)
-            {
-                Chain.Drop();
-            }
-
             throw;
         }
 
-        _clock.Note(Chain.Read(state => state.HeadTimestamp));
+        _clock.Note(Chain.Observe(state => state.HeadTimestamp));
         Chain.Counted?.IsLoading = false;
         _hasReadOnce = true;
+        _isOutOfMemory = false;
+        _reopening?.NoteLoaded();
         return Height > before;
     }
 
@@ -212,13 +218,30 @@ public sealed class ShardStandby
     /// <summary>Follows the chain until it is stopped. It never throws.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        await FollowAsync(stop);
+        while (true)
+        {
+            try
+            {
+                if (!Chain.IsOutOfMemory || await TryReopenAsync(stop))
+                {
+                    await FollowAsync(stop);
+                }
+
+                break;
+            }
+            catch (Exception e) when (Chain.IsShortage(e))
+            {
+                Chain.Shortage.Note(e);
+            }
+        }
+
         lock (_lock)
         {
             _heard.Close();
         }
     }
 
+    /// <summary>Follows with the present chain. It throws only if that runs out of memory.</summary>
     private async Task FollowAsync(CancellationToken stop)
     {
         var pause = MinPause;
@@ -241,7 +264,7 @@ public sealed class ShardStandby
                 (_hasEnded, _trouble) = (true, null);
                 return;
             }
-            catch (Exception e) when (IsPassing(e))
+            catch (Exception e) when (IsPassing(e) && !Chain.IsShortage(e))
             {
                 (pause, _caughtUp) = (MaxPause, null);
                 Forget();
@@ -254,11 +277,11 @@ public sealed class ShardStandby
                 _trouble = $"The standby of {Key} cannot keep up now, so a failover would be slow. {e.Message}";
                 _awaitsRepair = isDamage;
             }
-            catch (Exception e)
+            catch (Exception e) when (!Chain.IsShortage(e))
             {
                 // The standby's chain is abandoned. The next leader loads its own, and finds the same fault if it is permanent.
                 _hasEnded = true;
-                _trouble = $"The standby of {Key} has stopped, so a failover would {(Chain.IsDropped ? "fail" : "be slow")}. {e.Message}";
+                _trouble = $"The standby of {Key} has stopped, so a failover would be slow. {e.Message}";
                 var level = RoundFailures.IsOutage(e) ? LogLevel.Error : LogLevel.Critical;
                 _log.Log(level, e, "The standby of {Shard} has stopped: {Reason}", Key, e.Message);
                 return;
@@ -271,9 +294,17 @@ public sealed class ShardStandby
     /// <summary>Finishes running work, and saves a snapshot for the next start. For a standby that does not become a leader.</summary>
     public async Task EndAsync()
     {
-        if (IsSound)
+        try
         {
-            await Chain.SnapshotAsync(CancellationToken.None);
+            if (IsSound)
+            {
+                await Chain.SnapshotAsync(CancellationToken.None);
+            }
+        }
+        catch (Exception e) when (Chain.IsShortage(e))
+        {
+            // The next start replays the blocks instead.
+            Chain.Shortage.Note(e);
         }
 
         await Chain.CloseAsync();

@@ -27,7 +27,8 @@ internal sealed class RoundFailures(ILogger log)
     }
 
     /// <summary>True for a failure that a correct program can meet: a store or a process is away, slow, closed, or refuses.</summary>
-    public static bool IsOutage(Exception failure) => failure
+    /// <remarks>So is a full heap, which the application's own memory may cause.</remarks>
+    public static bool IsOutage(Exception failure) => MemoryShortage.HasCaused(failure) || failure
         is StoreException or NoQuorumException or SourceException or IOException or UnauthorizedAccessException
         or UnavailableException or OutcomeUnknownException or TimeoutException or OperationCanceledException or ObjectDisposedException
         or UpgradeIncompleteException or AcceptorChangeException or MachineRefusedException or RefusedException or LedgerNotFoundException;

@@ -10,11 +10,15 @@ internal sealed class CountedState(StateMemory memory, ShardKey shard) : IStateL
     /// <summary>True until the state has been read from the store.</summary>
     public bool IsLoading { get; set; } = true;
 
+    /// <summary>The bytes that loading the state needs at least: its size, or the most that it has reached while it loads.</summary>
+    public long NeededBytes { get; private set; }
+
     /// <summary>Notes the present size. A block of payments leaves it unchanged, and takes no lock.</summary>
     public void Count(StateSize size)
     {
         if (size != _size && !_isReleased)
         {
+            NeededBytes = IsLoading ? Math.Max(NeededBytes, size.Bytes) : size.Bytes;
             Replace(size, IsLoading ? size.Bytes : _loadedBytes);
         }
     }

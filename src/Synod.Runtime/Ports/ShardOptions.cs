@@ -99,6 +99,9 @@ public sealed record ShardOptions
     internal Func<long, bool> HasMoreLiveBytes { get; init; } =
         bytes => GC.GetTotalMemory(forceFullCollection: false) > bytes && GC.GetTotalMemory(forceFullCollection: true) > bytes;
 
+    /// <summary>Applies a chosen block to the state. Tests replace it to run out of memory there.</summary>
+    internal Action<ShardState, BlockDraft> CommitToState { get; init; } = (state, draft) => state.Commit(draft);
+
     /// <summary>True to refuse ambiguous requests (docs/reference/api/strict.md). Otherwise the log warns once of each kind.</summary>
     public bool Strict { get; init; }
 

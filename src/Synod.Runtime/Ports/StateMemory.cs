@@ -6,7 +6,7 @@ namespace Synod.Runtime;
 /// Counts the state that the shards of a process hold in memory, and limits it (docs/reference/limits.md, "State in memory"). It counts by
 /// <see cref="StateSize"/>, so an application's own memory causes no refusal. Any thread may call it.
 /// </summary>
-public sealed class StateMemory(ShardOptions options, ILogger log)
+public sealed partial class StateMemory(ShardOptions options, ILogger log)
 {
     private const double WarningShare = 0.7;
 
@@ -44,6 +44,9 @@ public sealed class StateMemory(ShardOptions options, ILogger log)
     /// <summary>Finds the last report of the silo that stands by for a shard; null for none.</summary>
     internal Func<ShardKey, MemoryReport?> FindStandby { get; set; } = _ => null;
 
+    /// <summary>Finds the last report of the other silo that leads a shard; null for none.</summary>
+    internal Func<ShardKey, MemoryReport?> FindLeader { get; set; } = _ => null;
+
     /// <summary>True while the status warns.</summary>
     internal bool IsTight => Read(() => IsNearLimit);
 
@@ -68,10 +71,6 @@ public sealed class StateMemory(ShardOptions options, ILogger log)
 
     private long Step => Reserve / 4;
 
-    /// <summary>The message of a shard that has run out of memory.</summary>
-    internal static string DoesNotFit(LedgerName ledger) =>
-        $"The ledger '{ledger}' does not fit into the memory of this process. Give the process more memory, and restart it.";
-
     /// <summary>Enforces the default limit whatever is loaded, if no release without a limit has created the store.</summary>
     internal void NoteStore(IStoreFormat? store)
     {
@@ -82,8 +81,11 @@ public sealed class StateMemory(ShardOptions options, ILogger log)
         }
     }
 
-    /// <summary>This silo's report for the leaders that it stands by for; null if it has no limit.</summary>
-    internal MemoryReport? ReportAs(string silo) => Read(() => Limit is { } limit ? new MemoryReport(silo, limit, _bytes) : null);
+    /// <summary>This silo's report for the leaders that it stands by for; null if it has no limit, and is not short of memory.</summary>
+    /// <param name="silo">Its address.</param>
+    /// <param name="isShort">See <see cref="MemoryReport.IsShort"/>.</param>
+    internal MemoryReport? ReportAs(string silo, bool isShort = false) =>
+        Read(() => Limit is not null || isShort ? new MemoryReport(silo, Limit ?? long.MaxValue, _bytes) { IsShort = isShort } : null);
 
     /// <summary>Replaces a part of a ledger's size.</summary>
     /// <param name="loadedBytes">The change of the bytes that were read from the store, and not added since.</param>
@@ -144,16 +146,6 @@ public sealed class StateMemory(ShardOptions options, ILogger log)
         }
     }
 
-    /// <summary>True if a ledger must not be read on, since the heap is nearly full and the ledger is not a small one.</summary>
-    internal bool MustStopLoading(LedgerName ledger)
-    {
-        lock (_lock)
-        {
-            return _bytes >= _measureAt && ledger != LedgerName.Directory && _ledgers.GetValueOrDefault(ledger).Bytes > Step
-                && FindsHeapFull();
-        }
-    }
-
     private static string NameOf(LedgerName ledger) => ledger == LedgerName.Directory ? "the list of ledgers" : $"the ledger '{ledger}'";
 
     private static string Mib(long bytes) => bytes < 1 << 20 ? "less than 1 MiB" : $"{bytes >> 20} MiB";
@@ -196,4 +188,7 @@ internal sealed record MemoryReport(string Silo, long Limit, long Bytes)
 {
     /// <summary>Its free bytes. The report and the standby may both lag, so it holds at least the shard as its leader has it.</summary>
     public long FreeBeside(long shardBytes) => Limit - Math.Max(Bytes, shardBytes);
+
+    /// <summary>True while a shard that it leads or stands by for has run out of memory. A silo of version 1.9 never says so.</summary>
+    public bool IsShort { get; init; }
 }

@@ -17,7 +17,7 @@ internal sealed partial class FollowedChain
     /// <exception cref="DiscrepancyException">They are two histories.</exception>
     public async ValueTask<bool> CompareAsync(IBlockSource source, CancellationToken stop)
     {
-        if (Shard.Read(state => state.Head) is not { } head)
+        if (Chain.Read(state => state.Head) is not { } head)
         {
             return true;
         }

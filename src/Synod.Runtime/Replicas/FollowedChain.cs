@@ -88,6 +88,13 @@ internal sealed partial class FollowedChain
         await Chain.Index.DrainAsync();
     }
 
+    /// <summary>Replaces a copy that was dropped. The next <see cref="LoadAsync"/> reads it from the disk.</summary>
+    public void Reopen()
+    {
+        _isLoaded = false;
+        Shard.Replace();
+    }
+
     /// <summary>Makes all blocks of the copy durable.</summary>
     /// <exception cref="StoreException">The disk fails.</exception>
     public ValueTask FlushAsync() => (_ports.Votes as BufferedVotes)?.FlushAsync() ?? default;
@@ -96,7 +103,7 @@ internal sealed partial class FollowedChain
     /// <exception cref="StoreException">The disk fails, or the index refuses a block.</exception>
     public async ValueTask RequireSoundAsync()
     {
-        if (Shard.Unavailable is { Reason: UnavailableReason.Stopped } why)
+        if (Shard.Unavailable is { } why && (why.Reason == UnavailableReason.Stopped || Shard.IsOutOfMemory))
         {
             throw new StoreException(why.Message, why);
         }
@@ -168,7 +175,7 @@ internal sealed partial class FollowedChain
     /// <summary>Finishes running work, and saves a snapshot for the next start.</summary>
     public async Task EndAsync()
     {
-        if (Shard.Unavailable is null)
+        if (Shard.Unavailable is null && !Shard.IsOutOfMemory)
         {
             await Chain.SnapshotAsync(CancellationToken.None);
         }

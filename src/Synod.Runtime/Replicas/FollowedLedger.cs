@@ -51,7 +51,7 @@ internal sealed partial class FollowedLedger
     public LedgerShards Router { get; }
 
     /// <summary>True once the copy was read, or has a fault that its shards report.</summary>
-    public bool IsLoaded => _isLoaded || _stopped is not null;
+    public bool IsLoaded => (_isLoaded && !IsDropped) || _stopped is not null;
 
     /// <summary>Why sources cannot be used now, a sentence for each.</summary>
     public IEnumerable<string> Problems => _sources.Usable.Select(source => _problems.GetValueOrDefault(source)).OfType<string>();
@@ -59,8 +59,8 @@ internal sealed partial class FollowedLedger
     /// <summary>False if every source has failed or is dropped, or the copying has ended.</summary>
     public bool HasSource => _stopped is null && !_sources.Usable.All(_problems.ContainsKey);
 
-    /// <summary>True if the copy cannot be read, or a fault has ended the copying.</summary>
-    public bool IsStopped => _stopped is not null || _unreadable is not null;
+    /// <summary>True if the copy cannot be read or does not fit into memory, or a fault has ended the copying.</summary>
+    public bool IsStopped => _stopped is not null || _unreadable is not null || IsOutOfMemory;
 
     /// <summary>The timestamp of the latest failure; null if the ledger has a source, or this replica's own disk has failed.</summary>
     public long? RefusedAt => !HasSource && Volatile.Read(ref _refusedAt) is not NoRefusal and var at ? at : null;
@@ -69,25 +69,29 @@ internal sealed partial class FollowedLedger
 
     /// <summary>The failures of its other work in the background, and the fault that has ended the copying.</summary>
     public IEnumerable<Trouble> Troubles =>
-        [.. Trouble.Of(BackgroundWork.Following, _stopped ?? _unreadable), .. Shards.SelectMany(shard => shard.Troubles)];
-
-    /// <summary>True if its state did not fit into memory.</summary>
-    private bool IsDropped => Shards[0].Chain.IsDropped;
+    [
+        .. Trouble.Of(BackgroundWork.Following, _stopped ?? _unreadable ?? MemoryTrouble),
+        .. Shards.SelectMany(shard => shard.Troubles),
+    ];
 
     private SourceException LacksBlocks => new($"It lacks blocks of the ledger {Router.Info.Name} that this copy has.");
 
-    private UnavailableException DoesNotFit => new(UnavailableReason.Stopped, StateMemory.DoesNotFit(Router.Info.Name));
-
     /// <summary>Reads the copy, unless that is done. Any thread may call it.</summary>
-    public ValueTask LoadAsync() => IsLoaded ? default : LoadAsync(again: false);
+    public ValueTask LoadAsync() => IsLoaded ? default : LoadForReaderAsync();
 
     /// <summary>True if a load has failed because this copy is damaged or too large. Other copies may still be readable.</summary>
     public bool IsOwnFault(Exception failure) =>
-        IsDropped || failure is CorruptRecordException or NoQuorumException { Damage: not null };
+        IsOutOfMemory || failure is CorruptRecordException or NoQuorumException { Damage: not null };
 
     /// <summary>Reports such a fault, and gives it to readers. A later load still tries again.</summary>
     public void NoteUnreadable(Exception fault)
     {
+        if (IsOutOfMemory)
+        {
+            // The shards refuse their readers already, and are loaded again when there is room.
+            return;
+        }
+
         _unreadable = $"The copy of the ledger {Router.Info.Name} cannot be read: {fault.Message}";
         foreach (var chain in _chains.Where(chain => chain.Shard.Unavailable?.Reason != UnavailableReason.Stopped))
         {
@@ -96,14 +100,18 @@ internal sealed partial class FollowedLedger
     }
 
     /// <summary>Follows and compares until it is stopped, or the copy has a fault that needs an operator. It never throws.</summary>
-    public Task RunAsync(CancellationToken stop) => CopyAsync(
-        async token =>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        await CopyAsync(FollowAndCompareAsync, stop);
+
+        // Nothing else than a shortage of memory ends the copying without a fault or a request.
+        while (_stopped is null && !stop.IsCancellationRequested && !_halted.IsCancellationRequested)
         {
-            using var end = CancellationTokenSource.CreateLinkedTokenSource(token);
-            await UntilOneEndsAsync([FollowAlwaysAsync(end.Token), CompareAlwaysAsync(end.Token)], end);
-            return true;
-        },
-        stop);
+            await Task.Delay(RetryPause, _ports.Time, stop)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            await CopyAsync(FollowAndCompareAsync, stop);
+        }
+    }
 
     /// <summary>Ends all copying between two blocks, permanently.</summary>
     public async Task HaltAsync()
@@ -120,11 +128,12 @@ internal sealed partial class FollowedLedger
     private async ValueTask LoadAsync(bool again)
     {
         await _loading.WaitAsync();
+        var wasDropped = IsDropped;
         try
         {
-            if (IsDropped)
+            if (wasDropped)
             {
-                throw DoesNotFit;
+                throw NewRefusal();
             }
 
             if (again || !IsLoaded)
@@ -139,11 +148,10 @@ internal sealed partial class FollowedLedger
                 _unreadable = null;
             }
         }
-        catch (OutOfMemoryException e) when (!_isLoaded)
+        catch (Exception e) when (!wasDropped && IsShortage(e))
         {
-            // This drops their states, so that the other ledgers have the memory.
-            Array.ForEach(_chains, chain => chain.Copy.Stop(e));
-            throw DoesNotFit;
+            await DropAsync(e);
+            throw NewRefusal();
         }
         finally
         {
@@ -158,11 +166,21 @@ internal sealed partial class FollowedLedger
         await _copying.WaitAsync(CancellationToken.None);
         try
         {
-            return _stopped is null && !end.IsCancellationRequested && await work(end.Token);
+            if (_stopped is not null || end.IsCancellationRequested)
+            {
+                return false;
+            }
+
+            return (!IsOutOfMemory || await TryRecoverAsync()) && await work(end.Token);
         }
         catch (OperationCanceledException) when (end.IsCancellationRequested)
         {
             // A normal stop, which happens between two blocks.
+            return false;
+        }
+        catch (Exception e) when (IsShortage(e))
+        {
+            await TryDropAsync(e);
             return false;
         }
         catch (Exception e)
@@ -175,6 +193,13 @@ internal sealed partial class FollowedLedger
         {
             _copying.Release();
         }
+    }
+
+    private async Task<bool> FollowAndCompareAsync(CancellationToken stop)
+    {
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        await UntilOneEndsAsync([FollowAlwaysAsync(end.Token), CompareAlwaysAsync(end.Token), FailAtShortageAsync(end.Token)], end);
+        return true;
     }
 
     private async Task FollowAlwaysAsync(CancellationToken stop)

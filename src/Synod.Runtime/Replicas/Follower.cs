@@ -154,7 +154,7 @@ public sealed partial class Follower : LedgerService, ILedgerService
 
     // A closed copy that is being opened has a stored head, and no fault.
     private IEnumerable<Shard> Shards =>
-        Ledgers.Where(ledger => ledger.IsLoaded || !_closesCopies).SelectMany(ledger => ledger.Shards);
+        Ledgers.Where(ledger => ledger.IsLoaded || ledger.IsOutOfMemory || !_closesCopies).SelectMany(ledger => ledger.Shards);
 
     /// <inheritdoc/>
     public override Timeline TimelineOf(LedgerName ledger) =>
@@ -208,6 +208,15 @@ public sealed partial class Follower : LedgerService, ILedgerService
     public override async ValueTask<T> AskAsync<T>(LedgerName ledger, ILedgerQuestion<T> question, CancellationToken cancellationToken)
     {
         await ServiceAnswer.OfAsync(() => FindAsync(ledger, cancellationToken));
+        if (_kept.GetValueOrDefault(ledger) is { IsOutOfMemory: true } kept)
+        {
+            await ServiceAnswer.OfAsync(async () =>
+            {
+                await kept.LoadAsync();
+                return true;
+            });
+        }
+
         using var use = _open.TryUse(ledger);
         return await base.AskAsync(ledger, question, cancellationToken);
     }

@@ -118,11 +118,17 @@ internal sealed class OpenCopies(Func<LedgerInfo, FollowedLedger?> make, CopyRow
         }
     }
 
-    /// <summary>Closes the copies that are idle.</summary>
+    /// <summary>Closes the copies that are idle. One that has run out of memory is loaded first, which ends its warning.</summary>
     /// <exception cref="StoreException">Some stay open.</exception>
     public async Task CloseIdleAsync()
     {
         Entry[] byAge = [.. Entries.Where(entry => MayClose(entry.Ledger.Router.Info)).OrderBy(entry => entry.UsedAt)];
+        foreach (var entry in byAge.Where(entry => entry is { Uses: 0, Ledger.IsOutOfMemory: true }))
+        {
+            using var use = TryUse(entry.Ledger.Router.Info.Name);
+            await (use?.Ledger.RecoverAsync() ?? Task.CompletedTask);
+        }
+
         var surplus = Math.Max(0, byAge.Length - ports.MaxOpen);
         await ForEachAsync(byAge[..surplus], entry => CloseAsync(entry, MinIdleTime));
         await ForEachAsync(byAge[surplus..], entry => CloseAsync(entry, IdleTime));
@@ -162,7 +168,7 @@ internal sealed class OpenCopies(Func<LedgerInfo, FollowedLedger?> make, CopyRow
 
         if (entry.MustStore)
         {
-            var head = entry.Ledger.Shards[0].Read(state => SleepingHead.Of(state.Key.Ledger, state));
+            var head = entry.Ledger.Shards[0].Chain.Read(state => SleepingHead.Of(state.Key.Ledger, state));
             await entry.Ledger.Chains[0].FlushAsync();
             await rows.StoreAsync(head);
             entry.StoredHeight = head.Height;
@@ -226,7 +232,9 @@ internal sealed class OpenCopies(Func<LedgerInfo, FollowedLedger?> make, CopyRow
         /// <summary>Null until it begins to close.</summary>
         public TaskCompletionSource? Closed { get; set; }
 
-        public bool IsUnstored => MayClose(ledger.Router.Info) && ledger.Shards[0].Read(state => state.Height) > StoredHeight;
+        /// <summary>False without the whole state, since a head has the time of the first timed work.</summary>
+        public bool IsUnstored =>
+            MayClose(ledger.Router.Info) && !ledger.IsOutOfMemory && ledger.Shards[0].Read(state => state.Height) > StoredHeight;
     }
 }
 

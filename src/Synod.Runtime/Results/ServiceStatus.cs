@@ -121,7 +121,7 @@ public sealed record ProcessStatus(string Name, UnavailableException? Unavailabl
     /// <summary>The shards that it follows, ready to take over.</summary>
     public IReadOnlyList<(ShardKey Key, ulong Height)> Followed { get; init; } = [];
 
-    /// <summary>The followed shards that it cannot read to their ends until a vote is repaired.</summary>
+    /// <summary>The followed shards that it cannot read to their ends until a vote is repaired, or it has the memory.</summary>
     public IReadOnlyList<ShardKey> AwaitingRepair { get; init; } = [];
 }
 

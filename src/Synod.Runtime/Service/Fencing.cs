@@ -67,16 +67,17 @@ public sealed class Fencing(
     public IEnumerable<Trouble> Troubles => [.. Trouble.Of(BackgroundWork.Fencing, _warnings.Prepend(_fence)), .. _failures.Troubles];
 
     /// <inheritdoc cref="ILedgerService.Role"/>
-    public ServiceRole? Role => ServiceRole.Of(isFollower: false, Held.Select(chain => chain.Read(ChainSummary.Of)));
+    public ServiceRole? Role => ServiceRole.Of(isFollower: false, Held.Select(chain => chain.Observe(ChainSummary.Of)));
 
     private IEnumerable<ShardChain> Held => led().Select(shard => shard.Chain).Concat(followed().Select(follower => follower.Chain));
 
     // The others may lack their newest settings.
     private IEnumerable<ShardChain> WholeChains => led()
         .Where(shard => !shard.AwaitsRepair && shard is not { IsRecovered: false, Unavailable.Reason: UnavailableReason.Starting })
+        .Where(shard => !shard.IsOutOfMemory)
         .Select(shard => shard.Chain)
         .Concat(followed().Where(standby => standby.HasReadOnce && !standby.AwaitsRepair).Select(standby => standby.Chain))
-        .Where(chain => !chain.IsDropped);
+        .Where(chain => !chain.IsOutOfMemory);
 
     /// <summary>Asks again and again. It ends, without an exception, when the process is fenced or stopped.</summary>
     public async Task RunAsync(TimeProvider time, CancellationToken stop)
@@ -185,7 +186,7 @@ public sealed class Fencing(
 
     private async Task JudgeAsync(FollowerAnswer[] answers, CancellationToken cancellationToken)
     {
-        var held = ChainSummary.KeyOfDirectory(Held.Select(chain => chain.Read(ChainSummary.Of)));
+        var held = ChainSummary.KeyOfDirectory(Held.Select(chain => chain.Observe(ChainSummary.Of)));
         if (held is not null && answers.All(answer => FindNote(answer, held) is null))
         {
             return;
@@ -273,11 +274,11 @@ public sealed class Fencing(
     // The first shards, which have the settings. Those of a consortium ledger are shared with its other members.
     private static ChainSummary[] ReadLedgers(IEnumerable<ShardChain> chains) =>
     [
-        .. chains.Select(chain => chain.Read(ChainSummary.Of))
+        .. chains.Select(chain => chain.Observe(ChainSummary.Of))
             .Where(chain => chain is { Shard.Number: 0, Signers.Members: null } && chain.Shard != ShardKey.Directory),
     ];
 
-    private LedgerInfo? FindOldestLedger() => Held.Select(chain => chain.Read(state => LedgerCensus.OpenByAge(state).FirstOrDefault()))
+    private LedgerInfo? FindOldestLedger() => Held.Select(chain => chain.Observe(state => LedgerCensus.OpenByAge(state).FirstOrDefault()))
         .FirstOrDefault(ledger => ledger is not null);
 
     private Shard? FindLeaderOfOldest() =>

@@ -92,7 +92,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     [
         .. _ports.Warnings, .. _format.Warnings, .. _ports.PassingWarnings().Union(Troubles.Select(trouble => trouble.Text)),
         .. Shards.SelectMany(shard => shard.Damage).Select(damage => damage.ToString()),
-        .. WebhookTrouble.WarningsOf(Shards), .. StateMemory.Warnings,
+        .. Shard.WarnOfOutages(Shards), .. WebhookTrouble.WarningsOf(Shards), .. StateMemory.Warnings,
 
         // A server that can join a consortium refuses --sleep-after.
         .. _ports.Memberships is null ? AdviseSleep(_ports.Store, _options, Census) : [],
@@ -197,7 +197,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         {
             try
             {
-                // A shard that waits for the repair of a vote must not hold up the others.
+                // A shard that waits for memory, or for the repair of a vote, must not hold up the others.
                 await shard.Started.WaitAsync(cancellationToken);
                 if (shard.IsRecovered)
                 {
@@ -207,10 +207,6 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
             catch (UnavailableException e) when (e.InnerException is CorruptRecordException damage && MayStartWithout(shard, damage))
             {
                 // The log, the status and the shard's responses name the damage.
-            }
-            catch (UnavailableException e) when (e.InnerException is OutOfMemoryException)
-            {
-                // They also name a ledger that does not fit.
             }
 
             // A leader has done so already, but not the shard of a consortium.

@@ -23,6 +23,10 @@ public sealed class ShardGauges : IDisposable
         Add(
             "synod.shard.writable", "1", "1 while the shard takes writes, else 0.",
             shard => shard.Status.Unavailable is null && shard.Consortium is not { Spare: < 0 } ? 1 : 0);
+        Add("synod.shard.stopped", "1", "1 once a bug or corrupt data has stopped the shard, else 0.", shard => shard.IsStopped ? 1 : 0);
+        Add(
+            "synod.shard.out_of_memory", "1", "1 from a shortage of memory until the shard is loaded again, else 0.",
+            shard => shard.IsOutOfMemory ? 1 : 0);
         Add("synod.shard.height", "{block}", "The newest block.", shard => shard.Read(state => state.Height));
         Add("synod.shard.waiting", "{command}", "Commands that are not answered yet.", shard => shard.Waiting);
         Add("synod.shard.reservations", "{reservation}", "Open reservations.", shard => shard.Read(state => state.PendingIds.Count));

@@ -1,30 +1,25 @@
 using System.Buffers.Binary;
 using Microsoft.Extensions.Logging;
 using Synod.Consensus;
-using Synod.Proofs;
 
 namespace Synod.Runtime;
 
 /// <summary>
-/// One shard in one process: its chain, a mailbox where callers leave work and wait, and the reads. Its <see cref="IShardRole"/> extends
-/// the chain.
+/// One shard in one process, as its host holds it. Its work is done by a <see cref="ShardIncarnation"/>. If that runs out of memory, the
+/// shard drops it with its state and its open index, and loads another (docs/internals/out-of-memory.md).
 /// </summary>
-public sealed partial class Shard : IShard, ILeadership
+public sealed partial class Shard : IShard
 {
     private readonly ShardIdentity _identity;
     private readonly ShardPorts _ports;
     private readonly ShardOptions _options;
-    private readonly ShardLife _life;
-    private readonly Mailbox _mailbox;
-    private readonly ShardAcceptors _acceptors;
-    private readonly ShardChain _chain;
-    private readonly ShardChain? _abandoned;
-    private readonly ChosenBlocks _blocks;
-    private readonly EarlierTransactions _earlier;
-    private readonly ShardReads _reads;
-    private readonly SubmitDeadline _deadline;
-    private readonly ShardAlarm? _alarm;
-    private readonly RoundFailures _failures;
+    private readonly ILogger _log;
+    private readonly ShardLineage _lineage;
+
+    // Guards the two fields below, so that a drain reaches a new incarnation too. Reading the current one needs no lock.
+    private readonly Lock _lock = new();
+    private volatile ShardIncarnation _current;
+    private bool _isDraining;
 
     /// <summary>A shard that does nothing until <see cref="RunAsync"/> is called.</summary>
     public Shard(ShardKey key, ShardIdentity identity, ShardPorts ports, ShardOptions options, ILogger log)
@@ -33,53 +28,15 @@ public sealed partial class Shard : IShard, ILeadership
     }
 
     /// <summary>A shard that continues from the chain of a stopped standby.</summary>
-    public Shard(
-        ShardKey key, ShardIdentity identity, ShardPorts ports, ShardOptions options, ILogger log, ShardStandby? standby)
+    public Shard(ShardKey key, ShardIdentity identity, ShardPorts ports, ShardOptions options, ILogger log, ShardStandby? standby)
     {
         Key = key;
         _identity = identity;
         _ports = ports;
         _options = options;
-        _failures = new RoundFailures(log);
-        _mailbox = new Mailbox(options.MaxWaitingCommands, onAnswered: () => _deadline!.ForgetAnswered());
-        _acceptors = new ShardAcceptors(key, ports, options);
-
-        // A leader's chain signs its checkpoints. The other chains are given the signatures.
-        var signatureOf = identity.Members is null ? ports.CopiedSignature : FindMembersDecision;
-        var isWarm = standby is { IsSound: true };
-        if (isWarm)
-        {
-            _chain = standby!.Chain;
-        }
-        else
-        {
-            _chain = new ShardChain(key, _acceptors, ports.Index, ports.Signer, options, ports.Time, log, signatureOf)
-            {
-                Counted = ports.CountStateOf(key),
-            };
-            _abandoned = standby?.Chain;
-        }
-
-        _life = new ShardLife(key, _chain, isWarm, _mailbox, ports, options, log);
-        _blocks = new ChosenBlocks(key, _acceptors, _chain.Index, ports.Cache, ports.Time);
-        _earlier = new EarlierTransactions(key, _chain.Index, _blocks);
-        var pauses = new ShardPauses(ports.Time);
-        _reads = new ShardReads(key, _chain, _blocks, _earlier, this, pauses, ports.Time)
-        {
-            EntriesPerSearch = options.EntriesPerSearch,
-            Calendar = LedgerCalendar.TryFind(identity.TimeZone, out var calendar) ? calendar : null,
-        };
-
-        var parts = new ShardParts(identity, ports, options, log, _life, _mailbox, _acceptors, _chain, _blocks, _earlier, _reads);
-        _alarm = NewAlarm();
-        if (_alarm is not null && options.SleepAfter is { } after)
-        {
-            Sleep = new ShardSleep(after, ports.Time, isFromStandby: standby is not null);
-        }
-
-        var proposer = new ShardProposer(DrawProposerId(ports.Entropy), _acceptors, _chain, _alarm);
-        Role = NewRole(parts, proposer, pauses);
-        _deadline = new SubmitDeadline(options.SubmitTimeout, ports.Time, Role.Deciders);
+        _log = log;
+        _lineage = new ShardLineage(ports);
+        _current = new ShardIncarnation(key, identity, ports, options, log, _lineage, standby, sleep: null);
     }
 
     /// <summary>The refusal of everything that a read replica cannot do.</summary>
@@ -91,74 +48,13 @@ public sealed partial class Shard : IShard, ILeadership
     public ShardKey Key { get; }
 
     /// <summary>Completes when the shard first answers; faults if it never will.</summary>
-    public Task<ShardRecovery> Recovered => _life.Recovered;
+    public Task<ShardRecovery> Recovered => _lineage.Recovered;
 
-    /// <summary>Like <see cref="Recovered"/>, but it also completes when the shard finds that a vote must be repaired first.</summary>
-    public Task Started => _life.Started;
+    /// <summary>Like <see cref="Recovered"/>, but it also completes when the shard must first wait for a repair or for memory.</summary>
+    public Task Started => _lineage.Started;
 
-    /// <summary>Null while the shard answers; otherwise why it does not. A shard that only fails to write still answers reads.</summary>
-    public UnavailableException? Unavailable => _life.Unavailable;
-
-    /// <summary>The failure that keeps the shard from answering, if another process may not have it; otherwise null.</summary>
-    public string? Failure =>
-        _life.Unavailable
-            is { InnerException: NoQuorumException or (StoreException { IsOfBlobs: false } and not CorruptRecordException) } why
-            && VoteDamage.Find(Key, why.InnerException) is null
-            ? $"{Key} failed there: {why.Message}"
-            : null;
-
-    /// <summary>For how long the loop has worked on its current block or confirmation; zero while it waits for work.</summary>
-    /// <remarks>Waiting for the index's blobs does not count, since another process would wait as long.</remarks>
-    public TimeSpan TurnTime => TimeSpan.FromTicks(Math.Min(_life.TurnTime.Ticks, _chain.TimeSinceIndexWait.Ticks));
-
-    /// <summary>The members as this process sees them; null for a ledger of one organisation, and before block 1 is read.</summary>
-    public ConsortiumView? Consortium
-    {
-        get
-        {
-            if (Role.Consortium is { } view)
-            {
-                return view;
-            }
-
-            return Read(state => state.Signers.Members) is { } list
-                ? new ConsortiumView(list, null, [.. list.Members.Select(member => new MemberView(member))])
-                : null;
-        }
-    }
-
-    /// <summary>The shard's work in the background that fails now.</summary>
-    public IEnumerable<Trouble> Troubles =>
-    [
-        .. _failures.Troubles,
-        .. Trouble.Of(BackgroundWork.Snapshots, _chain.SnapshotTrouble),
-        .. Role.Troubles,
-    ];
-
-    /// <summary>How the shard gets its blocks.</summary>
-    internal IShardRole Role { get; }
-
-    /// <summary>The chain. Outside the loop only a read replica writes it, and only that of a copy.</summary>
-    internal ShardChain Chain => _chain;
-
-    /// <inheritdoc cref="ShardPorts.Memory"/>
-    internal StateMemory? Memory => _ports.Memory;
-
-    /// <summary>How many commands are not answered yet.</summary>
-    internal int Waiting => _mailbox.Waiting;
-
-    /// <inheritdoc cref="AcceptorSet.Requests"/>
-    internal WorkCount AcceptorRequests => _acceptors.Requests;
-
-    /// <inheritdoc cref="VerifiedVotes"/>
-    internal VerifiedVotes Verified => _acceptors.Verified;
-
-    /// <inheritdoc cref="WitnessCollector.Unwitnessed"/>
-    internal TimeSpan Unwitnessed => Role.Witnesses?.Unwitnessed ?? TimeSpan.Zero;
-
-    /// <summary>A line of the status for each shard that has witnesses, or for the ten that are furthest behind.</summary>
-    public static IReadOnlyList<string> SummarizeWitnesses(IEnumerable<Shard> shards) =>
-        [.. shards.OrderByDescending(shard => shard.Unwitnessed).Select(shard => shard.Role.Witnesses?.Summary).OfType<string>().Take(10)];
+    /// <summary>When the shard may load again after a shortage. A read replica asks, since its copies have no loop.</summary>
+    internal ReopeningSchedule Reopening => _lineage.Reopening;
 
     /// <summary>
     /// Runs the shard until it is drained, is permanently deposed, or finds a fault that needs an operator. It never throws. The token
@@ -166,174 +62,64 @@ public sealed partial class Shard : IShard, ILeadership
     /// </summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var life = _life.RunAsync(Role, cancellationToken);
-        if (Role.Witnesses is { } witnesses)
+        while (true)
         {
-            // Ends after the shard's loop.
-            await witnesses.RunAsync(life);
+            try
+            {
+                await _current.RunAsync(cancellationToken);
+                await _current.CloseAsync();
+                if (!_current.Life.NeedsSuccessor || !await TryReplaceAsync(cancellationToken))
+                {
+                    return;
+                }
+            }
+            catch (Exception e) when (MemoryShortage.HasCaused(e))
+            {
+                // These steps allocate too. Each may be repeated, and the note ends a loop that still runs.
+                _current.Chain.Shortage.Note(e);
+            }
         }
-        else
-        {
-            await life;
-        }
-
-        // Waits for all writes, since the host closes the stores next.
-        if (_alarm is not null)
-        {
-            await _alarm.EndAsync();
-        }
-
-        await _chain.CloseAsync();
-        if (_abandoned is not null)
-        {
-            await _abandoned.CloseAsync();
-        }
-
-        _blocks.Forget();
-        _deadline.ForgetAnswered();
-        Role.OnEnded();
-        Sleep?.EndOffer();
     }
 
     /// <summary>Ends the loop after all waiting commands are answered, with a snapshot for a quick start.</summary>
     public void Drain()
     {
-        _life.Drain();
-        Role.Wake();
+        lock (_lock)
+        {
+            _isDraining = true;
+            _current.Drain();
+        }
     }
 
-    /// <inheritdoc/>
-    public ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(IReadOnlyList<Command> commands, CancellationToken cancellationToken) =>
-        SubmitAsync(commands, default, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
-        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
+    /// <summary>Drops the state and closes the index of a read replica's copy. It may be repeated.</summary>
+    /// <param name="cause">The shortage of memory, in this shard or in another of its ledger.</param>
+    internal async Task DropAsync(Exception cause)
     {
-        if (commands.Count == 0)
-        {
-            return new([]);
-        }
+        _current.Chain.Shortage.Note(cause);
+        _current.Life.EndOutOfMemory();
+        await _current.CloseAsync();
+    }
 
-        // Checked here, so that an invalid command fails only its caller. In the loop it would fail all callers.
-        if (commands is not (TransactionBatch or StepBatch) || Key.Ledger == LedgerName.Directory)
+    /// <summary>Replaces an incarnation that has run out of memory and is closed. The new one has loaded nothing yet.</summary>
+    internal void Replace()
+    {
+        var next = new ShardIncarnation(Key, _identity, _ports, _options, _log, _lineage, standby: null, _current.Sleep);
+        next.Chain.Replace(_current.Chain, () =>
         {
-            for (var i = 0; i < commands.Count; i++)
+            lock (_lock)
             {
-                ThrowIfInvalid(commands[i]);
+                _current = next;
+                if (_isDraining)
+                {
+                    next.Drain();
+                }
             }
-        }
-
-        return Role.AdmitAsync(commands, validity, cancellationToken);
-    }
-
-    /// <summary>Queues commands that the role has admitted, and waits for their results.</summary>
-    internal ValueTask<IReadOnlyList<CommandResult>> EnqueueAsync(
-        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
-    {
-        var submission = new WaitingCommands(commands, validity);
-        var refusal = _life.Unavailable ?? Role.FindClockDoubt();
-        if (refusal is null && validity.BorrowedTime is { } borrowed && ReadTime()?.Confirms(borrowed) != true)
-        {
-            refusal = new UnavailableException(UnavailableReason.TooLate, "The command's expiry is not in this shard's time. Try again.");
-        }
-
-        refusal ??= _mailbox.TryAdd(submission);
-        if (refusal is not null)
-        {
-            return AnswerAll(commands, new CommandResult.Failed(refusal));
-        }
-
-        // The loop may have failed all waiting commands between the check and the addition.
-        if (_life.Unavailable is { } since)
-        {
-            submission.GiveUp(new CommandResult.Failed(since), ShardLife.Unknown(since.Message));
-        }
-
-        _deadline.Watch(submission);
-        Role.OnQueued();
-        return cancellationToken.CanBeCanceled ? _mailbox.AwaitResultsAsync(submission, cancellationToken) : new(submission.Done);
+        });
     }
 
     /// <summary>The same result for each command.</summary>
     internal static ValueTask<IReadOnlyList<CommandResult>> AnswerAll(IReadOnlyList<Command> commands, CommandResult result) =>
         new([.. commands.Select(_ => result)]);
-
-    private IShardRole NewRole(ShardParts parts, ShardProposer proposer, ShardPauses pauses)
-    {
-        if (_identity.Members is not null)
-        {
-            return new MemberRole(this, parts, proposer);
-        }
-
-        if (_ports.CopiedSignature is not null)
-        {
-            return new CopyRole(this, parts);
-        }
-
-        return new PaxosRole(this, parts, proposer, pauses);
-    }
-
-    private byte[]? FindMembersDecision(ulong height) => ((MemberRole)Role).FindDecision(height);
-
-    private void ThrowIfInvalid(Command command)
-    {
-        if (CommandSyntax.Problem(command) is { } problem)
-        {
-            throw new ArgumentException(problem, nameof(command));
-        }
-
-        if (command is PrepareTransaction prepare && Legs.Problem(prepare, _identity.Layout, Key.Number) is { } misfit)
-        {
-            throw new ArgumentException(misfit, nameof(command));
-        }
-
-        AccountId? account = (command as OpenAccount)?.Id ?? (command as ChangeAccount)?.Id ?? (command as StateBalance)?.Id;
-        var isElsewhere = account is { } id && _identity.Layout.ShardOf(id) != Key.Number;
-        var isForDirectory = command is CreateLedger or ChangeLedgerState;
-        if (isForDirectory != (Key.Ledger == LedgerName.Directory) || isElsewhere)
-        {
-            throw new ArgumentException($"{command.GetType().Name} is not for shard {Key}.", nameof(command));
-        }
-    }
-
-    async ValueTask<(ulong Slot, Hash256 Hash)> ILeadership.MoveAsync(int revision, int set, CancellationToken cancellationToken)
-    {
-        _life.ThrowIfUnavailable();
-        if (_acceptors.Store.Plan.Revision < revision)
-        {
-            await _acceptors.Store.RefreshAsync(cancellationToken);
-        }
-
-        await Role.AwaitMoveAsync(cancellationToken);
-        var (named, change, head) = Read(state => (_acceptors.NamedIn(state), state.AcceptorChange, (state.Height, state.HeadHash)));
-        if (named < set)
-        {
-            return head;
-        }
-
-        if (change is not var (entry, position) || entry.Set != new AcceptorSetId(_acceptors.Store.Store, set))
-        {
-            return default;
-        }
-
-        var row = await _chain.Index.BlockOfEntryAsync(Key, position, cancellationToken);
-        return (row!.Height, row.Hash);
-    }
-
-    /// <summary>Notes how a round of some work has ended, and logs a failure when it begins.</summary>
-    /// <param name="failure">What is wrong; null for nothing.</param>
-    /// <param name="cause">The exception, if there was one.</param>
-    internal void NoteRound(BackgroundWork work, string? failure, Exception? cause = null)
-    {
-        if (failure is null)
-        {
-            _failures.Clear(work);
-            return;
-        }
-
-        _failures.Report(work, new Trouble(work, failure), cause);
-    }
 
     // A fresh id for every incarnation: without it a restarted process could reuse a ballot for another value.
     internal static ProposerId DrawProposerId(IEntropy entropy)
@@ -348,5 +134,33 @@ public sealed partial class Shard : IShard, ILeadership
         while (id == ProposerId.Nobody);
 
         return id;
+    }
+
+    /// <returns>False if the shard has ended instead.</returns>
+    private async ValueTask<bool> TryReplaceAsync(CancellationToken cancellationToken)
+    {
+        var life = _current.Life;
+        while (!life.IsDraining && !cancellationToken.IsCancellationRequested)
+        {
+            try
+            {
+                Replace();
+                return true;
+            }
+            catch (Exception e) when (ShardLife.IsTransient(e))
+            {
+                // A consortium member reads its files when it is made.
+                life.CountFailure();
+                await life.BackOffAsync(cancellationToken);
+            }
+            catch (Exception e) when (!MemoryShortage.HasCaused(e))
+            {
+                life.Stop(e);
+                return false;
+            }
+        }
+
+        life.EndDrained();
+        return false;
     }
 }

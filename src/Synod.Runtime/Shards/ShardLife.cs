@@ -3,20 +3,17 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Runtime;
 
 /// <summary>
-/// The life cycle of a shard in any role: it starts, answers, is suspended by a failure, answers again, and ends. The loop reports these
-/// steps, and any thread may ask whether the shard answers.
+/// The life cycle of a shard's incarnation in any role: it starts, answers, is suspended by a failure, answers again, and ends. The loop
+/// reports these steps, and any thread may ask whether the shard answers.
 /// </summary>
-internal sealed class ShardLife(
-    ShardKey key, ShardChain chain, bool isWarm, Mailbox mailbox, ShardPorts ports, ShardOptions options, ILogger log)
+internal sealed partial class ShardLife(
+    ShardKey key, ShardChain chain, bool isWarm, Mailbox mailbox, ShardLineage lineage, ShardPorts ports, ShardOptions options, ILogger log)
 {
     private const long NoTurn = long.MinValue;
 
-    private readonly TaskCompletionSource<ShardRecovery> _recovered = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
     // Written by the loop, read by any thread.
     private volatile UnavailableException? _unavailable =
-        new(UnavailableReason.Starting, "The shard is catching up with its chain.");
+        lineage.Refusal ?? new(UnavailableReason.Starting, "The shard is catching up with its chain.");
 
     // Written by the loop before _unavailable, and meaningful only while that is set. Null if reads are refused too.
     private volatile ReadOnlyHead? _readOnly;
@@ -26,27 +23,29 @@ internal sealed class ShardLife(
 
     private volatile bool _draining;
 
+    // Written by the loop, read by any thread. After a final end, no other incarnation follows.
+    private volatile bool _hasRecovered;
+    private volatile bool _hasFinalEnd;
+    private volatile bool _isStopped;
+
     // Used by the loop only.
     private long _start;
     private ulong? _snapshotHeight;
     private int _failures;
 
-    /// <summary>Completes when the shard first answers; faults if it never will.</summary>
-    public Task<ShardRecovery> Recovered => _recovered.StayOnScheduler();
-
     /// <summary>Null until the first recovery has ended.</summary>
     public LeaderTerm? Term { get; private set; }
 
-    /// <inheritdoc cref="Shard.Started"/>
-    public Task Started => _started.StayOnScheduler();
+    /// <inheritdoc cref="Shard.IsStopped"/>
+    public bool IsStopped => _isStopped;
 
     /// <summary>The damaged vote for whose repair the shard waits; null if there is none.</summary>
     public ShardDamage? Damage => _unavailable is { } why && VoteDamage.Find(key, why.InnerException) is { } vote
-        ? new ShardDamage(key, vote.Record?.Slot.Number ?? chain.Read(state => state.Height + 1), why.Message)
+        ? new ShardDamage(key, vote.Record?.Slot.Number ?? chain.Height + 1, why.Message)
         : null;
 
-    /// <summary>True once the shard has read its whole chain.</summary>
-    public bool IsRecovered => _unavailable is null || _recovered.Task.IsCompletedSuccessfully;
+    /// <summary>True once the shard has read its whole chain, and until it runs out of memory.</summary>
+    public bool IsRecovered => (_unavailable is null || _hasRecovered) && !chain.IsOutOfMemory;
 
     /// <summary>Null while the shard answers; otherwise why it does not. A shard that only fails to write still answers reads.</summary>
     public UnavailableException? Unavailable
@@ -76,7 +75,7 @@ internal sealed class ShardLife(
         }
     }
 
-    private UnavailableException Draining => chain.Read(state => state.Stage.HasEnded)
+    private UnavailableException Draining => chain.Observe(state => state.Stage.HasEnded)
         ? UnavailableException.Deleted(key.Ledger)
         : new(UnavailableReason.Draining, "The server is shutting down.");
 
@@ -87,9 +86,15 @@ internal sealed class ShardLife(
     /// <summary>Runs a role's loop, and ends the shard if that throws.</summary>
     public async Task RunAsync(IShardRole role, CancellationToken cancellationToken)
     {
-        _start = ports.Time.GetTimestamp();
         try
         {
+            if (_isReopening && !await WaitForRoomAsync(cancellationToken))
+            {
+                EndDrained();
+                return;
+            }
+
+            _start = ports.Time.GetTimestamp();
             await role.RunAsync(cancellationToken);
         }
         catch (Exception) when (cancellationToken.IsCancellationRequested)
@@ -99,6 +104,11 @@ internal sealed class ShardLife(
         catch (UnavailableException e) when (e.Reason == UnavailableReason.Deleted)
         {
             End(e);
+        }
+        catch (Exception e) when (chain.IsShortage(e))
+        {
+            chain.Shortage.Note(e);
+            EndOutOfMemory();
         }
         catch (Exception e)
         {
@@ -119,7 +129,14 @@ internal sealed class ShardLife(
     }
 
     /// <summary>Lets the shard answer.</summary>
-    public void Open() => _unavailable = null;
+    public void Open()
+    {
+        lineage.NoteAnswering();
+        _isReopening = false;
+        _hasFinalEnd = false;
+        _isStopped = false;
+        _unavailable = null;
+    }
 
     /// <summary>Lets the shard answer after a recovery, and tells the host and the log.</summary>
     public void Announce()
@@ -130,11 +147,15 @@ internal sealed class ShardLife(
         Term ??= new LeaderTerm(Timestamp.From(ports.Time.GetUtcNow()), state.Height + 1);
         var recovery = new ShardRecovery(
             _snapshotHeight!.Value, state.Height, state.TreeSize, state.AccountCount, ports.Time.GetElapsedTime(_start));
-        if (_recovered.TrySetResult(recovery))
+        if (!_hasRecovered)
         {
             // Silos that start together may depose each other. That must not count against the first command, however late it comes.
             _failures = 0;
-            _started.TrySetResult();
+            _hasRecovered = true;
+        }
+
+        if (lineage.TryNoteRecovery(recovery))
+        {
             log.LogInformation("{Shard} is at block {Height}, {Entries} entries.", key, state.Height, state.TreeSize);
         }
         else
@@ -174,8 +195,9 @@ internal sealed class ShardLife(
         // An open turn would count as a stall of this process.
         EndTurn();
         CountFailure();
+        _isReopening = false;
         Refuse(new UnavailableException(UnavailableReason.Stopped, message, why), readOnly);
-        _started.TrySetResult();
+        lineage.NoteWaiting();
         await BackOffAsync(cancellationToken);
     }
 
@@ -199,24 +221,18 @@ internal sealed class ShardLife(
         // The flag first: closing wakes the loop, and it must then see that it is to end.
         _draining = true;
         mailbox.Close(Draining);
+        _drainSignal?.TrySetResult();
     }
 
     /// <summary>Ends the shard at its host's request.</summary>
     public void EndDrained() => End(Draining);
 
-    /// <summary>Ends the shard because of a fault that needs an operator.</summary>
+    /// <summary>Ends the shard permanently, because of a fault that needs an operator.</summary>
     public void Stop(Exception why)
     {
-        var message = why is OutOfMemoryException ? StateMemory.DoesNotFit(key.Ledger) : why.Message;
-
-        // Queries may still be reading the state of a shard that has answered.
-        if (why is OutOfMemoryException && !IsRecovered)
-        {
-            chain.Drop();
-        }
-
-        End(new UnavailableException(UnavailableReason.Stopped, message, why));
-        log.LogCritical(why, "{Shard} has stopped: {Reason}", key, message);
+        End(new UnavailableException(UnavailableReason.Stopped, why.Message, why));
+        _isStopped = true;
+        log.LogCritical(why, "{Shard} has stopped: {Reason}", key, why.Message);
     }
 
     /// <summary>Ends the shard, and fails all waiting callers.</summary>
@@ -229,17 +245,9 @@ internal sealed class ShardLife(
             chain.Index.PrepareDrop();
         }
 
-        _readOnly = null;
-        _unavailable = why;
-        EndTurn();
-        mailbox.Close(why);
-        mailbox.FailAll(why, inDoubt ?? Unknown(why.Message).Why);
-        _recovered.TrySetException(why);
-        _started.TrySetException(why);
-
-        // Marks the exception as observed, since the recovery may have no waiter.
-        _ = _recovered.Task.Exception;
-        _ = _started.Task.Exception;
+        Close(why, inDoubt);
+        _hasFinalEnd = true;
+        lineage.NoteEnd(why);
     }
 
     /// <inheritdoc cref="ILeadership.ThrowIfUnavailable"/>
@@ -264,6 +272,15 @@ internal sealed class ShardLife(
     /// <summary>The result of a command that the loop has taken and cannot answer.</summary>
     public static CommandResult.Failed Unknown(string why) => new(new OutcomeUnknownException(
         why + " The command may still take effect. Repeat it with the same id to learn the outcome."));
+
+    private void Close(UnavailableException why, UnavailableException? inDoubt)
+    {
+        _readOnly = null;
+        _unavailable = why;
+        EndTurn();
+        mailbox.Close(why);
+        mailbox.FailAll(why, inDoubt ?? Unknown(why.Message).Why);
+    }
 
     private void Refuse(UnavailableException why, ReadOnlyHead? readOnly)
     {

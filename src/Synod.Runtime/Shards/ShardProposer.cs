@@ -11,8 +11,12 @@ internal sealed class ShardProposer(ProposerId self, ShardAcceptors acceptors, S
     // The proposer of the newest slot, and the set that it counts.
     private SlotProposer? _slot;
     private AcceptorSet? _set;
+    private bool _hasReachedTip;
 
     public ProposerId Self => self;
+
+    /// <summary>The incarnations before this one, whose ballots and blocks are no sign of a newer leader; null if none has led.</summary>
+    public EarlierLeadership? Earlier { get; init; }
 
     /// <summary>The alarm that goes with each prepare; null for a shard that needs none.</summary>
     public ShardAlarm? Alarm => alarm;
@@ -42,6 +46,12 @@ internal sealed class ShardProposer(ProposerId self, ShardAcceptors acceptors, S
             acceptors.Verified.Doubt(_slot.Slot.Number);
         }
 
+        if (Earlier is not null && !_hasReachedTip)
+        {
+            // The snapshot that this incarnation has loaded may be a newer leader's.
+            start = Earlier.Height;
+        }
+
         while (true)
         {
             // Blocks that a majority of votes shows as chosen need no ballot of ours. The others need a whole round.
@@ -58,6 +68,7 @@ internal sealed class ShardProposer(ProposerId self, ShardAcceptors acceptors, S
             await PrepareAsync(slot, cancellationToken);
             if (slot.Adopted is null)
             {
+                _hasReachedTip = true;
                 alarm?.CleanUp(_set!, cancellationToken);
                 return;
             }
@@ -105,9 +116,9 @@ internal sealed class ShardProposer(ProposerId self, ShardAcceptors acceptors, S
 
     // Ballots below our prepared one are harmless remains, of other proposers or of our failed attempts. A majority had not accepted them
     // and has promised not to, so only a higher ballot can be chosen in the slot.
-    private bool IsAnothers(Ballot seen, SlotProposer slot) => seen > slot.Ballot && seen.Proposer != self;
+    private bool IsAnothers(Ballot seen, SlotProposer slot) => seen > slot.Ballot && !IsOurs(seen.Proposer.Value);
 
-    private bool IsOurs(UInt128 maker) => maker == self.Value;
+    private bool IsOurs(UInt128 maker) => maker >= (Earlier?.FirstProposer ?? self).Value && maker <= self.Value;
 
     private async ValueTask PrepareAsync(SlotProposer slot, CancellationToken cancellationToken)
     {

@@ -85,12 +85,15 @@ internal sealed partial class SiloShards : IDisposable
         get
         {
             var led = LedHere;
+            var dropped = CopyUnderLock(() => _standbys.Values.Select(one => one.Standby).Where(standby => standby.IsOutOfMemory));
             return new ShardsHealth(
-                led.Select(shard => shard.Failure).FirstOrDefault(why => why is not null),
+                led.Select(FailureOf).FirstOrDefault(why => why is not null),
                 led.Select(shard => shard.TurnTime).DefaultIfEmpty().Max(),
                 !Lagging.Any() && !led.Any(shard => _cluster.IsLedElsewhere(shard.Key)))
             {
                 LacksMajority = _lacksMajority,
+                IsShortOfMemory = dropped.Length > 0 || led.Any(shard => shard.IsOutOfMemory),
+                HasLessRoomThanLeader = dropped.Any(standby => Memory.FindLeader(standby.Key) is not { IsShort: true }),
             };
         }
     }
@@ -251,6 +254,10 @@ internal sealed partial class SiloShards : IDisposable
         _stopping.Dispose();
         _replays.Dispose();
     }
+
+    // A shard that has run out of memory moves only to a silo with room. One that fits nowhere would otherwise demote each silo in turn.
+    private string? FailureOf(Shard shard) =>
+        shard.IsOutOfMemory && Memory.FindStandby(shard.Key) is not { IsShort: true } ? Demotion.OutOfMemory : shard.Failure;
 
     private RunningStandby? FindFollowed(ShardKey shard)
     {

@@ -170,6 +170,19 @@ public class FailoverRuleTests
         Assert.Equal("a", Demoted);
     }
 
+    [Theory]
+    [InlineData(Demotion.OutOfMemory, "a")]
+    [InlineData("The disk is full.", "")]
+    public void Only_a_silo_that_stepped_down_for_memory_waits_until_it_has_room(string failure, string demoted)
+    {
+        Pass(2, "bc", Sound with { Failure = failure });
+        Pass(10 * FailoverRule.MinRest, "bc", Sound with { HasLessRoomThanLeader = true });
+        Assert.Equal(demoted, Demoted);
+
+        Pass(FailoverRule.MinRest, "bc");
+        Assert.Equal("", Demoted);
+    }
+
     [Fact]
     public void A_demoted_silo_offers_to_take_over_after_it_was_well_for_four_limits()
     {

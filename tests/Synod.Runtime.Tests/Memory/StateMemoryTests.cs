@@ -211,19 +211,29 @@ public sealed class StateMemoryTests
     }
 
     [Fact]
-    public async Task A_standby_that_cannot_hold_its_shard_gives_it_up()
+    public async Task A_standby_that_cannot_hold_its_shard_gives_it_up_until_there_is_room()
     {
         await using var machine = await OvergrownAsync(crashes: true);
-        var options = Small with { HasMoreLiveBytes = _ => true };
+        using var stop = new CancellationTokenSource();
+        var isFull = true;
+        var options = Small with { HasMoreLiveBytes = _ => isFull };
         var memory = new StateMemory(options, NullLogger.Instance);
         var ports = new ShardPorts(
             [new VoteReader(BankShard, machine.Stores[0])], new MemoryShardIndex(), machine.Signer, new SeededEntropy(7), machine.Time);
         var standby = new ShardStandby(BankShard, ports with { Memory = memory }, options, NullLogger.Instance);
 
-        await standby.RunAsync(default);
+        var running = standby.RunAsync(stop.Token);
+        await Simulated.RunUntilIdleAsync();
 
         Assert.Matches("failover would fail.*'bank' does not fit", Assert.Single(standby.Troubles).Text);
-        Assert.Equal((0.0, false), (memory.Share, standby.IsSound));
+        Assert.Equal((0.0, false, false), (memory.Share, standby.IsSound, standby.IsBehind));
+
+        isFull = false;
+        await machine.Time.AdvanceAsync(TimeSpan.FromSeconds(1));
+        Assert.Empty(standby.Troubles);
+        Assert.True(standby is { IsSound: true, IsOutOfMemory: false, Height: > 24 });
+        stop.Cancel();
+        await running;
     }
 
     [Theory]

@@ -11,7 +11,7 @@ internal static class CrossShardBugs
     private const string Across = "Synod.Runtime.CrossShardLedger";
     private const string LedgerShards = "Synod.Runtime.LedgerShards";
     private const string Past = "Synod.Runtime.ReadPast";
-    private const string Shard = "Synod.Runtime.Shard";
+    private const string Shard = "Synod.Runtime.ShardIncarnation";
     private const string CommandDecider = "Synod.Ledger.CommandDecider";
     private const string Legs = "Synod.Ledger.Legs";
     private const string Snapshot = "Synod.Ledger.SnapshotCodec";

@@ -6,7 +6,7 @@ namespace Synod.SeededBugs;
 internal static class FollowerBugs
 {
     private const string Follower = "Synod.Runtime.ShardStandby";
-    private const string Shard = "Synod.Runtime.Shard";
+    private const string Shard = "Synod.Runtime.ShardIncarnation";
     private const string Chain = "Synod.Runtime.ShardChain";
 
     public static IReadOnlyList<SeededBug> All { get; } =
@@ -45,9 +45,8 @@ internal static class FollowerBugs
                     """),
                 new(
                     Shard,
-                    "var proposer = new ShardProposer(DrawProposerId(ports.Entropy), _acceptors, _chain, _alarm);",
-                    "var proposer = new ShardProposer(DrawProposerId(ports.Entropy), "
-                        + "isWarm ? _chain.Acceptors : _acceptors, _chain, _alarm);"),
+                    "new ShardProposer(lineage.NextProposer(), _acceptors,",
+                    "new ShardProposer(lineage.NextProposer(), isWarm ? _chain.Acceptors : _acceptors,"),
             ],
         },
 

@@ -13,8 +13,8 @@ internal static class LeadershipBugs
     private const string Shard = "Synod.Runtime.Shard";
     private const string Proposer = "Synod.Runtime.ShardProposer";
 
-    private const string DrawnAtTheStart =
-        "var proposer = new ShardProposer(DrawProposerId(ports.Entropy), _acceptors, _chain, _alarm);";
+    private const string Lineage = "Synod.Runtime.ShardLineage";
+    private const string DrawnAtTheStart = "_firstProposer = Shard.DrawProposerId(ports.Entropy);";
 
     private const string Complete = """
         await RunAsync(slot, slot.ProposeAdopted(), cancellationToken);
@@ -32,12 +32,11 @@ internal static class LeadershipBugs
             Edits =
             [
                 new(
-                    Shard,
+                    Lineage,
                     DrawnAtTheStart,
                     """
                     var stable = System.Security.Cryptography.SHA256.HashData(ports.Signer.PublicKey.Span);
-                    var self = new ProposerId(BinaryPrimitives.ReadUInt128BigEndian(stable));
-                    var proposer = new ShardProposer(self, _acceptors, _chain, _alarm);
+                    _firstProposer = new ProposerId(System.Buffers.Binary.BinaryPrimitives.ReadUInt128BigEndian(stable));
                     """),
             ],
         },
@@ -50,12 +49,9 @@ internal static class LeadershipBugs
             Edits =
             [
                 new(
-                    Shard,
+                    Lineage,
                     DrawnAtTheStart,
-                    """
-                    var self = new ProposerId((UInt128)(ports.Time.GetUtcNow().ToUnixTimeSeconds() + 1));
-                    var proposer = new ShardProposer(self, _acceptors, _chain, _alarm);
-                    """),
+                    "_firstProposer = new ProposerId((UInt128)(ports.Time.GetUtcNow().ToUnixTimeSeconds() + 1));"),
             ],
         },
         new()

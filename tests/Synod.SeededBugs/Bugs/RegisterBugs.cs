@@ -10,7 +10,7 @@ internal static class RegisterBugs
     private const string Claimed = "Synod.Runtime.ClaimedIds";
     private const string Router = "Synod.Runtime.TransactionRouter";
     private const string Sender = "Synod.Runtime.CommandSender";
-    private const string Shard = "Synod.Runtime.Shard";
+    private const string Shard = "Synod.Runtime.ShardIncarnation";
     private const string Waiting = "Synod.Runtime.WaitingCommands";
     private const string LostCopy = "if (lost is null || ";
 
@@ -128,7 +128,7 @@ internal static class RegisterBugs
             Checker = AcknowledgedOnce,
             MaxSeeds = 1_000,
             Harm = "A copy expires by the time of a shard that is ahead, and takes effect when a repeat may have been refused.",
-            Edits = [new("Synod.Runtime.Shard", "ReadTime()?.Confirms(borrowed) != true", "ReadTime()?.Process != borrowed.Process")],
+            Edits = [new(Shard, "ReadTime()?.Confirms(borrowed) != true", "ReadTime()?.Process != borrowed.Process")],
         },
         new()
         {

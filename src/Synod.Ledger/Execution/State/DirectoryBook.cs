@@ -48,8 +48,9 @@ internal sealed class DirectoryBook
 
     public void Add(LedgerCreated entry, ulong position)
     {
-        _ledgers.Add(entry.Name, entry);
+        // The position first: if the heap runs out in between, each listed ledger still has one.
         _positions.Add(entry.Name, position);
+        _ledgers.Add(entry.Name, entry);
         ByAge.Add(entry);
         if (IsSpread(entry))
         {

@@ -176,7 +176,7 @@ public sealed class ShardState
 
     internal LimitBook LimitBook { get; } = new();
 
-    internal DirectoryBook DirectoryBook { get; } = new();
+    internal DirectoryBook DirectoryBook { get; private init; } = new();
 
     internal MerkleFrontier Frontier => _frontier;
 
@@ -337,7 +337,27 @@ public sealed class ShardState
     /// <exception cref="ArgumentException">The state is before block 1.</exception>
     public StateCopy Copy(StateCopy? used = null) => new(this, used);
 
+    /// <summary>
+    /// This state without its accounts, reservations, holds and grants, for reports about a shard that has freed them. It has the head, the
+    /// keys, the settings and the list of ledgers. No block may be executed on it, and this state must not change any more.
+    /// </summary>
+    public ShardState Outline() => new(Key)
+    {
+        _frontier = _frontier,
+        Layout = Layout,
+        Signers = Signers,
+        AcceptorChange = AcceptorChange,
+        Head = Head,
+        HeadHash = HeadHash,
+        Closing = Closing,
+        Settings = Settings,
+        Stage = Stage,
+        Deletions = Deletions,
+        DirectoryBook = DirectoryBook,
+    };
+
     /// <summary>Applies a draft to this state.</summary>
+    /// <exception cref="OutOfMemoryException">A part of the draft may be applied. The state must be dropped.</exception>
     /// <exception cref="InvalidOperationException">The draft is not sealed, or was not drafted on this state's head.</exception>
     public void Commit(BlockDraft draft)
     {

@@ -14,7 +14,7 @@ internal sealed partial class ListChange
     public ConsortiumView View => given.Contexts[0].View with { Next = _progress.Next };
 
     /// <summary>The warnings for the member's operator. Their texts stay the same while their causes last.</summary>
-    public IEnumerable<string> Warnings => HasLeft ? [] : MemberWarnings.Of(chain.Read(state => state.Key.Ledger), View, _progress.Wait);
+    public IEnumerable<string> Warnings => HasLeft ? [] : MemberWarnings.Of(chain.Observe(state => state.Key.Ledger), View, _progress.Wait);
 
     /// <summary>The members of the awaited list that report this member's newest block, with itself.</summary>
     private IEnumerable<string> Reporting => Awaited?.List.Members

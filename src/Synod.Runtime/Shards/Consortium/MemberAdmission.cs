@@ -1,7 +1,7 @@
 namespace Synod.Runtime;
 
 /// <summary>Refuses the commands that a consortium ledger does not take, before a member orders them.</summary>
-internal sealed class MemberAdmission(Shard shard)
+internal sealed class MemberAdmission(ShardIncarnation shard)
 {
     /// <inheritdoc cref="IShardRole.AdmitAsync"/>
     public ValueTask<IReadOnlyList<CommandResult>> AdmitAsync(

@@ -53,7 +53,11 @@ internal sealed partial class ShardReads
     public PageBudget BeginPage() => new(_time);
 
     /// <summary>Reads something of the state between two blocks.</summary>
+    /// <exception cref="UnavailableException">The shard has run out of memory.</exception>
     public T Read<T>(Func<ShardState, T> read) => _chain.Read(read);
+
+    /// <inheritdoc cref="ShardChain.Observe"/>
+    public T Observe<T>(Func<ShardState, T> read) => _chain.Observe(read);
 
     /// <summary>Where a transaction's entries are; null if it has none here.</summary>
     public async ValueTask<TransactionPlace?> PlaceOfAsync(TransactionId id, CancellationToken cancellationToken) =>

@@ -6,7 +6,7 @@ namespace Synod.Runtime;
 /// A read replica's copy of a shard (docs/operate/followers.md). It has no loop: the read replica writes the votes and the chain, and the
 /// shard answers reads from them, however old they are.
 /// </summary>
-internal sealed class CopyRole(Shard shard, ShardParts parts) : IShardRole
+internal sealed class CopyRole(ShardIncarnation shard, ShardParts parts) : IShardRole
 {
     /// <summary>The role of a read replica's shard.</summary>
     public static CopyRole Of(Shard shard) => (CopyRole)shard.Role;
@@ -33,7 +33,7 @@ internal sealed class CopyRole(Shard shard, ShardParts parts) : IShardRole
 
     // A copy makes no blocks, so its clock needs no guard.
     public ClockReading ReadClock(bool accepts = false) =>
-        ClockReading.Unguarded(parts.Ports.Time, parts.Chain.Read(state => state.HeadTimestamp));
+        ClockReading.Unguarded(parts.Ports.Time, parts.Chain.Observe(state => state.HeadTimestamp));
 
     /// <summary>Lets a copy answer, as soon as it has its first block.</summary>
     public void Open()

@@ -1,7 +1,7 @@
 namespace Synod.Runtime;
 
 /// <summary>Reports a leader whose blocks do not keep up with its timed work. Only the loop uses it.</summary>
-internal sealed class ExpiryBacklog(Shard shard)
+internal sealed class ExpiryBacklog(ShardIncarnation shard)
 {
     // Work must be this late for this long. After a start, or a refund to an expired grant, it is late for only a few blocks.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);

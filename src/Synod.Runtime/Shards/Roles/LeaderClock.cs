@@ -30,7 +30,7 @@ internal sealed class LeaderClock(ShardKey key, ShardChain chain, ProcessClock p
             throw new UnavailableException(UnavailableReason.Starting, "The shard has no time yet.");
         }
 
-        var head = chain.Read(state => state.HeadTimestamp);
+        var head = chain.Observe(state => state.HeadTimestamp);
         var newest = head.ToDateTimeOffset();
         var now = process.Read(head, accepts);
         if (_clock is null && DoubtOfStart(now, newest) is { } doubt)
@@ -85,7 +85,7 @@ internal sealed class LeaderClock(ShardKey key, ShardChain chain, ProcessClock p
 
     private bool PassesDistantExpiry(DateTimeOffset from, DateTimeOffset to) =>
         to - from > ShortReservation
-        && chain.Read(state => state.NextExpiryAfter(Timestamp.From(from + ShortReservation)))?.ToDateTimeOffset() <= to;
+        && chain.Observe(state => state.NextExpiryAfter(Timestamp.From(from + ShortReservation)))?.ToDateTimeOffset() <= to;
 
     private void Log(ClockReading reading)
     {

@@ -14,7 +14,7 @@ internal sealed class MemberRole : IShardRole
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
 
-    private readonly Shard _shard;
+    private readonly ShardIncarnation _shard;
     private readonly ShardParts _parts;
     private readonly ShardPorts _ports;
     private readonly ShardLife _life;
@@ -32,7 +32,7 @@ internal sealed class MemberRole : IShardRole
     // Null until this process has joined the ledger.
     private volatile ListChange? _member;
 
-    public MemberRole(Shard shard, ShardParts parts, ShardProposer proposer)
+    public MemberRole(ShardIncarnation shard, ShardParts parts, ShardProposer proposer)
     {
         _shard = shard;
         _parts = parts;
@@ -104,6 +104,7 @@ internal sealed class MemberRole : IShardRole
             while (!_life.IsDraining && _member is null)
             {
                 await _mailbox.WaitAsync(MaxWait, _ports.Time, cancellationToken);
+                _chain.Shortage.ThrowIfNoted();
                 ConfirmOwnCopy();
             }
         }
@@ -135,6 +136,7 @@ internal sealed class MemberRole : IShardRole
             while (!_life.IsDraining || _mailbox.Waiting > 0)
             {
                 cancellationToken.ThrowIfCancellationRequested();
+                _chain.Shortage.ThrowIfNoted();
                 var wait = await loop.TurnAsync(cancellationToken);
                 ConfirmOwnCopy();
                 _turn.Release();
@@ -222,7 +224,7 @@ internal sealed class MemberRole : IShardRole
 
     // The other members refuse a wrong time, so this clock needs no guard of its own.
     public ClockReading ReadClock(bool accepts = false) =>
-        ClockReading.Unguarded(_ports.Time, _chain.Read(state => state.HeadTimestamp));
+        ClockReading.Unguarded(_ports.Time, _chain.Observe(state => state.HeadTimestamp));
 
     // A consortium's chain names no acceptors. Its member stores every block after the present one with both sets.
     public async ValueTask AwaitMoveAsync(CancellationToken cancellationToken)

@@ -9,7 +9,7 @@ namespace Synod.Runtime;
 /// <remarks>
 /// Safety rests on the acceptors alone. A second loop for the same shard, in this process or another, slows both down and harms neither.
 /// </remarks>
-internal sealed partial class PaxosRole(Shard shard, ShardParts parts, ShardProposer proposer, ShardPauses pauses) : IShardRole
+internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts, ShardProposer proposer, ShardPauses pauses) : IShardRole
 {
     // The clock is read at least this often, to notice a wrong clock, and reservations and grants that have expired.
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
@@ -70,7 +70,7 @@ internal sealed partial class PaxosRole(Shard shard, ShardParts parts, ShardProp
     private ShardKey Key => shard.Key;
 
     /// <summary>True if this leader leaves the shard to a newer one, instead of taking it back.</summary>
-    private bool Yields => _hasLed && _options.WhenDeposed != WhenDeposed.WalkAgain;
+    private bool Yields => (_hasLed || _proposer.Earlier is not null) && _options.WhenDeposed != WhenDeposed.WalkAgain;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -238,6 +238,7 @@ internal sealed partial class PaxosRole(Shard shard, ShardParts parts, ShardProp
                 _life.EndTurn();
                 await ConsiderSleepAsync(cancellationToken);
                 await WaitAsync(cancellationToken);
+                _chain.Shortage.ThrowIfNoted();
                 await _chain.RefillIndexAsync(cancellationToken);
                 await SitOutPausesAsync(cancellationToken);
                 if (IsSignerDue)

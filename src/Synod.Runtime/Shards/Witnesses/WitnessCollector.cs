@@ -73,7 +73,7 @@ internal sealed class WitnessCollector(ShardReads shard, IWitnesses port, ILogge
         }
     }
 
-    private ulong TreeSize => shard.Read(state => state.TreeSize);
+    private ulong TreeSize => shard.Observe(state => state.TreeSize);
 
     /// <summary>Waits for a checkpoint with a quorum that covers an entry; null if the policy does not list the shard.</summary>
     /// <exception cref="UnavailableException">None comes in time, or the shard does not answer.</exception>

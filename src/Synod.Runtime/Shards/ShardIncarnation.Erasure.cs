@@ -6,7 +6,7 @@ namespace Synod.Runtime;
 /// An erasure that a crash interrupted is completed by the next one. </content>
 [SuppressMessage(
     "Reliability", "CA1001", Justification = "A SemaphoreSlim holds nothing to dispose of unless its wait handle is used.")]
-public sealed partial class Shard
+internal sealed partial class ShardIncarnation
 {
     // One erasure at a time: two in the same block would only delay each other.
     private readonly SemaphoreSlim _erasing = new(1);
@@ -163,7 +163,7 @@ public sealed partial class Shard
             block.Key.Height, block.Key.Hash, Read(state => _acceptors.NamedIn(state, block.Key.FirstIndex)), block.Value))];
         try
         {
-            return await VoteErasure.EraseEverywhereAsync(Key, _acceptors, erased, () => DrawProposerId(_ports.Entropy));
+            return await VoteErasure.EraseEverywhereAsync(Key, _acceptors, erased, () => Shard.DrawProposerId(_ports.Entropy));
         }
         finally
         {

@@ -1,7 +1,7 @@
 namespace Synod.Runtime;
 
 /// <content>Falling asleep (docs/internals/sleeping.md).</content>
-public sealed partial class Shard
+internal sealed partial class ShardIncarnation
 {
     /// <summary>Counts the shard's calls; null if it never sleeps.</summary>
     public ShardSleep? Sleep { get; }
@@ -37,7 +37,7 @@ public sealed partial class Shard
             }
 
             var soon = Timestamp.From(clock.Time.ToDateTimeOffset() + ShardSleep.Lookahead);
-            return Read(state => !state.Stage.HasEnded && (state.NextExpiry is null || state.NextExpiry > soon));
+            return _chain.Observe(state => !state.Stage.HasEnded && (state.NextExpiry is null || state.NextExpiry > soon));
         }
     }
 
@@ -49,6 +49,12 @@ public sealed partial class Shard
     {
         var answer = Sleep!.Offer(size);
         _mailbox.Wake();
+
+        // The next loop may begin much later.
+        if (_life.IsOutOfMemory)
+        {
+            Sleep.EndOffer();
+        }
 
         // Another offer may have ended the loop, which then gives no answer.
         return Sleep.IsClosed && HasEnded ? Task.CompletedTask : answer;

@@ -1,7 +1,7 @@
 namespace Synod.Runtime;
 
 /// <content>The queries of transactions across shards (docs/internals/cross-shard.md).</content>
-public sealed partial class Shard
+internal sealed partial class ShardIncarnation
 {
     /// <inheritdoc/>
     public ValueTask<IReadOnlyList<Asset?>> AssetsAsync(IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
@@ -59,7 +59,8 @@ public sealed partial class Shard
     /// one index, which is asked once.
     /// </summary>
     internal static async ValueTask<Dictionary<TransactionId, int>> FindHoldersAsync(
-        IReadOnlyList<Shard> shards, IReadOnlyList<TransactionId> ids, IReadOnlyList<ulong> heights, CancellationToken cancellationToken)
+        IReadOnlyList<ShardIncarnation> shards, IReadOnlyList<TransactionId> ids, IReadOnlyList<ulong> heights,
+        CancellationToken cancellationToken)
     {
         // For many ids, waiting until the blocks are in the index is cheaper than searching each block.
         const int Few = 100;

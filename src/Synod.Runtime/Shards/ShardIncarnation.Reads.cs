@@ -3,7 +3,7 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <content>Reads, which run concurrently with the loop.</content>
-public sealed partial class Shard
+internal sealed partial class ShardIncarnation
 {
     // How far a caller's clock may be ahead: a read as of such a time waits for it.
     private static readonly TimeSpan ClockTolerance = TimeSpan.FromSeconds(10);
@@ -16,7 +16,7 @@ public sealed partial class Shard
     {
         get
         {
-            var (height, timestamp, hash) = Read(state => (state.Height, state.HeadTimestamp, state.HeadHash));
+            var (height, timestamp, hash) = _chain.Observe(state => (state.Height, state.HeadTimestamp, state.HeadHash));
             return new LedShard(Key, _life.Unavailable ?? Role.FindClockDoubt(), height, timestamp, AheadOfClock, Waiting)
             {
                 HasJustWoken = Sleep?.HasJustWoken == true,
@@ -25,15 +25,6 @@ public sealed partial class Shard
             };
         }
     }
-
-    /// <summary>The census of the ledgers, if this is the directory's shard.</summary>
-    public LedgerCensus Census => Read(LedgerCensus.In);
-
-    /// <inheritdoc cref="ShardState.Deletions"/>
-    public IReadOnlyDictionary<LedgerName, LedgerDeletion> Deletions => Read(state => state.Deletions);
-
-    /// <summary>A page of the directory's deletions whose newest step is after a position of its tree.</summary>
-    public DeletionSteps DeletionsAfter(ulong position) => Read(state => DeletionSteps.In(state, position));
 
     /// <summary>The damage that the shard's loop and its reads have found.</summary>
     public IReadOnlyList<ShardDamage> Damage => _life.Damage is { } blocking
@@ -44,7 +35,7 @@ public sealed partial class Shard
     public TimeSpan AheadOfClock => Unavailable is null ? Role.ReadClock().Ahead : TimeSpan.Zero;
 
     /// <summary>True once the shard has written its last block, before its ledger's tombstone.</summary>
-    public bool HasLastBlock => Read(state => state.Stage.HasEnded);
+    public bool HasLastBlock => _chain.Observe(state => state.Stage.HasEnded);
 
     /// <summary>The shard's time; null while it takes no commands.</summary>
     public LeaderTime? ReadTime() => Unavailable is null ? new LeaderTime(_ports.Clock.Id, Now(), _ports.Time.GetElapsedTime(0)) : null;
@@ -71,9 +62,6 @@ public sealed partial class Shard
     /// <inheritdoc/>
     public ValueTask<LedgerInfo?> FindListedAsync(LedgerName name, CancellationToken cancellationToken) =>
         ReadStateAsync(state => LedgerInfo.FindIn(state, name));
-
-    /// <summary>A ledger in this process's state of the directory, which may be behind; null for none.</summary>
-    public LedgerInfo? FindListed(LedgerName name) => Read(state => LedgerInfo.FindIn(state, name));
 
     /// <inheritdoc/>
     public ValueTask<IReadOnlyList<Setting>> SettingsAsync(CancellationToken cancellationToken)
@@ -243,7 +231,7 @@ public sealed partial class Shard
     private ValueTask CatchUpToAsync(ulong height, CancellationToken cancellationToken) =>
         ReachAsync(new AsOf(height, null), cancellationToken);
 
-    /// <summary>Reads something of the state between two blocks.</summary>
+    /// <inheritdoc cref="ShardChain.Read"/>
     internal T Read<T>(Func<ShardState, T> read) => _chain.Read(read);
 
     /// <summary>Reads the state in this process, without confirming leadership.</summary>

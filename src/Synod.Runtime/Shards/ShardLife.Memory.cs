@@ -1,0 +1,77 @@
+using Microsoft.Extensions.Logging;
+
+namespace Synod.Runtime;
+
+/// <content>The end of an incarnation that has run out of memory, and the wait of the next one.</content>
+internal sealed partial class ShardLife
+{
+    private static readonly EventId OutOfMemoryEvent = new(2200, "ShardOutOfMemory");
+
+    // Ends the wait for room. Null in the first incarnation, which does not wait.
+    private readonly TaskCompletionSource? _drainSignal =
+        lineage.Refusal is null ? null : new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    // Written by the loop, read by any thread: true while an incarnation after a shortage waits or loads.
+    private volatile bool _isReopening = lineage.Refusal is not null;
+
+    /// <inheritdoc cref="Shard.IsOutOfMemory"/>
+    public bool IsOutOfMemory => (_isReopening || chain.IsOutOfMemory) && !_hasFinalEnd;
+
+    /// <summary>True if this incarnation has run out of memory, and another is to follow it.</summary>
+    public bool NeedsSuccessor => chain.IsOutOfMemory && !_hasFinalEnd;
+
+    /// <summary>
+    /// Frees the state after a shortage was noted, and fails all waiting callers. It allocates, so it may fail too, and is then repeated.
+    /// </summary>
+    public void EndOutOfMemory()
+    {
+        var wasLoaded = _hasRecovered || _unavailable is null;
+        var isFirstCall = chain.TryDrop();
+        if (_draining)
+        {
+            EndDrained();
+            return;
+        }
+
+        if (isFirstCall)
+        {
+            lineage.Reopening.NoteFailure(chain.Counted?.NeededBytes ?? 0);
+        }
+
+        if (_hasRecovered)
+        {
+            lineage.NoteLedUpTo(chain.Height);
+        }
+
+        if (isFirstCall || lineage.Refusal is null)
+        {
+            lineage.Refusal = wasLoaded ? chain.Shortage.NewRefusal() : NewRefusalOfLoad();
+        }
+
+        Close(lineage.Refusal, inDoubt: null);
+        lineage.NoteWaiting();
+        if (isFirstCall)
+        {
+            log.LogError(OutOfMemoryEvent, chain.Shortage.Cause, "{Shard} has dropped its state: {Reason}", key, lineage.Refusal.Message);
+        }
+    }
+
+    // A shard that has answered here is expected back, so clients retry and the process stays ready. Any other needs an operator.
+    private UnavailableException NewRefusalOfLoad() => new(
+        lineage.HasAnswered ? UnavailableReason.Starting : UnavailableReason.Stopped, StateMemory.DoesNotFit(key.Ledger),
+        chain.Shortage.Cause);
+
+    /// <returns>False if the shard is drained first.</returns>
+    private async ValueTask<bool> WaitForRoomAsync(CancellationToken cancellationToken)
+    {
+        var drained = _drainSignal!.StayOnScheduler();
+        while (!_draining && !lineage.Reopening.TryBeginLoad())
+        {
+            await drained.WaitAsync(lineage.Reopening.Wait, ports.Time, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+
+        return !_draining;
+    }
+}
