@@ -12,6 +12,7 @@ public static class BugCatalog
         .. LeadershipBugs.All,
         .. ChainBugs.All,
         .. FollowerBugs.All,
+        .. MemoryBugs.All,
         .. FailoverBugs.All,
         .. NodeBugs.All,
         .. KeyBugs.All,

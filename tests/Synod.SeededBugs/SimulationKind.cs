@@ -21,4 +21,5 @@ public enum SimulationKind
     Silos,
     Cards,
     Gathering,
+    Memory,
 }

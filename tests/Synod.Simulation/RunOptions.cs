@@ -62,4 +62,7 @@ public sealed record RunResult(
 
     /// <summary>How many payments shared a group under faults. Only the simulation of gathering counts them.</summary>
     public long Gathered { get; init; }
+
+    /// <summary>How often the heap has run out at each point. Only the simulation of memory counts that.</summary>
+    public IReadOnlyDictionary<AllocationPoint, int> Shortages { get; init; } = new Dictionary<AllocationPoint, int>();
 }

@@ -52,8 +52,13 @@ public sealed partial class Simulation : IDisposable
             _topology = _topology with { Shards = options.Seed % 2 == 0 ? 1 : 4 };
         }
 
-        _faults = options.Without.Aggregate(
-            FaultMix.Draw(_world.Random.Fork(), _topology.Acceptors), (mix, name) => FaultMix.Without[name](mix));
+        var faults = FaultMix.Draw(_world.Random.Fork(), _topology.Acceptors);
+        if (options.Kind == SimulationKind.Memory)
+        {
+            faults = faults with { OutOfMemory = MostShortages * (0.25 + (0.75 * _world.Random.Fraction())) };
+        }
+
+        _faults = options.Without.Aggregate(faults, (mix, name) => FaultMix.Without[name](mix));
         _world.Log($"{_topology}; {_faults}");
         _deployment = new Deployment(_world, _topology, _faults);
         _nemesis = new Nemesis(_world, _deployment);
@@ -90,6 +95,7 @@ public sealed partial class Simulation : IDisposable
                 SimulationKind.Grants => simulation.RunGrantPhases,
                 SimulationKind.Cards => simulation.RunCardPhases,
                 SimulationKind.Gathering => simulation.RunGatheringPhases,
+                SimulationKind.Memory => simulation.RunMemoryPhases,
                 _ => simulation.RunPhases,
             };
             run();
@@ -445,5 +451,6 @@ public sealed partial class Simulation : IDisposable
     {
         Verdicts = _verdicts,
         Gathered = _gathered,
+        Shortages = _deployment.Heap.Failures,
     };
 }

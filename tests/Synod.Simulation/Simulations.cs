@@ -22,6 +22,9 @@ public static class Simulations
             SimulationKind.Gathering, "--gathering", Simulation.RunLedger,
             "Three shards with bursts of single payments, which are gathered."),
         new(
+            SimulationKind.Memory, "--memory", Simulation.RunLedger,
+            "A ledger whose shards run out of memory in the loop, the commit and the index."),
+        new(
             SimulationKind.Machines, "--machines", NodeSimulation.Run,
             "Three machines without a ledger: first starts, texts, lost disks."),
         new(

@@ -24,6 +24,7 @@ internal sealed class ConsortiumSimulation
     {
         World = options.NewWorld();
         (_random, Wires, Checker) = (World.Random.Fork(), new MemberWires(this), new MemberChecker(World));
+        Heap = new SimHeap(World, () => options.Seed % 4 == 3 ? DiskFailure : 0);
         _members = NewMembers(_random.Chance(0.05) ? 7 : 4);
         _list = ListOf(_members, renewed: [], _random.Between(1, 2));
     }
@@ -33,6 +34,9 @@ internal sealed class ConsortiumSimulation
     public MemberWires Wires { get; }
 
     public MemberChecker Checker { get; }
+
+    /// <summary>The members' heap. In every fourth seed, it runs out in a commit as often as a disk fails.</summary>
+    public SimHeap Heap { get; }
 
     /// <summary>The chance that a step of a member's disk fails.</summary>
     public double DiskFailure { get; private set; }

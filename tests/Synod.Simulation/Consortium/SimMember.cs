@@ -49,7 +49,7 @@ internal sealed class SimMember(ConsortiumSimulation run, string name)
             [StoredAcceptor.Over(votes)], _index, new SimKeys(0), new SimEntropy(_random.Fork()), process.Time, name + ".example");
         var ledgers = Ledgers = new LocalLedgers(
             ports with { Memberships = new SimMemberFiles(run, this, process) },
-            new ShardOptions { SnapshotEveryEntries = _random.Between(5, 60) },
+            run.Heap.Bind(new ShardOptions { SnapshotEveryEntries = _random.Between(5, 60) }),
             new SimLogs(run.World, process) { MayStop = run.Checker.MayStop });
         process.Run(async () =>
         {

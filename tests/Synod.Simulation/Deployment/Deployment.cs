@@ -20,6 +20,7 @@ public sealed class Deployment : IDisposable
     private readonly Group<AcceptorHost>[] _hosts;
     private readonly Group<LedgerService>[] _servers;
     private readonly Operator _operator;
+    private readonly bool _mayRunOutOfMemory;
 
     /// <summary>A deployment of which nothing runs yet.</summary>
     public Deployment(World world, Topology topology, FaultMix faults)
@@ -31,6 +32,8 @@ public sealed class Deployment : IDisposable
         Topology = topology;
         Network = new Network(world);
         Afflict(faults);
+        Heap = new SimHeap(world, () => Faults.OutOfMemory);
+        _mayRunOutOfMemory = Faults.OutOfMemory > 0;
         _signer = new SimSigner(world.Random.Fork(), () => Faults);
         _disks = [.. Enumerable.Range(0, topology.Disks).Select(n => new SlotDisk(n) { Badness = _random.Fraction() })];
         Ledger = new LedgerChecker(() => Chains);
@@ -69,6 +72,9 @@ public sealed class Deployment : IDisposable
 
     /// <summary>The faults at present.</summary>
     public FaultMix Faults { get; private set; } = FaultMix.None;
+
+    /// <summary>The heap of all servers.</summary>
+    public SimHeap Heap { get; }
 
     /// <summary>The network.</summary>
     public Network Network { get; }
@@ -228,7 +234,10 @@ public sealed class Deployment : IDisposable
         AcceptorsOf(process),
         new SimShardIndex(
             _world, IndexFor(process), process, () => Faults,
-            (shard, block) => _world.Check(() => ChainOf(shard).Indexing(block))),
+            (shard, block) => _world.Check(() => ChainOf(shard).Indexing(block)))
+        {
+            Heap = Heap,
+        },
         _signer,
         new SimEntropy(_world.Random.Fork()),
         process.Time,
@@ -237,13 +246,25 @@ public sealed class Deployment : IDisposable
     private IStoreAcceptors AcceptorsOf(SimProcess process)
     {
         var all = _disks.Select(disk => AcceptorFor(process, disk)).ToArray();
-        IAcceptor? Open(int number, ShardKey shard) => all[number - 1]?.Invoke(shard);
         return Sets is null ? new FixedAcceptors(all.Length, Open) : Sets.OpenIn(process, Open);
+
+        IAcceptor? Open(int number, ShardKey shard)
+        {
+            var acceptor = all[number - 1]?.Invoke(shard);
+            return _mayRunOutOfMemory && acceptor is not null ? new AllocatingAcceptor(acceptor, Heap) : acceptor;
+        }
     }
 
     private LocalLedgers NewServer(SimProcess process, LocalPorts ports)
     {
-        var ledgers = new LocalLedgers(ports, Topology.Options, new SimLogs(_world, process));
+        var ledgers = new LocalLedgers(ports, Heap.Bind(Topology.Options), new SimLogs(_world, process));
+
+        // A draft asks for this report in the middle of its execution.
+        ledgers.StateMemory.FindStandby = _ =>
+        {
+            Heap.Allocate(AllocationPoint.Loop);
+            return null;
+        };
         process.Run(async () =>
         {
             try
@@ -251,7 +272,7 @@ public sealed class Deployment : IDisposable
                 await ledgers.StartAsync(CancellationToken.None);
                 _world.Log($"{process} answers");
             }
-            catch (UnavailableException e) when (e.Reason == UnavailableReason.Fenced)
+            catch (UnavailableException e) when (e.Reason == UnavailableReason.Fenced || MemoryShortage.HasCaused(e))
             {
                 // Like the real host, logs the reason and exits.
                 _world.Log($"{process}: {e.Message}");
@@ -270,7 +291,7 @@ public sealed class Deployment : IDisposable
             ports,
             new AcceptorView(ports.Store, OpenTelling),
             new AcceptorView(ports.Store, (n, key) => new CheckedAcceptor(n - 1, key, new VoteReader(key, stores[n - 1]), _slots, _world)),
-            Topology.Options, new SimLogs(_world, process),
+            Heap.Bind(Topology.Options), new SimLogs(_world, process),
             shard => DistantShard.Of(shard, _world, process, this),
             new DistantRegister(_world, Network, process, FindLeaderOfShardZero));
         var follows = TimeSpan.FromSeconds(5 * _random.Fraction());

@@ -81,7 +81,7 @@ internal sealed class SimSilo(
         }
 
         await (await LeadAsync(ShardKey.Directory, new ShardLayout(1), default)).Recovered;
-        foreach (var ledger in await Directory.LedgersAsync(CancellationToken.None))
+        foreach (var ledger in _led[0].Read(LedgerInfo.ListedIn))
         {
             await OpenAsync(ledger);
         }

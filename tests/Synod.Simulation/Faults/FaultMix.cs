@@ -25,6 +25,9 @@ namespace Synod.Simulation;
 // Paxos does not survive), and no more stores of a shard are lost than a minority. The index may be lost whole whenever its
 // process restarts: it is derived.
 //
+// In the simulation of memory, the heap may run out in a shard's loop, halfway through a commit, or in a write of the index. The index
+// then refuses all calls for that shard until it is closed.
+//
 // In the world of three machines, records of one disk may rot: reading one fails until it is written anew.
 //
 // Not in the model: a store that breaks its own contract, and nodes that lie.
@@ -94,6 +97,9 @@ public sealed record FaultMix
 
     /// <summary>The index or the signer fails.</summary>
     public double IndexFailure { get; init; }
+
+    /// <summary>An allocation of a shard fails. <see cref="Draw"/> leaves it out.</summary>
+    public double OutOfMemory { get; init; }
 
     /// <summary>No fault at all.</summary>
     public static FaultMix None { get; } = new();

@@ -20,6 +20,7 @@ internal sealed class FollowersSimulation : IDisposable
     private readonly SimRandom _random;
     private readonly Network _network;
     private readonly FaultMix _faults;
+    private readonly SimHeap _heap;
     private readonly SimSigner _signer;
     private readonly ShardKey[] _shards;
     private readonly SimSource _original;
@@ -44,7 +45,14 @@ internal sealed class FollowersSimulation : IDisposable
         _random = _world.Random.Fork();
         _sleeps = options.Seed % 2 == 0;
         _faults = options.Without.Aggregate(Draw(_world.Random.Fork()), (mix, name) => FaultMix.Without[name](mix));
+        if (options.Seed % 8 >= 6)
+        {
+            // Decided by the seed, so that the runs of other seeds stay unchanged.
+            _faults = _faults with { OutOfMemory = 0.02 };
+        }
+
         _network = new Network(_world) { Faults = _faults };
+        _heap = new SimHeap(_world, () => _network.Faults.OutOfMemory);
         _signer = new SimSigner(_world.Random.Fork(), () => FaultMix.None);
         var shards = _random.Pick([1, 2, 3, 3]);
         _shards = [ShardKey.Directory, .. Enumerable.Range(0, shards).Select(number => new ShardKey(Topology.Ledger, number))];
@@ -148,12 +156,12 @@ internal sealed class FollowersSimulation : IDisposable
         votes.Alarms = votes.OpenAlarms(_ => { });
         var ports = new FollowerPorts(
             [.. _sources.Select(source => source.From(process, _network, _sleeps))], new BufferedVotes(votes),
-            new SimShardIndex(_world, _index, process, () => _network.Faults, (_, _) => { }),
+            new SimShardIndex(_world, _index, process, () => _network.Faults, (_, _) => { }) { Heap = _heap },
             _notes, new NoKey(), new SimEntropy(_random.Fork()), process.Time);
 
         // Some starts follow by the heads, as with many ledgers. Once it has closed copies, all later starts do.
         ports = ports with { MaxPolledShards = _random.Chance(0.5) ? ports.MaxPolledShards : 0, MaxUncompared = TimeSpan.FromMinutes(1) };
-        var options = new ShardOptions { SnapshotEveryEntries = _random.Between(2, 30) };
+        var options = _heap.Bind(new ShardOptions { SnapshotEveryEntries = _random.Between(2, 30) });
         var follower = _follower = new Follower(ports, [KeyOf(ShardKey.Directory)], options, new SimLogs(_world, process));
         process.Run(async () =>
         {
