@@ -11,4 +11,10 @@ case ${1-} in
     esac
     ;;
 esac
+
+# The image of an application has a silo of its own.
+if [ "$1" = silo ] && [ -n "${SILO_PROGRAM-}" ]; then
+  shift
+  exec "$SILO_PROGRAM" "$@"
+fi
 exec synod "$@"

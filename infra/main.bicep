@@ -26,10 +26,11 @@ param indexGib int = 0
 @description('The subnet of that share\'s endpoint, within 10.0.0.0/16.')
 param indexSubnet string = '10.0.255.0/28'
 
-@description('Whether the accounts of the acceptors and of the backup get locks against deletion. false removes no lock.')
+@description('Whether the accounts of the acceptors, of the backup and of grain state get locks against deletion. false removes no lock.')
 @allowed(['true', 'false'])
 param protect string = 'false'
 
+var hasGrains = loadYamlContent('application.yaml').hasGrains
 var tags = { 'azd-env-name': environmentName }
 var token = toLower(uniqueString(subscription().id, environmentName, location))
 var numbers = empty(acceptorNumbers) ? range(1, acceptorAccounts) : map(split(acceptorNumbers, ','), text => int(trim(text)))
@@ -108,6 +109,18 @@ module acceptors 'acceptor.bicep' = [
   }
 ]
 
+module grainState 'grain-state.bicep' = if (hasGrains) {
+  scope: group
+  name: 'grain-state'
+  params: {
+    name: 'stgrains${token}'
+    location: location
+    tags: tags
+    siloPrincipalId: identity.outputs.principalId
+    isLocked: protect == 'true'
+  }
+}
+
 module logs 'logs.bicep' = {
   scope: group
   name: 'logs'
@@ -173,6 +186,7 @@ output AZURE_KEY_VAULT_NAME string = vault.outputs.name
 output SYNOD_IDENTITY_NAME string = identity.outputs.name
 output SYNOD_BACKUP_IDENTITY_NAME string = backupIdentity.outputs.name
 output SYNOD_BLOBS string = backup.outputs.endpoint
+output SYNOD_GRAIN_STORAGE string = hasGrains ? grainState!.outputs.endpoint : ''
 output SYNOD_INDEX_BLOBS string = indexGib == 0 ? indexBlobs!.outputs.endpoint : ''
 output SYNOD_INDEX_STORAGE string = indexGib > 0 ? index!.outputs.storageName : ''
 output SYNOD_STORE string = join(

@@ -34,6 +34,9 @@ param serviceId string
 @description('The table services of the acceptors, separated by blanks.')
 param store string
 
+@description('The table service for the state of an application\'s grains; empty without such grains.')
+param grainStorage string
+
 @description('The hash of the administrator\'s key that a new service starts with; empty for none.')
 param firstKey string
 
@@ -95,6 +98,21 @@ var vaultUrl = 'https://${vaultName}${az.environment().suffixes.keyvaultDns}'
 var stores = split(store, ' ')
 var tags = { 'azd-env-name': environmentName }
 
+var application = loadYamlContent('application.yaml')
+var applicationSecrets = map(union(map(items(application.secrets), variable => variable.value), []), name => {
+  name: 'app-${toLower(name)}'
+  keyVaultUrl: '${vaultUrl}/secrets/${name}'
+  identity: identity.id
+})
+var applicationVariables = [
+  ...map(items(application.settings), variable => { name: variable.key, value: string(variable.value) })
+  ...map(items(application.secrets), variable => { name: variable.key, secretRef: 'app-${toLower(variable.value)}' })
+]
+// Azure does not say which of two variables with one name counts.
+var checkedVariables = empty(filter(applicationVariables, variable => startsWith(variable.name, 'SYNOD_')))
+  ? applicationVariables
+  : fail('infra/application.yaml must not name a SYNOD_ variable. Set it with azd env set.')
+
 resource environment 'Microsoft.App/managedEnvironments@2024-03-01' existing = {
   name: containerAppsEnvironmentName
 }
@@ -116,6 +134,7 @@ resource silo 'Microsoft.App/containerApps@2025-01-01' = {
       registries: [{ server: registryEndpoint, identity: identity.id }]
       secrets: [
         { name: 'signing-key', keyVaultUrl: '${vaultUrl}/secrets/signing-key', identity: identity.id }
+        ...applicationSecrets
       ]
       ingress: {
         // To the virtual network: the environment is internal. Ports can be external only if the app is.
@@ -153,6 +172,7 @@ resource silo 'Microsoft.App/containerApps@2025-01-01' = {
           env: [
             { name: 'AZURE_CLIENT_ID', value: identity.properties.clientId }
             { name: 'SYNOD_STORE', value: store }
+            { name: 'SYNOD_GRAIN_STORAGE', value: grainStorage }
             { name: 'SYNOD_MACHINES', value: '' }
             { name: 'SYNOD_MACHINE_PORT', value: '' }
             { name: 'SYNOD_KEY', value: '${keyFolder}/${keyFile}' }
@@ -207,6 +227,7 @@ resource silo 'Microsoft.App/containerApps@2025-01-01' = {
             { name: 'SYNOD_STRICT', value: strict }
             { name: 'SYNOD_MUST_EXIST', value: mustExist }
             { name: 'SYNOD_LOG', value: 'text' }
+            ...checkedVariables
           ]
           probes: [
             // Until it is ready, a replica gets no connection, to none of its ports. A silo that has joined is declared dead

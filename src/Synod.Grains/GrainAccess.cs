@@ -17,7 +17,7 @@ internal sealed class GrainAccess(ClusterPorts ports, IOptions<DedicatedSiloOpti
 
     private static readonly ConcurrentDictionary<MethodInfo, Right> Rights = new();
 
-    private OwnSecrets _own = new(ports.Signer.Keys);
+    private readonly GrainCallers _callers = new(ports);
 
     public Task Invoke(IOutgoingGrainCallContext context)
     {
@@ -26,13 +26,7 @@ internal sealed class GrainAccess(ClusterPorts ports, IOptions<DedicatedSiloOpti
             return context.Invoke();
         }
 
-        // Setting a value copies the whole context. A shard's loop has inherited the secret, and calls a slot for each block.
-        var secret = Own().All[0];
-        if (RequestContext.Get(SynodKey.ContextName) as string != secret)
-        {
-            RequestContext.Set(SynodKey.ContextName, secret);
-        }
-
+        _callers.SendSiloSecret();
         if (Authorship.Current is var author && author != AuthorId.None)
         {
             RequestContext.Set(AuthorName, author.ToString());
@@ -53,15 +47,15 @@ internal sealed class GrainAccess(ClusterPorts ports, IOptions<DedicatedSiloOpti
         }
 
         // Also in a store without keys, a silo's call can have an author: a user of the application.
-        var sent = RequestContext.Get(SynodKey.ContextName) as string;
+        var sent = GrainCallers.Sent;
         var author = AuthorId.None;
-        if (sent is not null && Own().All.Contains(sent))
+        if (_callers.IsSilo(sent))
         {
             author = AuthorId.TryParse(RequestContext.Get(AuthorName) as string, out var told) ? told : AuthorId.None;
         }
-        else if (ports.Access?.Keys is { } keys && ProblemOf(context, keys, sent, out author) is { } problem)
+        else if (ports.Access?.Keys is { } keys)
         {
-            throw new UnauthorizedAccessException(problem);
+            author = Admit(context, keys, sent);
         }
 
         Charge(context);
@@ -83,38 +77,27 @@ internal sealed class GrainAccess(ClusterPorts ports, IOptions<DedicatedSiloOpti
         && (called.Assembly == typeof(GrainAccess).Assembly || called.Assembly == typeof(ILedgerGrain).Assembly
             || (called == typeof(IManagementGrain) && silo.Value.IsDedicated));
 
-    private string? ProblemOf(IIncomingGrainCallContext context, AccessKeys keys, string? sent, out AuthorId author)
+    // Returns the author of a client app's call.
+    private AuthorId Admit(IIncomingGrainCallContext context, AccessKeys keys, string? sent)
     {
         var called = context.InterfaceMethod.DeclaringType;
-        author = AuthorId.None;
         if (called?.Assembly == typeof(GrainAccess).Assembly)
         {
-            return "Only silos call this grain.";
+            throw new UnauthorizedAccessException("Only silos call this grain.");
         }
 
-        var key = sent is null ? null : keys.Find(sent);
-        if (ports.Access!.IsClosed || (key is null && ports.Access.IsBehind))
-        {
-            throw new UnavailableException(UnavailableReason.Starting, ports.Access.ClosedReason);
-        }
-
-        if (key is null)
-        {
-            return "This cluster requires an API key. Send one with SynodKey.";
-        }
-
-        if (ports.Access.FindExpiry(key) is { } expiry)
-        {
-            return expiry;
-        }
-
-        author = key.Author;
+        var key = _callers.RequireKey(keys, sent);
 
         // The key of another grain may look like the name of a ledger.
         LedgerName? ledger =
             called == typeof(ILedgerGrain) && LedgerName.TryParse(context.TargetId.Key.ToString(), out var name) ? name : null;
         var lacking = RightsFor(context).Where(right => !key.May.Any(permission => permission.Covers(right, ledger))).ToArray();
-        return lacking.Length == 0 ? null : $"The key '{key.Name}' lacks the permission {new Permission(lacking[0], ledger, null)}.";
+        if (lacking.Length > 0)
+        {
+            throw new UnauthorizedAccessException($"The key '{key.Name}' lacks the permission {new Permission(lacking[0], ledger, null)}.");
+        }
+
+        return key.Author;
     }
 
     // Without keys, all client apps share one rate. The silos' own calls have none.
@@ -126,20 +109,12 @@ internal sealed class GrainAccess(ClusterPorts ports, IOptions<DedicatedSiloOpti
             return;
         }
 
-        var sent = RequestContext.Get(SynodKey.ContextName) as string ?? "";
+        var sent = GrainCallers.Sent ?? "";
         var key = access.Keys?.Find(sent);
-        if (!Own().All.Contains(sent) && access.Rates.Charge(key?.Name ?? "", key?.Rate, items.Count) is var (why, _))
+        if (!_callers.IsSilo(sent) && access.Rates.Charge(key?.Name ?? "", key?.Rate, items.Count) is var (why, _))
         {
             throw new UnavailableException(UnavailableReason.Overloaded, why);
         }
-    }
-
-    // During a change of the signing key, some silos use the new key and others the old.
-    private OwnSecrets Own() => ports.Signer.Keys is var keys && ReferenceEquals(keys, _own.Keys) ? _own : _own = new OwnSecrets(keys);
-
-    private sealed record OwnSecrets(SigningKeys Keys)
-    {
-        public string[] All { get; } = [.. Keys.SecretsFor("silos").Select(Convert.ToBase64String)];
     }
 
     private static IEnumerable<Right> RightsFor(IIncomingGrainCallContext context)

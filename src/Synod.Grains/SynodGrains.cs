@@ -75,7 +75,7 @@ public static class SynodGrains
     /// types <c>ledger</c> and <c>directory</c> answer: client apps may hold references to them from silos before version 1.2.
     /// </summary>
     public static ISiloBuilder DedicateToSynod(this ISiloBuilder silo) => silo
-        .Configure<DedicatedSiloOptions>(options => options.IsDedicated = true)
+        .GuardManagementGrain()
 
         // Orleans allocates its caches at once, 18 MB by default. Shards have computed places, and need none.
         .Configure<GrainDirectoryOptions>(options => options.CacheSize = 65_536)
@@ -87,6 +87,10 @@ public static class SynodGrains
     /// </summary>
     public static ISiloBuilder ReadShardsBeforeReplacing(this ISiloBuilder silo) =>
         silo.ConfigureServices(services => services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, ReadBeforeReplacing>());
+
+    /// <summary>Lets only silos and administrators call Orleans' management grain, once the store has a key.</summary>
+    internal static ISiloBuilder GuardManagementGrain(this ISiloBuilder silo) =>
+        silo.Configure<DedicatedSiloOptions>(options => options.IsDedicated = true);
 
     private static FormatGate CreateFormatGate(IServiceProvider services)
     {

@@ -25,7 +25,7 @@ internal sealed class PrivateGateway : IDisposable
 
     public PrivateGateway(
         ClusterLedgers ledgers, ClusterPorts ports, MemoryBudget memory, ILoggerFactory logs, IHostApplicationLifetime silo,
-        IConfiguration configuration, GatewayOptions? options = null, IServer? server = null)
+        IConfiguration configuration, GatewayOptions? options = null, IServer? server = null, IGatewayAdditions? additions = null)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore();
@@ -47,9 +47,11 @@ internal sealed class PrivateGateway : IDisposable
         builder.Services.AddRouting().AddSingleton(logs).AddSingleton(memory).AddSingleton<ILedgerService>(ledgers)
             .AddSingleton(new LastBackup(() => ports.BackupNote))
             .AddSynodGateway((options ?? new GatewayOptions()) with { IsGuest = false, IsInOwnSilo = true });
+        additions?.AddServices(builder.Services);
         _app = builder.Build();
         _pipeline.Attach(_app);
         _app.MapSynodGateway();
+        additions?.Map(_app);
         _app.UseEndpoints(_ => { }).Build();
         silo.ApplicationStopping.Register(_app.Lifetime.StopApplication);
     }

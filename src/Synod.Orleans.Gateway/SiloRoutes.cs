@@ -16,7 +16,7 @@ namespace Synod.Orleans;
 internal static class SiloRoutes
 {
     // The whole gateway is below this path. At the root, the console would hide the application's start page and static files.
-    private const string Home = "/synod";
+    public const string Home = "/synod";
 
     // These are also at the root, as on a server.
     private static readonly string[] ApiPaths =
@@ -48,7 +48,7 @@ internal static class SiloRoutes
             ((IEndpointConventionBuilder)all).Finally(ApplicationLogin.ReplaceFallbackPolicy);
         }
 
-        foreach (var path in ApiPaths)
+        foreach (var path in ApiPaths.Concat(app.Services.GetService<IGatewayAdditions>()?.RootPaths ?? []))
         {
             // The order lets a route of the application win.
             var route = all.Map(path + "/{**rest}", http => ForwardAsync(http, PathString.Empty)).WithOrder(1);

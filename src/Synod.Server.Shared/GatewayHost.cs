@@ -80,15 +80,22 @@ internal sealed class GatewayHost
         Access.KnowAuthorsBy(signer);
     }
 
-    /// <summary>Builds the application.</summary>
-    /// <param name="name">The program's name in traces and metrics.</param>
-    /// <param name="ledgers">Answers the requests.</param>
-    /// <param name="backup">Reports the last backup.</param>
-    /// <param name="configure">Adds the host's logging, and whatever else is its own.</param>
-    public WebApplication Build(string name, ILedgerService ledgers, LastBackup backup, Action<WebApplicationBuilder> configure)
+    /// <summary>The limits and features of the gateway.</summary>
+    public GatewayOptions GatewayOptions => new()
     {
-        // Only the options configure the program, never a file in the working directory. The program's own folder is not watched for
-        // changed settings: a single file may lie above the data, or in a home directory, and the watch covers the whole tree.
+        AllowsPrivateWebhooks = _options.AllowsPrivateWebhooks,
+        RequestsPerSecond = _options.RateLimit,
+        MaxEventReaders = _options.MaxReaders ?? new GatewayOptions().MaxEventReaders,
+        HasConsole = _options.HasConsole,
+        IsFollower = _options.IsFollower,
+        PublicUrl = _publicUrl,
+    };
+
+    /// <summary>Begins a web application that listens on the addresses.</summary>
+    public WebApplicationBuilder CreateBuilder()
+    {
+        // No file in the working directory configures the program. The program's own folder is not watched for changed settings: a single
+        // file may lie above the data, or in a home directory, and the watch covers the whole tree.
         var builder = WebApplication.CreateBuilder(
             new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory, Args = ["--hostBuilder:reloadConfigOnChange=false"] });
         builder.WebHost.UseUrls(Urls).ConfigureSynodKestrel().LimitSynodConnections(ProcessLimits.Connections);
@@ -100,29 +107,40 @@ internal sealed class GatewayHost
             builder.WebHost.UseSynodCertificate(() => certificate.Current);
         }
 
-        configure(builder);
-        builder.ExportTelemetry(name);
+        return builder;
+    }
+
+    /// <summary>Adds telemetry, and the services that keep keys and tokens current. Call it after the logging is set up.</summary>
+    /// <param name="name">The program's name in traces and metrics.</param>
+    /// <returns>True if telemetry is exported.</returns>
+    public bool AddServices(WebApplicationBuilder builder, string name)
+    {
+        var isExported = builder.ExportTelemetry(name);
         builder.Services.CollectMetrics(name);
         if (_provider is not null)
         {
             builder.Services.AddSynodTokens(_provider);
         }
 
-        builder.Services.AddSynodAccess(Access).AddSynodGateway(new GatewayOptions
-        {
-            AllowsPrivateWebhooks = _options.AllowsPrivateWebhooks,
-            RequestsPerSecond = _options.RateLimit,
-            MaxEventReaders = _options.MaxReaders ?? new GatewayOptions().MaxEventReaders,
-            HasConsole = _options.HasConsole,
-            IsFollower = _options.IsFollower,
-            PublicUrl = _publicUrl,
-        });
-        builder.Services.AddSingleton(ledgers).AddSingleton(backup);
+        builder.Services.AddSynodAccess(Access);
+        return isExported;
+    }
+
+    /// <summary>Builds a web application that has only the gateway.</summary>
+    /// <param name="name">The program's name in traces and metrics.</param>
+    /// <param name="ledgers">Answers the requests.</param>
+    /// <param name="backup">Reports the last backup.</param>
+    /// <param name="configure">Adds the host's logging, and whatever else is its own.</param>
+    public WebApplication Build(string name, ILedgerService ledgers, LastBackup backup, Action<WebApplicationBuilder> configure)
+    {
+        var builder = CreateBuilder();
+        configure(builder);
+        AddServices(builder, name);
+        builder.Services.AddSynodGateway(GatewayOptions).AddSingleton(ledgers).AddSingleton(backup);
         var app = builder.Build();
         app.UseSynodFastPath();
         app.MapSynodGateway();
-        app.MapImportPreview();
-        app.MapGroup("").LimitAnswers().MapMetrics();
+        app.Services.GetRequiredService<ScrapeEndpoint>().Map(app);
         return app;
     }
 

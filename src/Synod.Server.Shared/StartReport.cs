@@ -12,7 +12,9 @@ internal static class StartReport
         string.Create(CultureInfo.InvariantCulture, $"{count} {(count == T.One ? singular : plural ?? singular + "s")}");
 
     /// <summary>Prints the addresses. Scripts wait for these lines, and read the address from them.</summary>
-    public static async Task ListeningAsync(TextWriter output, IEnumerable<string> addresses, ServiceOptions options)
+    /// <param name="consolePath">The path of the console; null for the root.</param>
+    public static async Task ListeningAsync(
+        TextWriter output, IEnumerable<string> addresses, ServiceOptions options, string? consolePath = null)
     {
         foreach (var address in addresses)
         {
@@ -21,7 +23,8 @@ internal static class StartReport
 
         if (options.HasConsole)
         {
-            await output.WriteLineAsync($"For the web console, open {options.PublicUrl ?? "this address"} in a browser");
+            var path = consolePath is null ? "" : consolePath + " at ";
+            await output.WriteLineAsync($"For the web console, open {path}{options.PublicUrl ?? "this address"} in a browser");
         }
     }
 }

@@ -39,6 +39,7 @@ public sealed class SynodServer : IAsyncDisposable
         _host = new GatewayHost(options, options.Urls, output);
         _app = _host.Build(
             Name, _starting, new LastBackup(() => _store?.BackupNote ?? _follower?.BackupNote), builder => Configure(builder, options.Log));
+        _app.MapImportPreview();
         if (options.Cosign is not null)
         {
             WitnessEndpoints.Map(_app, () => _follower?.Follower.Witness);

@@ -13,6 +13,9 @@ public static class Shop
     private static readonly AccountId Till = AccountId.Parse("till");
     private static readonly Asset Euro = Asset.Parse("EUR/2");
 
+    public static LedgerDeclaration Declaration =>
+        new(Books) { Chart = [new("bank") { Asset = Euro, NormalSide = NormalSide.Debit }, new("till") { Asset = Euro }] };
+
     public static ClaimsIdentity Ada => new([new Claim(ClaimTypes.Name, "ada")], "Cookies");
 
     public static void AddCookieLogin(this IServiceCollection services)

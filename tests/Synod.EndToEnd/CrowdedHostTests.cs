@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Synod.Storage.Postgres;
 
 namespace Synod.EndToEnd;
@@ -80,6 +81,30 @@ public sealed class CrowdedHostTests : IDisposable
         Assert.Contains("SYNOD002", await PublishAsync("Silo", "second", "--no-build"), StringComparison.Ordinal);
         Assert.False(Directory.Exists(_scratch["second/index"]));
         Assert.False(File.Exists(_scratch["second/signing.key"]));
+    }
+
+    [FactIf(Has.Postgres)]
+    public async Task An_application_in_Synods_host_pays_and_gets_neither_the_imports_libraries_nor_a_prerelease()
+    {
+        await using var postgres = await PostgresServer.CreateAsync();
+        var folder = _scratch["published-Host"];
+        await PublishAsync("Host", folder);
+        var start = ServerProcess.Program(Path.Combine(folder, "Host.dll"), [
+            "--urls", "http://127.0.0.1:0", "--store", postgres.Url, "--grain-storage", postgres.Url, "--key", _scratch["signing.key"],
+            "--advertise", "127.0.0.1", "--silo-port", Ports.Free(), "--gateway-port", Ports.Free()]);
+        start.Environment["Orders"] = PostgresUrl.Parse(postgres.Url).Settings.ConnectionString;
+        await using var host = ServerProcess.Start(start);
+
+        await AssertPaysAsync(host, balance: "1");
+        await AssertGatewayPaysAsync(host);
+        Assert.Equal(["/login", "/pay/{id}"], await PathsAsync(host, Swagger));
+        Assert.Contains("synod_block_commands", await _http.GetStringAsync(await host.Heard + "/metrics"), StringComparison.Ordinal);
+        Assert.Equal(0, await host.StopAsync());
+
+        // Each is NAME/VERSION.
+        var libraries = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(folder, "Host.deps.json")))!["libraries"]!.AsObject();
+        Assert.DoesNotContain(libraries, library => Regex.IsMatch(library.Key, @"^(CsvHelper|ExcelDataReader|UTF\.Unknown)/|/.*-"));
+        Assert.Contains("System.GC.LOHThreshold", await File.ReadAllTextAsync(Path.Combine(folder, "Host.runtimeconfig.json")));
     }
 
     public void Dispose()

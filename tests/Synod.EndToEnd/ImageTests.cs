@@ -60,6 +60,24 @@ public class ImageTests
         Assert.Equal(expected, await Tool.RunAsync(start));
     }
 
+    [TheoryIf(Has.Linux)]
+    [InlineData("", "application ")]
+    [InlineData("silo --store x", "application --store x")]
+    [InlineData("backup --store x", "synod backup --store x")]
+    public async Task The_image_of_an_application_runs_its_own_silo_and_synod_for_the_jobs(string arguments, string expected)
+    {
+        using var scratch = new Scratch();
+        const string Program = "#!/bin/sh\nprintf %s \"${0##*/} $*\"";
+        await Tool.RunAsync("chmod", "+x", scratch.Write("synod", Program), scratch.Write("application", Program));
+        var entry = Path.Combine(Checkout.Root, "infra", "entrypoint.sh");
+        var start = new ProcessStartInfo("bash", [entry, .. arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries)])
+        {
+            Environment = { ["PATH"] = scratch.Root, ["SILO_PROGRAM"] = scratch["application"] },
+        };
+
+        Assert.Equal(expected, await Tool.RunAsync(start));
+    }
+
     private static string[] TextsOf(JsonElement settings, string name) =>
         [.. settings.GetProperty(name).EnumerateArray().Select(text => text.GetString()!)];
 

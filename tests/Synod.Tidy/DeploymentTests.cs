@@ -15,7 +15,8 @@ public class DeploymentTests
     [Fact]
     public void The_template_sets_every_variable_that_the_silo_reads()
     {
-        var settings = Repository.Read("src/Synod.Silo/SiloSettings.cs") + Repository.Read("src/Synod.Server.Shared/ServiceArguments.cs");
+        var settings = Repository.Read("src/Synod.Orleans.Host/SiloSettings.cs")
+            + Repository.Read("src/Synod.Server.Shared/ServiceArguments.cs");
         var options = Find(settings, @"""--([a-z-]+)""");
 
         Assert.Equal(Regex.Count(settings, @"readonly Option<"), options.Length);

@@ -32,9 +32,9 @@ public class LayerTests
             "Options", "Problems", "Input", "Views", "OpenApi", "Requests", "Access", "Pipeline", "Webhooks", "Connections", "Endpoints",
             ".", "InProcess",
         ],
-        ["Synod.Server.Shared"] = ["Tokens", "Telemetry", "ImportPreview", "."],
+        ["Synod.Server.Shared"] = ["Tokens", "Telemetry", "."],
         ["Synod.Server"] = ["Consortium", "."],
-        ["Synod.Silo"] = ["Nodes", "."],
+        ["Synod.Orleans.Host"] = ["Nodes", "Applications", "."],
         ["Synod.Cli"] = ["Host", "Import", "Audit", "Stores", "Backup", "Mirror", "Relay", "Bench", "Commands", "."],
     };
 
@@ -63,7 +63,7 @@ public class LayerTests
     // The project may use these libraries, and the folder must not.
     [Theory]
     [InlineData("src/Synod.Server/Consortium/", @"Synod\.(Gateway|Server\.Shared|Storage)|Microsoft\.AspNetCore")]
-    [InlineData("src/Synod.Silo/Nodes/", @"Orleans|Synod\.(Gateway|Grains|Server|Storage\.(Azure)?Tables)")]
+    [InlineData("src/Synod.Orleans.Host/Nodes/", @"Orleans|Synod\.(Gateway|Grains|Server|Storage\.(Azure)?Tables)")]
     public void A_network_knows_nothing_of_its_host(string folder, string foreign)
     {
         var files = Repository.Files.Where(f => f.StartsWith(folder, StringComparison.Ordinal)).ToArray();

@@ -21,11 +21,12 @@ public class StructureTests
         ["Synod.Storage.Sqlite"] = ["Synod.Hosting", "Synod.Index", "Synod.Runtime"],
         ["Synod.Storage.Tables"] = ["Synod.Hosting", "Synod.Runtime", "Synod.Storage.Sqlite"],
         ["Synod.Gateway"] = ["Synod.Client", "Synod.Runtime"],
-        ["Synod.Server.Shared"] = ["Synod.Gateway", "Synod.Hosting", "Synod.Import"],
+        ["Synod.Server.Shared"] = ["Synod.Gateway", "Synod.Hosting"],
+        ["Synod.Server.Previews"] = ["Synod.Gateway", "Synod.Import"],
         ["Synod.Server"] =
         [
-            "Synod.Gateway", "Synod.Hosting", "Synod.Server.Shared", "Synod.Storage.AzureTables", "Synod.Storage.Postgres",
-            "Synod.Storage.Sqlite",
+            "Synod.Gateway", "Synod.Hosting", "Synod.Server.Previews", "Synod.Server.Shared", "Synod.Storage.AzureTables",
+            "Synod.Storage.Postgres", "Synod.Storage.Sqlite",
         ],
         ["Synod.Grains.Abstractions"] = ["Synod.Client", "Synod.Runtime"],
         ["Synod.Grains"] = ["Synod.Grains.Abstractions"],
@@ -35,7 +36,8 @@ public class StructureTests
         ["Synod.Orleans.Gateway"] = ["Synod.Gateway", "Synod.Orleans"],
         ["Synod.Orleans.Postgres"] = ["Synod.Orleans", "Synod.Storage.Postgres"],
         ["Synod.Orleans.Testing"] = ["Synod.Orleans.Gateway", "Synod.Storage.Memory"],
-        ["Synod.Silo"] =
+        ["Synod.Silo"] = ["Synod.Orleans.Host", "Synod.Server.Previews"],
+        ["Synod.Orleans.Host"] =
             ["Synod.Gateway", "Synod.Orleans.AzureTables", "Synod.Orleans.Gateway", "Synod.Orleans.Postgres", "Synod.Server.Shared"],
         ["Synod.Client"] = ["Synod.Ledger", "Synod.Proofs"],
         ["Synod.Embedded"] = ["Synod.Gateway", "Synod.Hosting", "Synod.Storage.Sqlite"],
@@ -44,6 +46,9 @@ public class StructureTests
         ["Synod.Import"] = ["Synod.Ledger"],
         ["Synod.Cli"] = ["Synod.Client", "Synod.Import", "Synod.Server", "Synod.Silo", "Synod.Storage.AzureTables", "Synod.Storage.Sqlite"],
     };
+
+    private static readonly string[] PartsOfHost =
+        ["src/Synod.Orleans.Host/Synod.Orleans.Host.csproj", "src/Synod.Server.Shared/Synod.Server.Shared.csproj"];
 
     private static IEnumerable<string> Projects =>
         Repository.Files.Where(f => f.EndsWith(".csproj", StringComparison.Ordinal));
@@ -87,16 +92,25 @@ public class StructureTests
     [Fact]
     public void Libraries_bring_only_the_packages_that_they_need()
     {
-        var brought = Projects.Where(f => f.StartsWith("src/", StringComparison.Ordinal)).Select(f => XDocument.Parse(Repository.Read(f)))
-            .Where(project => project.Root!.Attribute("Sdk")!.Value != "Microsoft.NET.Sdk.Web")
-            .Where(project => !project.Descendants("IsPackable").Any() && !project.Descendants("PackAsTool").Any())
-            .SelectMany(project => project.Descendants("PackageReference"), (_, package) => package.Attribute("Include")!.Value)
-            .Where(name => !Regex.IsMatch(name, @"^(System|Azure|Microsoft\.(Extensions|Orleans))\."));
+        var libraries = Projects.Where(f => f.StartsWith("src/", StringComparison.Ordinal) && !PartsOfHost.Contains(f));
 
         Assert.Equal(
             ["Aspire.Hosting", "BouncyCastle.Cryptography", "MediatR", "Microsoft.Data.Sqlite", "Nerdbank.MessagePack", "Npgsql"],
-            brought.Distinct().Order(StringComparer.Ordinal));
+            PackagesBroughtBy(libraries));
     }
+
+    [Fact]
+    public void The_host_also_brings_those_for_its_options_tokens_and_telemetry() => Assert.Equal(
+        [
+            "Microsoft.AspNetCore.Authentication.JwtBearer", "OpenTelemetry.Exporter.OpenTelemetryProtocol",
+            "OpenTelemetry.Extensions.Hosting",
+        ],
+        PackagesBroughtBy(PartsOfHost));
+
+    [Fact]
+    public void No_package_is_a_prerelease() => Assert.DoesNotContain(
+        XDocument.Parse(Repository.Read("Directory.Packages.props")).Descendants("PackageVersion"),
+        package => package.Attribute("Version")!.Value.Contains('-', StringComparison.Ordinal));
 
     [Fact]
     public void Every_project_has_its_tests()
@@ -146,6 +160,14 @@ public class StructureTests
 
         Assert.Empty(broken);
     }
+
+    private static IEnumerable<string> PackagesBroughtBy(IEnumerable<string> projects) => projects
+        .Select(f => XDocument.Parse(Repository.Read(f)))
+        .Where(project => project.Root!.Attribute("Sdk")!.Value != "Microsoft.NET.Sdk.Web")
+        .Where(project => !project.Descendants("IsPackable").Any() && !project.Descendants("PackAsTool").Any())
+        .SelectMany(project => project.Descendants("PackageReference"), (_, package) => package.Attribute("Include")!.Value)
+        .Where(name => !Regex.IsMatch(name, @"^(System|Azure|Microsoft\.(Extensions|Orleans))\."))
+        .Distinct().Order(StringComparer.Ordinal);
 
     private static bool HasAnchor(string path, string anchor) =>
         anchor.Length == 0 || File.ReadLines(path)

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Text;
 using Synod.Client;
 using Synod.Hosting;
-using Synod.Server.Shared;
+using Synod.Server.Previews;
 
 namespace Synod.Cli;
 

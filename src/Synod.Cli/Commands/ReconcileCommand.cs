@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.CommandLine;
 using Synod.Client;
-using Synod.Server.Shared;
+using Synod.Server.Previews;
 
 namespace Synod.Cli;
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Synod.Hosting;
 using Synod.Server;
+using Synod.Server.Previews;
 using Synod.Silo;
 
 namespace Synod.Cli;
@@ -12,6 +13,8 @@ internal static class ServeCommand
 {
     public const string Name = "serve";
     public const string SiloName = "silo";
+
+    private static readonly SiloProgram Stock = new SiloProgram.Stock(PreviewEndpoint.MapImportPreview);
 
     public static Command Build(CommonOptions options)
     {
@@ -33,7 +36,7 @@ internal static class ServeCommand
     {
         try
         {
-            await SiloCommand.ServeAsync(settings.Read(parsed), output, stop);
+            await SiloCommand.ServeAsync(settings.Read(parsed) with { Program = Stock }, output, stop);
             return ExitCode.Ok;
         }
         catch (SiloStartException e)
@@ -121,5 +124,6 @@ internal static class ServeCommand
         Acceptors = server.Acceptors,
         Origin = server.Origin,
         ServiceId = server.ServiceId,
+        Program = Stock,
     };
 }

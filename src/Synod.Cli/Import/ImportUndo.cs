@@ -1,5 +1,5 @@
 using Synod.Client;
-using Synod.Server.Shared;
+using Synod.Server.Previews;
 
 namespace Synod.Cli;
 

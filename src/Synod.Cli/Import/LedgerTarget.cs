@@ -1,6 +1,6 @@
 using System.Globalization;
 using Synod.Client;
-using Synod.Server.Shared;
+using Synod.Server.Previews;
 
 namespace Synod.Cli;
 

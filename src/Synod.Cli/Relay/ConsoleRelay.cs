@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection;
 using Synod.Client;
 using Synod.Gateway;
-using Synod.Server.Shared;
+using Synod.Server.Previews;
 
 namespace Synod.Cli;
 

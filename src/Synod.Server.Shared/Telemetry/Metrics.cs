@@ -1,9 +1,4 @@
 using System.Diagnostics.Metrics;
-using System.IO.Compression;
-using System.Text;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
@@ -15,9 +10,6 @@ namespace Synod.Server.Shared;
 /// <summary>Metrics for scrapers such as Prometheus. They are also sent to the OpenTelemetry endpoint, if there is one.</summary>
 public static class Metrics
 {
-    private const string Scraped = "scraped";
-    private const string Gzip = "gzip";
-
     // OpenTelemetry merges all but 2,000 series of a metric, and allocates room for a higher limit in advance. So the gauges of shards
     // get room only for as many as the memory can hold.
     private const int MinShards = 2_000;
@@ -37,18 +29,11 @@ public static class Metrics
         services.AddOpenTelemetry()
             .ConfigureResource(resource => TelemetryExport.Name(resource, service))
             .WithMetrics(metrics => metrics.AddMeter(Meters).AddView(ViewOf));
-        services.AddKeyedSingleton(Scraped, (_, _) => Sdk.CreateMeterProviderBuilder()
+        services.AddSingleton(_ => new ScrapeEndpoint(Sdk.CreateMeterProviderBuilder()
             .ConfigureResource(resource => TelemetryExport.Name(resource, service))
             .AddMeter(Meters)
-            .AddView(instrument => ShardSeries.Has(instrument) ? MetricStreamConfiguration.Drop : ViewOfLibrary(instrument))
-            .AddPrometheusExporter()
-            .Build());
+            .AddView(instrument => ShardSeries.Has(instrument) ? MetricStreamConfiguration.Drop : ViewOfLibrary(instrument))));
     }
-
-    /// <summary>Answers <c>GET /metrics</c>.</summary>
-    public static void MapMetrics(this IEndpointRouteBuilder routes) => routes.MapPrometheusScrapingEndpoint(
-        "/metrics", routes.ServiceProvider.GetRequiredKeyedService<MeterProvider>(Scraped), app => app.Use(AddShardsAsync),
-        optionsName: null);
 
     private static MetricStreamConfiguration? ViewOf(Instrument instrument) => ShardSeries.Has(instrument)
         ? new() { CardinalityLimit = (int)Math.Clamp(new GatewayOptions().Memory / BytesPerShard, MinShards, MaxShards) }
@@ -59,42 +44,4 @@ public static class Metrics
         instrument.Meter.Name is GatewayTelemetry.Name or ShardTracing.Name
             ? null
             : new() { CardinalityLimit = (int)Math.Clamp(MemoryBudget.Heap / BytesPerLibrarySeries, MinLibrarySeries, MinShards) };
-
-    // The shards come first, since the exporter's text may end with "# EOF". Both parts are compressed as one.
-    private static async Task AddShardsAsync(HttpContext http, RequestDelegate export)
-    {
-        var acceptsGzip = http.Request.GetTypedHeaders().AcceptEncoding
-            .Any(encoding => encoding.Quality is not 0 && encoding.Value.Equals(Gzip, StringComparison.OrdinalIgnoreCase));
-        http.Request.Headers.AcceptEncoding = default;
-        var body = http.Response.Body;
-        using var text = new MemoryStream();
-        text.Write(Encoding.UTF8.GetBytes(ShardSeries.Read()));
-        http.Response.Body = text;
-        try
-        {
-            await export(http);
-            await http.Response.BodyWriter.FlushAsync(http.RequestAborted);
-        }
-        finally
-        {
-            http.Response.Body = body;
-        }
-
-        http.Response.ContentLength = null;
-        if (http.Response.StatusCode != StatusCodes.Status200OK)
-        {
-            return;
-        }
-
-        text.Position = 0;
-        if (!acceptsGzip)
-        {
-            await text.CopyToAsync(body, http.RequestAborted);
-            return;
-        }
-
-        http.Response.Headers.ContentEncoding = Gzip;
-        await using var compressed = new GZipStream(body, CompressionLevel.Fastest, leaveOpen: true);
-        await text.CopyToAsync(compressed, http.RequestAborted);
-    }
 }

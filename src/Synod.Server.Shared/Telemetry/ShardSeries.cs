@@ -7,8 +7,8 @@ namespace Synod.Server.Shared;
 
 /// <summary>Writes the gauges of shards in the text format that Prometheus and OpenMetrics share.</summary>
 /// <remarks>
-/// OpenTelemetry's exporter for Prometheus never frees the room of a series, so the ledgers that have fallen asleep would fill it. A new
-/// meter would not help: the exporter keeps the old one's series in a cache. This class keeps nothing between two scrapes.
+/// OpenTelemetry never frees the room of a series that is scraped, so the ledgers that have fallen asleep would fill it. This class keeps
+/// nothing between two scrapes.
 /// </remarks>
 internal static class ShardSeries
 {

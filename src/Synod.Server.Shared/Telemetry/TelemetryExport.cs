@@ -23,6 +23,7 @@ public static class TelemetryExport
     private const string Sampler = "OTEL_TRACES_SAMPLER";
 
     private const string Requests = "Microsoft.AspNetCore";
+    private const string OutgoingRequests = "System.Net.Http";
 
     // Calls of the application's grains, not those of Orleans itself.
     private const string Grains = "Microsoft.Orleans.Application";
@@ -66,8 +67,7 @@ public static class TelemetryExport
 
     private static void Trace(TracerProviderBuilder traces, bool hasSampler) =>
         (hasSampler ? traces : traces.SetSampler(new ParentBasedSampler(new RequestSampler(TimeProvider.System))))
-        .AddHttpClientInstrumentation()
-        .AddSource(Requests, GatewayTelemetry.Name, ShardTracing.Name, Grains);
+        .AddSource(Requests, OutgoingRequests, GatewayTelemetry.Name, ShardTracing.Name, Grains);
 }
 
 /// <summary>

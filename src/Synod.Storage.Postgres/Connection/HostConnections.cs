@@ -1,4 +1,3 @@
-using System.Security.Cryptography.X509Certificates;
 using Npgsql;
 
 namespace Synod.Storage.Postgres;
@@ -20,12 +19,11 @@ internal sealed class HostConnections(PostgresUrl url, string host)
 
     private static NpgsqlDataSource Build(PostgresUrl url, string host)
     {
-        var builder = new NpgsqlSlimDataSourceBuilder(url.Settings.ConnectionString) { Name = url.ToString() };
+        var builder = url.CreateSourceBuilder();
         var settings = builder.ConnectionStringBuilder;
         (settings.Host, settings.Port) = url.Split(host);
         settings.TargetSessionAttributes = null;
         settings.ApplicationName ??= "synod";
-        (settings.NoResetOnClose, settings.Enlist, settings.GssEncryptionMode) = (true, false, GssEncryptionMode.Disable);
         if (!PostgresUrl.IsSocket(host))
         {
             (settings.TcpKeepAlive, settings.TcpKeepAliveTime, settings.TcpKeepAliveInterval) = (true, 10, 2);
@@ -35,13 +33,6 @@ internal sealed class HostConnections(PostgresUrl url, string host)
         if (url.Hosts.Length > 1 && !settings.ShouldSerialize(nameof(settings.Timeout)))
         {
             settings.Timeout = (int)Math.Min(Timeouts.Database.TotalSeconds / 2, 1_000);
-        }
-
-        builder.EnableArrays().EnableTransportSecurity().ConfigureTypeLoading(types => types.EnableTypeLoading(false));
-        if (url.NeedsSystemRoots)
-        {
-            using var roots = new X509Store(StoreName.Root, StoreLocation.LocalMachine, OpenFlags.ReadOnly);
-            builder.UseRootCertificates(roots.Certificates);
         }
 
         return builder.Build();

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Globalization;
+using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
 using Npgsql;
 
@@ -101,6 +102,24 @@ public sealed partial class PostgresUrl
     /// <summary>The address, without user and password.</summary>
     public override string ToString() =>
         $"postgres://{Servers}/{Settings.Database ?? Settings.Username}{(Schema is null or DefaultSchema ? "" : "?schema=" + Schema)}";
+
+    /// <summary>Begins a data source for single statements, which keep no state in their connections.</summary>
+    internal NpgsqlSlimDataSourceBuilder CreateSourceBuilder()
+    {
+        var builder = new NpgsqlSlimDataSourceBuilder(Settings.ConnectionString) { Name = ToString() };
+        var settings = builder.ConnectionStringBuilder;
+        settings.NoResetOnClose = true;
+        settings.Enlist = false;
+        settings.GssEncryptionMode = GssEncryptionMode.Disable;
+        builder.EnableArrays().EnableTransportSecurity().ConfigureTypeLoading(types => types.EnableTypeLoading(false));
+        if (NeedsSystemRoots)
+        {
+            using var roots = new X509Store(StoreName.Root, StoreLocation.LocalMachine, OpenFlags.ReadOnly);
+            builder.UseRootCertificates(roots.Certificates);
+        }
+
+        return builder;
+    }
 
     internal static bool IsSocket(string host) => Path.IsPathRooted(host) || host.StartsWith('@');
 

@@ -15,7 +15,8 @@ public sealed partial class LimitsPageTests
     [Fact]
     public void Each_figure_is_that_of_the_constant_that_it_names()
     {
-        string[] projects = ["Consensus", "Proofs", "Ledger", "Runtime", "Hosting", "Import", "Gateway", "Server.Shared", "Server"];
+        string[] projects =
+            ["Consensus", "Proofs", "Ledger", "Runtime", "Hosting", "Import", "Gateway", "Server.Previews", "Server.Shared", "Server"];
         var types = projects.Select(name => Assembly.Load("Synod." + name)).Append(typeof(ExitCode).Assembly)
             .Append(Assembly.Load("Synod.Grains"))
             .SelectMany(assembly => assembly.GetTypes()).Append(typeof(ushort)).ToLookup(type => type.Name);

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Synod.Azurite;
 using Synod.Hosting;
+using Synod.Server.Previews;
 using Synod.Silo;
 
 namespace Synod.Scenarios;
@@ -55,6 +56,7 @@ public abstract class Silos : Setting
         SigningKeyFile.Open(Scratch["signing.key"], storeIsNew: true).Dispose();
         var shared = new SiloOptions(stores, Scratch["signing.key"], AnyPort)
         {
+            Program = new SiloProgram.Stock(PreviewEndpoint.MapImportPreview),
             Advertise = IPAddress.Loopback,
             AllowsPrivateWebhooks = true,
             DeletionGrace = TimeSpan.Zero,

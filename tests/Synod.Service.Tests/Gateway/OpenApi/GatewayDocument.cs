@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.OpenApi;
 using Synod.Runtime;
-using Synod.Server.Shared;
+using Synod.Server.Previews;
 
 namespace Synod.Gateway.Tests;
 

@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
 using Synod.Import;
-using Synod.Server.Shared;
+using Synod.Server.Previews;
 
 namespace Synod.Gateway.Tests;
 

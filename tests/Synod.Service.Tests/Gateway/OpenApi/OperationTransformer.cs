@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
 using Synod.Ledger;
-using Synod.Server.Shared;
+using Synod.Server.Previews;
 
 namespace Synod.Gateway.Tests;
 

@@ -28,7 +28,7 @@ public sealed class ServedDocumentTests
         var served = await host.Client.GetFromJsonAsync<JsonNode>("/openapi/v1.json");
 
         Assert.Equal(
-            new[] { Server.Shared.PreviewWork.OfImport.Route, Server.Shared.PreviewWork.OfReconciliation.Route },
+            new[] { Server.Previews.PreviewWork.OfImport.Route, Server.Previews.PreviewWork.OfReconciliation.Route },
             PathsOf(_committed).Except(PathsOf(served!)));
     }
 

@@ -1,0 +1,28 @@
+using Synod.Silo;
+
+namespace Synod.Orleans;
+
+/// <summary>Runs an application in Synod's own silo (docs/guides/host.md).</summary>
+public static class SynodHost
+{
+    /// <summary>
+    /// Runs <c>synod silo</c> with the application's grains, services and routes, until SIGTERM or Ctrl+C. The host sets up Orleans, the
+    /// ledger, <c>ISynodClient</c>, the default grain storage, the web server, logging and telemetry.
+    /// </summary>
+    /// <param name="args">The options of <c>synod silo</c>, and <c>--grain-storage</c>. Each also has a <c>SYNOD_*</c> variable.</param>
+    /// <param name="configureBuilder">
+    /// Adds the application's services, as before <c>builder.Build()</c>. <c>builder.UseOrleans</c> adds to the host's silo.
+    /// </param>
+    /// <param name="configureApp">
+    /// Adds its middleware and routes, as after <c>builder.Build()</c>. Call <c>MapSynodGateway(user => ...)</c> to let signed-in users use
+    /// the ledger. Without that call, the host maps the API and the console for API keys.
+    /// </param>
+    /// <returns>The exit code, with which the process must end: a stop that hangs is abandoned.</returns>
+    public static Task<int> RunAsync(
+        string[] args, Action<WebApplicationBuilder> configureBuilder, Action<WebApplication>? configureApp = null)
+    {
+        ArgumentNullException.ThrowIfNull(args);
+        ArgumentNullException.ThrowIfNull(configureBuilder);
+        return SiloCommand.RunAsync(args, new SiloProgram.Application(configureBuilder, configureApp));
+    }
+}

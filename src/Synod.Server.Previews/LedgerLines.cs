@@ -1,0 +1,112 @@
+using System.Collections.Concurrent;
+using System.Numerics;
+using Synod.Client;
+using Synod.Import;
+using Synod.Ledger;
+using Synod.Runtime;
+
+namespace Synod.Server.Previews;
+
+/// <summary>The postings of a ledger behind a client.</summary>
+internal sealed class LedgerLines(ISynodClient client, LedgerName ledger, CancellationToken cancellationToken) : ILedgerLines
+{
+    private static readonly ParallelOptions Lists = new() { MaxDegreeOfParallelism = 4 };
+
+    public static BookedTransaction Of(TransactionDetails known) =>
+        new(known.Id, known.Resolution?.Transfers ?? known.Transfers, known.Reference, known.Metadata ?? Metadata.None, known.EffectiveAt)
+        {
+            Revision = known.Revision,
+            OriginalReference = known.OriginalReference,
+            Reverses = known.Reverses,
+            IsUndone = known.IsUndone(),
+            IsUndo = known.Reverses is { } original && known.Id == ImportedLine.UndoOf(original),
+        };
+
+    public async IAsyncEnumerable<BookedLine> ReadAsync(AccountId account, Timestamp from, Timestamp? before)
+    {
+        await using var items = client.ReadStatementAsync(ledger, account, from, before, cancellationToken: cancellationToken)
+            .GetAsyncEnumerator(cancellationToken);
+        while (await MoveAsync(items))
+        {
+            if (items.Current is { EffectiveAt: { } date } item)
+            {
+                yield return new BookedLine(item.Transaction, date, item.DebitPosted - item.CreditPosted, date != item.Timestamp);
+            }
+        }
+    }
+
+    public async Task<Metadata?> FindStandingAsync(TransactionId id) =>
+        await client.FindTransactionAsync(ledger, id, local: true, cancellationToken) is { Reverses: null, ReversedBy: null } known
+            ? known.Metadata ?? Metadata.None
+            : null;
+
+    public async Task<IReadOnlyDictionary<TransactionId, BookedTransaction>> FindAsync(IEnumerable<TransactionId> ids)
+    {
+        var found = new ConcurrentDictionary<TransactionId, BookedTransaction>();
+        await Parallel.ForEachAsync(ids.Chunk(TransactionFilter.MaxIds), Lists, async (some, _) =>
+        {
+            await foreach (var known in ListAsync(new TransactionQuery { Ids = some }))
+            {
+                found[known.Id] = known;
+            }
+        });
+        return found;
+    }
+
+    public IAsyncEnumerable<BookedTransaction> FindMarkedAsync(string key, string value) =>
+        ListAsync(new TransactionQuery { Metadata = Metadata.None.With(key, value) });
+
+    public async Task<(Asset Asset, NormalSide Side)?> FindAccountAsync(AccountId account) =>
+        await client.FindAccountAsync(ledger, account, cancellationToken: cancellationToken) is { } known
+            ? (known.Asset, known.NormalSide)
+            : null;
+
+    public async Task<bool> AllowsMarkerAsync()
+    {
+        if (await client.ReadKeysAsync(ledger, cancellationToken) is [{ Members: not null }, ..])
+        {
+            return false;
+        }
+
+        try
+        {
+            var (chart, marker) = (await client.ReadChartAsync(ledger, cancellationToken), ImportedLine.Marker);
+            return Chart.Create(chart.Revision, chart.Rules)!.Allows(marker.Id, marker.Asset, marker.NormalSide);
+        }
+        catch (SynodProblemException problem) when (problem.Status == 404)
+        {
+            // The service is older than charts.
+            return true;
+        }
+    }
+
+    public async Task<BigInteger> ReadDebitAsync(AccountId account, Timestamp before)
+    {
+        var period = await client.ReadPeriodStatementAsync(ledger, account, new(default, before), 1, cancellationToken: cancellationToken);
+        return period.Debits - period.Credits ?? throw new SynodProtocolException("The statement of a period has no totals.");
+    }
+
+    private static async ValueTask<bool> MoveAsync(IAsyncEnumerator<StatementItem> items)
+    {
+        try
+        {
+            return await items.MoveNextAsync();
+        }
+        catch (SynodProblemException problem) when (problem.Problem.Code is "account-not-found" or "ledger-not-found")
+        {
+            // An import opens no account and creates no ledger for lines that it leaves out, so either may be missing.
+            return false;
+        }
+    }
+
+    private IAsyncEnumerable<BookedTransaction> ListAsync(TransactionQuery query) =>
+        client.ListTransactionsAsync(ledger, query, cancellationToken: cancellationToken).Select(Of);
+}
+
+/// <summary>The state of an imported transaction.</summary>
+internal static class ImportedTransactions
+{
+    /// <summary>True if <c>synod import undo</c> has reversed it.</summary>
+    public static bool IsUndone(this TransactionDetails transaction) =>
+        transaction.ReversedBy is { } reversal && reversal == ImportedLine.UndoOf(transaction.Id);
+}

@@ -1,0 +1,42 @@
+using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+using Microsoft.Extensions.Options;
+using Synod.HostedApp;
+using Synod.Orleans;
+
+return await SynodHost.RunAsync(args, ConfigureBuilder, ConfigureApp);
+
+// Tests choose a variant with the variable VARIANT.
+static void ConfigureBuilder(WebApplicationBuilder builder)
+{
+    builder.Services.AddAuthentication().AddBearerToken();
+    builder.Services.AddAuthorizationBuilder().SetFallbackPolicy(new AuthorizationPolicyBuilder().RequireAuthenticatedUser().Build());
+    switch (builder.Configuration["VARIANT"])
+    {
+        case "open-grains":
+            builder.Services.Configure<SynodHostOptions>(host => host.RequireApiKeyForGrains = false);
+            break;
+        case "own-storage":
+            builder.UseOrleans(silo => silo.AddMemoryGrainStorageAsDefault());
+            break;
+        case "own-ledger":
+            builder.UseOrleans(silo => silo.AddSynodLedger());
+            break;
+        case "failing":
+            throw new InvalidOperationException("A setting is missing.");
+        case "slow-start":
+            builder.Services.AddHostedService<StartsOnInput>();
+            break;
+    }
+}
+
+static void ConfigureApp(WebApplication app)
+{
+    app.Use((http, next) =>
+    {
+        http.Response.Headers["Seen-By"] = "middleware";
+        return next(http);
+    });
+    app.MapGet("/notes/{key}", (string key, IGrainFactory grains) => grains.GetGrain<INotebook>(key).ReadAsync()).AllowAnonymous();
+    app.MapGet("/inline", (IOptions<SocketTransportOptions> sockets) => sockets.Value.UnsafePreferInlineScheduling).AllowAnonymous();
+}

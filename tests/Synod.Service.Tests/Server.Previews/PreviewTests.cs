@@ -1,0 +1,169 @@
+using System.IO.Compression;
+using System.Net;
+using System.Net.Http.Json;
+using System.Text;
+using System.Text.Json.Nodes;
+
+namespace Synod.Server.Previews.Tests;
+
+/// <summary>The preview of a bank's file, asked of a real server.</summary>
+public sealed class PreviewTests : IAsyncLifetime, IDisposable
+{
+    private const string Route = "/v1/ledgers/home/imports/preview";
+    private const string Card = "Date,Text,Amount (EUR)\n2026-03-02,Garage,70.00\n2026-03-03,Bäcker <b>,5.00\n";
+
+    private readonly Scratch _directory = new();
+    private readonly HttpClient _http = new();
+    private SynodServer _server = null!;
+
+    public async Task InitializeAsync()
+    {
+        var options = new ServerOptions(_directory["data"], "http://127.0.0.1:0");
+        _server = await SynodServer.StartAsync(options, TextWriter.Null, CancellationToken.None);
+        _http.BaseAddress = new Uri(_server.Addresses.Single());
+        (await _http.PutAsync("/v1/ledgers/home", null)).EnsureSuccessStatusCode();
+    }
+
+    public async Task DisposeAsync() => await _server.DisposeAsync();
+
+    public void Dispose()
+    {
+        _http.Dispose();
+        _directory.Dispose();
+    }
+
+    [Theory]
+    [InlineData("Date,Text,Amount (EUR),Status\n2026-03-02,Tea,-4.00,OK\n2026-03-03,Bus,x,OK\n2026-03-04,Shop,-1.00,Failed\n")]
+    [InlineData("Date,Journal,Account,Debit (EUR),Credit (EUR)\n2026-03-02,1,Bank,9.00,\n2026-03-02,1,Sales,,9.00\n")]
+    [InlineData(":20:X\n:25:1\n:60F:C260202EUR1,00\n:61:2602030203CR9,90NTRFNONREF\n:86:Zinsen für März\n")]
+    public async Task It_says_what_a_dry_run_says_and_writes_nothing(string text)
+    {
+        var (file, map) = (_directory.Write("statement", text), _directory["map.json"]);
+        await CliRun.Of(["import", file, "--suggest", map], CliRun.NoNetwork);
+        var dryRun = JsonNode.Parse((await CliRun.Of(["import", file, "--map", map, "--dry-run", "--json"], CliRun.NoNetwork)).Out)!;
+        var mapping = await File.ReadAllTextAsync(map);
+
+        foreach (var preview in (JsonNode[])[await PreviewAsync(text), await PreviewAsync(text, ("mapping", mapping))])
+        {
+            Assert.Equal(mapping, (string?)preview["mapping"]);
+            Assert.All(
+                (string[])["new", "refused", "ignored", "refusedLines", "ignoredLines", "transactions", "balances", "checks"],
+                field => Assert.Equal(dryRun[field]!.ToJsonString(), preview[field]!.ToJsonString()));
+        }
+
+        Assert.Equal(0, (int)(await _http.GetFromJsonAsync<JsonNode>("/v1/ledgers/home"))!["heads"]![0]!["accounts"]!);
+    }
+
+    [Fact]
+    public async Task All_transactions_come_and_can_be_sent_by_the_routes_that_exist()
+    {
+        var text = "Date,Text,Amount (EUR)\n" + string.Concat(Enumerable.Repeat("2026-03-02,Tea,-4.00\n", 1_500));
+        var preview = await PreviewAsync(text);
+        var transactions = preview["transactions"]!.AsArray();
+        Assert.All(transactions, transaction =>
+            Assert.True(transaction!.AsObject().Remove("line") && transaction.AsObject().Remove("asset")));
+
+        Assert.Equal(HttpStatusCode.Created, (await _http.PostAsJsonAsync("/v1/ledgers/home/accounts", preview["accounts"])).StatusCode);
+        Assert.Equal(HttpStatusCode.Created, (await _http.PostAsJsonAsync("/v1/ledgers/home/transactions", transactions)).StatusCode);
+
+        var (file, map) = (_directory.Write("statement", text), _directory.Write("map.json", (string)preview["mapping"]!));
+        var again = await CliRun.Of(["import", file, "--map", map, "--ledger", "home", "--server", _server.Addresses.Single()]);
+        Assert.StartsWith("0 new, 1,500 already there, 0 refused", again.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_question_comes_with_its_readings_and_is_answered_by_a_part()
+    {
+        var open = await PreviewAsync(Card);
+        var reading = open["questions"]![0]!["readings"]![1]!;
+        var answered = await PreviewAsync(Card, ((string)reading["option"]!, (string)reading["value"]!), ("dates", ""));
+
+        Assert.Empty(open["transactions"]!.AsArray());
+        Assert.Equal("line 2 takes 70.00 EUR out of bank", (string?)reading["outcome"]);
+        Assert.Equal("-7500", (string?)answered["balances"]![0]!["balance"]);
+    }
+
+    [Theory]
+    [InlineData("%PDF-1.7", "dates", "dmy", "file", "a PDF")]
+    [InlineData("", "dates", "dmy", "file", "no line")]
+    [InlineData(Card, "mapping", "{", "mapping", "cannot be used")]
+    [InlineData(Card, "positive", "up", "positive", "in or out")]
+    [InlineData(Card, "colour", "red", "colour", "Unknown part")]
+    [InlineData(Card, "file", Card, "file", "twice")]
+    public async Task A_wrong_part_is_named(string text, string part, string value, string path, string reason)
+    {
+        var error = (await SendAsync(HttpStatusCode.BadRequest, Route, Form(Encoding.UTF8.GetBytes(text), (part, value))))["errors"]![0]!;
+
+        Assert.Equal(path, (string?)error["path"]);
+        Assert.Contains(reason, (string?)error["message"], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Other_ledgers_types_and_broken_forms_are_refused()
+    {
+        var cut = new StringContent("--x\r\nContent-Disposition: form-data; name=file\r\n\r\nDate");
+        cut.Headers.ContentType = new("multipart/form-data") { Parameters = { new("boundary", "x") } };
+
+        await SendAsync(HttpStatusCode.NotFound, "/v1/ledgers/none/imports/preview", Form([1]));
+        await SendAsync(HttpStatusCode.UnsupportedMediaType, Route, new StringContent(Card));
+        await SendAsync(HttpStatusCode.BadRequest, Route, cut);
+    }
+
+    [Fact]
+    public async Task A_file_that_is_too_large_packed_or_unpacked_is_refused()
+    {
+        using var packed = new MemoryStream();
+        using (var archive = new ZipArchive(packed, ZipArchiveMode.Create))
+        {
+            using var sheet = archive.CreateEntry("xl/worksheets/sheet1.xml", CompressionLevel.Fastest).Open();
+            sheet.Write(new byte[65 << 20]);
+        }
+
+        var large = await SendAsync(HttpStatusCode.RequestEntityTooLarge, Route, Form(new byte[(16 << 20) + 1]));
+        var unpacked = await SendAsync(HttpStatusCode.RequestEntityTooLarge, Route, Form(packed.ToArray()));
+
+        Assert.Contains("16 MiB", (string?)large["detail"], StringComparison.Ordinal);
+        Assert.Contains("unpacks to 65 MiB", (string?)unpacked["detail"], StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("net-change")]
+    [InlineData("closing-balance")]
+    public async Task A_control_total_confirms_the_preview_or_refuses_it(string part)
+    {
+        (string, string)[] With(string figure) => [("positive", "out"), ("compare", "true"), (part, figure)];
+
+        var fitting = await PreviewAsync(Card, With("-75,00 €"));
+        var differing = await SendAsync(HttpStatusCode.BadRequest, Route, Form(Encoding.UTF8.GetBytes(Card), With("-70")));
+
+        Assert.Equal(part, (string?)fitting["checks"]![0]!["checkedBy"]);
+        Assert.Contains("The difference is 5.00 EUR", (string?)differing["detail"], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_OpenAPI_document_has_the_form()
+    {
+        var document = await _http.GetFromJsonAsync<JsonNode>("/openapi/v1.json");
+
+        var form = document!["paths"]!["/v1/ledgers/{ledger}/imports/preview"]!["post"]!["requestBody"]!["content"]!["multipart/form-data"];
+        Assert.Equal("binary", (string?)form!["schema"]!["properties"]!["file"]!["format"]);
+    }
+
+    private static MultipartFormDataContent Form(byte[] file, params (string Name, string Value)[] parts)
+    {
+        var form = new MultipartFormDataContent { { new ByteArrayContent(file), "file", "statement" } };
+        Array.ForEach(parts, part => form.Add(new StringContent(part.Value), part.Name));
+        return form;
+    }
+
+    private Task<JsonNode> PreviewAsync(string text, params (string, string)[] parts) =>
+        SendAsync(HttpStatusCode.OK, Route, Form(Encoding.UTF8.GetBytes(text), parts));
+
+    private async Task<JsonNode> SendAsync(HttpStatusCode status, string route, HttpContent body)
+    {
+        using var response = await _http.PostAsync(route, body);
+        var text = await response.Content.ReadAsStringAsync();
+        Assert.True(response.StatusCode == status, $"{response.StatusCode}: {text}");
+        return JsonNode.Parse(text)!;
+    }
+}
