@@ -13,6 +13,8 @@ COPY --from=build /publish/synod /publish/libe_sqlite3.so /publish/THIRD-PARTY-N
 # COPY keeps the modes of the clone, whose umask may let only the owner read.
 RUN chmod 644 entrypoint.sh THIRD-PARTY-NOTICES.txt \
     && ln -s /app/synod /usr/local/bin/synod && install -d -o "$APP_UID" -g "$APP_UID" /app/data
+
+# The rest is the same in Synod's image and in an application's.
 # The program says itself where it listens: the base image's variable would only make it warn that it is overridden.
 # SYNOD_SERVER is for the health check, and for commands that are typed in the container.
 ENV ASPNETCORE_HTTP_PORTS= \

@@ -1,4 +1,4 @@
-// A member of staff refunds a payment in the running template. TemplateTests passes its address and its password.
+// A member of staff refunds a payment in the running template. TutorialTests passes its address and its password.
 
 import assert from 'node:assert/strict';
 import { launch } from './browser.js';
@@ -17,7 +17,7 @@ try {
     await press('Sign in');
   };
 
-  await page.goto('/synod/ledgers/books/transactions/parcel-1');
+  await page.goto('/synod/ledgers/books/transactions/ada:capture:parcel-1');
   await signIn('a guess');
   await page.getByText('The name or the password is wrong.').waitFor();
   assert.equal((await get('/accounts')).status, 401);
@@ -31,10 +31,10 @@ try {
   await page.getByText('Done:').waitFor();
 
   const all = (await get('/transactions')).transactions;
-  const { id } = all.find(one => one.reverses === 'parcel-1' && one.id !== 'refund-1');
+  const { id } = all.find(one => one.reverses === 'ada:capture:parcel-1' && one.id !== 'ada:refund:1');
   const { author } = await get(`/transactions/${encodeURIComponent(id)}/author`);
   const { transactions } = await get(`/transactions?author=${author}`);
-  assert.deepEqual(transactions.map(one => [one.id, one.reverses, one.transfers[0].amount]), [[id, 'parcel-1', '100']]);
+  assert.deepEqual(transactions.map(one => [one.id, one.reverses, one.transfers[0].amount]), [[id, 'ada:capture:parcel-1', '100']]);
 } finally {
   await browser.close();
 }

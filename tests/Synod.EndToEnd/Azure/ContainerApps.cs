@@ -9,7 +9,8 @@ using System.Text.RegularExpressions;
 namespace Synod.Silo.Tests;
 
 /// <summary>Runs infra/roll.sh, and answers its calls of <c>az</c> as Container Apps would. Subclasses run the replicas.</summary>
-internal abstract class ContainerApps : IAsyncDisposable
+/// <param name="infra">The folder of the scripts; null for that of the checkout.</param>
+internal abstract class ContainerApps(string? infra = null) : IAsyncDisposable
 {
     // Sends its name and arguments to the test, and gets an exit code and the output. A parameter file reads variables, as under WSL.
     private const string Shim = """
@@ -61,13 +62,20 @@ internal abstract class ContainerApps : IAsyncDisposable
     private string SearchPath => $"{Folder.Root}:{Environment.GetEnvironmentVariable("PATH")}";
 
     /// <summary>Runs the script: without options as azd's hook, and otherwise by hand.</summary>
-    public async Task<(int ExitCode, string Output, string Error)> TryRollAsync(string image, params string[] options)
+    public Task<(int ExitCode, string Output, string Error)> TryRollAsync(string image, params string[] options)
+    {
+        Settings["SERVICE_JOBS_IMAGE_NAME"] = image;
+        return TryRunAsync("roll.sh", options);
+    }
+
+    /// <summary>Runs any script of the folder in the same way.</summary>
+    public async Task<(int ExitCode, string Output, string Error)> TryRunAsync(string file, params string[] options)
     {
         Events.Clear();
-        Settings["SERVICE_JOBS_IMAGE_NAME"] = image;
+        await InstallAsync();
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
-        var start = new ProcessStartInfo("sh", [await InstallAsync(), .. options]);
+        var start = new ProcessStartInfo("sh", [Folder["infra/" + file], .. options]);
         start.Environment["PATH"] = SearchPath;
         start.Environment["TEST_PORT"] = $"{((IPEndPoint)listener.LocalEndpoint).Port}";
         foreach (var (name, value) in Settings.Where(_ => options.Length == 0))
@@ -111,6 +119,11 @@ internal abstract class ContainerApps : IAsyncDisposable
     /// <summary>Runs <c>synod health</c> with some options; true if it succeeds.</summary>
     protected abstract Task<bool> CheckAsync(int[] silos, string[] options);
 
+    /// <summary>Answers a call of <c>az</c> that roll.sh does not make.</summary>
+    /// <param name="option">Returns the value of an option.</param>
+    protected virtual IEnumerable<string> AnswerOther(string command, Func<string, string> option) =>
+        throw new NotSupportedException(command);
+
     private static int NumberIn(string name) => int.Parse(string.Concat(name.Where(char.IsAsciiDigit)), CultureInfo.InvariantCulture);
 
     private static Dictionary<string, string> ParametersIn(string[] words) =>
@@ -122,12 +135,15 @@ internal abstract class ContainerApps : IAsyncDisposable
             .Select(path => parameters.GetValueOrDefault(path.Groups[1].Value, path.Groups[2].Value));
 
     // A copy, since the script writes beside its folder.
-    private async Task<string> InstallAsync()
+    private async Task InstallAsync()
     {
         Directory.CreateDirectory(Folder["infra"]);
-        File.Copy(Path.Combine(Checkout.Root, "infra", "roll.sh"), Folder["infra/roll.sh"], overwrite: true);
+        foreach (var file in Directory.GetFiles(infra ?? Path.Combine(Checkout.Root, "infra")))
+        {
+            File.Copy(file, Folder["infra/" + Path.GetFileName(file)], overwrite: true);
+        }
+
         await Tool.RunAsync("chmod", "+x", Folder.Write("az", Shim), Folder.Write("azd", Shim), Folder.Write("sleep", "#!/bin/sh"));
-        return Folder["infra/roll.sh"];
     }
 
     private IEnumerable<string> AnswerAzd(string[] words)
@@ -148,7 +164,8 @@ internal abstract class ContainerApps : IAsyncDisposable
 
     private async Task<IEnumerable<string>> AnswerAsync(string[] words)
     {
-        switch (string.Join(' ', words.TakeWhile(word => !word.StartsWith('-'))))
+        var command = string.Join(' ', words.TakeWhile(word => !word.StartsWith('-')));
+        switch (command)
         {
             case "az identity show":
                 return ["client-of-" + Option("--name")];
@@ -206,7 +223,7 @@ internal abstract class ContainerApps : IAsyncDisposable
             case "az containerapp job execution show":
                 return [Option("--job-execution-name")];
             default:
-                throw new NotSupportedException(string.Join(' ', words));
+                return AnswerOther(command, Option);
         }
 
         string Option(string name) => words.SkipWhile(word => word != name).ElementAt(1);

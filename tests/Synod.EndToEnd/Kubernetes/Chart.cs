@@ -12,11 +12,13 @@ internal sealed record Chart(JsonNode[] Objects)
     /// <summary>The spec of the StatefulSet.</summary>
     public JsonNode Machines => SpecOf("StatefulSet");
 
-    public static async Task<Chart> RenderAsync(params string[] options)
+    public static Task<Chart> RenderAsync(params string[] options) => RenderFromAsync(Folder, options);
+
+    public static async Task<Chart> RenderFromAsync(string folder, params string[] options)
     {
         const string Line = "helm template synod \"$@\" --namespace books | kubectl annotate --local -f - read=yes -o json";
         using var json = new MemoryStream(
-            Encoding.UTF8.GetBytes(await Tool.RunAsync("bash", ["-o", "pipefail", "-c", Line, "bash", Folder, .. options])));
+            Encoding.UTF8.GetBytes(await Tool.RunAsync("bash", ["-o", "pipefail", "-c", Line, "bash", folder, .. options])));
         return new Chart((await JsonSerializer.DeserializeAsyncEnumerable<JsonNode>(json, topLevelValues: true).ToArrayAsync())!);
     }
 

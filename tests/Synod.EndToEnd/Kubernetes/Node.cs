@@ -20,6 +20,9 @@ internal sealed partial class Node : IAsyncDisposable
     private readonly int _subnet = Random.Shared.Next(256);
     private readonly HashSet<int> _hosts = [];
 
+    /// <summary>The images of applications, by their names. Any other name is Synod's own image.</summary>
+    public Dictionary<string, AppImage> Images { get; } = [];
+
     private string Bridge => $"synod{_subnet}";
 
     public static async Task<Node> StartAsync()
@@ -43,6 +46,12 @@ internal sealed partial class Node : IAsyncDisposable
     /// <summary>Replaces all records of DNS.</summary>
     public void Publish(IEnumerable<(string Name, int Host)> records) =>
         _scratch.Write("hosts", string.Concat(records.Select(record => $"{AddressOf(record.Host)} {record.Name}\n")));
+
+    public void AddToSecret(string secret, string key, string value)
+    {
+        Directory.CreateDirectory(_scratch[secret]);
+        _scratch.Write($"{secret}/{key}", value);
+    }
 
     public void DeleteVolume(string claim) => Directory.Delete(_scratch[claim], recursive: true);
 
@@ -75,7 +84,10 @@ internal sealed partial class Node : IAsyncDisposable
     /// <param name="command">The command; null for the container's own.</param>
     public ProcessStartInfo Process(Pod pod, JsonNode container, string[]? command = null)
     {
-        var dockerfile = File.ReadAllText(Path.Combine(Checkout.Root, "Dockerfile"));
+        var image = Images.GetValueOrDefault(container.Text("image")!);
+        var dockerfile = image?.Dockerfile ?? File.ReadAllText(Path.Combine(Checkout.Root, "Dockerfile"));
+        var program = image is null ? SingleFile ?? AppContext.BaseDirectory : Path.Combine(image.Folder, "tools");
+        string[] silo = image is null ? [] : [Path.Combine(image.Folder, "silo"), "/app/silo", "ro"];
         var variables = container.Items("env").ToDictionary(
             one => one.Text("name")!,
             one => one.Text("valueFrom.fieldRef.fieldPath") == "status.podIP" ? AddressOf(pod.Host) : one.Text("value")!);
@@ -84,8 +96,8 @@ internal sealed partial class Node : IAsyncDisposable
         var start = new ProcessStartInfo("ip", [
             "netns", "exec", SpaceOf(pod.Host), "unshare", "--mount", "--uts",
             "sh", Path.Combine(Checkout.Root, "tests", "Synod.EndToEnd", "Kubernetes", "container.sh"),
-            _scratch["root"], SingleFile ?? AppContext.BaseDirectory, pod.Name, pod.Spec.Text("securityContext.runAsUser")!,
-            _scratch["hosts"], "/etc/hosts", "ro",
+            _scratch["root"], program, pod.Name, pod.Spec.Text("securityContext.runAsUser")!,
+            _scratch["hosts"], "/etc/hosts", "ro", .. silo,
             .. container.Items("volumeMounts").SelectMany(mount => new[]
             {
                 _scratch[VolumeOf(pod, mount).Folder], mount.Text("mountPath")!, mount.Text("readOnly") == "true" ? "ro" : "rw",
