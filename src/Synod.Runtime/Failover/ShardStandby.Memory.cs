@@ -5,8 +5,6 @@ namespace Synod.Runtime;
 /// <content>A standby that runs out of memory drops its chain and loads another, as a leader does.</content>
 public sealed partial class ShardStandby
 {
-    private static readonly EventId OutOfMemoryEvent = new(2201, "StandbyOutOfMemory");
-
     // Used by the loop only. Null until the first shortage.
     private ReopeningSchedule? _reopening;
 
@@ -14,6 +12,9 @@ public sealed partial class ShardStandby
 
     /// <summary>True from a shortage of memory until it has read the chain again.</summary>
     internal bool IsOutOfMemory => _isOutOfMemory;
+
+    [LoggerMessage(EventId = 2201, Level = LogLevel.Error, Message = "{Trouble}")]
+    private static partial void LogDropped(ILogger log, Exception? cause, string trouble);
 
     private ShardChain NewChain() =>
         new(Key, new ShardAcceptors(Key, _ports, _options), _ports.Index, _ports.Signer, _options, _time, _log)
@@ -37,7 +38,7 @@ public sealed partial class ShardStandby
         {
             _reopening.NoteFailure(Chain.Counted?.NeededBytes ?? 0);
             _trouble = $"The standby of {Key} has dropped its state, so a failover would fail. {StateMemory.DoesNotFit(Key.Ledger)}";
-            _log.LogError(OutOfMemoryEvent, Chain.Shortage.Cause, "{Trouble}", _trouble);
+            LogDropped(_log, Chain.Shortage.Cause, _trouble);
         }
 
         await Chain.CloseAsync();

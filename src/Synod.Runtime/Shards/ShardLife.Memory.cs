@@ -5,8 +5,6 @@ namespace Synod.Runtime;
 /// <content>The end of an incarnation that has run out of memory, and the wait of the next one.</content>
 internal sealed partial class ShardLife
 {
-    private static readonly EventId OutOfMemoryEvent = new(2200, "ShardOutOfMemory");
-
     // Ends the wait for room. Null in the first incarnation, which does not wait.
     private readonly TaskCompletionSource? _drainSignal =
         lineage.Refusal is null ? null : new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -52,9 +50,12 @@ internal sealed partial class ShardLife
         lineage.NoteWaiting();
         if (isFirstCall)
         {
-            log.LogError(OutOfMemoryEvent, chain.Shortage.Cause, "{Shard} has dropped its state: {Reason}", key, lineage.Refusal.Message);
+            LogDropped(log, chain.Shortage.Cause, key, lineage.Refusal.Message);
         }
     }
+
+    [LoggerMessage(EventId = 2200, Level = LogLevel.Error, Message = "{Shard} has dropped its state: {Reason}")]
+    private static partial void LogDropped(ILogger log, Exception? cause, ShardKey shard, string reason);
 
     // A shard that has answered here is expected back, so clients retry and the process stays ready. Any other needs an operator.
     private UnavailableException NewRefusalOfLoad() => new(

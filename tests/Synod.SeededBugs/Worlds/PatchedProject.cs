@@ -104,10 +104,18 @@ internal sealed class PatchedProject
         return compilation;
     }
 
-    // No source generators run here, so a generated regular expression becomes an ordinary one.
-    private static SyntaxTree Parse(string file, string text) => CSharpSyntaxTree.ParseText(
-        SourceText.From(Regex.Replace(text, @"\[GeneratedRegex(\(.*\))\]\s+(.*) partial (Regex \w+\(\));", "$2 $3 => new$1;")),
-        ParseOptions, file);
+    private static SyntaxTree Parse(string file, string text) =>
+        CSharpSyntaxTree.ParseText(SourceText.From(WithoutGenerators(text)), ParseOptions, file);
+
+    // No source generators run here. A generated regular expression becomes an ordinary one. A generated log method logs its name at its
+    // level, which is what checkers look at. That method must be static, with the logger as its first parameter.
+    private static string WithoutGenerators(string text)
+    {
+        text = Regex.Replace(text, @"\[GeneratedRegex(\(.*\))\]\s+(.*) partial (Regex \w+\(\));", "$2 $3 => new$1;");
+        return Regex.Replace(
+            text, @"\[LoggerMessage\([^;]*?Level = (LogLevel\.\w+)[\s\S]*?\)\]\s+(\w+ static) partial (void (\w+)\(\s*ILogger (\w+)[^;]*);",
+            "$2 $3 => $5.Log($1, nameof($4));");
+    }
 
     // The identity must be that of the built project: the other projects ask for it by name and version.
     private static string AssemblyInfo(ProjectFile project)
