@@ -1,3 +1,4 @@
+using System.Data;
 using Npgsql;
 
 namespace Synod.Storage.Postgres;
@@ -99,35 +100,46 @@ internal abstract class Connections(string name)
             batch.BatchCommands.Add(command);
         }
 
-        var reader = await batch.ExecuteReaderAsync().ConfigureAwait(false);
+        // Otherwise Npgsql reads a large row into a buffer of up to twice its size, which each connection of the pool then keeps.
+        var reader = await batch.ExecuteReaderAsync(CommandBehavior.SequentialAccess).ConfigureAwait(false);
         await using var closing = reader.ConfigureAwait(false);
         var rows = new List<object[]>();
         do
         {
             while (await reader.ReadAsync().ConfigureAwait(false))
             {
-                rows.Add(RowOf(reader));
+                rows.Add(await ReadRowAsync(reader).ConfigureAwait(false));
             }
         }
         while (await reader.NextResultAsync().ConfigureAwait(false));
         return rows;
     }
 
-    // The application's plugins and settings choose Npgsql's default types for times and arrays.
-    private static object[] RowOf(NpgsqlDataReader reader)
+    private static async ValueTask<object[]> ReadRowAsync(NpgsqlDataReader reader)
     {
-        const uint Timestamptz = 1184, BooleanArray = 1000;
         var row = new object[reader.FieldCount];
         for (var column = 0; column < row.Length; column++)
         {
-            row[column] = reader.IsDBNull(column) ? DBNull.Value : reader.GetDataTypeOID(column) switch
-            {
-                Timestamptz => reader.GetFieldValue<DateTime>(column),
-                BooleanArray => reader.GetFieldValue<bool[]>(column),
-                _ => reader.GetValue(column),
-            };
+            row[column] = await ReadValueAsync(reader, column).ConfigureAwait(false);
         }
 
         return row;
+    }
+
+    // The application's plugins and settings choose Npgsql's default types for times and arrays.
+    private static async ValueTask<object> ReadValueAsync(NpgsqlDataReader reader, int column)
+    {
+        const uint Timestamptz = 1184, BooleanArray = 1000;
+        if (await reader.IsDBNullAsync(column).ConfigureAwait(false))
+        {
+            return DBNull.Value;
+        }
+
+        return reader.GetDataTypeOID(column) switch
+        {
+            Timestamptz => await reader.GetFieldValueAsync<DateTime>(column).ConfigureAwait(false),
+            BooleanArray => await reader.GetFieldValueAsync<bool[]>(column).ConfigureAwait(false),
+            _ => await reader.GetFieldValueAsync<object>(column).ConfigureAwait(false),
+        };
     }
 }
