@@ -7,4 +7,7 @@ internal static class IdleBarrier
 {
     /// <inheritdoc cref="Runtime.LocalLedgers.WhenIdleAsync"/>
     public static Task WhenIdleAsync(this SynodServer server) => server.Ledgers?.WhenIdleAsync() ?? Task.CompletedTask;
+
+    /// <inheritdoc cref="Runtime.LocalLedgers.WhenIdleAsync"/>
+    public static Task WhenIdleAsync(this Runtime.LocalLedgers ledgers) => ledgers.WhenIdleAsync();
 }

@@ -27,9 +27,13 @@ internal sealed class CallAdmission(CallLimiter limiter, RefusedCalls refused, I
 
     /// <summary>A silo's limiter. Its waiting calls borrow half of the memory that is set aside for state and not used yet.</summary>
     /// <param name="stateShare">Returns <see cref="StateMemory.Share"/>.</param>
-    public static CallLimiter CreateLimiter(Func<double> stateShare) => new(
-        new CallLimits(MaxCalls, MaxCallsOfLedger, () => (long)(MemoryBudget.Heap / 4 * Math.Max(1 - stateShare(), 1.0 / 8))),
-        ClusterPorts.SiloTime);
+    public static CallLimiter CreateLimiter(Func<double> stateShare)
+    {
+        var plan = HeapPlan.OfProcess;
+        return new CallLimiter(new CallLimits(MaxCalls, MaxCallsOfLedger, WaitingBytes), ClusterPorts.SiloTime);
+
+        long WaitingBytes() => Math.Max(plan.WaitingCalls, (long)(plan.State / 2 * (1 - stateShare())));
+    }
 
     public Task Invoke(IIncomingGrainCallContext context)
     {

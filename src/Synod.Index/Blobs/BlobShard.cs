@@ -79,7 +79,7 @@ internal sealed partial class BlobShard : ShardContents
     }
 
     /// <inheritdoc/>
-    protected override long MemtableBytes => base.MemtableBytes + GrowingFiles.Sum(file => file.TailBytes);
+    protected override long MemtableBytes => base.MemtableBytes + _rows.RecentBytes + GrowingFiles.Sum(file => file.TailBytes);
 
     // The files whose last page is unfinished. Only for the writer.
     private IEnumerable<PagedFile> GrowingFiles => _files.Logs
@@ -156,6 +156,7 @@ internal sealed partial class BlobShard : ShardContents
     protected override async ValueTask FlushAsync()
     {
         await base.FlushAsync();
+        Write(_rows.ForgetRecent);
         foreach (var file in GrowingFiles)
         {
             file.SpillTail();

@@ -52,6 +52,9 @@ internal sealed class BlockRows
     /// <inheritdoc cref="BlobManifest.Checkpoints"/>
     public ImmutableSortedDictionary<ulong, string> Checkpoints { get; private set; }
 
+    /// <summary>The memory of the newest blocks' checkpoints.</summary>
+    public int RecentBytes { get; private set; }
+
     /// <summary>The logs, and their committed lengths.</summary>
     public IEnumerable<(string Name, long Length)> Logs =>
     [
@@ -108,6 +111,17 @@ internal sealed class BlockRows
     {
         Remember(Newest! with { Checkpoint = checkpoint });
         SignNewest = null;
+    }
+
+    /// <summary>Keeps only the newest checkpoint in memory. The others are signed on demand. No thread may read meanwhile.</summary>
+    public void ForgetRecent()
+    {
+        Array.Clear(_recent);
+        RecentBytes = 0;
+        if (Newest is { } newest)
+        {
+            Remember(newest);
+        }
     }
 
     /// <summary>A block's row; null if there is none.</summary>
@@ -179,7 +193,13 @@ internal sealed class BlockRows
     private static ReadOnlySpan<byte> Verify(PagedFile log, ReadOnlySpan<byte> record, ulong number) =>
         Checksum.Matches(log.Seed ^ number, record) ? record : throw log.Damaged("the record of a block does not match its checksum");
 
-    private void Remember(BlockRow row) => (Newest, _recent[row.Height % CheckpointInterval]) = (row, (row.Height, row.Checkpoint));
+    private void Remember(BlockRow row)
+    {
+        ref var recent = ref _recent[row.Height % CheckpointInterval];
+        RecentBytes += sizeof(char) * (row.Checkpoint.Length - (recent.Text?.Length ?? 0));
+        recent = (row.Height, row.Checkpoint);
+        Newest = row;
+    }
 
     private ulong CountOn(int level) => level == 0 ? Height : (CountOn(level - 1) + _rowsPerPage - 1) / _rowsPerPage;
 

@@ -14,7 +14,10 @@ public readonly record struct HeapPlan(long Heap)
     public long State => Percent(50);
 
     /// <summary>The writes that this process has admitted, until they are answered.</summary>
-    public long Writes => Percent(10);
+    public long Writes => Percent(9);
+
+    /// <summary>Calls over grains that wait for their turn. They may also borrow half of the <see cref="State"/> that is unused.</summary>
+    public long WaitingCalls => Percent(1);
 
     /// <summary>The pages that the gateway serializes.</summary>
     public long Pages => Heap / 16;

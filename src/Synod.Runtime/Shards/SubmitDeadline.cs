@@ -9,7 +9,7 @@ namespace Synod.Runtime;
 /// <param name="deciders">Who decides the shard's blocks, for the message.</param>
 internal sealed class SubmitDeadline(TimeSpan limit, TimeProvider time, string deciders)
 {
-    private const int MaxIdleCapacity = 256;
+    private const int MaxIdleCapacity = 64;
 
     private readonly Lock _lock = new();
 

@@ -22,6 +22,9 @@ public static class CallBatcher
 public sealed class CallBatcher<TCall, TAnswer>(
     Func<TCall[], Task<TAnswer[]>> send, TimeProvider time, int maxCalls = CallBatcher.MaxCalls)
 {
+    // An idle shard must not keep the room that a burst of calls needed.
+    private const int MaxIdleCapacity = 128;
+
     private readonly Lock _lock = new();
 
     // Both guarded by _lock.
@@ -81,6 +84,11 @@ public sealed class CallBatcher<TCall, TAnswer>(
             }
 
             _isSending = message.Count > 0;
+            if (!_isSending && _waiting.EnsureCapacity(0) > MaxIdleCapacity)
+            {
+                _waiting.TrimExcess();
+            }
+
             return message;
         }
     }

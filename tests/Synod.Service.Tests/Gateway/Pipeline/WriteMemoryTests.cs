@@ -96,7 +96,7 @@ public sealed class WriteMemoryTests
         Memory = MemoryBudget.ForWrites(256 << 20, _time);
         await using var host = await StartAsync();
         await host.PostAsync(Transactions, Payment(0).Insert(1, $"\"pending\":{pending},"));
-        Memory.Lease(Bank).GrowTo(32 << 20);
+        Memory.Lease(Bank).GrowTo(new HeapPlan(256 << 20).Writes / 2);
         Memory.Lease(Bank).GrowTo(100 << 20);
         Assert.False(Memory.Lease(Bank).TryGrowTo(1 << 20));
 
