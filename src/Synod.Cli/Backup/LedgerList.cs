@@ -13,22 +13,26 @@ internal static class LedgerList
         }
 
         var (state, blocks) = (new ShardState(ShardKey.Directory), new List<byte[]>());
-        foreach (var entry in folder.EntriesOf(ShardKey.Directory))
-        {
-            if (CommandOf(entry, names) is not { } command)
-            {
-                continue;
-            }
 
-            var draft = state.Draft(entry.Timestamp, original.HeadProposer);
+        // Entries of one block stay together. A further block would get a later time, and cursors name a ledger's time of creation.
+        var commandsByTime = from entry in folder.EntriesOf(ShardKey.Directory)
+                             let command = CommandOf(entry, names)
+                             where command is not null
+                             group command by entry.Timestamp;
+        foreach (var commands in commandsByTime)
+        {
+            var draft = state.Draft(commands.Key, original.HeadProposer);
             if (state.Height == 0)
             {
                 draft.OpenShard(1, original.Signers[0].Origin, original.Signers[0].Key);
             }
 
-            if (!draft.TryExecute(command, History.Empty, default, out _))
+            foreach (var command in commands)
             {
-                throw new InvalidOperationException("A new block has no room for one entry.");
+                if (!draft.TryExecute(command, History.Empty, default, out _))
+                {
+                    throw new InvalidOperationException("A new block has no room for the entries of an original one.");
+                }
             }
 
             blocks.Add(BlockCodec.Encode(draft.Seal()));

@@ -23,7 +23,6 @@ internal sealed class WatchProgress(LedgerName ledger, string? start, TimeProvid
     }
 
     private static ulong EntriesBefore(LedgerName ledger, string? cursor) =>
-        new ListCursor(ledger, "events").TryRead(cursor ?? "", out var place)
-            ? ShardPositions.Split(ListCursor.PositionsOf(place)).Aggregate(0UL, (sum, shard) => sum + shard.Entries)
-            : 0;
+        ShardPositions.Split(new ListCursor(ledger, "events").ReadPositions(cursor ?? "") ?? [])
+            .Aggregate(0UL, (sum, shard) => sum + shard.Entries);
 }

@@ -136,14 +136,9 @@ internal static class AccountEndpoints
         var (filter, match) = (call.Query.ListedAccounts(), call.Query.Match());
         call.Caller.RequireFor([IdPattern.Narrow(filter.Prefix, match) + "*"], Right.Read, name);
         var cursors = call.Query.CursorsOf(name, "accounts");
-        AccountId? after = null;
-        if (call.Query.After(cursors) is { } place)
-        {
-            (after, var heights) = ListCursor.AccountOf(place);
-            filter = filter with { Heights = heights };
-        }
-
-        var list = await call.AskInTurnAsync(name, new ListAccounts(filter, after, call.Query.Limit(), match));
+        var start = call.Query.After(cursors, CursorContent.AccountPageStartOf);
+        var list = await call.AskInTurnAsync(
+            name, new ListAccounts(filter with { Heights = start?.Heights }, start?.After, call.Query.Limit(), match));
         var next = list.Next is { } last ? cursors.Write(last, list.Heights) : null;
         return Answers.PrefersCsv(call.Http)
             ? Answers.Csv(call.Http, CsvTables.Accounts, list.Accounts, next)

@@ -47,7 +47,7 @@ internal static class EventEndpoints
         if (!HeaderInput.Prefers(call.Http.Request, EventStream.MediaType) || call.Http.Features.Get<BufferedRequest>() is not null)
         {
             var page = await PollAsync(from, limit, wait);
-            return Answers.Json(new EventSlice([.. Show(page)], cursors.Write(page.Next)));
+            return Answers.Json(new EventSlice([.. Show(page)], cursors.Write(page.Next, page)));
         }
 
         return new EventStream(call, Show, cursors, from, (next, timeout) => PollAsync(next, ReadStatement.MaxLimit, timeout));
@@ -167,7 +167,7 @@ internal sealed class EventStream(
         if (page.Events.Count == 0)
         {
             // Without a data line this sets the id but is not an event. An empty data line would make it an event with empty text.
-            output.Write(Encoding.ASCII.GetBytes($"id: {cursors.Write(page.Next)}\n\n"));
+            output.Write(Encoding.ASCII.GetBytes($"id: {cursors.Write(page.Next, page)}\n\n"));
         }
     }
 }

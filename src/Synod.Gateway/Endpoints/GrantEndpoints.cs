@@ -44,7 +44,8 @@ internal static class GrantEndpoints
         call.Caller.RequireFor([filter.Prefix + "*"], Right.Read, name);
         filter = await call.LearnCalendarAsync() ? call.Query.Grants(call.Dates) : filter;
         var cursors = call.Query.CursorsOf(name, "grants");
-        var list = await call.AskInTurnAsync(name, new ListGrants(filter, call.Query.AfterGrant(cursors), call.Query.Limit()));
+        var after = call.Query.After(cursors, CursorContent.GrantPlaceOf);
+        var list = await call.AskInTurnAsync(name, new ListGrants(filter, after, call.Query.Limit()));
         var next = list.Next is { } last ? cursors.Write(last) : null;
         return Answers.PrefersCsv(call.Http)
             ? Answers.Csv(call.Http, CsvTables.Grants, list.Grants, next)

@@ -27,7 +27,7 @@ internal static class HistoryEndpoints
         var calendar = await call.ReadCalendarAsync(name);
         call.Dates.Know(calendar);
         var cursors = query.CursorsOf(name, $"history {account}");
-        var place = query.Place(cursors);
+        var place = query.After(cursors, CursorContent.StatementPositionOf);
         var question = new ReadBalanceHistory(
             account, query.IsByMonth(), query.EffectiveDates(call.Dates), query.Limit(), calendar.TimeZone, place?.Position, place?.Height);
         var history = await call.AskAboutAsync<BalanceHistory>(name, account, question);

@@ -26,10 +26,9 @@ internal static class JournalEndpoints
         var (name, query) = (call.Path.Ledger(ledger), call.Query);
         var cursors = query.CursorsOf(name, "journal");
         var question = new ReadJournal(query.EffectiveDates(call.Dates), After: null, query.Limit());
-        if (query.After(cursors) is { } place)
+        if (query.After(cursors, CursorContent.ChainPageStartOf) is { } start)
         {
-            var (after, heights) = ListCursor.ChainPlaceOf(place);
-            question = question with { After = after, Heights = heights };
+            question = question with { After = start.After, Heights = start.Heights };
         }
 
         // So far the dates were only validated. They are parsed again with the ledger's calendar, which says when a day begins.

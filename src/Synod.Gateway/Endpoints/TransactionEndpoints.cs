@@ -171,15 +171,10 @@ internal static class TransactionEndpoints
         var (name, query) = (call.Path.Ledger(ledger), call.Query);
         var (cursors, filter) = (query.CursorsOf(name, "transactions"), query.Transactions(call.Dates));
         filter = await call.LearnCalendarAsync() ? query.Transactions(call.Dates) : filter;
-        ChainPlace? after = null;
-        if (query.After(cursors) is { } place)
-        {
-            (after, var heights) = ListCursor.ChainPlaceOf(place);
-            filter = filter with { Heights = heights };
-        }
-
+        var start = query.After(cursors, CursorContent.ChainPageStartOf);
+        filter = filter with { Heights = start?.Heights };
         var list = await call.AskInTurnAsync(
-            name, new ListTransactions(filter, after, query.Limit(), query.PartOf(), query.PostedAmounts()));
+            name, new ListTransactions(filter, start?.After, query.Limit(), query.PartOf(), query.PostedAmounts()));
         var next = list.Next is { } last ? cursors.Write(last, list.Heights) : null;
         return Answers.PrefersCsv(call.Http)
             ? Answers.Csv(

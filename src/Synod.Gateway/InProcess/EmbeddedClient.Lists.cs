@@ -147,7 +147,7 @@ internal sealed partial class EmbeddedClient
         var cursors = new ListCursor(ledger, "events");
         var read = new ReadEvents(FilterOf(query), FirstEvent(cursors, after), SynodClient.MaxPage);
         var page = await AskAsync(call => cursors.NameLossAsync(call.AskAsync(ledger, read)), cancellationToken);
-        return new EventSlice([.. Details.EventsOf(page, ledger, cursors)], cursors.Write(page.Next));
+        return new EventSlice([.. Details.EventsOf(page, ledger, cursors)], cursors.Write(page.Next, page));
     }
 
     private static TransactionFilter FilterOf(TransactionQuery query) => new()
@@ -191,9 +191,9 @@ internal sealed partial class EmbeddedClient
             return after is SynodClient.Now ? null : [];
         }
 
-        Failures.ThrowIfMalformed(
-            cursors.TryRead(after, out var place) ? null : "Give the cursor of an event of this ledger, 'start' or 'now'.");
-        return ListCursor.PositionsOf(place);
+        var positions = cursors.ReadPositions(after);
+        Failures.ThrowIfMalformed(positions is null ? "Give the cursor of an event of this ledger, 'start' or 'now'." : null);
+        return positions;
     }
 
     public ApiList<StatementItem> ReadStatementAsync(

@@ -16,7 +16,6 @@ namespace Synod.Gateway;
 internal sealed class ListCursor(LedgerName ledger, string list, Timeline? timeline = null)
 {
     private const int CheckBytes = 4;
-    private const int PlaceBytes = sizeof(ulong) + sizeof(int) + sizeof(ulong);
 
     /// <summary>The cursor of a position in a tree, with the block as of which the list is read.</summary>
     public string Write(ulong position, ulong? height)
@@ -29,7 +28,7 @@ internal sealed class ListCursor(LedgerName ledger, string list, Timeline? timel
     /// <summary>The cursor of a place in the chains, with the blocks as of which the list is read.</summary>
     public string Write(ChainPlace place, IEnumerable<ulong>? heights)
     {
-        Span<byte> bytes = stackalloc byte[PlaceBytes];
+        Span<byte> bytes = stackalloc byte[CursorContent.PlaceBytes];
         BinaryPrimitives.WriteInt64BigEndian(bytes, place.Time.Microseconds);
         BinaryPrimitives.WriteInt32BigEndian(bytes[sizeof(ulong)..], place.Shard);
         BinaryPrimitives.WriteUInt64BigEndian(bytes[(sizeof(ulong) + sizeof(int))..], place.Index);
@@ -48,64 +47,18 @@ internal sealed class ListCursor(LedgerName ledger, string list, Timeline? timel
     /// <summary>The cursor of a position in the tree of each shard.</summary>
     public string Write(IEnumerable<ulong> positions) => Encode(BytesOf(positions));
 
-    /// <summary>The positions that a cursor was written for.</summary>
-    public static IReadOnlyList<ulong> PositionsOf(byte[] place)
-    {
-        var positions = new List<ulong>();
-        using var reader = new BinaryReader(new MemoryStream(place));
-        while (reader.BaseStream.Position < place.Length)
-        {
-            positions.Add((ulong)reader.Read7BitEncodedInt64());
-        }
+    /// <summary>The cursor of a position in or after a page of events. It names the page's ledger, so another store refuses it.</summary>
+    public string Write(IReadOnlyList<ulong> positions, EventPage page) =>
+        Write(page.LedgerCreatedAt is { } createdAt ? ShardPositions.Bind(positions, createdAt) : positions);
 
-        return positions;
-    }
-
-    /// <summary>The place in the chains that a cursor was written for. A cursor of an older version has no heights.</summary>
-    public static (ChainPlace Place, ValueList<ulong>? Heights) ChainPlaceOf(byte[] place) => (
-        new ChainPlace(
-            new Timestamp(BinaryPrimitives.ReadInt64BigEndian(place)),
-            BinaryPrimitives.ReadInt32BigEndian(place.AsSpan(sizeof(ulong))),
-            BinaryPrimitives.ReadUInt64BigEndian(place.AsSpan(sizeof(ulong) + sizeof(int)))),
-        HeightsOf(place[PlaceBytes..]));
-
-    /// <summary>The account that a cursor was written for. A cursor of an older version has no heights.</summary>
-    public static (AccountId Account, ValueList<ulong>? Heights) AccountOf(byte[] place)
-    {
-        var end = Array.IndexOf(place, (byte)0);
-        return end < 0 ? (Parse(place), null) : (Parse(place[..end]), HeightsOf(place[(end + 1)..]));
-
-        static AccountId Parse(byte[] id) => AccountId.Parse(Encoding.ASCII.GetString(id));
-    }
-
-    /// <summary>The place in a list of grants that a cursor was written for; null if it is none.</summary>
-    public static GrantPlace? GrantPlaceOf(byte[] place) =>
-        Encoding.ASCII.GetString(place).Split(' ') is [var expiry, var account, var transaction, var rank]
-        && PathInput.TryParseWhole(expiry, out var time) && time <= (ulong)Timestamp.Max.Microseconds
-        && PathInput.TryParseWhole(rank, out var number)
-            ? new GrantPlace(
-                new Timestamp((long)time), AccountId.TryParse(account, out var holder) ? holder : null,
-                TransactionId.TryParse(transaction, out var id) ? id : null, number)
-            : null;
-
-    /// <summary>Reads the cursor of a position in a tree; false if it is damaged, or of another list.</summary>
-    public bool TryReadPosition(string text, out ulong position, out ulong? height)
-    {
-        var isRead = TryRead(text, out var place) && place.Length >= sizeof(ulong);
-        position = isRead ? BinaryPrimitives.ReadUInt64BigEndian(place) : 0;
-        height = isRead ? HeightsOf(place[sizeof(ulong)..])?[0] : null;
-        return isRead;
-    }
-
-    /// <summary>Reads a cursor; false if it is damaged, or of another list.</summary>
+    /// <summary>Reads a cursor; null if it is damaged, or of another list.</summary>
+    /// <param name="decode">One of the methods of <see cref="CursorContent"/>.</param>
     /// <exception cref="HistoryLostException">It is of another timeline.</exception>
-    public bool TryRead(string text, out byte[] place)
-    {
-        var (bare, its) = timeline is null ? (text, default) : Unmark(text);
-        var bytes = Base64Url.IsValid(bare) ? Base64Url.DecodeFromChars(bare) : [];
-        place = bytes.Length > CheckBytes ? bytes[CheckBytes..] : [];
-        return place.Length > 0 && Check(place).SequenceEqual(bytes.AsSpan(0, CheckBytes)) && IsOwn(its);
-    }
+    public T? Read<T>(string text, Func<byte[], T?> decode)
+        where T : struct => ContentOf(text) is { } content ? decode(content) : null;
+
+    /// <summary>Reads the cursor of a position in the tree of each shard; null if it is damaged, or of another list.</summary>
+    public IReadOnlyList<ulong>? ReadPositions(string text) => ContentOf(text) is { } content ? CursorContent.NumbersOf(content) : null;
 
     /// <summary>Reads a cursor that is a plain position; false if it is none.</summary>
     /// <exception cref="HistoryLostException">It is of another timeline.</exception>
@@ -138,6 +91,15 @@ internal sealed class ListCursor(LedgerName ledger, string list, Timeline? timel
     private static (string Bare, Timeline Timeline) Unmark(string text) =>
         text.Split('.') is [var bare, var id] && Timeline.FromId(id) is { IsFirst: false } its ? (bare, its) : (text, Timeline.First);
 
+    // The bytes after the checksum; null if that does not fit.
+    private byte[]? ContentOf(string text)
+    {
+        var (bare, its) = timeline is null ? (text, default) : Unmark(text);
+        var bytes = Base64Url.IsValid(bare) ? Base64Url.DecodeFromChars(bare) : [];
+        var content = bytes.Length > CheckBytes ? bytes[CheckBytes..] : [];
+        return content.Length > 0 && Check(content).SequenceEqual(bytes.AsSpan(0, CheckBytes)) && IsOwn(its) ? content : null;
+    }
+
     private bool IsOwn(Timeline its) => its == timeline.GetValueOrDefault()
         ? true
         : throw new HistoryLostException(
@@ -157,8 +119,6 @@ internal sealed class ListCursor(LedgerName ledger, string list, Timeline? timel
 
         return bytes.ToArray();
     }
-
-    private static ValueList<ulong>? HeightsOf(byte[] bytes) => bytes.Length == 0 ? null : new ValueList<ulong>(PositionsOf(bytes));
 
     private byte[] Check(ReadOnlySpan<byte> place) =>
         SHA256.HashData([.. Encoding.UTF8.GetBytes($"{ledger}\n{list}\n"), .. place])[..CheckBytes];
@@ -182,12 +142,16 @@ internal sealed class StatementCursor(LedgerName ledger, AccountId account, stri
     /// <summary>Reads a cursor; false if it is damaged, or of another statement.</summary>
     public bool TryRead(string? text, out StatementPosition place)
     {
-        ulong? height = null;
-        var isRead = order == ListOrders.NewestFirst
-            ? _cursors.TryReadWhole(text ?? "", out var position)
-            : _cursors.TryReadPosition(text ?? "", out position, out height);
-        place = new StatementPosition(position, height);
-        return isRead;
+        if (order == ListOrders.NewestFirst)
+        {
+            var isRead = _cursors.TryReadWhole(text ?? "", out var position);
+            place = new StatementPosition(position, Height: null);
+            return isRead;
+        }
+
+        var read = _cursors.Read(text ?? "", CursorContent.StatementPositionOf);
+        place = read.GetValueOrDefault();
+        return read is not null;
     }
 }
 
@@ -236,10 +200,19 @@ internal static class KnownText
     ]));
 
     /// <summary>Parses the output of <see cref="Write"/> for the same ledger; null for any other text.</summary>
-    public static IReadOnlyList<ShardCut>? Find(LedgerName ledger, string text) => CursorOf(ledger).TryRead(text, out var place)
-        ? [.. ShardPositions.Split(ListCursor.PositionsOf(place)).Chunk(Numbers)
-            .Select(cut => CutOf(cut[0].Entries, cut[1].Entries, cut[2]))]
-        : null;
+    public static IReadOnlyList<ShardCut>? Find(LedgerName ledger, string text)
+    {
+        var numbers = ShardPositions.Split(CursorOf(ledger).ReadPositions(text) ?? []);
+        if (numbers.Length == 0 || numbers.Length % Numbers != 0)
+        {
+            return null;
+        }
+
+        ShardCut[] cuts = [.. numbers.Chunk(Numbers).Select(cut => CutOf(cut[0].Entries, cut[1].Entries, cut[2]))];
+
+        // Every chain has an entry. The order fails if a sum or a difference has wrapped around.
+        return cuts.All(cut => cut.Size > 0 && cut.First <= cut.Size && cut.Size <= cut.Last) ? cuts : null;
+    }
 
     private static ShardCut CutOf(ulong size, ulong before, ShardPosition after) =>
         new(size - before, size, size + after.Entries) { Timeline = after.Timeline };

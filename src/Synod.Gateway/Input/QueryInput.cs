@@ -236,23 +236,12 @@ internal sealed class QueryInput
     public Asset? Asset() => Read<Asset>("asset", Ledger.Asset.TryParse, FieldRules.Asset);
 
     /// <summary>The place after which the page begins; null for the first page.</summary>
-    public byte[]? After(ListCursor cursor) => One("cursor") switch
-    {
-        null => null,
-        { } text when cursor.TryRead(text, out var place) => place,
-        _ => Wrong<byte[]>("cursor", CursorRule),
-    };
+    /// <param name="decode">One of the methods of <see cref="CursorContent"/>.</param>
+    public T? After<T>(ListCursor cursor, Func<byte[], T?> decode)
+        where T : struct => One("cursor") is { } text ? cursor.Read(text, decode) ?? Wrong<T?>("cursor", CursorRule) : null;
 
     /// <summary>Where the page of a statement begins; null for the first page.</summary>
     public StatementPosition? Place(StatementCursor cursor) => Read<StatementPosition>("cursor", cursor.TryRead, CursorRule);
-
-    /// <summary>Where the page of a history begins; null for the first page.</summary>
-    public StatementPosition? Place(ListCursor cursor) => One("cursor") switch
-    {
-        null => null,
-        { } text when cursor.TryReadPosition(text, out var position, out var height) => new StatementPosition(position, height),
-        _ => Wrong<StatementPosition?>("cursor", CursorRule),
-    };
 
     /// <summary>Which accounts are to be listed.</summary>
     public AccountFilter ListedAccounts() => new(Prefix(), Asset()) { Search = Search(), Text = Text("text"), Metadata = Metadata() };
@@ -268,10 +257,6 @@ internal sealed class QueryInput
 
         return filter;
     }
-
-    /// <summary>The place after which a page of grants begins; null for the first page.</summary>
-    public GrantPlace? AfterGrant(ListCursor cursor) =>
-        After(cursor) is { } place ? ListCursor.GrantPlaceOf(place) ?? Wrong<GrantPlace?>("cursor", CursorRule) : null;
 
     /// <summary>The pending transaction whose captures are asked for; null for any transaction.</summary>
     public TransactionId? PartOf() => Read<TransactionId>("partOf", TransactionId.TryParse, FieldRules.TransactionId);
@@ -373,9 +358,9 @@ internal sealed class QueryInput
             return text is "now" ? null : [];
         }
 
-        if (cursor.TryRead(text, out var place))
+        if (cursor.ReadPositions(text) is { } positions)
         {
-            return ListCursor.PositionsOf(place);
+            return positions;
         }
 
         _errors.AddAt(path, "Give the cursor of an event of this ledger, 'start' or 'now'.");

@@ -64,9 +64,9 @@ internal static class WebhookInput
             return true;
         }
 
-        var isCursor = cursors.TryRead(text ?? "", out var place);
-        positions = isCursor ? ListCursor.PositionsOf(place) : positions;
-        return isCursor;
+        var read = cursors.ReadPositions(text ?? "");
+        positions = read ?? [];
+        return read is not null;
     }
 
     private static Draft ReadDraft(ref Utf8JsonReader json, InputErrors errors, FieldTable<Draft> table, bool allowsPrivate)

@@ -13,7 +13,7 @@ internal static partial class Details
         foreach (var happened in page.Events)
         {
             positions = ShardPositions.After(positions, happened);
-            yield return Of(happened, ledger, cursors.Write(positions));
+            yield return Of(happened, ledger, cursors.Write(positions, page));
         }
     }
 

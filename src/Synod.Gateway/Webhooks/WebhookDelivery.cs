@@ -142,7 +142,8 @@ internal sealed class WebhookDelivery(
         try
         {
             var wait = _waiting.Count == 0 && _idleReads < IdleReads ? ReadWait : TimeSpan.Zero;
-            var page = await ledgers.AskAsync(ledger, new ReadEvents(_state.Webhook.Filter, _read, room, wait), stop);
+            var question = new ReadEvents(_state.Webhook.Filter, _read, room, wait) { MayMoveBack = true };
+            var page = await ledgers.AskAsync(ledger, question, stop);
             var (before, read) = (new ValueList<ulong>(page.From), new List<Outgoing>());
             foreach (var happened in page.Events)
             {

@@ -45,7 +45,11 @@ internal sealed class EventMerge
             page.Events.FirstOrDefault(e => merged.Next is { } end && OldestFirst.Compare(PlaceOf(e), end) > 0) is { } later
                 ? new ShardPosition(later.Place.Index, later.Timeline)
                 : page.Position);
-        return new EventPage(ShardPositions.Join(_from), merged.Items, ShardPositions.Join([.. next])) { IsAtEnd = merged.Next is null };
+        return new EventPage(ShardPositions.Join(_from), merged.Items, ShardPositions.Join([.. next]))
+        {
+            LedgerCreatedAt = _ledger.CreatedAt,
+            IsAtEnd = merged.Next is null,
+        };
     }
 
     /// <summary>Reads on until the page is full or a budget is spent; false if a setback has voided the answers so far.</summary>
@@ -105,7 +109,7 @@ internal sealed class EventMerge
         return !_read.Any(page => page.IsLost);
     }
 
-    private int EntriesRead(int shard) => (int)(_read[shard].Next - _from[shard].Entries);
+    private int EntriesRead(int shard) => (int)(_read[shard].Next - Math.Min(_read[shard].Next, _from[shard].Entries));
 
     private static ChainPlace PlaceOf(LedgerEvent happened) => ChainPlace.Of(happened.Place);
 }

@@ -24,14 +24,6 @@ public sealed partial class LedgerShards
     internal async Task<ulong[]> EndsAsync(CancellationToken cancellationToken) =>
         ShardPositions.Join([.. (await HeadsAsync(cancellationToken)).Select(head => new ShardPosition(head.Entries, head.Timeline))]);
 
-    /// <summary>A reader's position in each shard: the start, where its list has none.</summary>
-    internal ShardPosition[] PositionsIn(IReadOnlyList<ulong> list)
-    {
-        var positions = ShardPositions.Split(list);
-        Array.Resize(ref positions, shards.Count);
-        return positions;
-    }
-
     /// <summary>Asks each shard to <see cref="ReadShardEvents"/>.</summary>
     /// <exception cref="HistoryLostException">A position is not in its shard's history.</exception>
     internal async Task<ShardEvents[]> ReadEventsAsync(

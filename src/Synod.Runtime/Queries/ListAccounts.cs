@@ -20,8 +20,12 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
     /// <inheritdoc/>
     public override bool ReadsHistory => true;
 
-    async ValueTask<AccountList> ILedgerQuestion<AccountList>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
-        AccountList.Merge(await Task.WhenAll(ledger.Shards.Select(shard => AskAsync(shard, ledger.Across, cancellationToken))), Limit);
+    async ValueTask<AccountList> ILedgerQuestion<AccountList>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
+    {
+        ledger.RequireOnePerShard(Filter.Heights?.Count);
+        var pages = await Task.WhenAll(ledger.Shards.Select(shard => AskAsync(shard, ledger.Across, cancellationToken)));
+        return AccountList.Merge(pages, Limit);
+    }
 
     // At the first read, every transaction decided before this call is in the totals or among the holds. A hold that appears only at the
     // second was decided later, or is undecided. But it may succeed a reservation that was just released, so then its home is asked too.

@@ -23,8 +23,11 @@ public sealed record ListTransactions(
     public override bool ReadsHistory => true;
 
     async ValueTask<TransactionList> ILedgerQuestion<TransactionList>.AnswerAsync(
-        LedgerShards ledger, CancellationToken cancellationToken) =>
-        TransactionList.Merge(await ledger.AskEachAsync(this, cancellationToken), isByDate: Filter.Dates is not null, Limit);
+        LedgerShards ledger, CancellationToken cancellationToken)
+    {
+        ledger.RequireOnePerShard(Filter.Heights?.Count);
+        return TransactionList.Merge(await ledger.AskEachAsync(this, cancellationToken), isByDate: Filter.Dates is not null, Limit);
+    }
 
     internal override ValueTask<TransactionList> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>
         new TransactionLists(shard).ListAsync(

@@ -22,6 +22,7 @@ public sealed record ReadJournal(DateRange Dates, ChainPlace? After, int Limit, 
     async ValueTask<JournalPage> ILedgerQuestion<JournalPage>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(Limit);
+        ledger.RequireOnePerShard(Heights?.Count);
 
         // Not every kind of list can be sent to another silo.
         return JournalPage.Merge(await ledger.AskEachAsync(this with { Heights = Heights?.ToArray() }, cancellationToken), Limit);

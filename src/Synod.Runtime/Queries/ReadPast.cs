@@ -31,9 +31,8 @@ public sealed record ReadPast(IReadOnlyList<AccountId> Ids, Past Past)
             known = await CutAsync(ledger, cancellationToken);
         }
 
-        return known.Count == ledger.Shards.Count
-            ? new PastAccounts(await ReadAsync(ledger, known, cancellationToken), known)
-            : throw new ArgumentException("The value of 'known' belongs to another ledger.");
+        ledger.RequireOnePerShard(known.Count);
+        return new PastAccounts(await ReadAsync(ledger, known, cancellationToken), known);
     }
 
     internal override async ValueTask<IReadOnlyList<AccountView?>> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)

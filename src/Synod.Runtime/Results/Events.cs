@@ -146,6 +146,12 @@ public sealed record LedgerEvent(EntryPlace Place, Entry Entry, TransactionEntry
 /// <param name="Next">Those at which the next page begins. Keep the whole list.</param>
 public sealed record EventPage(IReadOnlyList<ulong> From, IReadOnlyList<LedgerEvent> Events, IReadOnlyList<ulong> Next)
 {
+    /// <summary>
+    /// Tells the ledger from those of the same name in other stores. Restores and read replicas keep it. Null for a consortium ledger,
+    /// which each member creates at its own time, and in a page from <c>ILedgerGrain</c>.
+    /// </summary>
+    public Timestamp? LedgerCreatedAt { get; init; }
+
     /// <summary>True if this process has read every shard to its end for the page.</summary>
     internal bool IsAtEnd { get; init; }
 }

@@ -17,6 +17,7 @@ public readonly record struct ShardPosition(ulong Entries, Timeline Timeline);
 /// A position in each shard as one list of numbers, which readers keep and send back: the entries of each shard, and after a setback a
 /// separator and the timeline of each shard. So a program that only keeps the list learns of a setback too.
 /// </summary>
+/// <remarks>A list may end with the time of its ledger's creation, after the timelines. Versions before 1.10 ignore that number.</remarks>
 public static class ShardPositions
 {
     private const ulong Separator = ulong.MaxValue;
@@ -37,6 +38,26 @@ public static class ShardPositions
         return [.. entries.Select((one, i) => new ShardPosition(one, new Timeline((uint)list.ElementAtOrDefault(entries.Length + 1 + i))))];
     }
 
+    /// <summary>Adds the <see cref="EventPage.LedgerCreatedAt"/> to a list, so that a ledger of another store refuses it.</summary>
+    public static ulong[] Bind(IReadOnlyList<ulong> list, Timestamp ledgerCreatedAt)
+    {
+        var positions = Split(list);
+        return
+        [
+            .. positions.Select(position => position.Entries),
+            Separator,
+            .. positions.Select(position => (ulong)position.Timeline.Value),
+            (ulong)ledgerCreatedAt.Microseconds,
+        ];
+    }
+
+    /// <summary>True if <see cref="Bind"/> has bound a list to a ledger that was created at another time.</summary>
+    internal static bool IsOfAnotherLedger(IReadOnlyList<ulong> list, Timestamp ledgerCreatedAt)
+    {
+        var index = (2 * Split(list).Length) + 1;
+        return index < list.Count && list[index] != (ulong)ledgerCreatedAt.Microseconds;
+    }
+
     /// <summary>The list with which to go on after an event.</summary>
     /// <param name="before">The list before the event: at first the <see cref="EventPage.From"/> of its page.</param>
     /// <param name="happened">The event.</param>
@@ -49,7 +70,7 @@ public static class ShardPositions
     }
 }
 
-/// <summary>A reader has named a part of the history that the ledger lost in a setback. Asking again does not help.</summary>
+/// <summary>A reader has named history that the ledger lost in a setback, or that is another store's. Asking again does not help.</summary>
 public sealed class HistoryLostException(string message) : Exception(message)
 {
     /// <summary>For events, the positions after the last entries that both histories have; otherwise null.</summary>

@@ -132,7 +132,7 @@ public sealed partial class Webhooks
     /// </summary>
     /// <param name="name">The webhook.</param>
     /// <param name="from">The <see cref="ShardPositions"/> from which events are sent again; null for where it stopped.</param>
-    /// <exception cref="HistoryLostException">A setback has lost these positions.</exception>
+    /// <exception cref="HistoryLostException">A setback has lost these positions, or they are from another store.</exception>
     public ValueTask<WebhookState?> ReplayAsync(
         LedgerName ledger, string name, IReadOnlyList<ulong>? from, CancellationToken cancellationToken) =>
         ServiceAnswer.OfAsync(async () =>
@@ -145,7 +145,8 @@ public sealed partial class Webhooks
                 {
                     // Reads no event: the shards only check the positions.
                     var positions = shards.PositionsIn(from);
-                    await shards.ReadEventsAsync(state.Webhook.Filter, positions, limit: 0, mostLookedAt: 0, cancellationToken);
+                    var read = await shards.ReadEventsAsync(state.Webhook.Filter, positions, limit: 0, mostLookedAt: 0, cancellationToken);
+                    shards.RequireReached(positions, [.. read.Select(page => page.Position)]);
                     next = new(ShardPositions.Join(positions));
                 }
 

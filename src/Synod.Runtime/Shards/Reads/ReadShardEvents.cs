@@ -4,7 +4,7 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// Events of a shard in the order of its chain, as far as its process knows the chain. They are read from the chain, so a slow or lost
-/// reader costs the shard nothing.
+/// reader costs the shard nothing. If the whole chain ends before <paramref name="From"/>, the answer's position is that end.
 /// </summary>
 /// <param name="Filter">Which events.</param>
 /// <param name="From">Only entries from this position of the tree on.</param>
@@ -21,10 +21,18 @@ internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit
     internal override async ValueTask<ShardEvents> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
+        var isBeyond = await shard.IsBeyondAsync(state => From > state.TreeSize, cancellationToken);
         var (size, signers) = shard.Read(state => (state.TreeSize, state.Signers));
         if (shard.FindFork(new ShardPosition(From, Timeline)) is { } fork)
         {
             return new ShardEvents([], fork.Entries, null) { Timeline = fork.Timeline, IsLost = true };
+        }
+
+        if (isBeyond)
+        {
+            // The chain may have grown since the check.
+            var kept = shard.PositionAfter(Math.Min(size, From - 1));
+            return new ShardEvents([], kept.Entries, null) { Timeline = kept.Timeline };
         }
 
         var end = Math.Min(size, From + (ulong)MostLookedAt);

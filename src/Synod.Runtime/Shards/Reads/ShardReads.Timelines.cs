@@ -28,6 +28,21 @@ internal sealed partial class ShardReads
         return PositionAfter(end < known.Entries ? end : 0);
     }
 
+    /// <summary>True if a reader's position is after the chain's end, even by a strong read. A read replica cannot know that.</summary>
+    /// <param name="isAfter">True if the position is after the end of the given state.</param>
+    /// <exception cref="UnavailableException">The shard cannot confirm its leadership now.</exception>
+    public async ValueTask<bool> IsBeyondAsync(Func<ShardState, bool> isAfter, CancellationToken cancellationToken)
+    {
+        if (_leadership.Role is CopyRole || !_chain.Read(isAfter))
+        {
+            return false;
+        }
+
+        // Another leader may have written the missing blocks.
+        await _leadership.ConfirmAsync(cancellationToken);
+        return _chain.Read(isAfter);
+    }
+
     /// <summary>Throws if a timeline's log has ended without something that a reader asks for.</summary>
     /// <param name="timeline">The log.</param>
     /// <param name="isIn">True if a tree of the given size has it.</param>

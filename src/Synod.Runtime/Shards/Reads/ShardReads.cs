@@ -123,8 +123,16 @@ internal sealed partial class ShardReads
     /// <summary>The newest block that counts for a list, and how many entries the tree has after it.</summary>
     /// <param name="height">Its height if the list began earlier; null for now.</param>
     /// <param name="cancellationToken">Stops the reading.</param>
+    /// <exception cref="HistoryLostException">The chain has no block of that height.</exception>
     public async ValueTask<(Seen Seen, ulong Size)> ListedAsync(ulong? height, CancellationToken cancellationToken)
     {
+        if (await IsBeyondAsync(state => height > state.Height, cancellationToken))
+        {
+            throw new HistoryLostException(
+                $"The cursor is from another store, or from history that this store has lost: {Key} has no block {height}. "
+                + "Start again with the first page.");
+        }
+
         var (seen, size) = _chain.Read(s => (SeenIn(s), s.TreeSize));
         if (height < seen.Height && await _chain.Index.BlockAsync(Key, height.Value, cancellationToken) is { } row)
         {
