@@ -29,11 +29,26 @@ public sealed partial class SynodClient : ISynodClient
     {
     }
 
-    internal SynodClient(HttpClient http, SynodClientOptions? options, ServiceAddresses addresses, CallLimiter limiter)
+    internal SynodClient(
+        HttpClient http, SynodClientOptions? options, ServiceAddresses addresses, CallLimiter limiter,
+        ClientDeclarations? declarations = null)
     {
         _options = options ?? new SynodClientOptions();
         _sender = new RetryingSender(http, addresses, limiter, _options);
+        if (declarations is not null)
+        {
+            var charts = new ClientCharts(this);
+            _sender.Prepare = (request, cancellationToken) => declarations.BeforeAsync(request, _options, charts, cancellationToken);
+            Prefixes = declarations.Prefixes;
+        }
     }
+
+    /// <summary>The declarations that new ledgers get; null for none.</summary>
+    internal PrefixDeclarations? Prefixes { get; init; }
+
+    /// <summary>A client that keeps to the declarations of an application.</summary>
+    internal static SynodClient OfApplication(HttpClient http, SynodClientOptions? options, IServiceProvider services) =>
+        new(http, options, ServiceAddresses.Of(http, options), CreateLimiter(options), ClientDeclarations.Of(services));
 
     /// <summary>Creates the limit of calls in flight, which several clients may share.</summary>
     /// <exception cref="ArgumentException">The limit in the options is below 1.</exception>
@@ -57,11 +72,16 @@ public sealed partial class SynodClient : ISynodClient
     public Task<Written<LedgerSummary>> CreateLedgerAsync(CreateLedger ledger, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(ledger);
-        var request = new LedgerRequest(ledger.Shards, ledger.TimeZone == LedgerCalendar.Utc ? null : ledger.TimeZone, ledger.Together);
-        return WriteAsync(
-            ApiRequest.Put(ApiPath.Ledger(ledger.Name), request, WireJson.Default.LedgerRequest),
-            SynodJson.Default.LedgerSummary,
-            cancellationToken);
+        return Prefixes?.CreateAsync(ledger, CreateAsync, new ClientCharts(this), cancellationToken) ?? CreateAsync(ledger);
+
+        Task<Written<LedgerSummary>> CreateAsync(CreateLedger exact)
+        {
+            var request = new LedgerRequest(exact.Shards, exact.TimeZone == LedgerCalendar.Utc ? null : exact.TimeZone, exact.Together);
+            return WriteAsync(
+                ApiRequest.Put(ApiPath.Ledger(exact.Name), request, WireJson.Default.LedgerRequest),
+                SynodJson.Default.LedgerSummary,
+                cancellationToken);
+        }
     }
 
     /// <summary>Superseded by <see cref="FindLedgersAsync"/>.</summary>
@@ -170,6 +190,14 @@ public sealed partial class SynodClient : ISynodClient
     public async Task<HeadList> ReadChangedHeadsAsync(Timestamp since, CancellationToken cancellationToken = default) =>
         await _sender.AskAsync(
             ApiRequest.Get(WithQuery("v1/heads", Query<Timestamp>("changedSince", since))), SynodJson.Default.HeadList, cancellationToken);
+
+    /// <summary>The heads of up to <see cref="MaxPage"/> ledgers, sleeping ones too.</summary>
+    /// <param name="after">Only ledgers whose names come after this; empty to begin with the first.</param>
+    internal Task<HeadList> ReadHeadPageAsync(string after, CancellationToken cancellationToken)
+    {
+        var path = WithQuery("v1/heads", PageSizeQuery(MaxPage), after.Length == 0 ? "" : Query("cursor", after));
+        return _sender.AskAsync(ApiRequest.Get(path), SynodJson.Default.HeadList, cancellationToken);
+    }
 
     private async Task<Written<T>> WriteAsync<T>(ApiRequest request, JsonTypeInfo<T> type, CancellationToken cancellationToken)
         where T : class

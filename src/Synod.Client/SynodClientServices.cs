@@ -46,7 +46,8 @@ public static class SynodClientServices
                 (http.BaseAddress, http.Timeout) = (servers[0], Timeout.InfiniteTimeSpan);
             })
             .ConfigureAdditionalHttpMessageHandlers((handlers, _) => RemoveResilience(handlers))
-            .AddTypedClient(http => new SynodClient(http, options, shared ?? ServiceAddresses.Of(http, options), limiter));
+            .AddTypedClient((http, provider) =>
+                new SynodClient(http, options, shared ?? ServiceAddresses.Of(http, options), limiter, ClientDeclarations.Of(provider)));
     }
 
     /// <summary>Adds a health check of the application's <see cref="ISynodClient"/>, whether its ledgers are remote or embedded.</summary>

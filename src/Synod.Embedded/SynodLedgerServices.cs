@@ -71,12 +71,13 @@ public static class SynodLedgerServices
         services.Replace(ServiceDescriptor.Singleton(provider => OptionsOf(provider).Gateway with { IsGuest = true }));
 
         // A test may have added its own host already.
-        services.TryAddSingleton<ILedgerHost, LedgerHost>();
+        services.TryAddSingleton(CreateHost);
         services.AddSingleton(provider => provider.GetRequiredService<ILedgerHost>().Ledgers);
         services.AddSingleton<ISynodClient>(provider => new EmbeddedClient(
             provider.GetRequiredService<ILedgerHost>(), OptionsOf(provider).Client, OptionsOf(provider).Gateway)
         {
             Memory = provider.GetRequiredService<MemoryBudget>(),
+            Declarations = ClientDeclarations.Of(provider),
         });
 
         // LedgerHost applies the declarations as it opens, which must not happen before the host has bound its addresses.
@@ -84,8 +85,11 @@ public static class SynodLedgerServices
         services.Replace(ServiceDescriptor.Singleton<AwaitDeclarations>(provider => provider.GetRequiredService<ILedgerHost>() is LedgerHost
             ? _ => Task.CompletedTask
             : LedgerDeclarations.ThroughClientOf(provider)));
-        return services.AddHostedService<LedgerOpening>();
+        return BuildTool.Of(services) is null ? services.AddHostedService<LedgerOpening>() : services;
     }
+
+    private static ILedgerHost CreateHost(IServiceProvider provider) =>
+        BuildTool.Of(provider) is { } build ? new HostInBuild(build) : ActivatorUtilities.CreateInstance<LedgerHost>(provider);
 
     private static SynodLedgerOptions OptionsOf(IServiceProvider provider) =>
         provider.GetRequiredService<IOptions<SynodLedgerOptions>>().Value;

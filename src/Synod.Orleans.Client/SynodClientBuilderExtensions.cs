@@ -70,7 +70,8 @@ public static class SynodClientBuilderExtensions
         }
 
         var connection = ApiConnection.Of(client);
-        client.Services.AddSingleton<ISynodClient>(services => new SynodClient(connection.CreateClient(services), options));
+        client.Services.AddSingleton<ISynodClient>(
+            services => SynodClient.OfApplication(connection.CreateClient(services), options, services));
         LedgerDeclarations.AddLastTo(client.Services);
         return client.AddOutgoingGrainCallFilter(new OlderSilos());
     }

@@ -25,7 +25,8 @@ internal sealed class PrivateGateway : IDisposable
 
     public PrivateGateway(
         ClusterLedgers ledgers, ClusterPorts ports, MemoryBudget memory, ILoggerFactory logs, IHostApplicationLifetime silo,
-        IConfiguration configuration, GatewayOptions? options = null, IServer? server = null, IGatewayAdditions? additions = null)
+        IConfiguration configuration, PrefixDeclarations prefixes, AwaitDeclarations declarations, GatewayOptions? options = null,
+        IServer? server = null, IGatewayAdditions? additions = null)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore();
@@ -45,11 +46,21 @@ internal sealed class PrivateGateway : IDisposable
 
         // Not as a guest, which leaves access control to its host.
         builder.Services.AddRouting().AddSingleton(logs).AddSingleton(memory).AddSingleton<ILedgerService>(ledgers)
-            .AddSingleton(new LastBackup(() => ports.BackupNote))
+            .AddSingleton(new LastBackup(() => ports.BackupNote)).AddSingleton(prefixes)
             .AddSynodGateway((options ?? new GatewayOptions()) with { IsGuest = false, IsInOwnSilo = true });
         additions?.AddServices(builder.Services);
         _app = builder.Build();
         _pipeline.Attach(_app);
+        _app.Use(async (http, next) =>
+        {
+            // A web server may start before the silo. Requests in memory have waited already, or are those of the declarations.
+            if (http.Features.Get<BufferedRequest>() is null && http.Request.Path.StartsWithSegments("/v1/ledgers"))
+            {
+                await declarations(http.RequestAborted);
+            }
+
+            await next(http);
+        });
         _app.MapSynodGateway();
         additions?.Map(_app);
         _app.UseEndpoints(_ => { }).Build();
@@ -77,15 +88,15 @@ internal sealed class PrivateGateway : IDisposable
     private static AwaitDeclarations DeclareOnce(IServiceProvider services)
     {
         var client = CreateClient(services, options: null, _ => Task.CompletedTask);
-        var stop = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
         var declarations = services.GetRequiredService<LedgerDeclarations>();
-        var applied = new Lazy<Task>(() => Task.Run(() => declarations.ApplyAsync(client, waits: true, stop)));
-        return cancellationToken => applied.Value.WaitAsync(cancellationToken);
+        return new SharedRun(() => declarations.ApplyUntilStopAsync(client)).WaitAsync;
     }
 
     private static SynodClient CreateClient(IServiceProvider services, SynodClientOptions? options, AwaitDeclarations declarations)
     {
-        return new SynodClient(new ApiHandler(SendAsync).CreateClient(), options);
+        // The client only completes creations. The gateway sets the charts before writes.
+        var prefixes = services.GetRequiredService<PrefixDeclarations>();
+        return new SynodClient(new ApiHandler(SendAsync).CreateClient(), options) { Prefixes = prefixes };
 
         async Task<ApiReply> SendAsync(ApiCall call, CancellationToken cancellationToken)
         {

@@ -93,6 +93,11 @@ internal static class SiloRoutes
 
     private static void WarnIfOpen(WebApplication app, bool hasLogin)
     {
+        if (Client.BuildTool.Of(app.Services) is not null)
+        {
+            return;
+        }
+
         if (app.Services.GetRequiredService<ClusterPorts>().Access is { } keys && OpenDoor.Danger(keys, app.Urls, hasLogin) is { } danger)
         {
             app.Services.GetRequiredService<ILogger<PrivateGateway>>().LogWarning("{Warning}", danger);

@@ -21,14 +21,20 @@ public static class SynodSiloClientExtensions
         silo.Services.AddSynodSerialization();
         if (!silo.Services.Any(service => service.ServiceType == typeof(ClusterPorts)))
         {
-            silo.Services.AddSingleton<ISynodClient>(services => new SynodClient(new ApiConnection().CreateClient(services), options));
+            silo.Services.AddSingleton<ISynodClient>(
+                services => SynodClient.OfApplication(new ApiConnection().CreateClient(services), options, services));
             LedgerDeclarations.AddLastTo(silo.Services);
             return silo;
         }
 
         PrivateGateway.AddTo(silo);
         silo.Services.AddSingleton<ISynodClient>(services => PrivateGateway.CreateClient(services, options));
-        silo.Services.AddHostedService<WebhookService>().TryAddSingleton(new GatewayOptions());
+        silo.Services.TryAddSingleton(new GatewayOptions());
+        if (BuildTool.Of(silo.Services) is null)
+        {
+            silo.Services.AddHostedService<WebhookService>();
+        }
+
         return silo;
     }
 }

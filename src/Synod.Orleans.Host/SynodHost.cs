@@ -1,3 +1,4 @@
+using Synod.Client;
 using Synod.Silo;
 
 namespace Synod.Orleans;
@@ -18,11 +19,19 @@ public static class SynodHost
     /// the ledger. Without that call, the host maps the API and the console for API keys.
     /// </param>
     /// <returns>The exit code, with which the process must end: a stop that hangs is abandoned.</returns>
+    /// <exception cref="NotSupportedException">A build tool runs the application to write its OpenAPI document.</exception>
     public static Task<int> RunAsync(
         string[] args, Action<WebApplicationBuilder> configureBuilder, Action<WebApplication>? configureApp = null)
     {
         ArgumentNullException.ThrowIfNull(args);
         ArgumentNullException.ThrowIfNull(configureBuilder);
+        if (BuildTool.OfProcess is { } build)
+        {
+            throw new NotSupportedException(
+                $"SynodHost opens its store before it builds the application, so the build tool {build.Name} cannot run it. "
+                + "Fetch the OpenAPI document from the running application instead.");
+        }
+
         return SiloCommand.RunAsync(args, new SiloProgram.Application(configureBuilder, configureApp));
     }
 }

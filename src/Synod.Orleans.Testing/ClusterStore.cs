@@ -36,7 +36,8 @@ internal sealed class ClusterStore(bool slotGrains) : ConfigurationProvider, ICo
     public static void AddTo(IClientBuilder client)
     {
         var connection = ApiConnection.Of(client);
-        client.Services.TryAddSingleton<ISynodClient>(services => new SynodClient(connection.CreateClient(services)));
+        client.Services.TryAddSingleton<ISynodClient>(
+            services => SynodClient.OfApplication(connection.CreateClient(services), options: null, services));
         LedgerDeclarations.AddLastTo(client.Services);
     }
 

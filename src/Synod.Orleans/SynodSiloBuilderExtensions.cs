@@ -1,7 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Orleans.Storage;
+using Synod.Client;
 using Synod.Grains;
 using Synod.Hosting;
 using Synod.Ledger;
@@ -16,7 +18,8 @@ public static class SynodSiloBuilderExtensions
     /// <remarks>
     /// The store opens when the host starts. The start fails if an option is wrong, if the store cannot be used, or with a
     /// <see cref="SiloRefusedException"/> if an active silo has another store or an incompatible version. The ledger takes its time from
-    /// the silo's <see cref="TimeProvider"/>. A second call only adds its options.
+    /// the silo's <see cref="TimeProvider"/>. A second call only adds its options. While a build runs the application for its OpenAPI
+    /// document, the silo does not start.
     /// </remarks>
     /// <param name="configure">Says where the votes are; null for the directory <c>./data</c>.</param>
     public static ISiloBuilder AddSynodLedger(this ISiloBuilder silo, Action<SynodSiloOptions>? configure = null)
@@ -33,7 +36,15 @@ public static class SynodSiloBuilderExtensions
         }
 
         ValidateOptions(silo);
-        silo.Services.AddSingleton<HostedStore>().AddHostedService<KeyRefresh>().AddHostedService<UpgradeWatch>();
+        if (BuildTool.Of(silo.Services) is { } build)
+        {
+            KeepFromStarting(silo.Services, build);
+        }
+        else
+        {
+            silo.Services.AddSingleton<HostedStore>().AddHostedService<KeyRefresh>().AddHostedService<UpgradeWatch>();
+        }
+
         return AddOver(silo, services =>
         {
             var hosted = services.GetRequiredService<HostedStore>();
@@ -50,6 +61,24 @@ public static class SynodSiloBuilderExtensions
         ArgumentNullException.ThrowIfNull(store);
         ValidateOptions(silo);
         return AddOver(silo, _ => (store, access));
+    }
+
+    // A silo in a build would join the deployed cluster, and take over some of its shards.
+    private static void KeepFromStarting(IServiceCollection services, BuildTool build)
+    {
+        // The hosted service of a silo is an internal class of Orleans.
+        var orleans = typeof(Runtime.Silo).Assembly;
+        foreach (var start in services.Where(one => one.ServiceType == typeof(IHostedService)).ToArray())
+        {
+            if (start.ImplementationType?.Assembly == orleans)
+            {
+                services.Remove(start);
+            }
+        }
+
+        // Orleans needs the store to build its own services, such as the grain factory.
+        services.AddSingleton<HostedStore>(_ => throw new InvalidOperationException(
+            $"A service of the application needs Orleans while the host starts. {build.Refusal}"));
     }
 
     private static ISiloBuilder AddOver(ISiloBuilder silo, Func<IServiceProvider, (Store Store, AccessControl? Access)> open)

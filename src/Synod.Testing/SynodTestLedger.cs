@@ -49,7 +49,7 @@ public sealed class SynodTestLedger : ILedgerHost, IAsyncDisposable, IDisposable
 
         // On the thread pool: the loops must not capture the synchronization context of a test.
         _opening = Task.Run(() => _ledgers.StartAsync(CancellationToken.None));
-        Client = new EmbeddedClient(this, new SynodClientOptions(), new GatewayOptions { AllowsPrivateWebhooks = true });
+        Client = CreateClient(declarations: null);
     }
 
     /// <summary>The client to give to the code under test. It can be called at once.</summary>
@@ -79,6 +79,12 @@ public sealed class SynodTestLedger : ILedgerHost, IAsyncDisposable, IDisposable
 
     /// <inheritdoc cref="DisposeAsync"/>
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
+
+    /// <summary>The client of one application. Several may share this ledger, each with declarations of its own.</summary>
+    internal ISynodClient ClientWith(ClientDeclarations? declarations) => declarations is null ? Client : CreateClient(declarations);
+
+    private EmbeddedClient CreateClient(ClientDeclarations? declarations) =>
+        new(this, new SynodClientOptions(), new GatewayOptions { AllowsPrivateWebhooks = true }) { Declarations = declarations };
 
     /// <summary>The test's clock, adjusted so that a step by exactly the timeout of a reservation ends it.</summary>
     private sealed class TrustedClock(TimeProvider own) : LedgerClock(own)

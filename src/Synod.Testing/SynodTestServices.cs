@@ -31,6 +31,7 @@ public static class SynodTestServices
         }
 
         // The options of AddSynodLedger, such as trusted keys, are those of another store.
-        return services.AddSingleton(provider => ((SynodTestLedger)provider.GetRequiredService<ILedgerHost>()).Client);
+        return services.AddSingleton(provider =>
+            ((SynodTestLedger)provider.GetRequiredService<ILedgerHost>()).ClientWith(ClientDeclarations.Of(provider)));
     }
 }

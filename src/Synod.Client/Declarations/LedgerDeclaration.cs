@@ -4,6 +4,12 @@ namespace Synod.Client;
 /// <param name="Name">Its name.</param>
 public sealed record LedgerDeclaration(LedgerName Name)
 {
+    /// <summary>A declaration without a name, for all ledgers with a prefix.</summary>
+    public LedgerDeclaration()
+        : this(default(LedgerName))
+    {
+    }
+
     /// <summary>How many shards it has, which cannot be changed.</summary>
     public int Shards { get; init; } = 1;
 
@@ -20,4 +26,12 @@ public sealed record LedgerDeclaration(LedgerName Name)
     public IReadOnlyList<IReadOnlyList<ChartRule>> EarlierCharts { get; init; } = [];
 
     internal CreateLedger Creation => new(Name, Shards) { TimeZone = TimeZone, Together = Together };
+
+    /// <summary>A creation with the declared values in place of its defaults.</summary>
+    internal CreateLedger FillIn(CreateLedger given) => given with
+    {
+        Shards = given.Shards == 1 ? Shards : given.Shards,
+        TimeZone = given.TimeZone == LedgerCalendar.Utc ? TimeZone : given.TimeZone,
+        Together = given.Together ?? Together,
+    };
 }

@@ -5,18 +5,29 @@ using Microsoft.Extensions.Logging;
 
 namespace Synod.Client;
 
-/// <summary>Holds up the host's start until the declared ledgers exist. A host with ledgers of its own replaces the default.</summary>
+/// <summary>Waits until the ledgers that are declared by name exist. A host with ledgers of its own replaces the default.</summary>
 internal delegate Task AwaitDeclarations(CancellationToken cancellationToken);
 
-/// <summary>Creates the declared ledgers and sets their charts. Each step is idempotent or conditional, so hosts need no lock.</summary>
-internal sealed partial class LedgerDeclarations(IEnumerable<LedgerDeclaration> ledgers, ILogger<LedgerDeclarations> log)
+/// <summary>Sets up the ledgers that are declared by name. Each step is idempotent or conditional, so hosts need no lock.</summary>
+internal sealed partial class LedgerDeclarations(
+    IEnumerable<LedgerDeclaration> ledgers, ILogger<LedgerDeclarations> log, IHostApplicationLifetime? host = null) : IDisposable
 {
     private static readonly ServiceDescriptor StartStep = ServiceDescriptor.Singleton<IHostedService, Start>();
     private static readonly RetryPolicy Waits = new() { FirstDelay = TimeSpan.FromSeconds(1) };
 
+    // A host whose start has failed is disposed of without a stop.
+    private readonly CancellationTokenSource _stop = CancellationTokenSource.CreateLinkedTokenSource(host?.ApplicationStopping ?? default);
+
+    private bool IsEmpty => !ledgers.Any();
+
+    /// <summary>True if an application declares a ledger, by name or with a prefix.</summary>
+    public static bool AreIn(IServiceProvider services) =>
+        services.GetService<LedgerDeclarations>() is { IsEmpty: false } || services.GetService<PrefixDeclarations>() is { IsEmpty: false };
+
     public static void AddTo(IServiceCollection services)
     {
         services.AddLogging().TryAddSingleton<LedgerDeclarations>();
+        services.TryAddSingleton<PrefixDeclarations>();
         services.TryAddSingleton(ThroughClientOf);
         services.TryAddEnumerable(StartStep);
     }
@@ -29,16 +40,30 @@ internal sealed partial class LedgerDeclarations(IEnumerable<LedgerDeclaration> 
     }
 
     /// <summary>Applies the declarations through the application's own client.</summary>
-    public static AwaitDeclarations ThroughClientOf(IServiceProvider services) => async cancellationToken =>
+    public static AwaitDeclarations ThroughClientOf(IServiceProvider services)
     {
-        if (services.GetServices<LedgerDeclaration>().Any())
+        var declarations = services.GetRequiredService<LedgerDeclarations>();
+        return new SharedRun(async () =>
         {
-            await using var scope = services.CreateAsyncScope();
-            var client = scope.ServiceProvider.GetService<ISynodClient>() ?? throw new InvalidOperationException(
-                "DeclareSynodLedger needs an ISynodClient. Call AddSynodClient, or AddSynodLedger for an embedded ledger.");
-            await services.GetRequiredService<LedgerDeclarations>().ApplyAsync(client, waits: true, cancellationToken);
-        }
-    };
+            if (AreIn(services))
+            {
+                await using var scope = services.CreateAsyncScope();
+                var client = scope.ServiceProvider.GetService<ISynodClient>() ?? throw new InvalidOperationException(
+                    "DeclareSynodLedger needs an ISynodClient. Call AddSynodClient, or AddSynodLedger for an embedded ledger.");
+                await declarations.ApplyUntilStopAsync(client);
+            }
+        }).WaitAsync;
+    }
+
+    /// <summary>Applies the declarations, and waits for a service that is unavailable until the application ends.</summary>
+    /// <exception cref="InvalidOperationException">A step has failed.</exception>
+    public Task ApplyUntilStopAsync(ISynodClient client) => ApplyAsync(client, waits: true, _stop.Token);
+
+    public void Dispose()
+    {
+        _stop.Cancel();
+        _stop.Dispose();
+    }
 
     /// <param name="waits">True to repeat, until it is cancelled, a step that fails because the service is unavailable.</param>
     /// <exception cref="InvalidOperationException">A step has failed.</exception>
@@ -74,15 +99,6 @@ internal sealed partial class LedgerDeclarations(IEnumerable<LedgerDeclaration> 
         ? e.Message + " If only this application can accept the time, start once without this declaration, call AcceptClockAsync, "
             + "and make any write."
         : e.Message;
-
-    // With their defaults filled in, as the service returns them.
-    private static ValueList<ChartRule> Normalized(IReadOnlyList<ChartRule> rules) => Chart.Create(0, rules)!.Rules;
-
-    private static string DifferenceOf(IReadOnlyList<ChartRule> stored, IReadOnlyList<ChartRule> declared)
-    {
-        var patterns = stored.Except(declared).Concat(declared.Except(stored)).Select(rule => $"'{rule.Accounts}'").Distinct().ToArray();
-        return patterns is [] ? "the order of the rules" : "the rules for " + string.Join(", ", patterns);
-    }
 
     /// <returns>The progress of the ledger's deletion; null while it is open.</returns>
     private static async Task<LedgerState?> CreateAsync(ISynodClient client, LedgerDeclaration ledger, CancellationToken cancellationToken)
@@ -126,49 +142,8 @@ internal sealed partial class LedgerDeclarations(IEnumerable<LedgerDeclaration> 
             return;
         }
 
-        while (ledger.Chart is { } rules && !await TrySetChartAsync(client, ledger, Normalized(rules), cancellationToken))
-        {
-            // Staff, or another version of the application, have changed the chart since it was read.
-        }
+        await DeclaredChart.ApplyAsync(new ClientCharts(client), ledger, log, cancellationToken);
     }
-
-    private async Task<bool> TrySetChartAsync(
-        ISynodClient client, LedgerDeclaration ledger, ValueList<ChartRule> declared, CancellationToken cancellationToken)
-    {
-        var chart = await client.ReadChartAsync(ledger.Name, cancellationToken);
-        var stored = Normalized(chart.Rules);
-        var isSame = stored.SequenceEqual(declared);
-        if (isSame && chart.Complete)
-        {
-            return true;
-        }
-
-        if (!isSame && chart.Revision > 0 && !ledger.EarlierCharts.Any(earlier => stored.SequenceEqual(Normalized(earlier))))
-        {
-            LogDiffers(log, ledger.Name, chart.Revision, DifferenceOf(stored, declared));
-            return true;
-        }
-
-        try
-        {
-            var set = await client.SetChartAsync(ledger.Name, declared, chart.Revision, cancellationToken);
-            LogSet(log, ledger.Name, set.Revision);
-            return true;
-        }
-        catch (SynodProblemException e) when (e.Problem.Code == "chart-changed")
-        {
-            return false;
-        }
-    }
-
-    [LoggerMessage(Level = LogLevel.Information, Message = "The ledger '{Ledger}' now has its declared chart, as revision {Revision}.")]
-    private static partial void LogSet(ILogger log, LedgerName ledger, int revision);
-
-    [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "The chart of '{Ledger}' (revision {Revision}) differs from the declared one in {Difference}, and stays as it is. "
-            + "Declare its rules as Chart to keep them, or in EarlierCharts to replace them.")]
-    private static partial void LogDiffers(ILogger log, LedgerName ledger, int revision, string difference);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The declared ledger '{Ledger}' is deleted. Undelete it, or stop declaring it.")]
     private static partial void LogDeleted(ILogger log, LedgerName ledger);
@@ -176,9 +151,10 @@ internal sealed partial class LedgerDeclarations(IEnumerable<LedgerDeclaration> 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The start waits for the declared ledger '{Ledger}': {Problem}")]
     private static partial void LogWaiting(ILogger log, LedgerName ledger, string problem);
 
-    private sealed class Start(AwaitDeclarations declarations) : IHostedService
+    private sealed class Start(IServiceProvider services) : IHostedService
     {
-        public Task StartAsync(CancellationToken cancellationToken) => declarations(cancellationToken);
+        public Task StartAsync(CancellationToken cancellationToken) =>
+            BuildTool.Of(services) is null ? services.GetRequiredService<AwaitDeclarations>()(cancellationToken) : Task.CompletedTask;
 
         public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }

@@ -12,6 +12,7 @@ public static class SynodDeclarationServices
     /// <remarks>
     /// It works with every <see cref="ISynodClient"/>. The start waits while the service is unavailable, and logs why. It fails with an
     /// <see cref="InvalidOperationException"/> if the service refuses, as it does for a ledger with other shards or another time zone.
+    /// A call of Synod's own client that comes earlier waits for the ledger.
     /// </remarks>
     /// <param name="services">The application's services.</param>
     /// <param name="ledger">The ledger.</param>
@@ -26,8 +27,7 @@ public static class SynodDeclarationServices
             throw new ArgumentException("The ledger name is missing.", nameof(ledger));
         }
 
-        var charts = ledger.EarlierCharts.Prepend(ledger.Chart ?? []);
-        if (charts.Select(ProblemOf).Prepend(CommandSyntax.Problem(ledger.Creation)).OfType<string>().FirstOrDefault() is { } problem)
+        if (ProblemOf(ledger) is { } problem)
         {
             throw new ArgumentException($"The declaration of '{ledger.Name}' is invalid. {problem}", nameof(ledger));
         }
@@ -41,6 +41,45 @@ public static class SynodDeclarationServices
         LedgerDeclarations.AddTo(services);
         return services.AddSingleton(ledger);
     }
+
+    /// <summary>
+    /// Declares all ledgers whose names begin with a prefix, such as those of tenants. <c>CreateLedgerAsync</c> gives such a ledger the
+    /// declared chart, and the declared shards and time zone unless the call names others. Nothing else creates one. An existing ledger
+    /// gets the chart before this process first writes to it, by the rules of <see cref="LedgerDeclaration.EarlierCharts"/>.
+    /// </summary>
+    /// <remarks>
+    /// It covers the <see cref="ISynodClient"/> that Synod registers, and the routes of <c>MapSynodGateway</c>. If the key may not set the
+    /// chart, or the ledger is sealed, the write is sent anyway, and the log warns once. The start reads none of these ledgers. A
+    /// declaration by name wins over a prefix, and a longer prefix over a shorter one.
+    /// </remarks>
+    /// <param name="services">The application's services.</param>
+    /// <param name="prefix">The beginning of the names, such as <c>tenant-</c>; empty for all ledgers.</param>
+    /// <param name="ledgers">What each of them has. Its <see cref="LedgerDeclaration.Name"/> is not used.</param>
+    /// <exception cref="ArgumentException">No name begins with the prefix, or a value or a rule is invalid.</exception>
+    /// <exception cref="InvalidOperationException">This prefix was declared before.</exception>
+    public static IServiceCollection DeclareSynodLedgers(this IServiceCollection services, string prefix, LedgerDeclaration ledgers)
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        LedgerPrefix.ThrowIfInvalid(prefix);
+        ArgumentNullException.ThrowIfNull(ledgers);
+        if (ProblemOf(ledgers with { Name = LedgerName.Parse("any") }) is { } problem)
+        {
+            throw new ArgumentException($"The declaration of the prefix '{prefix}' is invalid. {problem}", nameof(ledgers));
+        }
+
+        if (services.Any(service => service.ServiceType == typeof(PrefixDeclaration)
+            && ((PrefixDeclaration)service.ImplementationInstance!).Prefix == prefix))
+        {
+            throw new InvalidOperationException($"The prefix '{prefix}' is already declared. Declare each prefix once.");
+        }
+
+        LedgerDeclarations.AddTo(services);
+        return services.AddSingleton(new PrefixDeclaration(prefix, ledgers));
+    }
+
+    private static string? ProblemOf(LedgerDeclaration ledger) =>
+        CommandSyntax.Problem(ledger.Creation)
+        ?? ledger.EarlierCharts.Prepend(ledger.Chart ?? []).Select(ProblemOf).OfType<string>().FirstOrDefault();
 
     private static string? ProblemOf(IReadOnlyList<ChartRule> rules) =>
         rules.FirstOrDefault(rule => rule.Problem() is not null) is { } malformed ? $"Rule '{malformed.Accounts}': {malformed.Problem()}"

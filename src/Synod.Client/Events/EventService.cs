@@ -29,6 +29,12 @@ internal sealed partial class EventService(EventSubscription subscription, IServ
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        if (BuildTool.Of(services) is not null)
+        {
+            // The handler would get real events during a build.
+            return;
+        }
+
         var time = services.GetService<TimeProvider>() ?? TimeProvider.System;
         await StartedAsync(stoppingToken);
         var (failures, failedAfter) = (0, default(string));

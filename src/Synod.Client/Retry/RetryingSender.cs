@@ -24,10 +24,18 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
     private readonly RetryPolicy _policy = options.Retry;
     private readonly TimeProvider _clock = options.Clock;
 
+    /// <summary>Runs before the first attempt of each request that is retried; null for nothing.</summary>
+    public Func<ApiRequest, CancellationToken, Task>? Prepare { get; set; }
+
     /// <summary>Sends a request, and returns the first successful answer.</summary>
     /// <exception cref="SynodException">See the derived types.</exception>
     public async Task<ApiAnswer> SendAsync(ApiRequest request, CancellationToken cancellationToken)
     {
+        if (Prepare is not null)
+        {
+            await Prepare(request, cancellationToken);
+        }
+
         var schedule = Begin();
         var mayHaveHappened = false;
         var kind = ApiPath.KindOf(request.Method.Method, request.Path);

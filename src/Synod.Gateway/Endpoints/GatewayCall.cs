@@ -186,7 +186,14 @@ internal sealed class GatewayCall : LedgerCall
     private Task<T> ChargeAndSendAsync<T>(IRunnable<T> request)
     {
         _parts.Limits.Charge(Http, Caller, (request as LedgerCommand)?.Charged ?? 0);
-        return _parts.Mediator.Send(request, Http.RequestAborted);
+        var chart = ServiceCharts.BeforeAsync(request, _parts.Declared, _parts.Ledgers, Http.RequestAborted);
+        return chart.IsCompletedSuccessfully ? _parts.Mediator.Send(request, Http.RequestAborted) : SendAfterAsync(chart, request);
+    }
+
+    private async Task<T> SendAfterAsync<T>(Task chart, IRunnable<T> request)
+    {
+        await chart;
+        return await _parts.Mediator.Send(request, Http.RequestAborted);
     }
 
     private async Task<RequestBody> ReadBodyAsync(BodyTypes types)

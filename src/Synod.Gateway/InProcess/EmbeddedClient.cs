@@ -23,21 +23,29 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
     /// <summary>The memory for writes, which a host shares with its gateway.</summary>
     public MemoryBudget Memory { get; init; } = MemoryBudget.ForWrites(gateway.Memory, options.Clock);
 
+    /// <summary>The application's declarations; null for none.</summary>
+    public ClientDeclarations? Declarations { get; init; }
+
     public Task<Written<LedgerSummary>> CreateLedgerAsync(LedgerName name, int shards, CancellationToken cancellationToken) =>
         CreateLedgerAsync(new CreateLedger(name, shards), cancellationToken);
 
     public Task<Written<LedgerSummary>> CreateLedgerAsync(CreateLedger ledger, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(ledger);
-        Failures.ThrowIfMalformed(CommandSyntax.Problem(ledger)
-            ?? (LedgerCalendar.TryFindName(ledger.TimeZone, out _) ? null : $"Unknown time zone '{ledger.TimeZone}'. Use an IANA name."));
-        return AskAsync(
-            async call =>
-            {
-                var creation = await call.SendAsync(new CreateLedgerCommand(ledger));
-                return new Written<LedgerSummary>(!Outcomes.Done(creation.Result).IsRepeat, Details.Of(creation.Ledger!));
-            },
-            cancellationToken);
+        return Declarations?.Prefixes.CreateAsync(ledger, CreateAsync, new ClientCharts(this), cancellationToken) ?? CreateAsync(ledger);
+
+        Task<Written<LedgerSummary>> CreateAsync(CreateLedger exact)
+        {
+            Failures.ThrowIfMalformed(CommandSyntax.Problem(exact)
+                ?? (LedgerCalendar.TryFindName(exact.TimeZone, out _) ? null : $"Unknown time zone '{exact.TimeZone}'. Use an IANA name."));
+            return AskAsync(
+                async call =>
+                {
+                    var creation = await call.SendAsync(new CreateLedgerCommand(exact));
+                    return new Written<LedgerSummary>(!Outcomes.Done(creation.Result).IsRepeat, Details.Of(creation.Ledger!));
+                },
+                cancellationToken);
+        }
     }
 
     public Task<IReadOnlyList<LedgerSummary>> ListLedgersAsync(CancellationToken cancellationToken) =>
@@ -116,6 +124,11 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
         // A call may start work that other callers wait for, such as a group of payments. That must not depend on this caller's thread.
         // The caller gets its context back when this method returns its task.
         SynchronizationContext.SetSynchronizationContext(null);
+        if (Declarations is not null)
+        {
+            await Declarations.WaitAsync(options, cancellationToken);
+        }
+
         RetrySchedule? schedule = null;
         SynodOutcomeUnknownException? unknown = null;
         SynodException? failure = null;
@@ -135,7 +148,8 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
 
             try
             {
-                return await ask(new DirectCall(await host.OpenedAsync(cancellationToken), Memory, cancellationToken));
+                var ledgers = await host.OpenedAsync(cancellationToken);
+                return await ask(new DirectCall(ledgers, Memory, Declarations?.Prefixes, cancellationToken));
             }
             catch (Exception e) when (Failures.Of(e) is { } known)
             {
@@ -162,7 +176,8 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
     private RetrySchedule Begin() => new(options.Retry, options.Clock, options.Jitter);
 
     /// <summary>One attempt. Its requests bypass the mediator.</summary>
-    private sealed class DirectCall(ILedgerService ledgers, MemoryBudget memory, CancellationToken cancellationToken) : LedgerCall
+    private sealed class DirectCall(
+        ILedgerService ledgers, MemoryBudget memory, PrefixDeclarations? declared, CancellationToken cancellationToken) : LedgerCall
     {
         public ILedgerService Ledgers => ledgers;
 
@@ -173,6 +188,7 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
                 return await request.RunAsync(ledgers, cancellationToken);
             }
 
+            await ServiceCharts.BeforeAsync(command, declared, ledgers, cancellationToken);
             using var lease = memory.Lease(command.Name);
             await lease.GrowToAsync(command.MemoryIn(ledgers), cancellationToken);
             return await request.RunAsync(ledgers, cancellationToken);

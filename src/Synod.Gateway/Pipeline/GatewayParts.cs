@@ -2,6 +2,7 @@ using MediatR;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Synod.Client;
 
 namespace Synod.Gateway;
 
@@ -17,10 +18,11 @@ namespace Synod.Gateway;
 /// <param name="Time">Measures waits.</param>
 /// <param name="Memory">The memory for writes.</param>
 /// <param name="Ledgers">The ledgers, for the estimates of that memory.</param>
+/// <param name="Declared">The host's declarations of ledgers with a prefix; null for none.</param>
 /// <param name="Stopping">Cancelled when the host begins to stop: requests that only wait have to end then.</param>
 internal sealed record GatewayParts(
     IMediator Mediator, GatewayOptions Options, BodyLimits Bodies, AnswerTurns Turns, RequestLimits Limits, TimeProvider Time,
-    MemoryBudget Memory, ILedgerService Ledgers, CancellationToken Stopping)
+    MemoryBudget Memory, ILedgerService Ledgers, PrefixDeclarations? Declared, CancellationToken Stopping)
 {
     /// <summary>Resolves the parts from the host's services.</summary>
     public static GatewayParts From(IServiceProvider services) => new(
@@ -32,6 +34,7 @@ internal sealed record GatewayParts(
         services.GetRequiredService<TimeProvider>(),
         services.GetRequiredService<MemoryBudget>(),
         services.GetRequiredService<ILedgerService>(),
+        services.GetService<PrefixDeclarations>(),
         services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping);
 
     /// <summary>The parts of a request's endpoint; null if the endpoint is not part of the API.</summary>

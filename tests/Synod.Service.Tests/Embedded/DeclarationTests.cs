@@ -166,6 +166,47 @@ public sealed class DeclarationTests : IDisposable
         Assert.StartsWith("The start waits for the declared ledger 'shop': ", Assert.Single(Warnings), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_hosted_service_that_starts_before_the_declarations_waits_for_them(bool isOverHttp)
+    {
+        await using var service = await TestApplication.StartAsync(_data);
+        ChartDetails? seen = null;
+
+        await StartAsync(services =>
+        {
+            services.AddHostedService(provider => new Starter(
+                async () => seen = await provider.GetRequiredService<ISynodClient>().ReadChartAsync(Shop.Name)));
+            services.DeclareSynodLedger(Shop);
+            if (isOverHttp)
+            {
+                services.AddSynodClient(service.Url, new SynodClientOptions { Retry = Patient.Retry });
+            }
+            else
+            {
+                services.AddSynodTestLedger(_ledger);
+            }
+        });
+
+        Assert.Equal(1, seen?.Revision);
+    }
+
+    [Fact]
+    public async Task A_call_waits_for_the_declarations_no_longer_than_its_retries_would_take()
+    {
+        var clock = new FakeTimeProvider();
+        var services = new ServiceCollection().DeclareSynodLedger(Shop);
+        services.AddSynodClient(options: new SynodClientOptions { Clock = clock }).ConfigurePrimaryHttpMessageHandler(() => new Silent());
+        await using var provider = services.BuildServiceProvider();
+
+        var call = provider.GetRequiredService<ISynodClient>().ReadChartAsync(Shop.Name);
+        clock.Advance(new RetryPolicy().TotalTime);
+
+        var failure = await Assert.ThrowsAsync<SynodUnavailableException>(() => call);
+        Assert.Contains("the declared ledgers are not set up yet", failure.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Wrong_declarations_are_refused_by_name()
     {
@@ -195,6 +236,19 @@ public sealed class DeclarationTests : IDisposable
         using var host = builder.Build();
         await host.StartAsync();
         await host.StopAsync();
+    }
+
+    private sealed class Starter(Func<Task> start) : IHostedService
+    {
+        public Task StartAsync(CancellationToken cancellationToken) => start();
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    }
+
+    private sealed class Silent : HttpMessageHandler
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            new TaskCompletionSource<HttpResponseMessage>().Task.WaitAsync(cancellationToken);
     }
 
     private sealed class DownAtFirst : DelegatingHandler
