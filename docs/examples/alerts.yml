@@ -215,6 +215,12 @@ groups:
         annotations:
           summary: "A silo cannot send heartbeats or place its shards, or another cluster leads them too"
           action: "synod status and the log name the cause. Stop the other cluster, or restart the process if an error lasts."
+      - alert: SynodSubscriptionStopped
+        expr: synod_background_trouble{work="subscriptions"} > 0
+        for: 5m
+        annotations:
+          summary: "Grains do not get the events of a ledger"
+          action: "synod status names the subscription, the ledgers, and the silo whose log has the cause."
       - alert: SynodVotesAreMissing
         expr: synod_repair_pending > 0
         for: 1h

@@ -74,6 +74,7 @@ internal sealed class GrainAccess(ClusterPorts ports, IOptions<DedicatedSiloOpti
     private bool IsGuarded(IGrainCallContext context) =>
         context.InterfaceMethod.DeclaringType is { } called && called != typeof(IApiGrain)
         && called != typeof(ISynodSubscriber) && called != typeof(ISubscriptionGrain) && called != typeof(IWatchGrain)
+        && called != typeof(IPrefixSubscriptionGrain)
         && (called.Assembly == typeof(GrainAccess).Assembly || called.Assembly == typeof(ILedgerGrain).Assembly
             || (called == typeof(IManagementGrain) && silo.Value.IsDedicated));
 

@@ -55,6 +55,7 @@ public static class SynodGrains
         silo.Services.AddSingleton<SiloReport>();
         silo.Services.AddSingleton<ClusterReport>();
         silo.Services.AddSingleton<ClusterLag>();
+        silo.Services.AddSingleton<SubscriptionMonitor>();
         silo.Services.AddSingleton<ClusterWrites>();
         silo.Services.AddSingleton<ClusterHeads>();
         silo.Services.AddSingleton<ClusterPoller>();

@@ -10,6 +10,18 @@ internal interface IEventPages
     Task<EventSlice> ReadEventsAsync(LedgerName ledger, string after, EventQuery query, CancellationToken cancellationToken);
 }
 
+/// <summary>The progress of a subscription to many ledgers. One host delivers for all that have a subscription of its name.</summary>
+internal interface IManyLedgersProgress
+{
+    string Name { get; }
+
+    /// <summary>A failure in this host that no poll has returned yet; null for none.</summary>
+    Exception? PollFailure();
+
+    /// <summary>The saved progress in each of its ledgers.</summary>
+    Task<IReadOnlyList<EventProgress>> ReadAsync(IServiceProvider host, CancellationToken cancellationToken);
+}
+
 /// <summary>Lets a test wait until the subscriptions of its hosts have handled all events.</summary>
 internal static class EventWait
 {
@@ -18,8 +30,8 @@ internal static class EventWait
 
     public static async Task UntilHandledAsync(IEnumerable<IServiceProvider> hosts, TimeSpan? timeout, CancellationToken cancellationToken)
     {
-        Delivery[] deliveries = [.. hosts.SelectMany(host => host.GetServices<EventProgress>(), (host, one) => new Delivery(host, one))];
-        if (deliveries is [])
+        IServiceProvider[] all = [.. hosts];
+        if (!all.Any(host => host.GetServices<EventProgress>().Any() || host.GetServices<IManyLedgersProgress>().Any()))
         {
             throw new InvalidOperationException("There is no subscription to wait for. Call AddSynodEvents or AddSynodSubscription.");
         }
@@ -29,7 +41,7 @@ internal static class EventWait
         var cause = "The ledger does not respond.";
         try
         {
-            while (await FindBehindAsync(deliveries, limit.Token) is { } behind)
+            while (await FindBehindAsync(await ListDeliveriesAsync(all, limit.Token), limit.Token) is { } behind)
             {
                 cause = $"{behind.Name} has not started, or has not handled all events.";
                 await Task.Delay(PollPeriod, limit.Token);
@@ -41,7 +53,32 @@ internal static class EventWait
         }
     }
 
-    private static async Task<EventProgress?> FindBehindAsync(Delivery[] deliveries, CancellationToken cancellationToken)
+    private static async Task<List<Delivery>> ListDeliveriesAsync(IServiceProvider[] hosts, CancellationToken cancellationToken)
+    {
+        var deliveries = new List<Delivery>();
+        var listed = new HashSet<string>();
+        foreach (var host in hosts)
+        {
+            deliveries.AddRange(host.GetServices<EventProgress>().Select(one => new Delivery(host, one)));
+            foreach (var many in host.GetServices<IManyLedgersProgress>().Where(many => listed.Add(many.Name)))
+            {
+                deliveries.AddRange((await many.ReadAsync(host, cancellationToken)).Select(one => new Delivery(host, one)));
+            }
+        }
+
+        // After the positions, so that a failure is seen even if its retry is among them.
+        foreach (var many in hosts.SelectMany(host => host.GetServices<IManyLedgersProgress>()))
+        {
+            if (many.PollFailure() is { } failure)
+            {
+                ExceptionDispatchInfo.Throw(failure);
+            }
+        }
+
+        return deliveries;
+    }
+
+    private static async Task<EventProgress?> FindBehindAsync(List<Delivery> deliveries, CancellationToken cancellationToken)
     {
         // All cursors are taken before any is checked. Otherwise a handler could cause an event for a subscription that was checked
         // already, and finish before its own check.

@@ -5,8 +5,8 @@ namespace Synod.Grains;
 /// <summary>Starts and stops the background loops of a silo, and hands their health warnings to <see cref="BackgroundTasks"/>.</summary>
 internal sealed class SiloLoops(
     BackgroundTasks background, ClusterLedgers ledgers, SiloShards shards, SiloReadiness readiness, SiloHeartbeats heartbeats,
-    SiloFencing fencing, ClusterPorts ports, ShardOptions options, FormatGate format, ILogger<SiloLoops> log)
-    : ILifecycleParticipant<ISiloLifecycle>, IDisposable
+    SiloFencing fencing, ClusterPorts ports, ShardOptions options, FormatGate format, SubscriptionMonitor subscriptions,
+    ILogger<SiloLoops> log) : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
     // Reading the shards may need a repaired record, or acceptors added since the silo started.
     private const int BeforeShards = ServiceLifecycleStage.ApplicationServices - 1;
@@ -29,6 +29,7 @@ internal sealed class SiloLoops(
         Add(observer, BeforeShards, BackgroundWork.Change, KeepAcceptorsAsync);
         Add(observer, BeforeShards, BackgroundWork.Monitor, KeepIndexFormatAsync);
         Add(observer, AfterShards, BackgroundWork.Fencing, stop => fencing.RunAsync(ledgers, stop));
+        Add(observer, AfterShards, BackgroundWork.Subscriptions, subscriptions.RunAsync);
         observer.Subscribe(nameof(SiloFencing), AfterShards, stop => fencing.Started.WaitAsync(stop));
     }
 
@@ -56,7 +57,10 @@ internal sealed class SiloLoops(
     }
 
     private Trouble[] ReadTroubles() =>
-        [.. shards.Troubles, .. fencing.Fencing?.Troubles ?? [], .. ledgers.DeletionTroubles, .. ledgers.SleepTroubles];
+    [
+        .. shards.Troubles, .. fencing.Fencing?.Troubles ?? [], .. ledgers.DeletionTroubles, .. ledgers.SleepTroubles,
+        .. subscriptions.Troubles,
+    ];
 
     private Task KeepDeletionsAsync(CancellationToken stop) =>
         ledgers.KeepDeletionsAsync(after => readiness.Unavailable is null ? shards.DeletionsAfter(after) : null, stop);

@@ -10,14 +10,14 @@ namespace Synod.Orleans;
 /// </remarks>
 internal sealed partial class HeadWatch(ISynodClient client, IReadOnlySet<LedgerName> ledgers, ILogger log)
 {
-    private const int TurnsInMinute = 30;
+    public const int TurnsInMinute = 30;
 
     // A block has its time before it is chosen. The list of changes, each minute, finds the blocks that took longer.
-    private static readonly TimeSpan Overlap = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan OverlapOfChanges = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan Overlap = TimeSpan.FromSeconds(15);
+    public static readonly TimeSpan OverlapOfChanges = TimeSpan.FromMinutes(1);
 
     // A store without change rows shows a delayed block only among all heads.
-    private static readonly TimeSpan MaxIncomplete = TimeSpan.FromHours(1);
+    public static readonly TimeSpan MaxIncomplete = TimeSpan.FromHours(1);
 
     private readonly Dictionary<(LedgerName Ledger, int Shard), ulong> _heights = [];
     private long _turn;
@@ -66,7 +66,7 @@ internal sealed partial class HeadWatch(ISynodClient client, IReadOnlySet<Ledger
         return ledgers;
     }
 
-    private static Timestamp Before(Timestamp time, TimeSpan span) => new(Math.Max(0, time.Microseconds - (long)span.TotalMicroseconds));
+    public static Timestamp Before(Timestamp time, TimeSpan span) => new(Math.Max(0, time.Microseconds - (long)span.TotalMicroseconds));
 
     private async Task<HeadList> ReadChangesAsync(Timestamp last, CancellationToken stop)
     {

@@ -3,10 +3,10 @@ using Synod.Client;
 namespace Synod.Orleans;
 
 /// <summary>The calls that a page of events still needs: those of different grains in parallel, and those of one grain in order.</summary>
-internal sealed class PageDelivery(Subscription subscription, EventSlice page)
+internal sealed class PageDelivery(SubscriberGrains subscribers, EventSlice page, Func<LedgerEvent, IEnumerable<string>> keysOf)
 {
     private readonly Dictionary<string, Queue<LedgerEvent>> _left = page.Events
-        .SelectMany(subscription.KeysOf, (happened, key) => (happened, key)).GroupBy(call => call.key, call => call.happened)
+        .SelectMany(keysOf, (happened, key) => (happened, key)).GroupBy(call => call.key, call => call.happened)
         .ToDictionary(events => events.Key, events => new Queue<LedgerEvent>(events));
 
     public EventSlice Page => page;
@@ -25,7 +25,7 @@ internal sealed class PageDelivery(Subscription subscription, EventSlice page)
             stop.ThrowIfCancellationRequested();
             try
             {
-                await subscription.FindGrain(grains, key).OnEventAsync(happened).WaitAsync(stop);
+                await subscribers.Find(grains, key).OnEventAsync(happened).WaitAsync(stop);
             }
             catch (Exception e) when (!stop.IsCancellationRequested)
             {
@@ -37,6 +37,3 @@ internal sealed class PageDelivery(Subscription subscription, EventSlice page)
         }
     }
 }
-
-/// <summary>A call to a grain of the application has failed.</summary>
-internal sealed class SubscriberException(string message, Exception cause) : Exception(message, cause);

@@ -5,29 +5,37 @@ using Synod.Ledger;
 
 namespace Synod.Orleans;
 
+/// <summary>The application's grains that a subscription calls.</summary>
+/// <param name="Interface">Their interface.</param>
+/// <param name="Find">Returns the grain with a key.</param>
+internal sealed record SubscriberGrains(Type Interface, Func<IGrainFactory, string, ISynodSubscriber> Find);
+
 /// <summary>A subscription as one silo has it: its definition, and the status that the silo has last read.</summary>
-internal sealed class Subscription(
-    LedgerName ledger, string name, SynodSubscriptionOptions options, Func<IGrainFactory, string, ISynodSubscriber> findGrain)
-    : IHealthCheck
+/// <param name="ledgers">The name of its ledger, or the pattern of its ledgers.</param>
+internal abstract class Subscription(string ledgers, SubscriberGrains subscribers, SynodSubscriptionOptions options) : IHealthCheck
 {
     private volatile SubscriptionStatus _status = new();
 
-    public LedgerName Ledger => ledger;
+    /// <summary>The key of its grain, and so of its stored state.</summary>
+    public string Key { get; } = $"{ledgers}:{options.Name ?? subscribers.Interface.Name}";
 
-    /// <summary>The key of its grain, and so of its stored position.</summary>
-    public string Key { get; } = $"{ledger}:{name}";
+    /// <summary>The name of its health check.</summary>
+    public string Name => $"synod-subscription:{Key}";
+
+    public SubscriberGrains Subscribers => subscribers;
 
     public SynodSubscriptionOptions Options => options;
-
-    public EventProgress Progress { get; } = new($"synod-subscription:{ledger}:{name}", ledger, options.Query, isShared: true);
 
     public SubscriptionStatus Status { get => _status; set => _status = value; }
 
     /// <summary>The cause of the status's problem, if this silo delivers; otherwise null.</summary>
     public string? Cause { get; set; }
 
-    public ISynodSubscriber FindGrain(IGrainFactory grains, string key) => findGrain(grains, key);
+    /// <summary>Calls its grain, which starts the delivery if need be.</summary>
+    /// <param name="hasGrown">True if its ledger may have new entries.</param>
+    public abstract Task<SubscriptionStatus> WakeAsync(IGrainFactory grains, bool hasGrown);
 
+    /// <summary>The keys that the options give an event.</summary>
     public IEnumerable<string> KeysOf(LedgerEvent happened) => (options.Keys?.Invoke(happened) ?? AccountsOf(happened.Data)).Distinct();
 
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken) =>
@@ -47,4 +55,22 @@ internal sealed class Subscription(
         ];
         return accounts.Select(account => account.Value).Where(id => id.StartsWith(options.Query.Prefix, StringComparison.Ordinal));
     }
+}
+
+/// <summary>A subscription to one ledger.</summary>
+internal sealed class LedgerSubscription : Subscription
+{
+    public LedgerSubscription(LedgerName ledger, SubscriberGrains subscribers, SynodSubscriptionOptions options)
+        : base(ledger.Value, subscribers, options)
+    {
+        Ledger = ledger;
+        Progress = new EventProgress(Name, ledger, options.Query, isShared: true);
+    }
+
+    public LedgerName Ledger { get; }
+
+    public EventProgress Progress { get; }
+
+    public override Task<SubscriptionStatus> WakeAsync(IGrainFactory grains, bool hasGrown) =>
+        grains.GetGrain<ISubscriptionGrain>(Key).WakeAsync(hasGrown);
 }

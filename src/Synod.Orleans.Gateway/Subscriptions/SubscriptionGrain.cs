@@ -1,14 +1,11 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
-using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orleans.Placement;
-using Orleans.Runtime.Messaging;
 using Orleans.Storage;
 using Synod.Client;
-using Synod.Gateway;
 using Synod.Grains;
 
 namespace Synod.Orleans;
@@ -23,10 +20,8 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain
     // A narrow query has many empty pages, and after a crash they are only read again.
     private static readonly TimeSpan SaveEmptyAfter = TimeSpan.FromMinutes(1);
 
-    private static readonly Counter<long> Failures = new Meter(GatewayTelemetry.Name).CreateCounter<long>(
-        "synod.subscription.failures", "{failure}", "Failed attempts to deliver events to grains, by subscription.");
-
-    private readonly Subscription _subscription;
+    private readonly LedgerSubscription _subscription;
+    private readonly SharedKeys _sharedKeys;
     private readonly SubscriptionPace _pace;
     private readonly SynodClient _client;
     private readonly ILogger _log;
@@ -38,6 +33,7 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain
     private long _grownAt = Stopwatch.GetTimestamp();
     private long? _savedAt;
     private bool _hasGrownDuringRead;
+    private bool _hasCheckedKeys;
 
     // The end of the last page that is done, which may be ahead of the saved cursor; and the page after it.
     private string _cursor = "";
@@ -46,8 +42,9 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain
     private SubscriptionGrain(IGrainContext context)
     {
         var (services, key) = (context.ActivationServices, context.GrainId.Key.ToString());
-        _subscription = services.GetServices<Subscription>().SingleOrDefault(one => one.Key == key)
+        _subscription = services.GetServices<Subscription>().OfType<LedgerSubscription>().SingleOrDefault(one => one.Key == key)
             ?? throw new InvalidOperationException($"This silo does not have the subscription '{key}'.");
+        _sharedKeys = services.GetRequiredService<SharedKeys>();
         _pace = services.GetRequiredService<SubscriptionPace>();
         _client = (SynodClient)services.GetRequiredService<ISynodClient>();
         _log = services.GetRequiredService<ILogger<SubscriptionGrain>>();
@@ -145,7 +142,12 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain
             _hasGrownDuringRead = false;
             var read = await _client.WatchPagesAsync(_subscription.Ledger, _cursor, _subscription.Options.Query, waits, stop)
                 .FirstAsync(stop);
-            _delivery = new PageDelivery(_subscription, read);
+            _delivery = new PageDelivery(_subscription.Subscribers, read, _subscription.KeysOf);
+            if (!_hasCheckedKeys && read.Events is [var first, ..])
+            {
+                _hasCheckedKeys = true;
+                _sharedKeys.Check(_subscription, first);
+            }
         }
 
         await _delivery.DeliverAsync(GrainFactory, stop);
@@ -177,6 +179,10 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain
             await _position.WriteStateAsync();
             (saved, _savedAt) = (cursor, Stopwatch.GetTimestamp());
         }
+        catch (Exception e) when (e is not InconsistentStateException)
+        {
+            throw new PositionException("saved", e);
+        }
         finally
         {
             _position.State.Cursor = saved;
@@ -185,37 +191,19 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain
 
     private void Report(Exception e)
     {
-        var (problem, isPassing) = e switch
+        var failure = DeliveryFailure.Count(_subscription, e);
+        if (!failure.IsPassing && !failure.IsLostCall)
         {
-            SubscriberException => (e.Message, false),
-            _ when _delivery is not null => ($"The position cannot be saved: {e.Message}", false),
-            SynodProblemException { Status: 410, Problem.After: { } after } => (
-                $"{e.Message} Undo the lost events. Then give the subscription a new Name, and After = \"{after}\".", false),
-
-            // A wrong key, cursor, query or function for keys is not cured by waiting.
-            not SynodException or SynodProblemException { Status: 400 or 401 or 403 or 410 } =>
-                ($"The events cannot be read: {e.Message}", false),
-            _ => ($"It waits for the ledger: {e.Message}", true),
-        };
-        var cause = e is SubscriberException { InnerException: { } thrown } ? thrown : e;
-        if (!isPassing && !IsLostCall(cause))
-        {
-            _subscription.Progress.Fail(cause);
+            _subscription.Progress.Fail(failure.Cause);
         }
 
-        Failures.Add(1, new KeyValuePair<string, object?>("subscription", _subscription.Key));
-        if (problem != _status.Problem)
+        if (failure.Problem != _status.Problem)
         {
-            var level = IsMissingLedger(e) ? LogLevel.Information : isPassing ? LogLevel.Warning : LogLevel.Error;
-            LogFailure(_log, level, _subscription.Key, problem, e);
+            LogFailure(_log, IsMissingLedger(e) ? LogLevel.Information : failure.Level, _subscription.Key, failure.Problem, e);
         }
 
-        _status = new SubscriptionStatus(IsResting: false, problem, isPassing);
+        _status = new SubscriptionStatus(IsResting: false, failure.Problem, failure.IsPassing);
     }
-
-    // Orleans loses calls when a silo ends. That is no fault of the application's grain.
-    private static bool IsLostCall(Exception e) =>
-        e is SiloUnavailableException or OrleansMessageRejectionException or ConnectionFailedException;
 
     private static bool IsMissingLedger(Exception e) => e is SynodProblemException { Problem.Code: "ledger-not-found" };
 

@@ -9,9 +9,11 @@ public sealed record SynodSubscriptionOptions
     public EventQuery Query { get; init; } = new();
 
     /// <summary>The keys of the grains that get an event; null for the ids of its accounts that have the query's prefix.</summary>
+    /// <remarks>A subscription to all ledgers with a prefix puts the ledger before each: see <see cref="Grains.SubscriberKey"/>.</remarks>
     public Func<LedgerEvent, IEnumerable<string>>? Keys { get; init; }
 
     /// <summary>Where a new one begins: <see cref="SynodClient.Start"/>, <see cref="SynodClient.Now"/> or a cursor.</summary>
+    /// <remarks>A subscription to all ledgers with a prefix takes no cursor, and delivers a later ledger from its start.</remarks>
     public string After { get; init; } = SynodClient.Start;
 
     /// <summary>The grain storage for the position; null for the default one.</summary>

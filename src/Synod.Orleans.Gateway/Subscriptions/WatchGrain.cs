@@ -5,6 +5,7 @@ using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Orleans.Metadata;
 using Orleans.Placement;
 using Synod.Client;
 using Synod.Grains;
@@ -67,7 +68,8 @@ internal abstract partial class WatchGrain : Grain, IWatchGrain
         RequestContext.Clear();
         Activity.Current = null;
         var client = ServiceProvider.GetRequiredService<ISynodClient>();
-        var heads = new HeadWatch(client, _subscriptions.Select(one => one.Ledger).ToHashSet(), _log);
+        var named = _subscriptions.OfType<LedgerSubscription>().ToArray();
+        var heads = new HeadWatch(client, named.Select(one => one.Ledger).ToHashSet(), _log);
         var calls = _subscriptions.ToDictionary(one => one, _ => Task.FromResult(true));
         var grown = new HashSet<Subscription>();
         using var timer = new PeriodicTimer(ServiceProvider.GetRequiredService<SubscriptionPace>().Period);
@@ -75,8 +77,12 @@ internal abstract partial class WatchGrain : Grain, IWatchGrain
         {
             do
             {
-                var ledgers = await heads.FindGrownAsync(stop);
-                grown.UnionWith(_subscriptions.Where(one => ledgers.Contains(one.Ledger)));
+                // A subscription with a prefix reads the heads itself, and never rests.
+                if (named.Length > 0)
+                {
+                    var ledgers = await heads.FindGrownAsync(stop);
+                    grown.UnionWith(named.Where(one => ledgers.Contains(one.Ledger)));
+                }
 
                 // A call to a dead silo hangs, and must not hold up the other subscriptions.
                 foreach (var one in _subscriptions.Where(one => calls[one].IsCompleted))
@@ -85,7 +91,7 @@ internal abstract partial class WatchGrain : Grain, IWatchGrain
                     var hasGrown = grown.Remove(one) || !await calls[one];
                     if (hasGrown || !_statuses[one.Key].IsResting)
                     {
-                        calls[one] = TryWakeAsync(one.Key, hasGrown, stop);
+                        calls[one] = TryWakeAsync(one, hasGrown, stop);
                     }
                 }
             }
@@ -97,22 +103,22 @@ internal abstract partial class WatchGrain : Grain, IWatchGrain
         }
     }
 
-    private async Task<bool> TryWakeAsync(string subscription, bool hasGrown, CancellationToken stop)
+    private async Task<bool> TryWakeAsync(Subscription subscription, bool hasGrown, CancellationToken stop)
     {
         try
         {
-            _statuses[subscription] = await GrainFactory.GetGrain<ISubscriptionGrain>(subscription).WakeAsync(hasGrown);
+            _statuses[subscription.Key] = await subscription.WakeAsync(GrainFactory, hasGrown);
             return true;
         }
         catch (Exception e)
         {
             var problem = $"Its grain does not respond, or cannot read its position: {e.Message}";
-            if (_statuses[subscription].Problem is null && !stop.IsCancellationRequested)
+            if (_statuses[subscription.Key].Problem is null && !stop.IsCancellationRequested)
             {
-                LogSilent(_log, subscription, problem);
+                LogSilent(_log, subscription.Key, problem);
             }
 
-            _statuses[subscription] = new SubscriptionStatus(IsResting: false, problem, IsPassing: true);
+            _statuses[subscription.Key] = new SubscriptionStatus(IsResting: false, problem, IsPassing: true);
             return false;
         }
     }
@@ -120,7 +126,19 @@ internal abstract partial class WatchGrain : Grain, IWatchGrain
     [LoggerMessage(Level = LogLevel.Warning, Message = "The subscription '{Subscription}' delivers nothing. {Problem}")]
     private static partial void LogSilent(ILogger log, string subscription, string problem);
 
+    /// <summary>Names this silo's grain in its manifest, for the <see cref="SubscriptionMonitor"/> of every silo.</summary>
+    internal sealed class Publisher(IEnumerable<Subscription> subscriptions) : IGrainPropertiesProvider
+    {
+        public void Populate(Type grainClass, GrainType grainType, Dictionary<string, string> properties)
+        {
+            if (grainClass == Class)
+            {
+                properties[SubscriptionMonitor.WatchKeyProperty] = KeyOf(subscriptions);
+            }
+        }
+    }
+
     // It stays on a silo that has called it, because other silos may have other subscriptions.
-    [GrainType("synod.watch"), PreferLocalPlacement, Immovable]
+    [GrainType(SubscriptionMonitor.WatchType), PreferLocalPlacement, Immovable]
     private sealed class Hosted(IGrainContext context) : WatchGrain(context);
 }

@@ -59,6 +59,9 @@ public enum BackgroundWork
 
     /// <summary>A silo's heartbeats, its view of the other silos, and the placement of its shards.</summary>
     Cluster,
+
+    /// <summary>Delivering events to the grains of an application.</summary>
+    Subscriptions,
 }
 
 /// <summary>Work in the background that fails now.</summary>

@@ -10,6 +10,7 @@ namespace Synod.Orleans.Tests;
 internal sealed partial class Costs
 {
     public const string AlarmReads = "read SynodAlarms synod_alarm";
+    public const string DirectoryReads = "read votes directory";
 
     private static readonly string Directory = ShardKey.Directory.ToString();
 
@@ -18,6 +19,7 @@ internal sealed partial class Costs
         ["call IShardGrain.SettingsAsync", "call ISiloGrain.ReportAsync", "read SynodStore", "read votes synod/"];
 
     private readonly ConcurrentDictionary<string, int> _counts = [];
+    private readonly ConcurrentDictionary<string, int> _storeRequests = [];
 
     // The heartbeats of one tick of one silo have the same time.
     private readonly ConcurrentDictionary<DateTimeOffset, int> _heartbeats = [];
@@ -37,8 +39,15 @@ internal sealed partial class Costs
     public int this[string kind] => _counts.GetValueOrDefault(kind);
 
     /// <summary>A request that finds nothing counts as one row.</summary>
-    public void AddRows(string request, int rows) =>
-        Add(Numbers().Replace(request.Replace(Directory, "directory", StringComparison.Ordinal), ""), Math.Max(1, rows));
+    public void AddRows(string request, int rows)
+    {
+        var kind = Numbers().Replace(request.Replace(Directory, "directory", StringComparison.Ordinal), "");
+        Add(kind, Math.Max(1, rows));
+        _storeRequests.AddOrUpdate(kind, 1, (_, before) => before + 1);
+    }
+
+    /// <summary>The requests of a kind to the store, however many rows each had.</summary>
+    public int CountRequests(string kind) => _storeRequests.GetValueOrDefault(kind);
 
     public void AddCall(IGrainCallContext call)
     {

@@ -47,6 +47,8 @@ internal sealed class CountedCluster : IAsyncDisposable
 
     public Costs Costs { get; private set; } = new();
 
+    public Timestamp Now => Timestamp.From(_clock.GetUtcNow());
+
     public LedgerName[] Ledgers { get; private set; } = [];
 
     public InProcessSiloHandle[] Silos => [.. _cluster.GetActiveSilos()];
@@ -94,6 +96,13 @@ internal sealed class CountedCluster : IAsyncDisposable
             last = count == last.Count ? last : (count, costs.Ticks);
             return costs.Ticks >= last.Ticks + (3 * Silos.Length);
         });
+        return TakeCosts();
+    }
+
+    /// <summary>Returns the costs, and counts anew.</summary>
+    public Costs TakeCosts()
+    {
+        var costs = Costs;
         Costs = new Costs();
         return costs;
     }
@@ -139,6 +148,9 @@ internal sealed class CountedCluster : IAsyncDisposable
         await Task.WhenAll(All<IClusterMembershipService>().Select(members => members.Refresh().AsTask()));
         await Eventually.TrueAsync(() => All<LedgerSilos>().All(silos => !silos.Active.Contains(silo.SiloAddress)));
     }
+
+    /// <summary>Starts a silo in place of one that was killed.</summary>
+    public Task<InProcessSiloHandle> ReplaceSiloAsync() => _cluster.StartAdditionalSiloAsync();
 
     public async ValueTask DisposeAsync()
     {

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Orleans.Runtime.Hosting;
@@ -19,7 +20,7 @@ public sealed class WatcherGrain : Grain, IWatcher
 /// <summary>The application around a subscription: what its grains have received, and its grain storage.</summary>
 internal sealed class Subscribers : IGrainStorage
 {
-    private readonly Dictionary<GrainId, (string? Cursor, string ETag)> _positions = [];
+    private readonly Dictionary<GrainId, (string Json, string ETag)> _positions = [];
 
     /// <summary>Each call that a grain has accepted, with the names in its request context.</summary>
     public ConcurrentQueue<(string Key, string Subject, string[] Context)> Calls { get; } = [];
@@ -33,7 +34,13 @@ internal sealed class Subscribers : IGrainStorage
     /// <summary>The subject at which grains throw.</summary>
     public string? Poison { get; set; }
 
+    /// <summary>The beginning of the keys whose grains throw at every event.</summary>
+    public string? BrokenKeys { get; set; }
+
     public bool IsStorageDown { get; set; }
+
+    /// <summary>The key of each request to the storage.</summary>
+    public ConcurrentQueue<string> StorageRequests { get; } = [];
 
     public bool HasPosition
     {
@@ -50,6 +57,17 @@ internal sealed class Subscribers : IGrainStorage
         (await silo.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries[$"synod-subscription:{subscription}"];
 
     public string[] SubjectsOf(string key) => [.. Calls.Where(call => call.Key == key).Select(call => call.Subject)];
+
+    /// <summary>The stored record with a key; null if there is none.</summary>
+    public T? FindStored<T>(string key)
+        where T : class
+    {
+        lock (_positions)
+        {
+            var json = _positions.FirstOrDefault(one => one.Key.Key.ToString() == key).Value.Json;
+            return json is null ? null : JsonSerializer.Deserialize<T>(json);
+        }
+    }
 
     /// <summary>Adds all that a subscription needs but the client.</summary>
     /// <param name="silo">The silo.</param>
@@ -73,7 +91,7 @@ internal sealed class Subscribers : IGrainStorage
 
     public Task Receive(string key, LedgerEvent happened)
     {
-        if (happened.Subject == Poison)
+        if (happened.Subject == Poison || (BrokenKeys is { } broken && key.StartsWith(broken, StringComparison.Ordinal)))
         {
             throw new InvalidOperationException("Out of order.");
         }
@@ -84,10 +102,12 @@ internal sealed class Subscribers : IGrainStorage
 
     public Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)
     {
+        StorageRequests.Enqueue(grainId.Key.ToString());
         lock (_positions)
         {
-            var (cursor, tag) = _positions.GetValueOrDefault(grainId);
-            (grainState.State, grainState.ETag) = ((T)(object)new SubscriptionPosition { Cursor = cursor }, tag);
+            var (json, tag) = _positions.GetValueOrDefault(grainId);
+            grainState.State = JsonSerializer.Deserialize<T>(json ?? "{}")!;
+            grainState.ETag = tag;
             return Task.CompletedTask;
         }
     }
@@ -96,15 +116,34 @@ internal sealed class Subscribers : IGrainStorage
     {
         lock (_positions)
         {
-            if (IsStorageDown || _positions.GetValueOrDefault(grainId).ETag != grainState.ETag)
-            {
-                throw IsStorageDown ? new IOException("The storage is down.") : new InconsistentStateException("Another ETag.");
-            }
-
-            _positions[grainId] = ((grainState.State as SubscriptionPosition)!.Cursor, grainState.ETag = Guid.NewGuid().ToString());
+            BeginWrite(grainId, grainState.ETag);
+            grainState.ETag = Guid.NewGuid().ToString();
+            _positions[grainId] = (JsonSerializer.Serialize(grainState.State), grainState.ETag);
             return Task.CompletedTask;
         }
     }
 
-    public Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) => throw new NotSupportedException();
+    public Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)
+    {
+        lock (_positions)
+        {
+            BeginWrite(grainId, grainState.ETag);
+            _positions.Remove(grainId);
+            return Task.CompletedTask;
+        }
+    }
+
+    private void BeginWrite(GrainId grainId, string? tag)
+    {
+        StorageRequests.Enqueue(grainId.Key.ToString());
+        if (IsStorageDown)
+        {
+            throw new IOException("The storage is down.");
+        }
+
+        if (_positions.GetValueOrDefault(grainId).ETag != tag)
+        {
+            throw new InconsistentStateException("Another ETag.");
+        }
+    }
 }

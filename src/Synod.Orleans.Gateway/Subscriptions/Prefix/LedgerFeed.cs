@@ -1,0 +1,177 @@
+using Orleans.Storage;
+using Synod.Client;
+using Synod.Grains;
+using Synod.Ledger;
+
+namespace Synod.Orleans;
+
+/// <summary>What the feeds of a subscription share.</summary>
+/// <param name="SkipsUntil">Events up to this time are not delivered; null to deliver all.</param>
+internal sealed record FeedContext(
+    PrefixSubscription Subscription, SynodClient Client, PrefixStorage Storage, IGrainFactory Grains, Timestamp? SkipsUntil);
+
+/// <summary>
+/// Delivers the events of one ledger of a subscription with a prefix, one page in each step. A <em>pass</em> reads the ledger's heights,
+/// delivers all pages, and saves these heights with the cursor. A ledger that is listed with the saved heights is therefore not read.
+/// </summary>
+/// <remarks>It runs on the scheduler of its grain, and one step at a time.</remarks>
+internal sealed class LedgerFeed(LedgerName ledger, FeedContext context)
+{
+    // By shard.
+    private readonly Dictionary<int, ulong> _listed = [];
+
+    // True if the ledger may have changed since the last pass began.
+    private bool _hasNews = true;
+
+    // Null until it is read, and after a conflict.
+    private StoredRecord<LedgerPosition>? _stored;
+
+    // Null between passes.
+    private Pass? _pass;
+
+    public LedgerName Ledger => ledger;
+
+    /// <summary>True if the ledger is purged. The next step then clears its position.</summary>
+    public bool IsPurged { get; private set; }
+
+    /// <summary>False if all events of the listed heights are delivered, or the position of a purged ledger is cleared.</summary>
+    public bool HasWork => _hasNews || _pass is not null;
+
+    /// <summary>Where the delivery of a ledger without a position begins.</summary>
+    public static async Task<string> FindFirstCursorAsync(
+        SynodClient client, LedgerName ledger, EventQuery query, Timestamp? skipsUntil, CancellationToken stop)
+    {
+        if (skipsUntil is null)
+        {
+            return SynodClient.Start;
+        }
+
+        // In this order: the cursor is then before any block that the heads lack.
+        var end = await ((IEventPages)client).ReadEventsAsync(ledger, SynodClient.Now, query, stop);
+        var heads = (await client.ReadLedgerAsync(ledger, stop)).Heads;
+        return heads.All(head => head.Timestamp <= skipsUntil) ? end.Next : SynodClient.Start;
+    }
+
+    /// <summary>Takes the height of a shard from a list of heads.</summary>
+    public void Note(HeadSummary head)
+    {
+        // Not only higher: a recovery with data loss lowers a height, and the subscription must report that.
+        if (!_listed.TryGetValue(head.Shard, out var known) || known != head.Height)
+        {
+            _listed[head.Shard] = head.Height;
+            _hasNews = true;
+        }
+    }
+
+    public void NotePurge()
+    {
+        IsPurged = true;
+        _hasNews = true;
+    }
+
+    /// <summary>Frees the page that has failed. The next step reads it again, and repeats the calls that had succeeded.</summary>
+    public void DropPage() => _pass?.Page = null;
+
+    /// <summary>Delivers a page. A failed step must be repeated, and goes on at the call that has failed.</summary>
+    public async Task StepAsync(CancellationToken stop)
+    {
+        try
+        {
+            _stored ??= await context.Storage.ReadPositionAsync(ledger, stop);
+            if (IsPurged)
+            {
+                await ForgetAsync(_stored, stop);
+            }
+            else if (_pass is null && IsListedAs(_stored.State.Heights))
+            {
+                _hasNews = false;
+            }
+            else
+            {
+                _pass ??= await BeginPassAsync(_stored.State.Cursor, stop);
+                await DeliverPageAsync(_pass, _stored, stop);
+            }
+        }
+        catch (SynodProblemException e) when (e.Problem.Code is "ledger-deleted" or "ledger-not-found")
+        {
+            // A ledger that was listed, and is not found, was lost in a restore.
+            NotePurge();
+        }
+        catch (InconsistentStateException)
+        {
+            // Another activation has saved a position, or an earlier write that seemed to fail.
+            _stored = null;
+            _pass = null;
+            throw;
+        }
+    }
+
+    private async Task ForgetAsync(StoredRecord<LedgerPosition> stored, CancellationToken stop)
+    {
+        if (stored.State.Cursor is not null)
+        {
+            await stored.ClearAsync(stop);
+        }
+
+        _pass = null;
+        _hasNews = false;
+    }
+
+    private async Task DeliverPageAsync(Pass pass, StoredRecord<LedgerPosition> stored, CancellationToken stop)
+    {
+        if (pass.Page is null)
+        {
+            var page = await ((IEventPages)context.Client).ReadEventsAsync(ledger, pass.Cursor, context.Subscription.Options.Query, stop);
+
+            // An empty page may have more behind it. Only one that does not move the cursor is the end.
+            if (page.Next == pass.Cursor)
+            {
+                await stored.SaveAsync(new LedgerPosition { Cursor = pass.Cursor, Heights = pass.Heights }, stop);
+                _pass = null;
+                return;
+            }
+
+            // Most passes have one page, and so one write. A crash repeats at most the events of one page.
+            if (page.Events.Count > 0 && pass.Cursor != (stored.State.Cursor ?? SynodClient.Start))
+            {
+                await stored.SaveAsync(new LedgerPosition { Cursor = pass.Cursor, Heights = stored.State.Heights }, stop);
+            }
+
+            pass.Page = new PageDelivery(context.Subscription.Subscribers, page, KeysOf);
+        }
+
+        await pass.Page.DeliverAsync(context.Grains, stop);
+        pass.Cursor = pass.Page.Page.Next;
+        pass.Page = null;
+    }
+
+    // A ledger that was behind when the last activation ended has no listed heights.
+    private bool IsListedAs(Dictionary<int, ulong> heights) =>
+        _listed.Count > 0 && _listed.All(shard => heights.GetValueOrDefault(shard.Key) == shard.Value);
+
+    private async Task<Pass> BeginPassAsync(string? cursor, CancellationToken stop)
+    {
+        _hasNews = false;
+
+        // A strong read. A deposed leader could otherwise end the pass before the listed heights, since reads of events are local.
+        var heads = (await context.Client.ReadLedgerAsync(ledger, stop)).Heads;
+        cursor ??= await FindFirstCursorAsync(context.Client, ledger, context.Subscription.Options.Query, context.SkipsUntil, stop);
+        return new Pass(heads.ToDictionary(head => head.Shard, head => head.Height)) { Cursor = cursor };
+    }
+
+    private IEnumerable<string> KeysOf(LedgerEvent happened) => happened.Time <= context.SkipsUntil
+        ? []
+        : context.Subscription.KeysOf(happened).Select(key => SubscriberKey.Of(ledger, key));
+
+    /// <param name="heights">The heights of the shards before the first read.</param>
+    private sealed class Pass(Dictionary<int, ulong> heights)
+    {
+        public Dictionary<int, ulong> Heights => heights;
+
+        /// <summary>The end of the last page that is delivered.</summary>
+        public required string Cursor { get; set; }
+
+        /// <summary>The page after it; null until it is read.</summary>
+        public PageDelivery? Page { get; set; }
+    }
+}
