@@ -147,7 +147,7 @@ async function route(caller, all, signal, handed) {
   signal.throwIfAborted();
   useZone(ledger.timeZone);
   const [seesService, query] = [rightsOf(caller).readsAll, new URLSearchParams(location.search)];
-  current = { ledger, rights, seesService, id: parts[1] ?? '', query, signal, open, ...handed };
+  current = { ledger, rights, seesService, ownAuthor: caller.author, id: parts[1] ?? '', query, signal, open, ...handed };
   return draw(header(caller, all, current), [
     ledger.state && sealed(caller, current),
     page === undefined ? [h('h1', 'No such page'), h('p', 'Use the search to find an account or a transaction.')]

@@ -64,6 +64,8 @@ interface Page {
   rights: Rights;
   /** True if the caller may read the status, which names all ledgers. */
   seesService: boolean;
+  /** The caller's author id, if the service names one. */
+  ownAuthor?: string | null;
   /** The account or the transaction in the address; else empty. */
   id: string;
   query: URLSearchParams;

@@ -196,7 +196,7 @@ type Author struct {
 	// The author's id in the chain: 32 hex digits. Null if access control was off.
 	Author string `json:"author,omitzero"`
 
-	// The name of the author's key. Null for the holder of a token, and for a name that was erased.
+	// The name of the author's key. Null for a user or the holder of a token, and for a name that was erased.
 	Name string `json:"name,omitzero"`
 }
 
@@ -1684,7 +1684,8 @@ type TransactionFilter struct {
 	// Only transactions that debit or credit this account.
 	Account string `json:"account,omitzero"`
 
-	// Only transactions that were submitted by a key of this name, or by the author with this id.
+	// Only transactions that were submitted by this author: the name of a key, the id of a user or the subject of a token, or an
+	// author id.
 	Author string `json:"author,omitzero"`
 
 	// Only transactions with this status. Values: posted, pending, voided, expired.

@@ -39,10 +39,10 @@ internal sealed class PrivateGateway : IDisposable
                 HostNameKeys.Where(key => configuration[key] != "*").ToDictionary(key => key, key => configuration[key]));
         }
 
-        if (ports.Access is { } access)
-        {
-            builder.Services.AddSingleton(access);
-        }
+        // A store without keys has users too, whose author ids a search needs.
+        var access = ports.Access ?? new AccessControl(entropy: null, TimeProvider.System);
+        access.KnowAuthorsBy(ports.Signer);
+        builder.Services.AddSingleton(access);
 
         // Not as a guest, which leaves access control to its host.
         builder.Services.AddRouting().AddSingleton(logs).AddSingleton(memory).AddSingleton<ILedgerService>(ledgers)

@@ -9,7 +9,7 @@ import { replace } from '../actions/replace.js';
 import { wordingOf } from '../actions/reversals.js';
 import { capture, captureVerb, release, reverse } from '../actions/settle.js';
 import { undoImport } from '../actions/undo.js';
-import { ask, askText, path } from '../api.js';
+import { ask, askText, path, withQuery } from '../api.js';
 import { compareRequest, compareTransaction } from '../claims.js';
 import { action } from '../dialog.js';
 import { fact, h, later, put, saving } from '../dom.js';
@@ -156,7 +156,7 @@ async function details(page, shown) {
   const to = (/** @type {string} */ other) => toTransaction(ledger, other);
   const author = h('div', { hidden: true });
   ask(path(ledger, 'transactions', id, 'author'), signal).then((/** @type {Api.Author} */ by) =>
-    by.author !== null && author.replaceWith(fact('Submitted by', by.name ?? h('code', by.author))), () => {});
+    by.author !== null && author.replaceWith(fact('Submitted by', toAuthor(page, by.author, by.name))), () => {});
 
   /** @type {import('../table.js').Column<number>[]} */
   const columns = [
@@ -186,6 +186,17 @@ async function details(page, shown) {
       && [h('h2', 'Metadata'), h('dl.facts', Object.entries(metadata).map(([key, value]) => fact(key, value)))],
   ];
 }
+
+/**
+ * A link to all transactions of an author. Only a key has a stored name.
+ * @param {Page} page
+ * @param {string} author
+ * @param {string | null} name
+ */
+const toAuthor = ({ ledger, ownAuthor }, author, name) => [
+  h('a', { href: withQuery(path(ledger.name, 'transactions'), { author }) }, name ?? h('code', author)),
+  name === null && author === ownAuthor && ' (you)',
+];
 
 /** @param {Api.Transaction} one True if some of it can be reversed. */
 const hasRest = one => one.status === 'posted' && one.reversedBy === null && movesOf(one).some(move => move.amount !== '0')

@@ -14,7 +14,9 @@ import { list } from '../table.js';
 
 const MOST_TRANSFERS = 3;
 const STATES = [['', 'any'], ...['posted', 'pending', 'voided', 'expired'].map(word => [word, word])];
-const IN_FORM = ['search', 'account', 'reference', 'effectiveFrom', 'effectiveBefore', 'status', 'asset', 'sum', 'postedAmounts'];
+const IN_FORM = [
+  'search', 'account', 'reference', 'author', 'effectiveFrom', 'effectiveBefore', 'status', 'asset', 'sum', 'postedAmounts',
+];
 
 /** @param {Page} page */
 export function transactions(page) {
@@ -81,6 +83,7 @@ function filter({ ledger: { name: ledger }, query, open }) {
   return [
     folded(form('form.filter.full', show,
       input('Contains', 'search'), input('Account', 'account'), input('Reference', 'reference'),
+      input('Submitted by', 'author', { placeholder: 'user or key' }),
       input('Total', 'sum', { value: asset && /^\d+$/.test(sum) && money(sum, asset), inputmode: 'decimal' }),
       input('Transfer amount', 'amount', { value: isExact ? money(least, asset) : null, inputmode: 'decimal' }), assets,
       input('From', 'effectiveFrom', { type: 'date' }), input('Before', 'effectiveBefore', { type: 'date' }),

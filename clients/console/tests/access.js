@@ -77,6 +77,27 @@ promise('a key for some accounts starts there, proves their balances, and learns
   assert.equal((await visit(locked, { key: keys.bank })).url(), `${locked.url}/ledgers/demo/accounts/bank`);
 });
 
+promise('a transaction leads to all those of its author, and the list takes the name of a key', async ({ visit }) => {
+  const transfers = [{ debit: 'bank', credit: 'sellers:books', amount: '5' }];
+  await locked.send('POST', '/ledgers/demo/transactions', { id: 'by-the-writer', transfers }, keys.writer);
+  const page = await visit(locked, { key: keys.reader });
+  await read(page, '/ledgers/demo/transactions/by-the-writer');
+
+  await page.getByRole('main').getByRole('link', { name: 'writer', exact: true }).click();
+  await page.getByRole('heading', { name: 'Transactions' }).waitFor();
+  assert.match(await page.getByLabel('Submitted by').inputValue(), /^[0-9a-f]{32}$/);
+  await settled(page);
+  assert.equal(await page.locator('table.payments tbody tr').count(), 1);
+
+  const user = plain(page);
+  await user.fill('Submitted by', 'staff-7@shop.example');
+  await user.button('Show').click();
+  await page.getByText('No transaction matches.').waitFor();
+  await user.fill('Submitted by', 'writer');
+  await user.button('Show').click();
+  await page.getByRole('link', { name: 'by-the-writer' }).waitFor();
+});
+
 promise('people sign in at the provider, and the code leaves the address first', async ({ visit }) => {
   const page = await visit(locked);
   const policy = (await page.goto('/ledgers/demo/accounts?prefix=income')).headers()['content-security-policy'];

@@ -227,7 +227,7 @@ export interface AccountSet {
 export interface Author {
   /** The author's id in the chain: 32 hex digits. Null if access control was off. */
   author: string | null;
-  /** The name of the author's key. Null for the holder of a token, and for a name that was erased. */
+  /** The name of the author's key. Null for a user or the holder of a token, and for a name that was erased. */
   name: string | null;
 }
 
@@ -1376,7 +1376,8 @@ export interface TransactionFilter {
   without?: readonly string[];
   /** Only transactions that debit or credit this account. */
   account?: string;
-  /** Only transactions that were submitted by a key of this name, or by the author with this id. */
+  /** Only transactions that were submitted by this author: the name of a key, the id of a user or the subject of a token, or an
+   * author id. */
   author?: string;
   /** Only transactions with this status. */
   status?: 'posted' | 'pending' | 'voided' | 'expired';

@@ -107,13 +107,19 @@ internal static class TransactionCommands
     private static Command BuildAuthor(CommonOptions options)
     {
         var id = IdArgument();
-        return options.Online(new Command("author", "Show which API key or token submitted a transaction.") { id, options.Ledger })
+        return options.Online(new Command("author", "Show which key, user or token submitted a transaction.") { id, options.Ledger })
             .Does(options, async session =>
             {
                 var author = await session.Client.ReadAuthorAsync(session.Ledger, session.Get(id), session.Cancel);
                 var text = session.Output.IsJson ? null : author.Author ?? await ExplainNoAuthorAsync(session, session.Get(id));
                 session.Output.Result(
                     author, SynodJson.Default.AuthorDetails, console => console.WriteFields(("author", text), ("key", author.Name)));
+                if (author is { Author: not null, Name: null })
+                {
+                    session.Output.Note(
+                        "No name is stored for this author. If it is a user or a token's subject, "
+                        + $"'synod transaction list --id {session.Get(id)} --author USER' lists the transaction only for that one.");
+                }
             });
     }
 

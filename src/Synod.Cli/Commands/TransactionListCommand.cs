@@ -18,7 +18,8 @@ internal static class TransactionListCommand
         var metadata = MetadataOption.Create("Only transactions whose metadata has these pairs.");
         var without = MetadataOption.CreateKeys("--without", "Only transactions whose metadata lacks these keys.");
         var account = Parsed.Option<AccountId?>("--account", "ID", "Only transactions of this account.", text => AccountId.Parse(text));
-        var author = Parsed.Option("--author", "NAME|ID", "Only transactions that this key or author submitted.", text => text);
+        var author = Parsed.Option(
+            "--author", "NAME|ID", "Only transactions of this author: a key's name, a user's id or an author id.", text => text);
         var status = StatusOption();
         var reversed = new Option<bool>("--reversed") { Description = "Only transactions with reversals; if false, only those without." };
         var asset = Parsed.Option<Asset?>(

@@ -6,7 +6,7 @@ namespace Synod.Cli;
 internal static class WhoAmICommand
 {
     public static Command Build(CommonOptions options) =>
-        options.Online(new Command("whoami", "Show the name and permissions of your API key or token, and the token issuer."))
+        options.Online(new Command("whoami", "Show the name, permissions and author id of your key or token, and the token issuer."))
             .Does(options, async session =>
             {
                 // First, so that a caller without a token learns where to get one.
@@ -18,6 +18,7 @@ internal static class WhoAmICommand
                 var caller = await session.Client.ReadCallerAsync(session.Cancel);
                 session.Output.Result(caller, SynodJson.Default.CallerDetails, console => console.WriteFields(
                     ("caller", caller.Name is null ? "anyone: the service has no keys" : $"{caller.Kind} {caller.Name}"),
-                    ("may", string.Join(", ", caller.May))));
+                    ("may", string.Join(", ", caller.May)),
+                    ("author", caller.Author)));
             });
 }

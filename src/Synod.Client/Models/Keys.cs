@@ -93,14 +93,19 @@ public sealed record KeyImportDetails(int Imported, int Known, IReadOnlyList<str
 
 /// <summary>The author of a transaction.</summary>
 /// <param name="Author">The author's id in the chain: 32 hex digits. Null if access control was off.</param>
-/// <param name="Name">The name of the author's key. Null for the holder of a token, and for a name that was erased.</param>
+/// <param name="Name">The name of the author's key. Null for a user or the holder of a token, and for a name that was erased.</param>
 public sealed record AuthorDetails(string? Author, string? Name);
 
 /// <summary>The caller, as the service knows it.</summary>
 /// <param name="Kind"><c>user</c> is a user of the application that hosts the silo, and <c>anyone</c> means no keys.</param>
 /// <param name="Name">The name of the key, or the subject of the token or user; null for anyone.</param>
 /// <param name="May">The permissions.</param>
-public sealed record CallerDetails(string Kind, string? Name, IReadOnlyList<string> May);
+public sealed record CallerDetails(string Kind, string? Name, IReadOnlyList<string> May)
+{
+    /// <summary>The author id of the entries that this caller submits now: 32 hex digits. A read replica has none for a token.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Author { get; init; }
+}
 
 /// <summary>The OpenID Connect provider whose tokens the service takes.</summary>
 /// <param name="Issuer">Its address.</param>

@@ -203,7 +203,10 @@ public sealed record TransactionQuery
     /// <summary>Pairs that the newest metadata has, maybe among others.</summary>
     public Metadata Metadata { get; init; } = Metadata.None;
 
-    /// <summary>The name of the key that submitted it, or an <see cref="AuthorDetails.Author"/>; null for any author.</summary>
+    /// <summary>
+    /// Who submitted it: the name of a key, the id of an application's user, the subject of a token, or an
+    /// <see cref="AuthorDetails.Author"/>. It is null for any author.
+    /// </summary>
     public string? Author { get; init; }
 
     /// <summary>Keys that the newest metadata lacks. Erased metadata lacks all.</summary>

@@ -17,7 +17,7 @@ internal static class CallerEndpoints
         {
             Id = "GetCaller",
             Tag = Tag,
-            Summary = "Shows the name and the permissions of the key or token that was sent",
+            Summary = "Shows the name, the permissions and the author id of the caller",
         }).WithMetadata(new ForEveryCaller());
         routes.MapGet("/.well-known/oauth-protected-resource", ReadProvider).Produces<ProtectedResourceBody>().Document(new()
         {
@@ -29,13 +29,20 @@ internal static class CallerEndpoints
         });
     }
 
-    private static IResult Read(HttpContext http)
+    private static IResult Read(HttpContext http, GatewayOptions options)
     {
         var caller = http.Features.Get<Caller>() ?? Caller.Anyone;
         string[] may = [.. caller.Permissions.Select(permission => permission.ToString())];
         http.Response.Headers.CacheControl = "no-store";
+        if (caller == Caller.Anyone)
+        {
+            return Answers.Json(new CallerDetails("anyone", null, may));
+        }
+
+        // A replica derives the id of a token from its own signing key, so no entry has that id.
+        var author = options.IsFollower && caller.Kind == CallerKind.Token ? null : Authorship.Current.ToString();
         var kind = caller.Kind switch { CallerKind.Token => "token", CallerKind.User => "user", _ => "key" };
-        return Answers.Json(caller == Caller.Anyone ? new("anyone", null, may) : new CallerDetails(kind, caller.Name, may));
+        return Answers.Json(new CallerDetails(kind, caller.Name, may) { Author = author });
     }
 
     private static IResult ReadProvider(HttpContext http, GatewayOptions options)

@@ -91,7 +91,7 @@ internal sealed partial class EmbeddedClient
         var filter = FilterOf(query ?? new TransactionQuery());
         Failures.ThrowIfMalformed(filter.MinAmount > filter.MaxAmount ? "The minimum amount must not be above the maximum amount." : null);
         Failures.ThrowIfMalformed(filter is { Sum: not null, Asset: null } ? "A filter by sum also needs an asset." : null);
-        Failures.ThrowIfMalformed(query?.Author is null || AccessKey.IsName(query.Author) ? null : FieldRules.Author + ".");
+        Failures.ThrowIfMalformed(query?.Author is null || FieldRules.IsAuthor(query.Author) ? null : FieldRules.Author + ".");
         Failures.ThrowIfMalformed(filter.Ids?.Count is 0 or > TransactionFilter.MaxIds ? FieldRules.TransactionIds + "." : null);
         Failures.ThrowIfMalformed(filter.Search.Length > TransactionFilter.MaxSearch ? FieldRules.Text + "." : null);
         Failures.ThrowIfMalformed(Metadata.ProblemOfKeys(filter.Without));

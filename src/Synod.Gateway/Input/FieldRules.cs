@@ -8,9 +8,13 @@ namespace Synod.Gateway;
 /// <summary>The rules for fields, in words for people, and the readers that several kinds of object share.</summary>
 internal static class FieldRules
 {
+    private const int MaxAuthorLength = 1024;
     private const string IdSyntax = "a string of 1 to 128 characters (A-Z a-z 0-9 : _ - . /)";
 
-    public const string Author = "An author must be the name of an API key, or an author id of 32 lower-case hex digits";
+    public const string Author = "An author must be the name of an API key, a user's id or an author id, of 1 to 1,024 characters";
+    public const string AuthorOnReplica =
+        "A read replica lacks the signing key from which a user's author id is derived, and has no API key of this name. "
+        + "Give the author id, or ask the service that it follows";
     public const string Period =
         "A period must be a day, month, quarter or year from 1970 on, such as 2026-11-30, 2026-11, 2026-Q4 or 2026";
     public const string Under = "Give up to 100 prefixes of account ids, each of 1 to 128 characters (A-Z a-z 0-9 : _ - . /)";
@@ -51,6 +55,9 @@ internal static class FieldRules
     public const string Month = "A month must be written like 2026-01, from 1970 on";
 
     public static readonly string Timeout = $"A timeout must be a whole number of seconds from 1 to {PendingTerms.MaxTimeoutSeconds}";
+
+    /// <summary>True for a text that keeps the rule <see cref="Author"/>.</summary>
+    public static bool IsAuthor(string text) => text.Length <= MaxAuthorLength && !string.IsNullOrWhiteSpace(text);
 
     /// <summary>The message for a text that breaks a rule.</summary>
     public static string Broken(string rule, string? text) =>

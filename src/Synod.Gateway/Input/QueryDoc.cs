@@ -57,7 +57,8 @@ internal sealed record QueryDoc(
         new("metadata." + Key, "Only transactions whose metadata has this value under KEY."),
         new("without", "Only transactions whose metadata lacks this key. Repeat it for several.", MaxTimes: Metadata.MaxPairs),
         new("account", "Only transactions that debit or credit this account.", Pattern: Patterns.Id),
-        new("author", "Only transactions that were submitted by a key of this name, or by the author with this id."),
+        new("author", "Only transactions that were submitted by this author: the name of a key, the id of a user or the subject of a "
+            + "token, or an author id."),
         new("status", "Only transactions with this status.", Choices: ["posted", "pending", "voided", "expired"]),
         new("reversed", "true: only transactions that have reversals. false: only the others.", Choices: ["true", "false"]),
         new("asset", "Only transactions that move this asset.", Pattern: Patterns.Asset),

@@ -461,12 +461,28 @@ internal sealed class QueryInput
         return Ledger.Metadata.None;
     }
 
-    private ValueList<AuthorId>? Authors() => One("author") switch
+    // One text may be an author id, the name of keys and the id of a user, and all of these match.
+    private ValueList<AuthorId>? Authors()
     {
-        null => null,
-        { } text when AccessKey.IsName(text) => AccessKeys.AuthorsOf(text, _http.RequestServices.GetRequiredService<AccessControl>().Keys),
-        _ => Wrong<ValueList<AuthorId>>("author", FieldRules.Author),
-    };
+        if (One("author") is not { } text)
+        {
+            return null;
+        }
+
+        if (!FieldRules.IsAuthor(text))
+        {
+            return Wrong<ValueList<AuthorId>>("author", FieldRules.Author);
+        }
+
+        var access = _http.RequestServices.GetRequiredService<AccessControl>();
+        var named = AccessKeys.AuthorsOf(text, access.Keys);
+        if (IsFollower)
+        {
+            return named.Count > 0 ? named : Wrong<ValueList<AuthorId>>("author", FieldRules.AuthorOnReplica);
+        }
+
+        return new ValueList<AuthorId>([.. named, .. access.AuthorsOfSubject(text)]);
+    }
 
     private ValueList<string> Without()
     {

@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
-using System.Security.Cryptography;
-using System.Text;
 using Microsoft.Extensions.Logging;
 
 namespace Synod.Runtime;
@@ -18,8 +16,6 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
     /// <summary>What a caller is told while the key log cannot be read. It names no file, since the caller may be anyone.</summary>
     public const string ClosedMessage = "This process cannot read the key log now; its own log says why. If the key log is lost for good, "
         + "'synod key create NAME --may administer --start-over', with --data or --store, replaces all keys with a new one.";
-
-    private const string AuthorsPurpose = "authors";
 
     private static readonly TimeSpan UntilOpen = TimeSpan.FromSeconds(1);
 
@@ -48,7 +44,6 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
     private volatile AccessKeys? _keys = isLocked ? AccessKeys.None : null;
 
     private volatile string? _trouble;
-    private byte[]? _secret;
 
     /// <summary>The keys as last read; null while the service has never had one, and so requires none.</summary>
     public AccessKeys? Keys => _usesLog ? _keys ?? AccessKeys.None : _keys;
@@ -175,26 +170,6 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
         return Admits(key.Hash) ? token : new CancellationToken(canceled: true);
     }
 
-    /// <summary>Sets the signing key from which the author ids of tokens are derived: see <see cref="AuthorOf"/>.</summary>
-    public void KnowAuthorsBy(ICheckpointSigner signer)
-    {
-        ArgumentNullException.ThrowIfNull(signer);
-        _secret = signer.SecretFor(AuthorsPurpose);
-    }
-
-    /// <summary>
-    /// The author id of a token's subject. It is derived from the subject, which is not stored, and a secret of the service. Without the
-    /// secret, neither id nor subject can be computed from the other.
-    /// </summary>
-    public AuthorId AuthorOf(string subject) => _secret is null ? AuthorId.None : Derive(_secret, subject);
-
-    /// <summary>The same id, by the key that a signer uses now.</summary>
-    public static AuthorId AuthorOfUser(ICheckpointSigner signer, string subject)
-    {
-        ArgumentNullException.ThrowIfNull(signer);
-        return Derive(signer.SecretFor(AuthorsPurpose), subject);
-    }
-
     /// <summary>Reads a store's keys as a starting process would, but without a write.</summary>
     /// <exception cref="StoreException">They cannot be read.</exception>
     internal static async Task<AccessKeys> ReadOnceAsync(
@@ -208,9 +183,6 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
     /// <summary>Reloads the keys, and returns them.</summary>
     internal Task<AccessKeys> ReadAsync(CancellationToken cancellationToken) =>
         InTurnAsync(() => LoadAsync(_store ?? throw HasNone(), cancellationToken), cancellationToken);
-
-    private static AuthorId Derive(byte[] secret, string subject) =>
-        AuthorId.Of(HMACSHA256.HashData(secret, Encoding.UTF8.GetBytes(subject)));
 
     private static InvalidOperationException HasNone() => new("This service does not store API keys.");
 

@@ -99,6 +99,7 @@ public partial class Scenario
 
         await bank.GetAsync("transactions/my:1/author").Is(200, "name=first");
         Assert.Equal(("my:1", ""), (await bank.FindAsync("author=first"), await bank.FindAsync("author=" + key["author"])));
+        Assert.Equal("my:1", await bank.FindAsync("author=" + (await bank.GetAsync("/v1/caller").Is(200))["author"]));
 
         await bank.DeleteAsync("/v1/authors/" + bank.Name).Refuses("409 key-conflict");
         await bank.DeleteAsync("/v1/keys/" + bank.Name).Is(200);

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
+using Synod.Client;
 using Synod.Gateway;
 using Synod.Grains;
 using Synod.Runtime;
@@ -163,6 +164,25 @@ public sealed class ApplicationLoginTests(ApplicationLoginTests.Cluster cluster)
         }
     }
 
+    [Theory]
+    [InlineData("staff-7")]
+    [InlineData("auth0|Ann+Åberg@shop.example")]
+    public async Task An_auditor_finds_the_entries_of_a_user_by_the_id_of_that_user(string user)
+    {
+        var staff = await Host.CookieAsync(Uri.EscapeDataString(user), "bank/write");
+        var id = $"refund-{user.Length}";
+        Assert.Equal("201", (await Host.SendAsync(Pay(id), staff)).Outcome);
+
+        var own = (await Host.SendAsync("GET /v1/caller", staff)).Json["author"]!.ToString();
+        foreach (var ledger in cluster.Hosts.Select(host => host.Services.GetRequiredService<ISynodClient>()))
+        {
+            var found = await ledger.ListTransactionsAsync(Bank.Name, new() { Author = user }).ToListAsync();
+            Assert.Equal([id], found.Select(one => one.Id.Value));
+            Assert.Equal(new AuthorDetails(own, Name: null), await ledger.ReadAuthorAsync(Bank.Name, found[0].Id));
+            Assert.Empty(await ledger.ListTransactionsAsync(Bank.Name, new() { Author = user.ToUpperInvariant() }).ToListAsync());
+        }
+    }
+
     [Fact]
     public async Task The_console_leads_to_the_sign_in_and_knows_what_its_host_lacks()
     {
@@ -173,7 +193,8 @@ public sealed class ApplicationLoginTests(ApplicationLoginTests.Cluster cluster)
         var staff = await Host.CookieAsync("ann", "bank/write");
         var page = await Host.SendAsync("GET /synod/", staff, "Sec-Fetch-Site: cross-site");
         Assert.Contains("""<meta name="synod-lacks" content="previews">""", page.Text, StringComparison.Ordinal);
-        Assert.Equal("""{"kind":"user","name":"ann","may":["bank/write"]}""", (await Host.SendAsync("GET /synod/v1/caller", staff)).Text);
+        var caller = await Host.SendAsync("GET /synod/v1/caller", staff);
+        Assert.StartsWith("""{"kind":"user","name":"ann","may":["bank/write"],""", caller.Text, StringComparison.Ordinal);
 
         // Bearer tokens have no sign-in page.
         var withoutPage = await Host.SendAsync("GET /synod/", "Authorization: Bearer none");

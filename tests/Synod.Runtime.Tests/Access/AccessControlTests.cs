@@ -22,6 +22,24 @@ public class AccessControlTests
         Assert.Null(access.Keys!.Named("goes"));
     }
 
+    [Fact]
+    public void A_subject_has_one_author_id_for_each_signing_key_that_is_left()
+    {
+        using var old = new TestSigner();
+        using var next = new TestSigner();
+        var before = AccessControl.AuthorOfUser(old, "ann");
+        var after = AccessControl.AuthorOfUser(next, "ann");
+        var access = new AccessControl(entropy: null, Simulated.Time);
+        Assert.Empty(access.AuthorsOfSubject("ann"));
+
+        next.Keys = new SigningKeys(next, [new SigningKey(old.PublicKey, old)]);
+        access.KnowAuthorsBy(next);
+        Assert.Equal([after, before], access.AuthorsOfSubject("ann"));
+
+        next.Keys = new SigningKeys(next, [new SigningKey(old.PublicKey, Signer: null)]);
+        Assert.Equal([after], access.AuthorsOfSubject("ann"));
+    }
+
     internal sealed class SlowStore : IAccessStore
     {
         private string? _text;

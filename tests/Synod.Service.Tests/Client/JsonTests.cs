@@ -151,7 +151,7 @@ public class JsonTests
             """,
         [typeof(KeyImportDetails)] = """{"imported":2,"known":1,"taken":["shop"],"revoked":["first"],"missingAcceptors":[3]}""",
         [typeof(AuthorDetails)] = """{"author":"5f","name":"shop"}""",
-        [typeof(CallerDetails)] = """{"kind":"key","name":"shop","may":["bank/write"]}""",
+        [typeof(CallerDetails)] = """{"kind":"key","name":"shop","may":["bank/write"],"author":"00112233445566778899aabbccddeeff"}""",
         [typeof(ChartDetails)] = """
             {"revision":1,"complete":true,"rules":[{"accounts":"a:*","asset":"USD/2","normalSide":"debit","overdraft":"5","with":["b"]}],
             "warnings":["w"]}

@@ -277,7 +277,7 @@ public sealed class SameCallsTests : IAsyncLifetime
         await AssertSameListAsync(client => client.ReadStatementAsync(Shop, Ada, posted.Value.Timestamp, back.Value.Timestamp, 1));
         await AssertSameListAsync(client => client.ListAccountsAsync(Shop, "wallets:", Euro, 1));
         await AssertSameListAsync(client => client.SearchAccountsAsync(Shop, "ADA"));
-        await AssertSameListAsync(client => client.ListTransactionsAsync(Shop, new TransactionQuery { Author = "shop" }));
+        await AssertSameListAsync(client => client.ListTransactionsAsync(Shop, new TransactionQuery { Author = "Ann <ann@shop.example>" }));
         await AssertSameListAsync(client => client.ListTransactionsAsync(Shop, new TransactionQuery { Ids = [held.Value.Id] }));
         await AssertSameListAsync(client => client.ListTransactionsAsync(Shop, new TransactionQuery { Search = "VOICE" }));
         await AssertSameListAsync(client => client.ReadBalanceHistoryAsync(Shop, Ada, HistoryStep.Month));
@@ -490,7 +490,7 @@ public sealed class SameCallsTests : IAsyncLifetime
         await AssertFailsSameAsync(400, "malformed-request", client => client.SubmitAsync(Shop, Pay("t", 0)));
         await AssertFailsSameAsync(400, "malformed-request", async client => await client.SearchAccountsAsync(Shop, "a b").ToListAsync());
         await AssertFailsSameAsync(
-            400, "malformed-request", async client => await client.ListTransactionsAsync(Shop, new() { Author = "A B" }).ToListAsync());
+            400, "malformed-request", async client => await client.ListTransactionsAsync(Shop, new() { Author = " " }).ToListAsync());
         await AssertFailsSameAsync(400, "malformed-request", client => client.ReadStatementPageAsync(Shop, Ada, 0));
         await AssertFailsSameAsync(400, "malformed-request", client => client.ReadStatementPageAsync(Shop, Ada, 1, "page 2"));
     }

@@ -24,7 +24,9 @@ public sealed partial class AccessTests
         Assert.Equal("s-1", await FoundAsync(ids[0]));
         Assert.Equal("", await FoundAsync("writer&account=vault"));
         Assert.Equal("", await FoundAsync("nobody"));
-        await AssertAsync(HttpStatusCode.BadRequest, "reader", HttpMethod.Get, Transactions + "?author=Shop");
+        Assert.Equal("", await FoundAsync("Shop"));
+        await AssertAsync(HttpStatusCode.BadRequest, "reader", HttpMethod.Get, Transactions + "?author=");
+        await AssertAsync(HttpStatusCode.BadRequest, "reader", HttpMethod.Get, Transactions + "?author=" + new string('a', 1025));
         await AssertAsync(HttpStatusCode.Forbidden, "sellers", HttpMethod.Get, Transactions + "?author=writer");
 
         await AssertAsync(HttpStatusCode.OK, "admin", HttpMethod.Delete, "/v1/authors/shop");
@@ -56,6 +58,9 @@ public sealed partial class AccessTests
         Assert.Null(name);
         Assert.Equal((ann, null), await AuthorOfAsync("a-2"));
         Assert.NotEqual(ann, (await AuthorOfAsync("b-1")).Author);
+        Assert.Equal(ann, (await AssertAsync(HttpStatusCode.OK, "ann", HttpMethod.Get, "/v1/caller")).GetProperty("author").GetString());
+        var found = await AssertAsync(HttpStatusCode.OK, "reader", HttpMethod.Get, Bank + "transactions?author=ann");
+        Assert.Equal(["a-2", "a-1"], found.GetProperty("transactions").EnumerateArray().Select(one => one.GetProperty("id").GetString()));
 
         await AssertAsync(HttpStatusCode.Conflict, "admin", HttpMethod.Delete, "/v1/authors/writer");
         await AssertAsync(HttpStatusCode.OK, "admin", HttpMethod.Delete, "/v1/keys/writer");

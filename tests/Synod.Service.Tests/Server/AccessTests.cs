@@ -226,11 +226,12 @@ public sealed partial class AccessTests : IAsyncLifetime
     public async Task A_caller_learns_its_permissions_and_anyone_where_to_sign_in()
     {
         _keys["ann"] = _provider.Token("ann", "bank/write");
+        var may = """["bank/read:sellers:*","bank/debit:sellers:*","bank/credit:till"]""";
         Assert.Equal(
-            """{"kind":"key","name":"sellers","may":["bank/read:sellers:*","bank/debit:sellers:*","bank/credit:till"]}""",
+            $$"""{"kind":"key","name":"sellers","may":{{may}},"author":"{{_machine.Keys!.Named("sellers")!.Author}}"}""",
             (await AssertAsync(HttpStatusCode.OK, "sellers", HttpMethod.Get, "/v1/caller")).GetRawText());
-        Assert.Equal(
-            """{"kind":"token","name":"ann","may":["bank/write"]}""",
+        Assert.Matches(
+            """^{"kind":"token","name":"ann","may":\["bank/write"],"author":"[0-9a-f]{32}"}$""",
             (await AssertAsync(HttpStatusCode.OK, "ann", HttpMethod.Get, "/v1/caller")).GetRawText());
 
         using var answer = await SendAsync(null, HttpMethod.Get, "/.well-known/oauth-protected-resource", null);

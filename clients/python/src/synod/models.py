@@ -279,7 +279,7 @@ class Author:
     author: str | None
     """The author's id in the chain: 32 hex digits. Null if access control was off."""
     name: str | None
-    """The name of the author's key. Null for the holder of a token, and for a name that was erased."""
+    """The name of the author's key. Null for a user or the holder of a token, and for a name that was erased."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -1721,7 +1721,8 @@ class TransactionFilter(TypedDict, total=False):
     account: str | None
     """Only transactions that debit or credit this account."""
     author: str | None
-    """Only transactions that were submitted by a key of this name, or by the author with this id."""
+    """Only transactions that were submitted by this author: the name of a key, the id of a user or the subject of a token, or an
+    author id."""
     status: Literal["posted", "pending", "voided", "expired"] | None
     """Only transactions with this status."""
     reversed: bool | None

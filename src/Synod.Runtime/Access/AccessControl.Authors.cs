@@ -1,0 +1,52 @@
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Synod.Runtime;
+
+/// <content>The author ids of callers without a key: the subjects of tokens, and the users of an application.</content>
+public sealed partial class AccessControl
+{
+    private const string AuthorsPurpose = "authors";
+
+    private ICheckpointSigner? _signer;
+    private byte[]? _secret;
+
+    /// <summary>Sets the signing key from which the author ids of tokens are derived: see <see cref="AuthorOf"/>.</summary>
+    public void KnowAuthorsBy(ICheckpointSigner signer)
+    {
+        ArgumentNullException.ThrowIfNull(signer);
+        _signer = signer;
+        _secret = signer.SecretFor(AuthorsPurpose);
+    }
+
+    /// <summary>
+    /// The author id of a token's subject. It is derived from the subject, which is not stored, and a secret of the service. Without the
+    /// secret, neither id nor subject can be computed from the other.
+    /// </summary>
+    public AuthorId AuthorOf(string subject) => _secret is null ? AuthorId.None : Derive(_secret, subject);
+
+    /// <summary>The same id, by the key that a signer uses now.</summary>
+    public static AuthorId AuthorOfUser(ICheckpointSigner signer, string subject)
+    {
+        ArgumentNullException.ThrowIfNull(signer);
+        return Derive(signer.SecretFor(AuthorsPurpose), subject);
+    }
+
+    /// <summary>
+    /// All author ids that a subject has or had: one for each signing key whose private half this process has. There are none before
+    /// <see cref="KnowAuthorsBy"/>.
+    /// </summary>
+    public IReadOnlyList<AuthorId> AuthorsOfSubject(string subject)
+    {
+        if (_signer is null || _secret is null)
+        {
+            return [];
+        }
+
+        // Tokens keep the secret of the start, even if its key has been deleted since.
+        return [.. _signer.Keys.SecretsFor(AuthorsPurpose).Append(_secret).Select(secret => Derive(secret, subject)).Distinct()];
+    }
+
+    private static AuthorId Derive(byte[] secret, string subject) =>
+        AuthorId.Of(HMACSHA256.HashData(secret, Encoding.UTF8.GetBytes(subject)));
+}
