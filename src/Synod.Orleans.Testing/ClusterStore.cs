@@ -28,6 +28,9 @@ internal sealed class ClusterStore(bool slotGrains) : ConfigurationProvider, ICo
             // A machine that runs tests is often starved, and a failover would surprise a test.
             options.FailoverAfter = FailoverLimit.Max;
         });
+
+        // A test may register a fake clock by itself. On one that is far from the real time, a second silo would not join.
+        silo.Services.TryAddKeyedSingleton(TimeProviderNames.Membership, TimeProvider.System);
         PrivateGateway.AddTo(silo);
         silo.Services.TryAddSingleton<ISynodClient>(services => PrivateGateway.CreateClient(services, options: null));
     }

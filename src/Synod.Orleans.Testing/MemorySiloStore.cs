@@ -4,7 +4,7 @@ using Synod.Storage.Memory;
 
 namespace Synod.Orleans.Testing;
 
-/// <summary>One silo's view of a store in memory. The votes outlive the silo, and its index ends with it.</summary>
+/// <summary>One silo's view of a store in memory. The votes and keys outlive the silo, and its index ends with it.</summary>
 internal sealed class MemorySiloStore(MemoryStore shared, bool slotGrains) : SiloStore
 {
     public override string Id => shared.Id;
@@ -16,6 +16,8 @@ internal sealed class MemorySiloStore(MemoryStore shared, bool slotGrains) : Sil
     public override IShardIndex Index { get; } = new MemoryShardIndex();
 
     public override ICheckpointSigner Signer => shared.Signer;
+
+    public override IAccessStore Keys => shared.Keys;
 
     public override IReadOnlyDictionary<int, IGrainStorage> CreateSlotStorages(IServiceProvider services) => slotGrains
         ? shared.Acceptors.Index().ToDictionary(one => one.Index + 1, IGrainStorage (one) => new VotesAsGrainStorage(one.Item))

@@ -127,8 +127,8 @@ public static class SynodSiloBuilderExtensions
             $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.WarnAt)} takes a percentage from 0 to 100, and an age above 0.");
 
     private static ClusterPorts PortsOf(Store store, AccessControl? access, IServiceProvider services) => new(
-        store.Acceptors, store.Index, store.Signer, new CryptographicEntropy(), services.GetService<TimeProvider>() ?? TimeProvider.System,
-        store.Origin)
+        store.Acceptors, store.Index, store.Signer, new CryptographicEntropy(),
+        OptionsOf(services).Clock ?? services.GetService<TimeProvider>() ?? TimeProvider.System, store.Origin)
     {
         Store = store.Id,
         SlotStorages = (store as SiloStore)?.CreateSlotStorages(services) ?? new Dictionary<int, IGrainStorage>(),

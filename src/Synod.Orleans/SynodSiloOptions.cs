@@ -59,6 +59,9 @@ public sealed class SynodSiloOptions
     /// <summary>True to refuse ambiguous requests (docs/reference/api/strict.md). Otherwise the log warns once of each kind.</summary>
     public bool Strict { get; set; }
 
+    /// <summary>The ledger's clock in a test cluster; null for the silo's <see cref="TimeProvider"/>.</summary>
+    internal TimeProvider? Clock { get; set; }
+
     /// <summary>Logs why the opening of the store waits.</summary>
     internal Action<string>? OnWait { get; set; }
 

@@ -24,6 +24,7 @@ public sealed class MemoryStore : IDisposable
 
         Origin = origin ?? StoreOptions.DefaultOrigin(Id);
         Acceptors = [.. Enumerable.Range(0, acceptors).Select(_ => new MemorySlotStore())];
+        Keys = new MemoryAccessStore(StoreAcceptors.Fixed(Acceptors));
         _key = PemKey.Create();
     }
 
@@ -35,6 +36,9 @@ public sealed class MemoryStore : IDisposable
 
     /// <summary>The votes of each acceptor, in the order of their numbers.</summary>
     public IReadOnlyList<ISlotStore> Acceptors { get; }
+
+    /// <summary>The API keys.</summary>
+    public IAccessStore Keys { get; }
 
     /// <summary>The index of all shards.</summary>
     public IShardIndex Index { get; } = new MemoryShardIndex();

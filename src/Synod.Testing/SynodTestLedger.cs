@@ -43,7 +43,7 @@ public sealed class SynodTestLedger : ILedgerHost, IAsyncDisposable, IDisposable
         ArgumentNullException.ThrowIfNull(time);
         var ports = new LocalPorts(
             [.. _store.Acceptors.Select(StoredAcceptor.Over)], _store.Index, _store.Signer, new CryptographicEntropy(),
-            time == TimeProvider.System ? time : new TrustedClock(time), _store.Origin);
+            TestClock.Of(time), _store.Origin);
         _ledgers = new LocalLedgers(ports, new ShardOptions { Strict = strict }, NullLoggerFactory.Instance);
         _lent.Open(_ledgers);
 
@@ -85,20 +85,4 @@ public sealed class SynodTestLedger : ILedgerHost, IAsyncDisposable, IDisposable
 
     private EmbeddedClient CreateClient(ClientDeclarations? declarations) =>
         new(this, new SynodClientOptions(), new GatewayOptions { AllowsPrivateWebhooks = true }) { Declarations = declarations };
-
-    /// <summary>The test's clock, adjusted so that a step by exactly the timeout of a reservation ends it.</summary>
-    private sealed class TrustedClock(TimeProvider own) : LedgerClock(own)
-    {
-        private long _readings;
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        // Block times advance by a microsecond even if the clock stands still. To keep up, each reading adds a microsecond too.
-        public override DateTimeOffset GetUtcNow() =>
-            base.GetUtcNow().AddTicks(Interlocked.Increment(ref _readings) * TimeSpan.TicksPerMicrosecond);
-
-        // Derived from GetUtcNow, the only method that many test clocks override.
-        // A ledger distrusts a jump of the time of day that the timestamps do not show.
-        public override long GetTimestamp() => GetUtcNow().UtcTicks;
-    }
 }

@@ -41,6 +41,9 @@ public sealed class ProcessClock(TimeProvider time)
         }
     }
 
+    /// <summary>Takes the wall clock as right, however far ahead it is of the blocks that are noted later.</summary>
+    public void Accept() => Read(default, accepts: true);
+
     /// <summary>Notes the time of a shard's newest block, and reads the clocks.</summary>
     /// <param name="block">The default for an empty chain.</param>
     /// <param name="accepts">True if a person says that the wall clock is right.</param>

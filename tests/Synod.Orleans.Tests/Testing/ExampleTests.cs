@@ -1,5 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
 using Orleans.TestingHost;
 using Synod.Client;
 using Synod.Grains;
@@ -37,6 +38,48 @@ public class ExampleTests
         await posted;
         Assert.Equal(1, (await ledger.ReadAccountAsync(Bank.Name, Bank.Till)).Balance);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => ledger.ListLedgersAsync(new CancellationToken(canceled: true)));
+    }
+
+    [Fact]
+    public async Task A_daily_limit_resets_at_midnight_on_three_silos()
+    {
+        var clock = new FakeTimeProvider(new DateTimeOffset(2040, 1, 31, 23, 30, 0, TimeSpan.Zero));
+        await using var cluster = new TestClusterBuilder(initialSilosCount: 3).AddSynodLedger().UseSynodClock(clock).Build();
+        await cluster.DeployAsync();
+        var ledger = cluster.ServiceProvider.GetRequiredService<ISynodClient>();
+
+        var books = LedgerName.Parse("books");
+        var euro = Asset.Parse("EUR/2");
+        var card = AccountId.Parse("card");
+        var shop = AccountId.Parse("shop");
+        await ledger.CreateLedgerAsync(books);
+        await ledger.OpenAccountsAsync(books, [new(card, euro) { Overdraft = Overdraft.Unlimited }, new(shop, euro)]);
+        await ledger.ChangeAccountAsync(books, new(card, null) { DebitLimits = [new(LimitPeriod.Day, euro.ToAmount(10))] });
+        Task PayAsync(string id) => ledger.SubmitAsync(books, new(TransactionId.Parse(id), new Transfer(card, shop, euro.ToAmount(10))));
+
+        await PayAsync("dinner");
+        var refusal = await Assert.ThrowsAsync<SynodProblemException>(() => PayAsync("taxi"));
+        Assert.Equal("debit-limit-exceeded", refusal.Problem.Code);
+
+        clock.Advance(TimeSpan.FromHours(1));
+        await PayAsync("taxi");
+        Assert.Equal(2000, (await ledger.ReadAccountAsync(books, shop)).Balance);
+    }
+
+    [Fact]
+    public async Task A_key_has_only_its_permissions()
+    {
+        await using var cluster = new TestClusterBuilder(initialSilosCount: 2).AddSynodLedger().Build();
+        await cluster.DeployAsync();
+        await Bank.OpenAsync(cluster.Client);
+
+        var key = await cluster.CreateSynodKeyAsync("auditor", "bank/read");
+        var auditor = cluster.CreateSynodClient(new() { ApiKey = key });
+
+        await cluster.Client.GetGrain<ICashierGrain>("one").PayAsync("t-1");
+        Assert.Equal(1, (await auditor.ReadAccountAsync(Bank.Name, Bank.Till)).Balance);
+        var refusal = await Assert.ThrowsAsync<SynodProblemException>(() => auditor.SubmitAsync(Bank.Name, Bank.Pay("t-2")));
+        Assert.Equal(403, refusal.Status);
     }
 
     [Fact]

@@ -1,0 +1,120 @@
+using Microsoft.Extensions.DependencyInjection;
+using Synod.Client;
+using Synod.Grains;
+
+namespace Orleans.TestingHost;
+
+/// <summary>Gives a test cluster API keys, and clients that use them.</summary>
+/// <remarks>
+/// From its first key on, the cluster refuses client apps without one, as in production. That includes the <see cref="ISynodClient"/> of
+/// the cluster's own client. The silos' grains need no key.
+/// </remarks>
+public static class SynodTestClusterKeys
+{
+    /// <summary>Creates an API key, and returns its secret once all active silos accept it.</summary>
+    /// <param name="cluster">A cluster that is deployed.</param>
+    /// <param name="name">The key's name.</param>
+    /// <param name="permissions">Its permissions, such as <c>shop/write</c>.</param>
+    /// <exception cref="ArgumentException">The name or a permission is invalid, or there is no permission.</exception>
+    /// <exception cref="KeyRefusedException">A key of this name exists.</exception>
+    public static Task<string> CreateSynodKeyAsync(this TestCluster cluster, string name, params IEnumerable<string> permissions) =>
+        CreateAsync(SilosOf(cluster), name, permissions);
+
+    /// <inheritdoc cref="CreateSynodKeyAsync(TestCluster, string, IEnumerable{string})"/>
+    public static Task<string> CreateSynodKeyAsync(
+        this InProcessTestCluster cluster, string name, params IEnumerable<string> permissions) =>
+        CreateAsync(SilosOf(cluster), name, permissions);
+
+    /// <summary>Revokes an API key, and returns once all active silos refuse it.</summary>
+    /// <param name="cluster">A cluster that is deployed.</param>
+    /// <param name="name">The key's name.</param>
+    /// <exception cref="ArgumentException">No key has this name.</exception>
+    public static Task RevokeSynodKeyAsync(this TestCluster cluster, string name) => RevokeAsync(SilosOf(cluster), name);
+
+    /// <inheritdoc cref="RevokeSynodKeyAsync(TestCluster, string)"/>
+    public static Task RevokeSynodKeyAsync(this InProcessTestCluster cluster, string name) => RevokeAsync(SilosOf(cluster), name);
+
+    /// <summary>Creates the client of a client app with these options, such as an <see cref="SynodClientOptions.ApiKey"/>.</summary>
+    /// <param name="cluster">A cluster that is deployed.</param>
+    /// <param name="options">The client's options.</param>
+    public static ISynodClient CreateSynodClient(this TestCluster cluster, SynodClientOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(cluster);
+        return CreateClient(cluster.Client, options);
+    }
+
+    /// <inheritdoc cref="CreateSynodClient(TestCluster, SynodClientOptions)"/>
+    public static ISynodClient CreateSynodClient(this InProcessTestCluster cluster, SynodClientOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(cluster);
+        return CreateClient(cluster.Client, options);
+    }
+
+    private static IEnumerable<IServiceProvider> SilosOf(TestCluster cluster)
+    {
+        ArgumentNullException.ThrowIfNull(cluster);
+        return cluster.GetActiveSilos().Cast<InProcessSiloHandle>().Select(silo => silo.ServiceProvider);
+    }
+
+    private static IEnumerable<IServiceProvider> SilosOf(InProcessTestCluster cluster)
+    {
+        ArgumentNullException.ThrowIfNull(cluster);
+        return cluster.GetActiveSilos().Select(silo => silo.ServiceProvider);
+    }
+
+    private static async Task<string> CreateAsync(IEnumerable<IServiceProvider> silos, string name, IEnumerable<string> permissions)
+    {
+        if (!AccessKey.IsName(name))
+        {
+            throw new ArgumentException(AccessKey.NameRule, nameof(name));
+        }
+
+        var may = Parse(permissions);
+        var views = KeysOf(silos);
+
+        // A store in memory declares no format, so there is none to raise.
+        var (_, secret) = await views[0].CreateAsync(name, may, rate: null, () => ValueTask.CompletedTask, CancellationToken.None);
+        await Task.WhenAll(views.Select(view => view.RefreshAsync(CancellationToken.None)));
+        return secret;
+    }
+
+    private static async Task RevokeAsync(IEnumerable<IServiceProvider> silos, string name)
+    {
+        var views = KeysOf(silos);
+        if (!await views[0].RevokeAsync(name, CancellationToken.None))
+        {
+            throw new ArgumentException($"The cluster has no key named '{name}'.", nameof(name));
+        }
+
+        await Task.WhenAll(views.Select(view => view.RefreshAsync(CancellationToken.None)));
+    }
+
+    private static List<Permission> Parse(IEnumerable<string> permissions)
+    {
+        ArgumentNullException.ThrowIfNull(permissions);
+        List<Permission> may = [];
+        foreach (var text in permissions)
+        {
+            may.Add(Permission.TryParse(text, out var one, out var why) ? one : throw new ArgumentException(why, nameof(permissions)));
+        }
+
+        return may.Count > 0 ? may : throw new ArgumentException("Give the key at least one permission.", nameof(permissions));
+    }
+
+    private static List<AccessControl> KeysOf(IEnumerable<IServiceProvider> silos)
+    {
+        var views = silos.Select(silo => silo.GetService<ClusterPorts>()?.Access).OfType<AccessControl>().ToList();
+        return views.Count > 0 ? views : throw new InvalidOperationException(
+            "No active silo has a ledger. Call AddSynodLedger on the cluster's builder, and deploy the cluster first.");
+    }
+
+    private static SynodClient CreateClient(IClusterClient? client, SynodClientOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        var services = client?.ServiceProvider;
+        var connection = services?.GetServices<IClusterConnectionStatusObserver>().OfType<ApiConnection>().FirstOrDefault()
+            ?? throw new InvalidOperationException(
+                "The cluster has no client of a ledger. Call AddSynodLedger on the cluster's builder, and deploy the cluster first.");
+        return new SynodClient(connection.CreateClient(services!), options);
+    }
+}
