@@ -46,7 +46,8 @@ internal sealed class Mailbox(int maxCommands, Action onAnswered)
 
     /// <summary>Waits for the results of a submission. If its caller gives up, the commands that are not taken yet are dropped.</summary>
     /// <remarks>The caller's share of the memory ends with its wait, so its commands must not stay queued.</remarks>
-    public async ValueTask<IReadOnlyList<CommandResult>> AwaitResultsAsync(WaitingCommands submission, CancellationToken cancellationToken)
+    public async ValueTask<IReadOnlyList<CommandResult>> AwaitResultsAsync(
+        WaitingCommands submission, SubmitDeadline deadline, CancellationToken cancellationToken)
     {
         try
         {
@@ -56,6 +57,7 @@ internal sealed class Mailbox(int maxCommands, Action onAnswered)
         {
             var unread = new CommandResult.Failed(e);
             submission.GiveUp(notTaken: unread, taken: unread);
+            deadline.Forget(submission);
             lock (_lock)
             {
                 if (_submissions.Remove(submission))

@@ -256,7 +256,9 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
 
         _deadline.Watch(submission);
         Role.OnQueued();
-        return cancellationToken.CanBeCanceled ? _mailbox.AwaitResultsAsync(submission, cancellationToken) : new(submission.Done);
+        return cancellationToken.CanBeCanceled
+            ? _mailbox.AwaitResultsAsync(submission, _deadline, cancellationToken)
+            : new(submission.Done);
     }
 
     private void WakeLoop()

@@ -9,12 +9,10 @@ namespace Synod.Runtime;
 /// <param name="deciders">Who decides the shard's blocks, for the message.</param>
 internal sealed class SubmitDeadline(TimeSpan limit, TimeProvider time, string deciders)
 {
-    private const int MaxIdleCapacity = 64;
-
     private readonly Lock _lock = new();
 
     // Both guarded by _lock. The first of the queue has waited longest.
-    private readonly Queue<(WaitingCommands WaitingCommands, long Since)> _waiting = new();
+    private readonly LinkedList<(WaitingCommands WaitingCommands, long Since)> _waiting = new();
     private bool _isWatching;
 
     /// <summary>Starts a submission's timeout.</summary>
@@ -28,7 +26,7 @@ internal sealed class SubmitDeadline(TimeSpan limit, TimeProvider time, string d
                 return;
             }
 
-            _waiting.Enqueue((submission, time.GetTimestamp()));
+            _waiting.AddLast((submission, time.GetTimestamp()));
             if (_isWatching)
             {
                 return;
@@ -46,10 +44,21 @@ internal sealed class SubmitDeadline(TimeSpan limit, TimeProvider time, string d
         lock (_lock)
         {
             DropFinished();
-            if (_waiting.Count == 0 && _waiting.EnsureCapacity(0) > MaxIdleCapacity)
+        }
+    }
+
+    /// <summary>Drops an abandoned submission, which would otherwise stay in memory as long as an older one waits.</summary>
+    public void Forget(WaitingCommands submission)
+    {
+        lock (_lock)
+        {
+            var node = _waiting.First;
+            while (node is not null && node.Value.WaitingCommands != submission)
             {
-                _waiting.TrimExcess();
+                node = node.Next;
             }
+
+            node?.List!.Remove(node);
         }
     }
 
@@ -67,7 +76,7 @@ internal sealed class SubmitDeadline(TimeSpan limit, TimeProvider time, string d
         lock (_lock)
         {
             DropFinished();
-            while (_waiting.TryPeek(out var oldest))
+            while (_waiting.First is { Value: var oldest })
             {
                 var left = limit - time.GetElapsedTime(oldest.Since);
                 if (left > TimeSpan.Zero)
@@ -93,9 +102,9 @@ internal sealed class SubmitDeadline(TimeSpan limit, TimeProvider time, string d
 
     private void DropFinished()
     {
-        while (_waiting.TryPeek(out var oldest) && oldest.WaitingCommands.IsFinished)
+        while (_waiting.First is { Value.WaitingCommands.IsFinished: true })
         {
-            _waiting.Dequeue();
+            _waiting.RemoveFirst();
         }
     }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Synod.Ledger;
 using static Synod.Runtime.Tests.Machine;
 
@@ -27,6 +28,22 @@ public class FullMailboxTests
         disk.SetResult();
         Assert.IsType<CommandResult.Done>(await inBlock);
         Assert.Equal("7", await server.BalanceAsync("a"));
+    }
+
+    [Fact]
+    public async Task An_abandoned_batch_does_not_stay_in_memory_behind_a_command_that_waits()
+    {
+        await using var machine = new Machine();
+        var server = await machine.StartWithBankAsync();
+        var (disk, _) = await HangAsync(machine, () => server.SubmitOneAsync(Pay("first", "world", "a", 7)));
+
+        var batch = Abandon(server);
+        await Simulated.UntilAsync(() => server.Shards.Sum(shard => shard.Waiting) == 1);
+        await Task.Yield();
+        GC.Collect();
+
+        Assert.False(batch.IsAlive);
+        disk.SetResult();
     }
 
     [Fact]
@@ -68,6 +85,17 @@ public class FullMailboxTests
         Assert.Equal([1], await shard.LastAbortsAsync([TransactionId.Parse("second")], default));
 
         static AbortTransaction Abort(string id) => new(TransactionId.Parse(id), Attempt: 1);
+    }
+
+    // Not inlined, so that no variable of the test refers to the batch.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static WeakReference Abandon(LocalLedgers server)
+    {
+        using var caller = new CancellationTokenSource();
+        Command[] batch = [Pay("abandoned", "world", "a", 1)];
+        _ = server.SubmitAsync(Bank, batch, caller.Token).AsTask();
+        Cancel(caller);
+        return new WeakReference(batch);
     }
 
     // CancelAsync would run the callbacks on the thread pool.
