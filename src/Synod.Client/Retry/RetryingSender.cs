@@ -157,7 +157,8 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
             {
                 // Readiness, since a node that is cut off from the others is still live.
                 var time = addresses.AreAllSlow(_clock) ? ProbeTimeOfBusyService : ProbeTime;
-                var probe = ExchangeAsync(server, ApiRequest.Get("health/ready"), time, watch.Token);
+                var probe = addresses.Probes.ShareAsync(
+                    server, _clock, () => ExchangeAsync(server, ApiRequest.Get("health/ready"), time, CancellationToken.None));
                 if (await Task.WhenAny(exchange, probe) == probe && await probe is { IsFaultOfMachine: true } failed)
                 {
                     if (failed.Failure is TimeoutException)

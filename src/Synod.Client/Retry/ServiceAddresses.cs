@@ -25,6 +25,8 @@ internal sealed class ServiceAddresses
 
     public LeaderHints Leaders { get; }
 
+    public NodeProbes Probes { get; } = new();
+
     public int Count => _all.Length;
 
     public Uri Current => _all[Volatile.Read(ref _current)];

@@ -47,6 +47,24 @@ public sealed class SeveralAddressesTests : IDisposable
     }
 
     [Fact]
+    public async Task Slow_calls_share_a_probe()
+    {
+        var client = NewClient();
+        var calls = Task.WhenAll(client.ListLedgersAsync(), client.ListLedgersAsync());
+        await _machines.NextAsync("a/v1/ledgers");
+        await _machines.NextAsync("a/v1/ledgers");
+        await _clock.Waits.ReadAsync();
+        await _clock.PassAsync(TimeSpan.FromSeconds(0.6));
+
+        // One probe succeeds, and both calls go on waiting.
+        (await _machines.NextAsync("a/health/ready")).SetResult(Answer(200, "{}"));
+
+        Assert.Equal(0.6, (await _clock.Waits.ReadAsync()).TotalSeconds);
+        Assert.Equal(0.6, (await _clock.Waits.ReadAsync()).TotalSeconds);
+        Assert.False(calls.IsCompleted);
+    }
+
+    [Fact]
     public async Task After_all_machines_were_slow_a_probe_may_take_longer()
     {
         var call = NewClient().ListLedgersAsync();
