@@ -36,6 +36,7 @@ internal sealed class CallLimiter(CallLimits limits, TimeProvider clock)
     private int _waiting;
     private long _waitingBytes;
     private long _turns;
+    private long _admissions;
 
     public CallLimits Limits => limits;
 
@@ -90,8 +91,20 @@ internal sealed class CallLimiter(CallLimits limits, TimeProvider clock)
         }
 
         var patience = call.Patience < LongestWait ? call.Patience : LongestWait;
-        var admission = place.Value.Admitted.Task.WaitAsync(patience, clock, cancellationToken);
+        var firstWait = call.ReviewAfter is { } review && review < patience ? review : patience;
+        var admission = place.Value.Admitted.Task.WaitAsync(firstWait, clock, cancellationToken);
         await admission.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (admission.IsFaulted && firstWait < patience)
+        {
+            if (TryDropHopeless(place, firstWait, patience - firstWait))
+            {
+                return false;
+            }
+
+            admission = place.Value.Admitted.Task.WaitAsync(patience - firstWait, clock, cancellationToken);
+            await admission.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
         if (admission.IsCompletedSuccessfully && !cancellationToken.IsCancellationRequested)
         {
             return true;
@@ -136,11 +149,27 @@ internal sealed class CallLimiter(CallLimits limits, TimeProvider clock)
         return _waitingBytes + call.Bytes <= (mayUseAll ? maxBytes : maxBytes / 8 * 7);
     }
 
+    // A call stays if the queue is short, or would be empty in time at its pace so far.
+    private bool TryDropHopeless(LinkedListNode<Waiter> place, TimeSpan waited, TimeSpan left)
+    {
+        lock (_lock)
+        {
+            var expectedAdmissions = (_admissions - place.Value.EarlierAdmissions) * (left / waited);
+            if (_waiting <= Math.Max(expectedAdmissions, limits.Calls))
+            {
+                return false;
+            }
+
+            Withdraw(place);
+            return true;
+        }
+    }
+
     private LinkedListNode<Waiter> Enqueue(WaitingCall call)
     {
         var lane = LaneOf(call.Ledger);
         var queue = call.IsUrgent ? lane.Urgent : lane.Ordinary;
-        var place = queue.AddLast(new Waiter(lane, call.Bytes, clock.GetTimestamp()));
+        var place = queue.AddLast(new Waiter(lane, call.Bytes, clock.GetTimestamp(), _admissions));
         _waiting++;
         _waitingBytes += call.Bytes;
         Refile(lane);
@@ -157,6 +186,7 @@ internal sealed class CallLimiter(CallLimits limits, TimeProvider clock)
         lane.InFlight++;
         lane.Turn = ++_turns;
         _inFlight++;
+        _admissions++;
         Refile(lane);
         place.Value.Admitted.SetResult();
     }
@@ -216,7 +246,7 @@ internal sealed class CallLimiter(CallLimits limits, TimeProvider clock)
         public int Waiting => Urgent.Count + Ordinary.Count;
     }
 
-    private sealed record Waiter(Lane Lane, long Bytes, long Since)
+    private sealed record Waiter(Lane Lane, long Bytes, long Since, long EarlierAdmissions)
     {
         // Asynchronous continuations: a caller's code must not run under the lock.
         public TaskCompletionSource Admitted { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -230,6 +260,9 @@ internal sealed class CallLimiter(CallLimits limits, TimeProvider clock)
 /// <param name="Patience">How long it may wait.</param>
 internal readonly record struct WaitingCall(string Ledger, bool IsUrgent, long ContentBytes, TimeSpan Patience)
 {
+    /// <summary>After this wait, it gives up early if the queue is too long to be served within its patience; null for never.</summary>
+    public TimeSpan? ReviewAfter { get; init; }
+
     /// <summary>The memory that it holds while it waits.</summary>
     public long Bytes => CallLimiter.BytesPerCall + ContentBytes;
 }

@@ -20,6 +20,10 @@ internal sealed class CallAdmission(CallLimiter limiter, RefusedCalls refused, I
     /// <summary>The most running calls of a ledger. They fill the message to its shard, and the next one.</summary>
     public const int MaxCallsOfLedger = 2 * CallBatcher.MaxCalls;
 
+    /// <summary>After this wait, a call is refused if the queue is too long to be served in time.</summary>
+    /// <remarks>After 20 seconds, Orleans sends a status message for each call, and locks the activation meanwhile.</remarks>
+    public static readonly TimeSpan ReviewAfter = TimeSpan.FromSeconds(17);
+
     // The share of its caller's remaining time that a call may wait. The rest is for its work, or for its refusal to arrive.
     private const double WaitingShare = 5.0 / 6;
 
@@ -74,7 +78,7 @@ internal sealed class CallAdmission(CallLimiter limiter, RefusedCalls refused, I
     private async Task<bool> WaitAsync(IIncomingGrainCallContext context, FrontCall call, string ledger)
     {
         var patience = call.FindTimeLeft(messaging.Value.ResponseTimeout) * WaitingShare;
-        var waiting = new WaitingCall(ledger, call.Kind == CallKind.Urgent, call.ContentBytes, patience);
+        var waiting = new WaitingCall(ledger, call.Kind == CallKind.Urgent, call.ContentBytes, patience) { ReviewAfter = ReviewAfter };
         var cancellation = context.Request.GetCancellationToken();
         var id = OrleansMessage.FindId(context);
         var isListed = id is not null && _waiting.TryAdd(id.Value, context.Request);

@@ -66,6 +66,7 @@ public sealed class BackPressureTests : IAsyncLifetime, IDisposable
         var waiting = PayAsync(1);
 
         // The client app's timeout is a day, and the silo's own is 30 seconds.
+        await _clock.PassAsync(CallAdmission.ReviewAfter);
         var patience = await _clock.Waits.ReadAsync();
         Assert.InRange(patience.TotalHours, 19, 20);
         _clock.Advance(patience);
@@ -83,6 +84,7 @@ public sealed class BackPressureTests : IAsyncLifetime, IDisposable
         var retry = new RetryPolicy { AttemptTime = TimeSpan.FromHours(6), TotalTime = TimeSpan.FromDays(1), MaxAttempts = 1 };
         var waiting = NewClient(retry).SubmitAsync(Books, Payment(1));
 
+        await _clock.PassAsync(CallAdmission.ReviewAfter);
         var patience = await _clock.Waits.ReadAsync();
         Assert.InRange(patience.TotalHours, 4, 5);
         _clock.Advance(patience);

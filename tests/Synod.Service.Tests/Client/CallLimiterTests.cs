@@ -86,6 +86,24 @@ public class CallLimiterTests
     }
 
     [Fact]
+    public async Task A_review_keeps_as_many_calls_as_the_queue_can_still_serve()
+    {
+        var limiter = FullLimiter(calls: 1);
+        var reviewed = new WaitingCall("bank", false, 0, Patience) { ReviewAfter = Patience / 2 };
+        var calls = Enumerable.Range(0, 10).Select(_ => limiter.WaitAsync(reviewed, CancellationToken.None)).ToArray();
+
+        // Three calls are served in the first half of the patience.
+        limiter.Leave("bank");
+        limiter.Leave("bank");
+        limiter.Leave("bank");
+        await Task.WhenAll(calls[..3]);
+        _clock.Advance(Patience / 2);
+        await Eventually.TrueAsync(() => limiter.Waiting <= 3);
+
+        Assert.Equal(3, limiter.Waiting);
+    }
+
+    [Fact]
     public async Task A_full_queue_refuses_at_once_but_keeps_room_for_urgent_calls_and_other_ledgers()
     {
         var limiter = FullLimiter(calls: 1, waitingCalls: 800);
