@@ -9,6 +9,9 @@ internal static class ChildProgram
     /// <summary>The same for <c>Synod.Silo.dll</c>.</summary>
     public static string Silo => PathOf("src/Synod.Silo", "Synod.Silo.dll");
 
+    /// <summary>The same for the application of <c>overload</c>.</summary>
+    public static string OverloadApp => PathOf("tests/Synod.OverloadApp", "Synod.OverloadApp.dll");
+
     /// <param name="read">Gets every line that it prints.</param>
     public static ServerProcess Start(string program, IEnumerable<string> arguments, Action<string>? read = null) =>
         ServerProcess.Start(ServerProcess.Through([], Path.GetFullPath(program), arguments), read);
