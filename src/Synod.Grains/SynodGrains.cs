@@ -36,6 +36,7 @@ public static class SynodGrains
         silo.AddGrainDirectory(ComputedDirectory.Name, (services, _) => services.GetRequiredService<ComputedDirectory>());
         silo.Services.AddSingleton<IGrainDirectoryResolver>(services => services.GetRequiredService<ComputedDirectory>());
         LocationCache.AddTo(silo.Services);
+        WholeMessages.AddTo(silo.Services);
         silo.Services.TryAddSingleton(MemoryBudget.ForWrites(MemoryBudget.Heap, ClusterPorts.SiloTime));
         silo.Services.AddSingleton<LeaderMemory>();
         silo.Services.AddSingleton<LocalShards>();

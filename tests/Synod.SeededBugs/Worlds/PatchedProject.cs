@@ -113,7 +113,8 @@ internal sealed class PatchedProject
     {
         text = Regex.Replace(text, @"\[GeneratedRegex(\(.*\))\]\s+(.*) partial (Regex \w+\(\));", "$2 $3 => new$1;");
         return Regex.Replace(
-            text, @"\[LoggerMessage\([^;]*?Level = (LogLevel\.\w+)[\s\S]*?\)\]\s+(\w+ static) partial (void (\w+)\(\s*ILogger (\w+)[^;]*);",
+            text,
+            @"\[LoggerMessage\([^;]*?Level = (LogLevel\.\w+)[\s\S]*?\)\]\s+(\w+ static) partial (void (\w+)\(\s*ILogger (\w+)[^;]*);",
             "$2 $3 => $5.Log($1, nameof($4));");
     }
 
