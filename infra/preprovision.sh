@@ -96,9 +96,11 @@ difference() {
   echo "$rest"
 }
 
-# is_replacement OLD NEW: true if the new numbers replace one account by a new one, whose number is above all the old ones.
+# is_replacement OLD NEW: true if the new numbers replace one of several accounts by a new one, whose number is above all the old ones.
+# A single account cannot be replaced so, since no other one has the votes to copy.
 # A lower number is that of an account which was replaced before, and comes from a computer with outdated settings.
 is_replacement() {
+  case $1 in *' '*) ;; *) return 1 ;; esac
   case $(difference "$1" "$2") in *,*) return 1 ;; esac
   added=$(difference "$2" "$1" | tr , ' ')
   [ -n "$added" ] || return 1
@@ -157,6 +159,9 @@ save_deployed_settings() {
 find_deployed_settings
 [ -z "$deployed" ] || refuse_to_drop_accounts
 check_protection
+
+# The permission is for this run. A later one on this computer must not drop accounts that were added meanwhile.
+[ -z "${SYNOD_DROP_ACCOUNTS-}" ] || azd env set SYNOD_DROP_ACCOUNTS '' --environment "$AZURE_ENV_NAME" </dev/null
 save_deployed_settings
 
 # An environment in its own network needs this provider, and a deployment registers only those of its resources.

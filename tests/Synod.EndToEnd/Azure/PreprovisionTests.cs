@@ -66,7 +66,6 @@ public sealed class PreprovisionTests : IDisposable
     [InlineData("3|2,3,4", "3", "4, 2, 5")]
     [InlineData("3|2,3,4", "3", "4,3,2")]
     [InlineData("1|", "3", "")]
-    [InlineData("1|", "3", "2,3,4")]
     public async Task Accounts_can_be_added_and_one_can_be_replaced_by_a_higher_number(string deployed, string count, string numbers)
     {
         _succeededSettings = deployed;
@@ -77,6 +76,8 @@ public sealed class PreprovisionTests : IDisposable
     }
 
     [TheoryIf(Has.Linux)]
+    [InlineData("1|", "1", "2", "1")]
+    [InlineData("1|", "3", "2,3,4", "1")]
     [InlineData("3|", "1", "", "2,3")]
     [InlineData("3|", "", "", "2,3")]
     [InlineData("3|", "3", "3,4,5", "1,2")]
@@ -91,8 +92,10 @@ public sealed class PreprovisionTests : IDisposable
         AssertRefused(await RunAsync(), $"'azd env set SYNOD_DROP_ACCOUNTS {dropped}'");
 
         _variables["SYNOD_DROP_ACCOUNTS"] = dropped;
+        var run = await RunAsync();
 
-        Assert.Equal(0, (await RunAsync()).ExitCode);
+        Assert.Equal(0, run.ExitCode);
+        Assert.Contains("SYNOD_DROP_ACCOUNTS=", run.Saved);
     }
 
     [FactIf(Has.Linux)]
