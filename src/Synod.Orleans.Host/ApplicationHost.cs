@@ -40,7 +40,9 @@ internal sealed class ApplicationHost : ISiloHosts
                 "SynodHost adds the ledger itself. Remove the call of AddSynodLedger, and name the store with --store or SYNOD_STORE.");
         }
 
-        if (program.Grains.Count > 0 && !builder.Services.Any(service => service.ServiceType == typeof(IGrainStorage)))
+        // Orleans registers each storage under its name, and the default one without a name too.
+        var hasDefaultStorage = builder.Services.Any(service => service.ServiceType == typeof(IGrainStorage) && !service.IsKeyedService);
+        if (program.Grains.Count > 0 && !hasDefaultStorage)
         {
             _grainState = IGrainStateStore.Of(options.GrainStorage ?? throw new SiloStartException(
                 "--grain-storage or SYNOD_GRAIN_STORAGE is missing. It names the place for the state of the application's grains."));

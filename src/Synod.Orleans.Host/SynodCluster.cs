@@ -65,11 +65,16 @@ internal static class SynodCluster
         {
             // Not dedicated, since the old grain types "ledger" and "directory" are those of an application's classes with these names.
             silo.GuardManagementGrain();
-            ApplicationGrainAccess.AddTo(silo);
         }
         else
         {
             silo.DedicateToSynod().ReportLoadSeldom();
+        }
+
+        // Even if no grain was found: the application may still add some, for example those of a plugin.
+        if (options.Program is SiloProgram.Application)
+        {
+            ApplicationGrainAccess.AddTo(silo);
         }
 
         return silo;

@@ -11,6 +11,9 @@ static void ConfigureBuilder(WebApplicationBuilder builder)
 {
     builder.Services.AddAuthentication().AddBearerToken();
     builder.Services.AddAuthorizationBuilder().SetFallbackPolicy(new AuthorizationPolicyBuilder().RequireAuthenticatedUser().Build());
+
+    // A named storage, as streams need one, must leave the default storage to the host.
+    builder.UseOrleans(silo => silo.AddMemoryGrainStorage("PubSubStore"));
     switch (builder.Configuration["VARIANT"])
     {
         case "open-grains":
