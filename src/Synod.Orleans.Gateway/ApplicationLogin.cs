@@ -36,7 +36,8 @@ internal sealed class ApplicationLogin(Func<ClaimsPrincipal, SynodCaller?> calle
             return new HostLogin(IsSignedIn: false) { ReadChallengesAsync = schemes.ReadChallengesAsync };
         }
 
-        if (!await MeetsFallbackPolicyAsync(http) || callerOf(http.User)?.Caller is not { Permissions.Count: > 0 } user)
+        var meetsPolicies = await MeetsFallbackPolicyAsync(http) && await MeetsDefaultPolicyAsync(http, schemes);
+        if (!meetsPolicies || callerOf(http.User)?.Caller is not { Permissions.Count: > 0 } user)
         {
             return new HostLogin(IsSignedIn: true);
         }
@@ -75,15 +76,25 @@ internal sealed class ApplicationLogin(Func<ClaimsPrincipal, SynodCaller?> calle
         return await policies.GetFallbackPolicyAsync();
     }
 
-    private static async Task<bool> MeetsFallbackPolicyAsync(HttpContext http)
+    private static async Task<bool> MeetsFallbackPolicyAsync(HttpContext http) =>
+        await FindFallbackPolicyAsync(http) is not { } policy || await MeetsAsync(http, policy);
+
+    private static async Task<bool> MeetsAsync(HttpContext http, AuthorizationPolicy policy)
     {
-        if (await FindFallbackPolicyAsync(http) is not { } policy)
+        var result = await http.RequestServices.GetRequiredService<IAuthorizationService>().AuthorizeAsync(http.User, http, policy);
+        return result.Succeeded;
+    }
+
+    // A scheme that counts only because the default policy names it comes with that policy's requirements, such as the token's tenant.
+    private async Task<bool> MeetsDefaultPolicyAsync(HttpContext http, LoginSchemes schemes)
+    {
+        if (schemes is not { AreOfDefaultPolicy: true, Accepted: { } scheme } || namedSchemes.Contains(scheme))
         {
             return true;
         }
 
-        var result = await http.RequestServices.GetRequiredService<IAuthorizationService>().AuthorizeAsync(http.User, http, policy);
-        return result.Succeeded;
+        var policies = http.RequestServices.GetRequiredService<IAuthorizationPolicyProvider>();
+        return await MeetsAsync(http, await policies.GetDefaultPolicyAsync());
     }
 
     private sealed class InPlaceOfFallback : IAllowAnonymous;

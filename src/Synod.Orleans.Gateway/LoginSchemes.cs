@@ -13,6 +13,12 @@ namespace Synod.Orleans;
 /// <param name="includesDefault">True if the application's default scheme counts too.</param>
 internal sealed class LoginSchemes(HttpContext http, IReadOnlyList<string> names, bool includesDefault)
 {
+    /// <summary>The scheme by which <see cref="TryAuthenticateAsync"/> found the user; null if the middleware had found one.</summary>
+    public string? Accepted { get; private set; }
+
+    /// <summary>True if the schemes are those of the default policy, and not of a fallback policy.</summary>
+    public bool AreOfDefaultPolicy => includesDefault;
+
     private bool IsSignedIn => http.User.Identities.Any(identity => identity.IsAuthenticated);
 
     /// <summary>
@@ -32,6 +38,7 @@ internal sealed class LoginSchemes(HttpContext http, IReadOnlyList<string> names
             if (await http.AuthenticateAsync(name) is { Succeeded: true } result)
             {
                 http.User = result.Principal;
+                Accepted = name;
                 break;
             }
         }

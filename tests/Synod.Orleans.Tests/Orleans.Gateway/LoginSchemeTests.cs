@@ -44,6 +44,20 @@ public sealed class LoginSchemeTests : IDisposable
     }
 
     [Fact]
+    public async Task A_token_that_fails_the_default_policy_is_refused_as_on_the_applications_routes()
+    {
+        await using var host = await StartAsync(_scratch.Data, addLogin: services =>
+        {
+            services.AddAuthentication(Cookies).AddCookie().AddBearerToken();
+            var policy = new AuthorizationPolicyBuilder(Cookies, Tokens).RequireClaim(ClaimTypes.NameIdentifier, "ann").Build();
+            services.AddAuthorizationBuilder().SetDefaultPolicy(policy);
+        });
+
+        Assert.Equal(200, (await host.SendAsync(Caller, await host.TokenAsync("ann", "read"))).Status);
+        Assert.Equal(403, (await host.SendAsync(Caller, await host.TokenAsync("bob", "read"))).Status);
+    }
+
+    [Fact]
     public async Task A_fallback_policy_that_names_schemes_keeps_the_users_of_all_others_out()
     {
         await using var host = await StartAsync(_scratch.Data, addLogin: services =>
