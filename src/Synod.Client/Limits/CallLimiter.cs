@@ -90,28 +90,38 @@ internal sealed class CallLimiter(CallLimits limits, TimeProvider clock)
             place = Enqueue(call);
         }
 
-        var patience = call.Patience < LongestWait ? call.Patience : LongestWait;
-        var firstWait = call.ReviewAfter is { } review && review < patience ? review : patience;
-        var admission = place.Value.Admitted.Task.WaitAsync(firstWait, clock, cancellationToken);
-        await admission.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (admission.IsFaulted && firstWait < patience)
+        bool isAdmitted;
+        try
         {
-            if (TryDropHopeless(place, firstWait, patience - firstWait))
+            var patience = call.Patience < LongestWait ? call.Patience : LongestWait;
+            var firstWait = call.ReviewAfter is { } review && review < patience ? review : patience;
+            var admission = place.Value.Admitted.Task.WaitAsync(firstWait, clock, cancellationToken);
+            await admission.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (admission.IsFaulted && firstWait < patience)
             {
-                return false;
+                if (TryDropHopeless(place, firstWait, patience - firstWait))
+                {
+                    return false;
+                }
+
+                admission = place.Value.Admitted.Task.WaitAsync(patience - firstWait, clock, cancellationToken);
+                await admission.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
-            admission = place.Value.Admitted.Task.WaitAsync(patience - firstWait, clock, cancellationToken);
-            await admission.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            isAdmitted = admission.IsCompletedSuccessfully && !cancellationToken.IsCancellationRequested;
         }
-
-        if (admission.IsCompletedSuccessfully && !cancellationToken.IsCancellationRequested)
+        catch (OutOfMemoryException)
         {
-            return true;
+            // The place would otherwise go to a call that never leaves it.
+            isAdmitted = false;
         }
 
-        Withdraw(place);
-        return false;
+        if (!isAdmitted)
+        {
+            Withdraw(place);
+        }
+
+        return isAdmitted;
     }
 
     /// <summary>Gives a place back, or to a waiting call.</summary>

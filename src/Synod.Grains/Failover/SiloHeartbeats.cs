@@ -85,7 +85,9 @@ internal sealed partial class SiloHeartbeats
         return Read(BeatOf);
     }
 
-    public async Task RunAsync(CancellationToken stop)
+    public Task RunAsync(CancellationToken stop) => MemoryShortage.OutlastAsync(() => BeatAsync(stop), Time);
+
+    private async Task BeatAsync(CancellationToken stop)
     {
         for (var (last, dozed) = (Time.GetTimestamp(), TimeSpan.Zero); !stop.IsCancellationRequested;)
         {

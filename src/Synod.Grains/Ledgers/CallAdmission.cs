@@ -83,11 +83,18 @@ internal sealed class CallAdmission(CallLimiter limiter, RefusedCalls refused, I
         var id = OrleansMessage.FindId(context);
         var isListed = id is not null && _waiting.TryAdd(id.Value, context.Request);
         RefusedCalls.CountWaiting(1);
-        var isAdmitted = await limiter.WaitAsync(waiting, cancellation);
-        RefusedCalls.CountWaiting(-1);
-        if (isListed)
+        bool isAdmitted;
+        try
         {
-            _waiting.TryRemove(id!.Value, out _);
+            isAdmitted = await limiter.WaitAsync(waiting, cancellation);
+        }
+        finally
+        {
+            RefusedCalls.CountWaiting(-1);
+            if (isListed)
+            {
+                _waiting.TryRemove(id!.Value, out _);
+            }
         }
 
         if (!isAdmitted && !cancellation.IsCancellationRequested)

@@ -48,18 +48,30 @@ public sealed partial class BlobShardIndex
     {
         while (!_isDisposed)
         {
-            await Task.Delay(TickPeriod, _options.Time);
-            Begin(ref _polling, PollAsync);
-            if (_parts.Room.NeedsRoom)
+            try
             {
-                Begin(ref _makingRoom, MakeRoomAsync);
+                await Task.Delay(TickPeriod, _options.Time);
+                BeginUpkeep();
             }
+            catch (OutOfMemoryException)
+            {
+                // The next tick begins the same work.
+            }
+        }
+    }
 
-            // Memtables also grow without an append, when a shard adopts a manifest.
-            if (_options.Segments.Memtables.IsExceeded)
-            {
-                Begin(ref _flushing, _options.Segments.Memtables.FlushAsync);
-            }
+    private void BeginUpkeep()
+    {
+        Begin(ref _polling, PollAsync);
+        if (_parts.Room.NeedsRoom)
+        {
+            Begin(ref _makingRoom, MakeRoomAsync);
+        }
+
+        // Memtables also grow without an append, when a shard adopts a manifest.
+        if (_options.Segments.Memtables.IsExceeded)
+        {
+            Begin(ref _flushing, _options.Segments.Memtables.FlushAsync);
         }
     }
 

@@ -19,7 +19,9 @@ internal sealed class HoldExpiry(IShard shard, CrossShardLedger ledger, ShardOpt
     private string? _failure;
 
     /// <summary>Runs until it is cancelled.</summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public Task RunAsync(CancellationToken cancellationToken) => MemoryShortage.OutlastAsync(() => WatchAsync(cancellationToken), time);
+
+    private async Task WatchAsync(CancellationToken cancellationToken)
     {
         while (!cancellationToken.IsCancellationRequested)
         {

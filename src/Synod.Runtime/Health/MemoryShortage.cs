@@ -6,6 +6,8 @@ namespace Synod.Runtime;
 /// </summary>
 internal sealed class MemoryShortage(LedgerName ledger)
 {
+    private static readonly TimeSpan LoopPause = TimeSpan.FromMilliseconds(100);
+
     private Exception? _cause;
 
     /// <summary>The first failure; null while there is none.</summary>
@@ -22,6 +24,34 @@ internal sealed class MemoryShortage(LedgerName ledger)
         OutOfMemoryException => true,
         _ => HasCaused(failure.InnerException),
     };
+
+    /// <summary>
+    /// Runs a loop, and starts it again after it has run out of memory. Even the wait between two rounds allocates, so a loop cannot
+    /// survive a full heap by catching the failures of its rounds.
+    /// </summary>
+    /// <param name="loop">A loop that may begin again after any of its steps.</param>
+    /// <param name="time">Times the pause before the next start.</param>
+    public static async Task OutlastAsync(Func<Task> loop, TimeProvider time)
+    {
+        var hasFailed = false;
+        while (true)
+        {
+            try
+            {
+                if (hasFailed)
+                {
+                    await Task.Delay(LoopPause, time);
+                }
+
+                await loop();
+                return;
+            }
+            catch (Exception e) when (HasCaused(e))
+            {
+                hasFailed = true;
+            }
+        }
+    }
 
     /// <summary>Notes a failure, unless one is noted already. The note itself needs no memory.</summary>
     public void Note(Exception cause)

@@ -84,7 +84,7 @@ public sealed class MemoryBudget(long limit, TimeProvider time)
                 return;
             }
 
-            if (isLoaded && _waiters.Any(other => other.IsLoaded && other.Lease.Ledger == lease.Ledger))
+            if (isLoaded && !MayWaitLoaded(lease.Ledger, bytes))
             {
                 throw Exhausted;
             }
@@ -150,6 +150,14 @@ public sealed class MemoryBudget(long limit, TimeProvider time)
         {
             sums.Remove(ledger);
         }
+    }
+
+    // The content of a loaded request is in memory uncounted, and takes at most a quarter of the bytes that the request asks for.
+    // Each ledger may have one such waiter, and all together may ask for twice the budget.
+    private bool MayWaitLoaded(LedgerName ledger, long bytes)
+    {
+        var loaded = _waiters.Where(waiter => waiter.IsLoaded).ToArray();
+        return !loaded.Any(waiter => waiter.Lease.Ledger == ledger) || loaded.Sum(waiter => waiter.Bytes) + bytes <= 2 * limit;
     }
 
     private void AdmitWaiters(LedgerName? except)

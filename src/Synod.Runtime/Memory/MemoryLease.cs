@@ -40,8 +40,8 @@ public sealed class MemoryLease : IDisposable
     public Task GrowToAsync(long bytes, CancellationToken cancellationToken) =>
         TryGrowTo(bytes) ? Task.CompletedTask : _budget.GrowAsync(this, bytes, isLoaded: false, cancellationToken);
 
-    /// <summary>The same for a request that is in memory already. Only one of those waits for each ledger.</summary>
-    /// <exception cref="UnavailableException">They did not fit in time, or another such request waits.</exception>
+    /// <summary>The same for a request that is in memory already. Only a limited amount of those may wait.</summary>
+    /// <exception cref="UnavailableException">They did not fit in time, or too many such requests wait.</exception>
     public Task GrowLoadedToAsync(long bytes, CancellationToken cancellationToken) =>
         TryGrowTo(bytes) ? Task.CompletedTask : _budget.GrowAsync(this, bytes, isLoaded: true, cancellationToken);
 

@@ -29,7 +29,9 @@ internal sealed partial class FirstCatchUp(FollowedLedger directory, ChangesHost
     public void Load() => _obstacle = host.Ports.Notes.HasCaughtUp ? null : "No source has answered yet.";
 
     /// <summary>Ends when the replica has caught up, and has noted that for its later starts.</summary>
-    public async Task RunAsync(CancellationToken stop)
+    public Task RunAsync(CancellationToken stop) => MemoryShortage.OutlastAsync(() => CatchUpAsync(stop), Time);
+
+    private async Task CatchUpAsync(CancellationToken stop)
     {
         if (_obstacle is null)
         {
@@ -184,8 +186,9 @@ internal sealed partial class FirstCatchUp(FollowedLedger directory, ChangesHost
             return true;
         }
 
-        // A copy that is closed between two attempts has not recovered.
-        var refusedAt = goal.Height is null ? Time.GetTimestamp() : copy?.RefusedAt;
+        // A shortage of memory may pass, like a refusal. A copy that is closed between two attempts has not recovered.
+        var failsNow = goal.Height is null || copy is { IsOutOfMemory: true };
+        var refusedAt = failsNow ? Time.GetTimestamp() : copy?.RefusedAt;
         if (own > goal.OwnHeight || (copy is not null && refusedAt is null))
         {
             goal.FailingSince = null;

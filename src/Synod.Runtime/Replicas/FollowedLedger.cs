@@ -59,8 +59,8 @@ internal sealed partial class FollowedLedger
     /// <summary>False if every source has failed or is dropped, or the copying has ended.</summary>
     public bool HasSource => _stopped is null && !_sources.Usable.All(_problems.ContainsKey);
 
-    /// <summary>True if the copy cannot be read or does not fit into memory, or a fault has ended the copying.</summary>
-    public bool IsStopped => _stopped is not null || _unreadable is not null || IsOutOfMemory;
+    /// <summary>True if the copy cannot be read, or a fault has ended the copying.</summary>
+    public bool IsStopped => _stopped is not null || _unreadable is not null;
 
     /// <summary>The timestamp of the latest failure; null if the ledger has a source, or this replica's own disk has failed.</summary>
     public long? RefusedAt => !HasSource && Volatile.Read(ref _refusedAt) is not NoRefusal and var at ? at : null;

@@ -220,7 +220,7 @@ internal sealed partial class SiloShards : IDisposable
     }
 
     /// <summary>Begins the periodic check, which keeps the shards in line with their placement.</summary>
-    public void Watch() => _watching = _cluster.RunAsync(WatchAsync);
+    public void Watch() => _watching = _cluster.RunAsync(() => MemoryShortage.OutlastAsync(WatchAsync, _ports.SiloTime));
 
     /// <summary>Ends the check, and drains the shards that are led here.</summary>
     public async Task DrainAsync(CancellationToken cancellationToken)

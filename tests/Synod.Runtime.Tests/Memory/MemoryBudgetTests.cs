@@ -65,7 +65,7 @@ public class MemoryBudgetTests
     }
 
     [Fact]
-    public async Task Only_one_loaded_request_of_a_ledger_waits()
+    public async Task Only_one_huge_loaded_request_of_a_ledger_waits()
     {
         var first = Take("a", 100);
         var waiting = Lease("b").GrowLoadedToAsync(100 * Mib, default);
@@ -73,6 +73,25 @@ public class MemoryBudgetTests
         Assert.True(Lease("b").GrowLoadedToAsync(100 * Mib, default).IsFaulted);
         first.Dispose();
         await waiting;
+    }
+
+    [Fact]
+    public async Task Loaded_requests_wait_together_until_they_ask_for_twice_the_budget()
+    {
+        MemoryLease[] held = [Take("a", 32), Take("a", 100)];
+
+        var leases = Enumerable.Range(0, 16).Select(_ => Lease("a")).ToArray();
+        var served = Task.WhenAll(leases.Select(ServeAsync));
+
+        Assert.True(Lease("a").GrowLoadedToAsync(8 * Mib, default).IsFaulted);
+        Array.ForEach(held, lease => lease.Dispose());
+        await served;
+
+        static async Task ServeAsync(MemoryLease lease)
+        {
+            await lease.GrowLoadedToAsync(8 * Mib, default);
+            lease.Dispose();
+        }
     }
 
     [Fact]

@@ -46,26 +46,63 @@ public sealed class CallBatcher<TCall, TAnswer>(
 
         if (isFirst)
         {
-            // Messages belong to no caller: they have no author, trace or request context.
-            using var flow = ExecutionContext.SuppressFlow();
-            _ = SendAllAsync();
+            BeginSending();
         }
 
         return await waiting.Answer.Task;
     }
 
+    private void BeginSending()
+    {
+        try
+        {
+            // Messages belong to no caller: they have no author, trace or request context.
+            using var flow = ExecutionContext.SuppressFlow();
+            _ = SendAllAsync();
+        }
+        catch (OutOfMemoryException e)
+        {
+            FailWaiting(e);
+        }
+    }
+
     private async Task SendAllAsync()
     {
-        await Task.Yield();
-        while (TakeMessage() is [_, ..] message)
+        try
         {
-            try
+            await Task.Yield();
+            while (TakeMessage() is [_, ..] message)
             {
-                await SendAsync(message).WaitAsync(CallBatcher.Patience, time);
+                await SendPatientlyAsync(message);
             }
-            catch (TimeoutException)
+        }
+        catch (OutOfMemoryException e)
+        {
+            FailWaiting(e);
+        }
+    }
+
+    private async Task SendPatientlyAsync(List<Waiting> message)
+    {
+        try
+        {
+            await SendAsync(message).WaitAsync(CallBatcher.Patience, time);
+        }
+        catch (TimeoutException)
+        {
+            // Its callers go on waiting for it.
+        }
+    }
+
+    // The flag is cleared first, so that the next call begins to send again even if the rest runs out of memory too.
+    private void FailWaiting(Exception failure)
+    {
+        lock (_lock)
+        {
+            _isSending = false;
+            while (_waiting.TryDequeue(out var unsent))
             {
-                // Its callers go on waiting for it.
+                unsent.Answer.TrySetException(failure);
             }
         }
     }

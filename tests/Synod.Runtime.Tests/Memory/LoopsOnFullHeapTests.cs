@@ -1,0 +1,63 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace Synod.Runtime.Tests;
+
+/// <summary>Loops that no caller could restart go on after the heap was full for a moment.</summary>
+public class LoopsOnFullHeapTests
+{
+    [Fact]
+    public async Task A_loop_starts_again_after_a_shortage_even_if_its_pause_fails_too()
+    {
+        var time = new FullHeapTime { Failures = 2 };
+        var starts = 0;
+
+        await MemoryShortage.OutlastAsync(
+            () =>
+            {
+                starts++;
+                return Task.Delay(TimeSpan.FromSeconds(1), time);
+            },
+            time);
+
+        Assert.Equal(2, starts);
+    }
+
+    [Fact]
+    public Task Any_other_failure_ends_the_loop() => Assert.ThrowsAsync<InvalidOperationException>(
+        () => MemoryShortage.OutlastAsync(() => throw new InvalidOperationException(), Simulated.Time));
+
+    [Fact]
+    public async Task A_batcher_sends_again_after_its_loop_has_run_out_of_memory()
+    {
+        var time = new FullHeapTime { Failures = 1 };
+        var batcher = new CallBatcher<int, int>(EchoAsync, time);
+
+        Assert.Equal(1, await batcher.CallAsync(1, default));
+        Assert.Equal(0, time.Failures);
+        Assert.Equal(2, await batcher.CallAsync(2, default));
+
+        static async Task<int[]> EchoAsync(int[] calls)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(1), Simulated.Time);
+            return calls;
+        }
+    }
+
+    /// <summary>A clock whose first timers cannot be allocated.</summary>
+    private sealed class FullHeapTime : TimeProvider
+    {
+        public int Failures { get; set; }
+
+        [SuppressMessage("Usage", "CA2201", Justification = "It stands in for the runtime.")]
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            if (Failures > 0)
+            {
+                Failures--;
+                throw new OutOfMemoryException();
+            }
+
+            return Simulated.Time.CreateTimer(callback, state, dueTime, period);
+        }
+    }
+}
