@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Options;
-using Synod.Client;
 using Synod.Hosting;
 using Synod.Ledger;
 

@@ -2,8 +2,8 @@ using System.Reflection;
 
 namespace Synod.Grains;
 
-/// <summary>Reads the message of an incoming call. Orleans keeps it internal, so this uses reflection. Only waiting calls need it.</summary>
-/// <remarks>With a version of Orleans that has other names, each method returns null, and callers fall back on defaults.</remarks>
+/// <summary>Reads the message of an incoming call. Orleans keeps it internal, so this uses reflection.</summary>
+/// <remarks>Only waiting calls need it. If Orleans has other names, each method returns null, and callers fall back on defaults.</remarks>
 internal static class OrleansMessage
 {
     private const BindingFlags AnyInstance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;

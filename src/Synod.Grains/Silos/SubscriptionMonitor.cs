@@ -1,4 +1,3 @@
-using Orleans.Metadata;
 using Orleans.Runtime.Placement;
 
 namespace Synod.Grains;

@@ -25,7 +25,7 @@ public sealed record BlobIndexOptions(string StoreId, ReadOnlyMemory<byte> Secre
     /// <summary>The lines grow by at least this many bytes between two files of all totals.</summary>
     internal long LinesPerTotals { get; init; } = 64 << 20;
 
-    /// <summary>How many pieces all shards may upload at once. With its copies, each takes 3 MiB of <see cref="HeapPlan.Uploads"/>.</summary>
+    /// <summary>How many pieces all shards may upload at once. With its copies, each takes 3 MiB of their budget.</summary>
     internal int MaxUploads { get; init; } = (int)Math.Clamp(HeapPlan.OfProcess.Uploads / (3 << 20), 2, 32);
 
     internal SegmentOptions Segments { get; init; } = new();

@@ -14,11 +14,8 @@ internal static class FactBuffers
     // Sizes are powers of two, so the buffers of all sizes take twice as much as those of the largest.
     private const int PooledBytesPerRecord = 2 * BuffersPerSize * FactRecord.Bytes;
 
-    private static readonly int MaxRecords = LargestPooled(HeapPlan.OfProcess.Memtables / 3);
-    private static readonly ArrayPool<FactRecord> Pool = ArrayPool<FactRecord>.Create(MaxRecords, BuffersPerSize);
-
-    /// <summary>The most bytes that the pool keeps: up to a third of <see cref="HeapPlan.Memtables"/>.</summary>
-    public static long MaxPooledBytes => (long)MaxRecords * PooledBytesPerRecord;
+    private static readonly ArrayPool<FactRecord> Pool =
+        ArrayPool<FactRecord>.Create(LargestPooled(MemtableBudget.PoolBytes), BuffersPerSize);
 
     /// <summary>A buffer for at least this many records, with arbitrary contents.</summary>
     public static FactRecord[] Rent(int records) => Pool.Rent((int)BitOperations.RoundUpToPowerOf2((uint)records));

@@ -21,8 +21,11 @@ internal sealed class MemtableBudget(long limit, long uncountedBytes = 12 << 10)
     // Written under _lock.
     private long _used;
 
+    /// <summary>The part of <see cref="HeapPlan.Memtables"/> that is left to the pool of buffers.</summary>
+    public static long PoolBytes => HeapPlan.OfProcess.Memtables / 3;
+
     /// <summary>The budget of this process.</summary>
-    public static MemtableBudget Shared { get; } = new(HeapPlan.OfProcess.Memtables - FactBuffers.MaxPooledBytes);
+    public static MemtableBudget Shared { get; } = new(HeapPlan.OfProcess.Memtables - PoolBytes);
 
     /// <summary>The bytes that are counted.</summary>
     public long Used => Volatile.Read(ref _used);

@@ -16,16 +16,16 @@ public class EmbeddedLimitTests
         await using var ledgers = new WatchedLedgers();
         var clock = new ManualTimeProvider();
         var options = new SynodClientOptions { MaxCallsInFlight = 1, Clock = clock };
-        ISynodClient client = new EmbeddedClient(new OpenLedgers(ledgers), options, new GatewayOptions());
-        await client.CreateLedgerAsync(Samples.Bank);
+        var client = new EmbeddedClient(new OpenLedgers(ledgers), options, new GatewayOptions());
+        await client.CreateLedgerAsync(Samples.Bank, shards: 1, default);
         var gate = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         ledgers.Gate = gate.Task;
-        var running = client.SubmitAsync(Samples.Bank, Samples.Transaction("first", 1));
-        var unsent = client.SubmitAsync(Samples.Bank, Samples.Transaction("second", 1));
+        var running = client.SubmitAsync(Samples.Bank, Samples.Transaction("first", 1), default);
+        var unsent = client.SubmitAsync(Samples.Bank, Samples.Transaction("second", 1), default);
 
         await clock.PassAsync(options.Retry.TotalTime * 0.9);
         await Assert.ThrowsAsync<SynodUnavailableException>(() => unsent);
-        var later = client.SubmitAsync(Samples.Bank, Samples.Transaction("third", 1));
+        var later = client.SubmitAsync(Samples.Bank, Samples.Transaction("third", 1), default);
         gate.SetResult();
 
         // The ledger has no accounts.
