@@ -6,8 +6,8 @@ internal enum CallWay
     /// <summary><c>ISynodClient</c> over HTTP, with the addresses of all silos.</summary>
     Http,
 
-    /// <summary>The same without a limit of calls in flight, as the clients of other languages and of earlier versions call.</summary>
-    UnlimitedHttp,
+    /// <summary><c>ISynodClient</c> over HTTP, with twice as many calls in flight as its one silo runs and queues.</summary>
+    CrowdedHttp,
 
     /// <summary><c>ISynodClient</c> in an Orleans client app.</summary>
     ClientApp,

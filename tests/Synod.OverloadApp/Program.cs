@@ -1,6 +1,6 @@
 // The application of the benchmark "overload". POST /offer makes payments in one way, with the clients' default timeouts and retries.
 //
-//   --Way Http|UnlimitedHttp --Servers URL,URL,...
+//   --Way Http|CrowdedHttp --Servers URL,URL,...
 //   --Way ClientApp|LedgerGrain --Gateways HOST:PORT,HOST:PORT,...
 //   --Way Grains --Database CONNECTION --Key FILE --Data DIRECTORY --SiloPort PORT --GatewayPort PORT --PrimaryPort PORT
 
@@ -21,8 +21,8 @@ switch (way)
     case CallWay.Http:
         builder.Services.AddSynodClient(settings["Servers"]!);
         break;
-    case CallWay.UnlimitedHttp:
-        builder.Services.AddSynodClient(settings["Servers"]!, new SynodClientOptions { MaxCallsInFlight = int.MaxValue });
+    case CallWay.CrowdedHttp:
+        builder.Services.AddSynodClient(settings["Servers"]!.Split(',')[0], new SynodClientOptions { MaxCallsInFlight = 4_096 });
         break;
     case CallWay.ClientApp or CallWay.LedgerGrain:
         builder.UseOrleansClient(client => client.UseSynod(cluster => cluster.Gateways = settings["Gateways"]!.Split(',')));

@@ -17,7 +17,6 @@ internal static class OverloadCommand
         ways.AllowMultipleArgumentsPerToken = true;
         outages.AllowMultipleArgumentsPerToken = true;
         times.AllowMultipleArgumentsPerToken = true;
-        times.Arity = ArgumentArity.ZeroOrMore;
         var duration = LoadOptions.Of("--duration", "Seconds for which each load is offered.", 60);
         var outage = LoadOptions.Of("--outage", "Seconds for which the database is frozen in an outage; 0 for no outage.", 30);
         var vote = LoadOptions.Of("--vote-ms", "Milliseconds that are added to each vote. They set the calm rate.", 800);
