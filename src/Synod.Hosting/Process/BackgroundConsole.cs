@@ -148,6 +148,10 @@ internal sealed class BackgroundWriter : TextWriter
             {
                 // The reader is gone, or the disk of a log file is full. A service goes on without its log.
             }
+            catch (OutOfMemoryException)
+            {
+                // The line is lost. Unhandled on this thread, a heap that is full for a moment would end the process.
+            }
         }
     }
 

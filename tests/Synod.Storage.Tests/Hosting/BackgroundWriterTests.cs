@@ -65,15 +65,17 @@ public sealed class BackgroundWriterTests
         Assert.Equal(["Listening here\n", "and there"], _read);
     }
 
-    [Fact]
-    public void A_reader_that_is_gone_ends_nothing()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_reader_that_is_gone_or_a_full_heap_ends_nothing(bool isHeapFull)
     {
         var attempts = 0;
         using var writer = new BackgroundWriter(
             _ =>
             {
                 attempts++;
-                throw new IOException("broken pipe");
+                throw isHeapFull ? new InsufficientMemoryException() : new IOException("broken pipe");
             },
             Encoding.UTF8);
 
