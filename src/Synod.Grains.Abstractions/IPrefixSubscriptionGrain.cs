@@ -54,4 +54,8 @@ internal sealed class LedgerPosition
     /// <summary>By shard, a height up to which all events are delivered.</summary>
     [Id(1)]
     public Dictionary<int, ulong> Heights { get; set; } = [];
+
+    /// <summary>By shard, the hash of the block at that height. Another store may have reached the same height.</summary>
+    [Id(2)]
+    public Dictionary<int, string> Hashes { get; set; } = [];
 }

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -51,16 +52,7 @@ internal sealed class PrivateGateway : IDisposable
         additions?.AddServices(builder.Services);
         _app = builder.Build();
         _pipeline.Attach(_app);
-        _app.Use(async (http, next) =>
-        {
-            // A web server may start before the silo. Requests in memory have waited already, or are those of the declarations.
-            if (http.Features.Get<BufferedRequest>() is null && http.Request.Path.StartsWithSegments("/v1/ledgers"))
-            {
-                await declarations(http.RequestAborted);
-            }
-
-            await next(http);
-        });
+        _app.Use((http, next) => AfterDeclarationsAsync(http, next, declarations));
         _app.MapSynodGateway();
         additions?.Map(_app);
         _app.UseEndpoints(_ => { }).Build();
@@ -106,5 +98,25 @@ internal sealed class PrivateGateway : IDisposable
             await declarations(cancellationToken);
             return await services.GetRequiredService<GatewayPipeline>().SendAsync(call, options?.ApiKey is null, cancellationToken);
         }
+    }
+
+    // A web server may start before the silo. Requests in memory have waited already, or are those of the declarations.
+    private static async Task AfterDeclarationsAsync(HttpContext http, RequestDelegate next, AwaitDeclarations declarations)
+    {
+        if (http.Features.Get<BufferedRequest>() is null && http.Request.Path.StartsWithSegments("/v1/ledgers"))
+        {
+            try
+            {
+                await declarations(http.RequestAborted).WaitAsync(Timeouts.Submit, http.RequestAborted);
+            }
+            catch (TimeoutException)
+            {
+                var starting = new UnavailableException(UnavailableReason.Starting, "The declared ledgers are not set up yet. Try again.");
+                await new ProblemAnswer(Outcomes.ProblemOf(starting)).ExecuteAsync(http);
+                return;
+            }
+        }
+
+        await next(http);
     }
 }

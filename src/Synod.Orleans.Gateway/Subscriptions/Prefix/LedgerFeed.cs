@@ -18,7 +18,7 @@ internal sealed record FeedContext(
 internal sealed class LedgerFeed(LedgerName ledger, FeedContext context)
 {
     // By shard.
-    private readonly Dictionary<int, ulong> _listed = [];
+    private readonly Dictionary<int, HeadSummary> _listed = [];
 
     // True if the ledger may have changed since the last pass began.
     private bool _hasNews = true;
@@ -56,9 +56,9 @@ internal sealed class LedgerFeed(LedgerName ledger, FeedContext context)
     public void Note(HeadSummary head)
     {
         // Not only higher: a recovery with data loss lowers a height, and the subscription must report that.
-        if (!_listed.TryGetValue(head.Shard, out var known) || known != head.Height)
+        if (!_listed.TryGetValue(head.Shard, out var known) || known.Height != head.Height)
         {
-            _listed[head.Shard] = head.Height;
+            _listed[head.Shard] = head;
             _hasNews = true;
         }
     }
@@ -82,7 +82,7 @@ internal sealed class LedgerFeed(LedgerName ledger, FeedContext context)
             {
                 await ForgetAsync(_stored, stop);
             }
-            else if (_pass is null && IsListedAs(_stored.State.Heights))
+            else if (_pass is null && IsListedAs(_stored.State))
             {
                 _hasNews = false;
             }
@@ -126,7 +126,7 @@ internal sealed class LedgerFeed(LedgerName ledger, FeedContext context)
             // An empty page may have more behind it. Only one that does not move the cursor is the end.
             if (page.Next == pass.Cursor)
             {
-                await stored.SaveAsync(new LedgerPosition { Cursor = pass.Cursor, Heights = pass.Heights }, stop);
+                await stored.SaveAsync(pass.ToPosition(), stop);
                 _pass = null;
                 return;
             }
@@ -134,7 +134,8 @@ internal sealed class LedgerFeed(LedgerName ledger, FeedContext context)
             // Most passes have one page, and so one write. A crash repeats at most the events of one page.
             if (page.Events.Count > 0 && pass.Cursor != (stored.State.Cursor ?? SynodClient.Start))
             {
-                await stored.SaveAsync(new LedgerPosition { Cursor = pass.Cursor, Heights = stored.State.Heights }, stop);
+                var before = stored.State;
+                await stored.SaveAsync(new LedgerPosition { Cursor = pass.Cursor, Heights = before.Heights, Hashes = before.Hashes }, stop);
             }
 
             pass.Page = new PageDelivery(context.Subscription.Subscribers, page, KeysOf);
@@ -146,8 +147,10 @@ internal sealed class LedgerFeed(LedgerName ledger, FeedContext context)
     }
 
     // A ledger that was behind when the last activation ended has no listed heights.
-    private bool IsListedAs(Dictionary<int, ulong> heights) =>
-        _listed.Count > 0 && _listed.All(shard => heights.GetValueOrDefault(shard.Key) == shard.Value);
+    private bool IsListedAs(LedgerPosition position) => _listed.Count > 0 && _listed.Values.All(head => IsAt(head, position));
+
+    private static bool IsAt(HeadSummary head, LedgerPosition position) => position.Heights.GetValueOrDefault(head.Shard) == head.Height
+        && (head.Hash is not { } hash || position.Hashes.GetValueOrDefault(head.Shard) == hash.ToString());
 
     private async Task<Pass> BeginPassAsync(string? cursor, CancellationToken stop)
     {
@@ -156,22 +159,28 @@ internal sealed class LedgerFeed(LedgerName ledger, FeedContext context)
         // A strong read. A deposed leader could otherwise end the pass before the listed heights, since reads of events are local.
         var heads = (await context.Client.ReadLedgerAsync(ledger, stop)).Heads;
         cursor ??= await FindFirstCursorAsync(context.Client, ledger, context.Subscription.Options.Query, context.SkipsUntil, stop);
-        return new Pass(heads.ToDictionary(head => head.Shard, head => head.Height)) { Cursor = cursor };
+        return new Pass(heads) { Cursor = cursor };
     }
 
     private IEnumerable<string> KeysOf(LedgerEvent happened) => happened.Time <= context.SkipsUntil
         ? []
         : context.Subscription.KeysOf(happened).Select(key => SubscriberKey.Of(ledger, key));
 
-    /// <param name="heights">The heights of the shards before the first read.</param>
-    private sealed class Pass(Dictionary<int, ulong> heights)
+    /// <param name="heads">The heads of the shards before the first read.</param>
+    private sealed class Pass(IReadOnlyList<HeadDetails> heads)
     {
-        public Dictionary<int, ulong> Heights => heights;
-
         /// <summary>The end of the last page that is delivered.</summary>
         public required string Cursor { get; set; }
 
         /// <summary>The page after it; null until it is read.</summary>
         public PageDelivery? Page { get; set; }
+
+        /// <summary>The position after its last page.</summary>
+        public LedgerPosition ToPosition() => new()
+        {
+            Cursor = Cursor,
+            Heights = heads.ToDictionary(head => head.Shard, head => head.Height),
+            Hashes = heads.ToDictionary(head => head.Shard, head => head.Hash.ToString()),
+        };
     }
 }

@@ -173,7 +173,10 @@ internal sealed partial class PrefixBacklog(FeedContext context, SubscriptionPac
             foreach (var (ledger, failing) in _failing.Where(one => one.Value.Pause?.IsOver(polls) == true))
             {
                 failing.Pause = null;
-                _retries.Writer.TryWrite(_feeds[ledger]);
+
+                // A ledger that has lost one call with a silo must not wait behind the ledgers whose grains hang.
+                var queue = failing is { Attempts: 1, Failure.IsPassing: true } ? _ready : _retries;
+                queue.Writer.TryWrite(_feeds[ledger]);
             }
         }
     }
