@@ -63,7 +63,6 @@ internal sealed class OverloadBench(OverloadCluster cluster, CallWay way, Overlo
         var seconds = (outage + plan.Duration).TotalSeconds;
         var offering = OfferAsync(new Offer(payee, seconds) { Rate = CalmRate * times / cluster.Apps.Count });
         await FreezeDatabaseAsync(outage);
-        var demotionsByThaw = ListDemotions();
         var memory = await WatchMemoryAsync(offering);
         var results = await offering;
         await Pause.ForAsync(OverloadPlan.Recovery, stop);
@@ -81,8 +80,7 @@ internal sealed class OverloadBench(OverloadCluster cluster, CallWay way, Overlo
             Refused = refused,
             Unknown = unknown,
             SiloMib = memory >> 20,
-            OutageDemotions = [.. demotionsByThaw.Skip(earlierDemotions.Length)],
-            Demotions = [.. ListDemotions().Skip(demotionsByThaw.Length)],
+            Demotions = [.. ListDemotions().Skip(earlierDemotions.Length)],
             LaterMs = laterMs,
         };
     }

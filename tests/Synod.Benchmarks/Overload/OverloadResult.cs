@@ -31,10 +31,7 @@ internal sealed record OverloadResult(CallWay Way, double OutageSeconds, double 
     /// <summary>The most resident memory of a silo.</summary>
     public long SiloMib { get; init; }
 
-    /// <summary>The log's line for each demotion in the outage. A leader cannot tell that from a fault of its own.</summary>
-    public IReadOnlyList<string> OutageDemotions { get; init; } = [];
-
-    /// <summary>The log's line for each other demotion.</summary>
+    /// <summary>The log's line for each demotion.</summary>
     public IReadOnlyList<string> Demotions { get; init; } = [];
 
     /// <summary>The latency of a lone payment, <see cref="OverloadPlan.Recovery"/> after the last call has ended.</summary>
@@ -62,8 +59,7 @@ internal sealed record OverloadResult(CallWay Way, double OutageSeconds, double 
     public override string ToString() =>
         $"| {Way}{(OutageSeconds > 0 ? $", outage of {OutageSeconds} s" : "")} | {CalmRate:N0}/s | {Offered:0.0}x | {Served:0%} "
         + $"| {Acknowledged:N0} | {Refused:N0} | {Unknown:N0} | {SiloMib:N0} MiB "
-        + $"| {Demotions.Count}{(OutageDemotions.Count > 0 ? $", and {OutageDemotions.Count} in the outage" : "")} "
-        + $"| {CalmMs:N0}, {LaterMs:N0} ms |";
+        + $"| {Demotions.Count} | {CalmMs:N0}, {LaterMs:N0} ms |";
 
     private string Name => $"{Way} at {Offered:0.0} times the calm rate";
 }
