@@ -9,6 +9,7 @@ namespace Synod.Grains.Tests;
 
 /// <summary>The heaps of silos are full for a while. The bank's shard runs out of memory there at its next commit.</summary>
 [Trait("Tier", "Thorough")]
+[SuppressMessage("Reliability", "CA1001", Justification = "The asynchronous end disposes of them.")]
 public sealed class OutOfMemoryTests : IAsyncLifetime
 {
     private static readonly ShardKey Key = new(LedgerCluster.Bank, 0);
