@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Reflection;
 using System.Text.RegularExpressions;
 using Synod.Ledger;
+using Synod.Runtime;
 
 namespace Synod.Cli.Tests;
 
@@ -28,7 +29,10 @@ public sealed partial class LimitsPageTests
         {
             var path = figure.Groups["name"].Value.Split('.');
             var type = Assert.Single(types[path[0]], type => type.GetMember(path[1], Any).Length > 0);
-            var value = path.Skip(2).Aggregate(Read(type, path[1], null), (owner, name) => Read(owner.GetType(), name, owner));
+
+            // The budgets of a heap of 100 bytes are their percentages.
+            object? example = type == typeof(HeapPlan) ? new HeapPlan(100) : null;
+            var value = path.Skip(2).Aggregate(Read(type, path[1], example), (owner, name) => Read(owner.GetType(), name, owner));
             var unit = figure.Groups["unit"].Value switch { "KiB" => 1 << 10, "MiB" => 1 << 20, "days" => 86_400, _ => 1 };
             Assert.Equal(
                 value is TimeSpan time ? time.TotalSeconds : Convert.ToDouble(value, CultureInfo.InvariantCulture),
@@ -55,7 +59,7 @@ public sealed partial class LimitsPageTests
         ? property.GetValue(property.GetMethod!.IsStatic ? null : owner ?? Activator.CreateInstance(type))!
         : type.GetField(name, Any)!.GetValue(owner)!;
 
-    [GeneratedRegex(@"(?<number>\d[\d,]*)( (?<unit>KiB|MiB|s|days))?(<!-- (?<name>\S+) -->)?")]
+    [GeneratedRegex(@"(?<number>\d[\d,]*)( (?<unit>KiB|MiB|s|days)|%)?(<!-- (?<name>\S+) -->)?")]
     private static partial Regex Figure();
 
     [GeneratedRegex("`.*?`")]
