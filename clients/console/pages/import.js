@@ -89,8 +89,16 @@ function preview(page, result, file, input, notice) {
   }
 
   /** @param {Api.ImportPreview} plan */
-  const content = plan => plan.questions.length > 0 ? questions(plan, answers, retry, () => typed.edited())
-    : [obstacles(plan, reconcile, allow), checks(plan, page.signal, () => checking(plan)), planned(page, plan, refresh, notice)];
+  function content(plan) {
+    if (plan.questions.length > 0) {
+      return questions(plan, answers, retry, () => typed.edited());
+    }
+
+    const verdicts = h('div', checks(plan, page.signal, () => checking(plan)));
+    const revoke = (/** @type {number} */ refused) => put(verdicts, checks(withoutChecks(plan, refused), page.signal, () => null));
+    return [obstacles(plan, reconcile, allow), verdicts, planned(page, plan, { refresh, revoke }, notice)];
+  }
+
   put(result,
     h('h2', h('bdi', file.name)),
     later(asked.then(content), 'Reading the file …', refusal),
@@ -135,6 +143,16 @@ function checks({ checks: all = [] }, signal, offer) {
 }
 
 /**
+ * A preview whose checks no longer hold, since the ledger has refused some of its lines.
+ * @param {Api.ImportPreview} plan
+ * @param {number} refused
+ */
+function withoutChecks(plan, refused) {
+  const detail = `not checked: ${count(refused)} of the file’s lines did not enter the ledger`;
+  return { ...plan, checks: (plan.checks ?? []).map(({ account, asset, netChange }) => ({ account, asset, netChange, detail })) };
+}
+
+/**
  * @param {Api.ImportPreview} plan
  * @param {URLSearchParams | undefined} values
  * @param {() => void} check
@@ -174,10 +192,12 @@ function obstacles({ refusedLines, proposed, warning: text }, reconcile, allow) 
 /**
  * @param {Page} page
  * @param {Api.ImportPreview} plan
- * @param {() => boolean} refresh Starts a new preview if a field was changed, and then returns true.
+ * @param {object} actions
+ * @param {() => boolean} actions.refresh Starts a new preview if a field was changed, and then returns true.
+ * @param {(refused: number) => void} actions.revoke Takes the checks back.
  * @param {string} [notice]
  */
-function planned(page, plan, refresh, notice) {
+function planned(page, plan, { refresh, revoke }, notice) {
   const { signal } = page;
   const progress = h('div', { role: 'status' }, notice && plan.new > 0 && h('div.note', h('p', notice)));
   /** @type {(transfers: Api.Transfer[], cell: (transfer: Api.Transfer) => Child) => Child} */
@@ -186,7 +206,7 @@ function planned(page, plan, refresh, notice) {
     h('dl.facts.large', fact('Transactions', count(plan.new)), fact('Refused lines', count(plan.refused)),
       fact('Already there', count(plan.alreadyThere ?? 0)),
       plan.ignoredLines.map(({ reason, lines }) => fact(`Left out: ${reason}`, count(lines)))),
-    plan.new > 0 && form('form.stack', () => refresh() || write(page, plan, progress),
+    plan.new > 0 && form('form.stack', () => refresh() || write(page, plan, progress, revoke),
       plan.proposed ? h('label.option', h('input', { type: 'checkbox', required: true }),
         `Also import the ${counted(plan.proposed, 'line')} that the books may have already`) : null,
       h('button.primary', `Import ${counted(plan.new, 'transaction')}`)),
@@ -212,8 +232,9 @@ function planned(page, plan, refresh, notice) {
  * @param {Page} page
  * @param {Api.ImportPreview} plan
  * @param {HTMLElement} progress
+ * @param {(refused: number) => void} revoke Is called if the ledger refuses lines.
  */
-async function write({ ledger: { name: ledger }, signal }, { accounts, transactions, balances }, progress) {
+async function write({ ledger: { name: ledger }, signal }, { accounts, transactions, balances }, progress, revoke) {
   /** @type {(kind: string, items: object[]) => Promise<Api.Results['results']>} */
   async function post(kind, items) {
     const results = [];
@@ -247,6 +268,10 @@ async function write({ ledger: { name: ledger }, signal }, { accounts, transacti
   const results = await post('transactions', transactions.map(one => ({ ...one, line: undefined, asset: undefined })));
   const refused = results.flatMap(({ problem }, i) => problem ? [{ line: transactions[i].line, detail: problem.detail }] : []);
   const done = (/** @type {number} */ status) => count(results.filter(one => one.status === status).length);
+  if (refused.length > 0) {
+    revoke(refused.length);
+  }
+
   put(progress,
     h(refused.length > 0 ? 'div.note.warning' : 'div.note', h('strong', refused.length > 0 ? 'Imported in part' : 'Imported'),
       h('p', `${done(201)} new, ${done(200)} already there, ${count(refused.length)} refused by the ledger. `,

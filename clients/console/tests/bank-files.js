@@ -64,6 +64,20 @@ promise('Import uses the control totals, the date, the account and the categorie
   assert.deepEqual(await booked(), ['2025-03-02 expenses giro 400', '2025-03-05 costs:rent giro 70000', '2025-03-21 giro income 2000']);
 });
 
+promise('an import that a limit cuts short is no longer called checked', async ({ visit }) => {
+  const { user, at, choose } = await begin(visit, 'cut-short', 'import');
+  await open.send('PATCH', `${at}/accounts/expenses`, { debitLimits: [{ per: 'month', amount: '10000' }] });
+  await choose();
+  await user.fill('Figure for bank', '-684');
+  await user.fill('Date for these lines', '2025-03-02');
+  has(await user.press(IMPORT), 'checked against your net change');
+
+  const text = await user.press(IMPORT);
+
+  has(text, 'Imported in part', 'not checked: 1 of the file’s lines did not enter the ledger');
+  assert.doesNotMatch(text, /checked against/);
+});
+
 promise('Import uses an edited mapping, and asks if the categories were edited too', async ({ visit }) => {
   const { page, user, booked, choose } = await begin(visit, 'own-mapping', 'import');
   await choose();

@@ -100,8 +100,8 @@ internal sealed class ImportCommand
         using var input = await ImportFile.OpenAsync(path, session.Cancel);
         using var output = OutputFile.Create(mapPath, path);
         var (suggestion, run) = await input.SuggestAsync(new(_answers.GivenIn(session)), session.Host.Clock.GetUtcNow());
-        var checks = run is null ? null : await CheckFiguresAsync(session, input, MapVersion2.Read(suggestion.Document));
-        var report = run is null ? null : ReportOf(session, run.Tally, run.Warning, checks ?? run.Checks, run.Target, TimeSpan.Zero);
+        var control = run is null ? null : await CheckFiguresAsync(session, input, MapVersion2.Read(suggestion.Document));
+        var report = run is null ? null : ReportOf(session, run.Tally, run.Warning, (control ?? run).Checks, run.Target, TimeSpan.Zero);
         var result = new SuggestReport(path, mapPath, [.. suggestion.Questions.Select(q => q.Text)], suggestion.Questions, report);
         output.Stream.Write(Encoding.UTF8.GetBytes(MapText.Write(suggestion)));
         output.Complete();
@@ -143,14 +143,17 @@ internal sealed class ImportCommand
         var tally = new ImportTally(report is null ? null : report.Write);
         var dryRun = session.Get(_dryRun) ? new DryRun() : null;
         var target = dryRun ?? await TargetAsync(session, map, file, input.Scratch);
-        var checks = await CheckFiguresAsync(session, input, map);
+        var control = await CheckFiguresAsync(session, input, map);
         var importer = new Importer(map, target, tally, new LineIds(input.Scratch), session.Get(_batch));
         var started = session.Host.Clock.GetTimestamp();
+        IReadOnlyList<AccountCheck> checks;
         try
         {
             var totals = await session.Output.WithProgressAsync(
                 Path.GetFileName(path), input.Length, progress => importer.RunAsync(file, () => progress.Report(input.Position)));
-            checks ??= totals.Checks;
+
+            // The control totals were checked before the ledger could refuse a line.
+            checks = control is null || totals.RefusedByLedger > control.RefusedByLedger ? totals.Checks : control.Checks;
             report?.Complete();
         }
         catch (FormatException exception)
@@ -176,7 +179,7 @@ internal sealed class ImportCommand
     }
 
     // Checks the control totals in a dry run of their own; null if none is given. Only a closing balance needs the ledger.
-    private async Task<IReadOnlyList<AccountCheck>?> CheckFiguresAsync(CommandSession session, ImportFile input, ImportMap map)
+    private async Task<Rehearsal?> CheckFiguresAsync(CommandSession session, ImportFile input, ImportMap map)
     {
         if (_figures.GivenIn(session) is not [_, ..] given)
         {
@@ -191,9 +194,8 @@ internal sealed class ImportCommand
             ? new ImportLedger(default, LedgerCalendar.OfUtc)
             : await ImportDates.OfAsync(session, found, session.Get(_effective));
         var source = found is null ? null : new LedgerLines(session.Client, books.Name, session.Cancel);
-        var rehearsal = await input.GuardAsync(() => Rehearsal.RunAsync(
+        return await input.GuardAsync(() => Rehearsal.RunAsync(
             map, input.Content, input.Scratch, books.Calendar, new ImportTally(), run, Compare, new ControlTotals(figures, books, source)));
-        return rehearsal.Checks;
 
         ComparedRun? Compare(MappedFile lines) => source is null
             ? null

@@ -18,6 +18,9 @@ internal sealed partial class DateText
     private readonly string _format;
     private readonly bool _hasZone;
 
+    // The format without its seconds, or with seconds if it has none. A spreadsheet drops them from the dates that it recognises.
+    private readonly string? _otherSeconds;
+
     // No .NET format covers all of RFC 3339. So a format that matches some of its times accepts all of them.
     private readonly bool _isRfc3339;
 
@@ -29,7 +32,7 @@ internal sealed partial class DateText
         _hasZone = format.AsSpan().ContainsAny('z', 'K') || format.TrimEnd('\'') is [.., 'Z'];
         _isRfc3339 = _hasZone && _format.StartsWith("yyyy-MM-dd H", StringComparison.Ordinal);
         HasTime = format != Serial && format.AsSpan().ContainsAny('H', 'h');
-
+        _otherSeconds = HasTime ? ToggleSeconds(_format) : null;
         Day = HasTime && !_hasZone && DayBeforeTime().Match(_format) is { Success: true } day ? day.Value : null;
 
         // The century of two-digit years must not depend on the machine's settings.
@@ -65,6 +68,7 @@ internal sealed partial class DateText
         date = default;
         return (_hasZone ? written.Offset is not null : string.IsNullOrEmpty(written.Offset))
             && (TryParseExact(written.Local + written.Offset, Abbreviated(_format), out date)
+                || (_otherSeconds is not null && TryParseExact(written.Local + written.Offset, Abbreviated(_otherSeconds), out date))
                 || (Day is not null
                     && DateTimeOffset.TryParseExact(written.Local, Abbreviated(Day), _culture, DateTimeStyles.AssumeUniversal, out date)));
 
@@ -94,6 +98,9 @@ internal sealed partial class DateText
     public string ToIso(DateTimeOffset date) =>
         date.ToString("s", CultureInfo.InvariantCulture) is var iso && HasTime ? iso : iso[.."yyyy-MM-dd".Length];
 
+    private static string ToggleSeconds(string format) =>
+        Seconds().IsMatch(format) ? Seconds().Replace(format, "") : Minutes().Replace(format, "$0${mark}ss");
+
     private bool TryParseExact(string text, string format, out DateTimeOffset date)
     {
         if (Format != Serial)
@@ -112,6 +119,12 @@ internal sealed partial class DateText
 
     [GeneratedRegex("^[^Hh']+?(?=,? [Hh][^dMy]*$)")]
     private static partial Regex DayBeforeTime();
+
+    [GeneratedRegex(@"[:.]ss(\.[Ff]+)?")]
+    private static partial Regex Seconds();
+
+    [GeneratedRegex("(?<mark>[:.])mm")]
+    private static partial Regex Minutes();
 
     [GeneratedRegex("(?=29|30)")]
     private static partial Regex LateDay();

@@ -6,7 +6,10 @@ internal static class FileProof
     // A table that has opening and closing balances begins with one of them.
     private const int FirstRows = 5;
 
-    /// <summary>The places where the file's lines do not add up, and the lines that do. Without a reading there is no coverage.</summary>
+    /// <summary>
+    /// Warnings of the places where the file's lines do not add up and of records that are not lines, and the lines that do add up.
+    /// Without a reading there is no coverage.
+    /// </summary>
     /// <param name="map">The mapping.</param>
     /// <param name="header">The names of the columns.</param>
     /// <param name="above">How many rows stand before the first line.</param>
@@ -19,7 +22,9 @@ internal static class FileProof
             if (map.File.Format is not ("csv" or "xlsx"))
             {
                 await using var mapped = open(map);
-                return StatementSums.Check(file.Lines(map.File), mapped.Read);
+                var unread = new UnreadRecords();
+                var (gaps, coverage) = StatementSums.Check(file.Lines(map.File, unread), mapped.Read);
+                return (gaps.Concat(unread.Warnings), coverage);
             }
 
             if (map.Balance is null && TableColumns.Names(header).Except(map.Transfers.Columns).FirstOrDefault(IsBalance) is { } column)

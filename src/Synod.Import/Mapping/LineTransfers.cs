@@ -113,6 +113,10 @@ internal sealed class StatementTransfers(
     public IEnumerable<string> Categories =>
         rules.Where(rule => rule.When.Count > 0).SelectMany(rule => new[] { rule.From?.Literal, rule.To?.Literal }).OfType<string>();
 
+    /// <summary>True if a rule has a condition that a value of a column meets.</summary>
+    public bool HasRuleFor(string column, string value) =>
+        rules.Any(rule => rule.When.Any(condition => condition.Column == column && condition.Matches(value)));
+
     public LineMove? Of(LineValues line, Asset asset, out string problem)
     {
         if (!TryOwnSide(line, asset, out var own, out var change, out problem))

@@ -217,7 +217,7 @@ internal sealed class MappedFile : IAsyncDisposable
                     IAsyncEnumerable<TableRow> Lines() => reading.Read().Skip(skipped).Where(IsData(row, map));
                     MappedFile By(ImportMap other) => new(other, MapperOf(other, header), Lines, order);
                     var (gaps, coverage) = isChecked ? await FileProof.CheckAsync(map, file, reading, header, skipped, By) : ([], null);
-                    var misread = isChecked ? await MapWarnings.OfAsync(map, header, Lines()) : [];
+                    var misread = isChecked ? await FindMisreadingsAsync(map, file, reading, header, Lines) : [];
                     var warnings = string.Join('\n', misread.Concat(gaps).Prepend(file.WarningOf(map.File.Encoding)).OfType<string>());
                     return new MappedFile(map, mapper, Lines, order)
                     {
@@ -235,6 +235,20 @@ internal sealed class MappedFile : IAsyncDisposable
         }
 
         throw nearest is var (lost, best) ? Missing(lost, best.Fields) : new FormatException("the file is empty");
+    }
+
+    private static async Task<List<string>> FindMisreadingsAsync(
+        ImportMap map, StatementFile file, TableReading reading, IReadOnlyList<string> header, Func<IAsyncEnumerable<TableRow>> lines)
+    {
+        var warnings = await MapWarnings.OfAsync(map, header, lines());
+        await using var inFileOrder = new MappedFile(map, MapperOf(map, header), lines, order: null);
+        warnings.AddRange(await UnreadDirections.FindWarningsAsync(map, header, inFileOrder));
+        if (reading.Sheet is { } sheet)
+        {
+            warnings.AddRange(UnreadSheets.FindWarnings(map, file, sheet));
+        }
+
+        return warnings;
     }
 
     // Without a header, the delimiter that gives most rows their columns comes first: one text may have enough commas by chance.

@@ -14,6 +14,9 @@ internal sealed record Rehearsal(ImportTally Tally, DryRun Target, string? Warni
     /// <summary>For each account, whether anything confirms its lines.</summary>
     public IReadOnlyList<AccountCheck> Checks { get; private init; } = [];
 
+    /// <inheritdoc cref="FileTotals.RefusedByLedger"/>
+    public long RefusedByLedger { get; private init; }
+
     /// <summary>Reads a file by a mapping, and sends nothing.</summary>
     /// <exception cref="ChoiceException">A control total cannot be read, or differs.</exception>
     /// <exception cref="FormatException">The file does not fit the mapping.</exception>
@@ -31,6 +34,7 @@ internal sealed record Rehearsal(ImportTally Tally, DryRun Target, string? Warni
         {
             Proposed = compared?.Guard.Proposed,
             Checks = totals.Checks,
+            RefusedByLedger = totals.RefusedByLedger,
         };
     }
 

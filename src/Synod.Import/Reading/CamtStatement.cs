@@ -13,12 +13,14 @@ internal static class CamtStatement
     private const int MaxElements = 1_000_000;
 
     /// <summary>The entries of all statements in the file.</summary>
+    /// <param name="unread">Gets the other records that have an amount; null if they are not wanted.</param>
     /// <exception cref="FormatException">It is not well-formed XML.</exception>
-    public static IEnumerable<StatementLine> Read(Stream file)
+    public static IEnumerable<StatementLine> Read(Stream file, UnreadRecords? unread)
     {
         using var reader = XmlReader.Create(file, new XmlReaderSettings { DtdProcessing = DtdProcessing.Prohibit, XmlResolver = null });
         var (account, firstDay) = ("", "");
         var (opening, closing) = (default(StatementLine), default(StatementLine));
+        var others = unread is null ? null : new OtherRecords(unread);
         while (Guard(() => !reader.EOF && (reader.NodeType != XmlNodeType.None || reader.Read())))
         {
             // Balances stand before the entries, and count after them. A report may lack either one.
@@ -36,6 +38,7 @@ internal static class CamtStatement
 
             if (reader.NodeType != XmlNodeType.Element || reader.LocalName is not ("Acct" or "Bal" or "Ntry" or "FrToDt"))
             {
+                others?.Take(reader);
                 Guard(reader.Read);
                 continue;
             }
@@ -172,6 +175,41 @@ internal static class CamtStatement
         catch (XmlException exception)
         {
             throw new FormatException($"it is not well-formed XML: {exception.Message.TrimEnd('.')}", exception);
+        }
+    }
+
+    /// <summary>Finds the amounts outside entries and balances. Each has a currency as its attribute.</summary>
+    private sealed class OtherRecords(UnreadRecords unread)
+    {
+        // The open child of a statement, and the depth of such children.
+        private string _record = "";
+        private int _depth = int.MaxValue;
+        private bool _isInAmount;
+
+        /// <summary>Looks at the node that a reader is on.</summary>
+        public void Take(XmlReader reader)
+        {
+            // These two describe the entries: their sums, and the rates of interest.
+            if (_isInAmount && reader.NodeType == XmlNodeType.Text && _record is not ("TxsSummry" or "Intrst"))
+            {
+                unread.Add(_record, Guard(() => reader.Value));
+            }
+
+            if (reader.NodeType != XmlNodeType.Element)
+            {
+                _isInAmount = false;
+                return;
+            }
+
+            _isInAmount = reader.LocalName == "Amt" || reader.GetAttribute("Ccy") is not null;
+            if (reader.LocalName is "Stmt" or "Rpt" or "Ntfctn")
+            {
+                _depth = reader.Depth + 1;
+            }
+            else if (reader.Depth <= _depth)
+            {
+                _record = reader.LocalName;
+            }
         }
     }
 }

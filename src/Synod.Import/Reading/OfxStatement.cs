@@ -16,13 +16,16 @@ internal static class OfxStatement
     private const string CutOff = "<";
 
     /// <summary>The transactions and balances of all statements in the file.</summary>
-    public static IEnumerable<StatementLine> Read(TextReader file)
+    /// <param name="unread">Gets the other records that have an amount; null if they are not wanted.</param>
+    public static IEnumerable<StatementLine> Read(TextReader file, UnreadRecords? unread)
     {
+        var others = unread is null ? null : new OtherRecords(unread);
         var (account, currency, firstDay, lastDay, lastLine) = ("", "", "", "", "");
         var (opening, closing) = (default(StatementLine), new StatementLine());
         foreach (var (name, values) in Parts(file))
         {
             string Of(string tag) => values.GetValueOrDefault(tag, "");
+            others?.Take(name, Of(name));
             switch (name)
             {
                 case "STMTTRN":
@@ -178,4 +181,35 @@ internal static class OfxStatement
     private static StringBuilder Append(StringBuilder text, int next) => text.Length < MaxValue
         ? text.Append((char)next)
         : throw new FormatException($"a value in the OFX file is longer than the limit of {MaxValue.Grouped()} characters");
+
+    /// <summary>Finds the amounts among the tags that are not part of a statement line, and the records that they belong to.</summary>
+    private sealed class OtherRecords(UnreadRecords unread)
+    {
+        private bool _isInList;
+
+        // The open record of a list of transactions. Outside such a list, the last tag without a value.
+        private string? _record;
+
+        public void Take(string tag, string value)
+        {
+            // Outside those lists, a total is a balance.
+            if (tag == "TRNAMT" || (_isInList && tag is "TOTAL" or "AMT" or "AMOUNT"))
+            {
+                unread.Add(_record ?? tag, value);
+            }
+            else if (tag.Contains("TRANLIST", StringComparison.Ordinal))
+            {
+                _isInList = !tag.StartsWith('/');
+                _record = null;
+            }
+            else if (tag.StartsWith('/'))
+            {
+                _record = tag[1..] == _record ? null : _record;
+            }
+            else if (value.Length == 0 && tag != "STMTTRN" && (_record is null || !_isInList))
+            {
+                _record = tag;
+            }
+        }
+    }
 }

@@ -39,6 +39,28 @@ internal static class SheetRows
         {
         }
 
+        foreach (var row in RowsOf(reader, cancellationToken))
+        {
+            yield return row;
+        }
+    }
+
+    /// <summary>The first rows of each sheet, also of hidden ones.</summary>
+    public static IEnumerable<(string Sheet, TableRow Row)> ReadBeginnings(Stream file, int rows, CancellationToken cancellationToken)
+    {
+        using var reader = Open(file);
+        do
+        {
+            foreach (var row in RowsOf(reader, cancellationToken).Take(rows))
+            {
+                yield return (reader.Name, row);
+            }
+        }
+        while (Guard(reader.NextResult));
+    }
+
+    private static IEnumerable<TableRow> RowsOf(IExcelDataReader reader, CancellationToken cancellationToken)
+    {
         for (var number = 1; Guard(reader.Read); number++)
         {
             // Empty rows and cells take no bytes in the file, and there may be billions of them.

@@ -23,7 +23,11 @@ internal sealed record FileStyle(
 /// <summary>One way to read a file as a table: a sheet of a workbook, or a delimiter between fields.</summary>
 /// <param name="Delimiter">The delimiter, of a CSV file.</param>
 /// <param name="Read">Reads the table from its beginning, also while another reading is under way.</param>
-internal sealed record TableReading(char? Delimiter, Func<IAsyncEnumerable<TableRow>> Read);
+internal sealed record TableReading(char? Delimiter, Func<IAsyncEnumerable<TableRow>> Read)
+{
+    /// <summary>The name of the sheet, of a workbook.</summary>
+    public string? Sheet { get; init; }
+}
 
 /// <summary>A file as a bank or a spreadsheet wrote it, which can be read more than once.</summary>
 internal sealed class StatementFile
@@ -109,11 +113,12 @@ internal sealed class StatementFile
     }
 
     /// <summary>The lines of camt, MT940 or OFX, with balances. A closing balance ends a statement. Other formats have none.</summary>
-    public IEnumerable<StatementLine> Lines(FileStyle style) => style.Format switch
+    /// <param name="unread">Gets the other records that have an amount; null if they are not wanted.</param>
+    public IEnumerable<StatementLine> Lines(FileStyle style, UnreadRecords? unread = null) => style.Format switch
     {
-        "camt.053" => CamtStatement.Read(Open()),
-        "mt940" => SwiftStatement.Read(Text(style.Encoding)),
-        "ofx" => ReadOfx(style.Encoding),
+        "camt.053" => CamtStatement.Read(Open(), unread),
+        "mt940" => SwiftStatement.Read(Text(style.Encoding), unread),
+        "ofx" => ReadOfx(style.Encoding, unread),
         _ => [],
     };
 
@@ -128,10 +133,11 @@ internal sealed class StatementFile
     private TableReading OfText(CsvStyle style) => new(
         style.Delimiter, () => new CsvLines(style).ReadAsync(new StreamView(_content, Cancel) { Position = _mark?.Bytes ?? 0 }, Cancel));
 
-    private TableReading OfSheet(string name) => new(null, () => SheetRows.Read(Open(), name, Cancel).ToAsyncEnumerable());
+    private TableReading OfSheet(string name) =>
+        new(null, () => SheetRows.Read(Open(), name, Cancel).ToAsyncEnumerable()) { Sheet = name };
 
-    private IEnumerable<StatementLine> ReadOfx(Encoding encoding) => OfxStatement.Read(Text(encoding))
-        .Select((_corrections ??= new OfxCorrections(() => OfxStatement.Read(Text(encoding)))).Apply);
+    private IEnumerable<StatementLine> ReadOfx(Encoding encoding, UnreadRecords? unread) => OfxStatement.Read(Text(encoding), unread)
+        .Select((_corrections ??= new OfxCorrections(() => OfxStatement.Read(Text(encoding), unread: null))).Apply);
 
     private StreamReader Text(Encoding encoding) => new(Open(), encoding, detectEncodingFromByteOrderMarks: true, HeadBytes);
 

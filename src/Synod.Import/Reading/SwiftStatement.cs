@@ -11,8 +11,9 @@ namespace Synod.Import;
 internal static partial class SwiftStatement
 {
     /// <summary>The lines of all statements in the file.</summary>
+    /// <param name="unread">Gets the other records that have an amount; null if they are not wanted.</param>
     /// <exception cref="FormatException">A statement line lacks its date, its direction or its amount.</exception>
-    public static IEnumerable<StatementLine> Read(TextReader file)
+    public static IEnumerable<StatementLine> Read(TextReader file, UnreadRecords? unread)
     {
         var (account, currency, firstDay) = ("", "", "");
         var (line, texts) = (default(StatementLine), new List<string>());
@@ -46,6 +47,12 @@ internal static partial class SwiftStatement
                     break;
                 case "61":
                     line = LineOf(value) with { Account = account, Currency = currency };
+                    break;
+                case "20" or "21" or "28" or "28C" or "64" or "65" or "86" or "90C" or "90D":
+                    // References, available balances, texts and sums move no money.
+                    break;
+                default:
+                    unread?.Add($":{tag}:", OtherAmount().Match(value).Groups["amount"].Value);
                     break;
             }
         }
@@ -196,6 +203,10 @@ internal static partial class SwiftStatement
 
     [GeneratedRegex(@"^ *(?<mark>.) ?(?<date>.{6}) ?(?<currency>[A-Za-z]{3})? *(?<amount>-?[\d,.]*)")]
     private static partial Regex Balance();
+
+    // SWIFT writes an amount after a currency or a mark of direction, and always with a decimal mark.
+    [GeneratedRegex(@"^ *([A-Z0-9]{0,30}[A-Z])?(?<amount>\d{1,20}[,.]\d*)")]
+    private static partial Regex OtherAmount();
 
     // Banks leave the day of booking blank or give it a year, write a decimal point or no mark, and shorten or omit the type's code.
     [GeneratedRegex(

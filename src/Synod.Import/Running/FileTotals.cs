@@ -70,6 +70,9 @@ internal sealed class FileTotals(ImportMap map, Coverage coverage)
     /// <summary>True if a line cannot be booked as it is read, and is therefore in no sum.</summary>
     public bool LacksLines { get; set; }
 
+    /// <summary>How many lines the ledger has refused, or would refuse. The sums do not show that.</summary>
+    public long RefusedByLedger { get; set; }
+
     /// <summary>The date of the latest line; null if the lines have no dates.</summary>
     public Timestamp? LastDate { get; private set; }
 
@@ -100,10 +103,29 @@ internal sealed class FileTotals(ImportMap map, Coverage coverage)
 
     private AccountCheck CheckOf(AccountTotal total)
     {
-        var doubt = LacksLines ? "the file has refused lines" : coverage.DoubtOf(total.Account, total.Lines);
-        var (by, detail) = total.Verdict is { By: not null } verdict ? (verdict.By, verdict.Detail)
-            : doubt is null ? ("balances", "checked against the file's balances")
-            : (default(string), $"not checked: {doubt}{(total.Verdict is null ? "" : $", and {total.Verdict.Detail}")}");
+        var (by, detail) = VerdictOf(total);
         return new AccountCheck(total.Account.Value, total.Asset.Value, total.Change.ToString(CultureInfo.InvariantCulture), by, detail);
+    }
+
+    private FigureVerdict VerdictOf(AccountTotal total)
+    {
+        // Only a closing balance is compared with the lines that the ledger accepts. All other figures are compared with the file.
+        if (RefusedByLedger > 0 && total.Verdict?.By != ControlTotals.ClosingBalance.Name)
+        {
+            return new(null, $"not checked: {RefusedByLedger.Grouped()} of the file's lines did not enter the ledger");
+        }
+
+        if (total.Verdict is { By: not null } verdict)
+        {
+            return verdict;
+        }
+
+        var doubt = LacksLines ? "the file has refused lines" : coverage.DoubtOf(total.Account, total.Lines);
+        if (doubt is null)
+        {
+            return new("balances", "checked against the file's balances");
+        }
+
+        return new(null, total.Verdict is null ? $"not checked: {doubt}" : $"not checked: {doubt}, and {total.Verdict.Detail}");
     }
 }

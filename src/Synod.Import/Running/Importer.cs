@@ -28,12 +28,12 @@ internal sealed class Importer(ImportMap map, IImportTarget target, ImportTally 
             Take(row, totals);
             if (_batch.Count + _withdrawn.Count == batchSize)
             {
-                await SubmitAsync();
+                await SubmitAsync(totals);
                 batchDone();
             }
         }
 
-        await SubmitAsync();
+        await SubmitAsync(totals);
         batchDone();
 
         // An empty file still creates the ledger. Refused lines do not: the mapping may be wrong, and the ledger's name too.
@@ -121,8 +121,9 @@ internal sealed class Importer(ImportMap map, IImportTarget target, ImportTally 
         return true;
     }
 
-    private async Task SubmitAsync()
+    private async Task SubmitAsync(FileTotals totals)
     {
+        var refusedBefore = tally.Refused;
         if (_batch.Count > 0)
         {
             await target.CreateAsync();
@@ -142,6 +143,7 @@ internal sealed class Importer(ImportMap map, IImportTarget target, ImportTally 
             _withdrawn.Clear();
         }
 
+        totals.RefusedByLedger += tally.Refused - refusedBefore;
         tally.DoneUpTo(_lastLine);
     }
 }

@@ -110,11 +110,21 @@ internal sealed class LineDoubts(StatementColumns columns, string account)
         }
     }
 
-    // Among sales, a negative line that is called refunded may be the refund itself, and not a payment that was taken back.
+    // A line that is called refunded may be the refund itself, and not a payment that was taken back: a negative one among sales, or a
+    // positive one among purchases.
     private bool MayBeRefunds(ColumnStudy column, string word, AmountSource source)
     {
         var amounts = Table.Sample.ToLookup(row => column.In(row).Equals(word, StringComparison.OrdinalIgnoreCase), source.Column.NumberIn);
-        return amounts[true].Any(amount => amount < 0) && amounts[false].Sum(amount => Math.Sign(amount)) > 0;
+        var positiveLead = amounts[false].Sum(amount => Math.Sign(amount));
+        if (positiveLead >= 0)
+        {
+            return positiveLead > 0 && amounts[true].Any(amount => amount < 0);
+        }
+
+        // A cancelled deposit is no refund, and a refund beside its purchase is booked anyway.
+        var purchases = amounts[true].Where(amount => amount < 0).ToHashSet();
+        return DirectionWords.FindAtEnd(word) is { } last && DirectionWords.IsRefund(last)
+            && amounts[true].Any(amount => amount > 0 && !purchases.Contains(-amount));
     }
 
     private IEnumerable<Doubt> OfAccounts()

@@ -17,6 +17,43 @@ internal static class DirectionWords
             """.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries).Select(pair => (pair.Split('/')[0], pair.Split('/')[1])),
     ];
 
+    // These are not among the pairs, since --suggest asks about them: a shop's purchases are its customers'.
+    private static readonly string[] Sales = ["sell", "sold", "verkauf", "vente", "venta", "vendita", "verkoop", "продажа", "卖出"];
+
+    private static readonly string[] Purchases =
+        ["buy", "bought", "purchase", "kauf", "achat", "compra", "acquisto", "aankoop", "покупка", "买入"];
+
+    private static readonly string[] Refunds =
+    [
+        "refund", "refunded", "erstattung", "erstattet", "rückerstattung", "remboursement", "remboursé", "reembolso", "reembolsado",
+        "rimborso", "rimborsato", "terugbetaling", "terugbetaald", "zwrot", "возврат", "退款", "返金", "환불",
+    ];
+
+    private static readonly HashSet<string> Endings = new([.. Sales, .. Purchases, .. Refunds], StringComparer.OrdinalIgnoreCase);
+
+    private static readonly HashSet<string> All =
+        new([.. Pairs.SelectMany(pair => new[] { pair.In, pair.Out }), .. Endings], StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>The word of direction that a text is, in our spelling; null if it is none.</summary>
+    public static string? FindWhole(string text) => All.TryGetValue(text.TrimEnd('.'), out var word) ? word : null;
+
+    /// <summary>The word for a trade or a refund that ends a text such as <c>Market buy</c>, in our spelling; null for none.</summary>
+    public static string? FindAtEnd(string text)
+    {
+        var last = text.AsSpan(text.AsSpan().LastIndexOfAny(' ', '_') + 1);
+        return Endings.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(last, out var word) ? word : null;
+    }
+
+    /// <summary>True for a word in our spelling that is so short that it often means something else.</summary>
+    public static bool IsAmbiguous(string word) => word.Length <= 2 && word is not ("cr" or "dr") && char.IsAscii(word[0]);
+
+    /// <summary>True for a word in our spelling that means a refund, which may go either way.</summary>
+    public static bool IsRefund(string word) => Refunds.Contains(word);
+
+    /// <summary>True if a word in our spelling means incoming money, among the words of its column.</summary>
+    public static bool MeansIncoming(string word, IReadOnlyCollection<string> column) =>
+        Sales.Contains(word) || Of(column).In.Contains(word);
+
     /// <summary>
     /// Splits a column's known words into incoming and outgoing. Adds the opposite of each, since another month's file may use it.
     /// </summary>

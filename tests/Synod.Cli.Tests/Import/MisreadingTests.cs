@@ -19,6 +19,9 @@ public sealed class MisreadingTests
     [InlineData("Date,Amount\n2025:03:18 09:30:00,-4.00\n", "bank -400 in 1")]
     [InlineData("Date,Amount\n18:03:2025,-4.00\n", "bank -400 in 1")]
     [InlineData("Date,Amount\n04:03:2025,-4.00\n", "? dates dmy | dates mdy")]
+    [InlineData("Date,Amount\n6/12/2025 17:42,-4.00\n30/11/2025 23:38:11,-2.00\n", "bank -600 in 2")]
+    [InlineData("Date,Amount\n30/11/2025 23:38:11,-2.00\n6/12/2025 9:05,-4.00\n", "bank -600 in 2")]
+    [InlineData("Date,Amount\n11/30/2025 11:38:11 PM,-2.00\n12/6/2025 9:05 AM,-4.00\n", "bank -600 in 2")]
     public async Task A_file_is_read_rightly_or_brings_a_question(string file, string outcome) =>
         Assert.Equal(outcome, await Downloads.OutcomeAsync(file, Answers));
 

@@ -23,6 +23,23 @@ public sealed class ControlTotalTests(Bookkeeper books) : IClassFixture<Bookkeep
         await books.RunAsync("import --net-change 0 --closing-balance -706", "bank", Header, 0, "against your closing balance");
     }
 
+    [Theory]
+    [InlineData("import --net-change -706", March)]
+    [InlineData("import --closing-balance -706", March)]
+    [InlineData("import", Header + "2025-03-01,Opening balance,800.00\n2025-03-20,Rent,-700.00\n2025-03-31,Closing balance,100.00\n")]
+    public async Task A_file_is_not_called_checked_if_a_limit_refuses_one_of_its_lines(string command, string file)
+    {
+        await books.BeginAsync();
+        await books.RunAsync("account open expenses --asset EUR/2 --normal-side debit --overdraft unlimited");
+        await books.RunAsync("account change expenses --debit-limit month=100.00");
+        await books.SuggestAsync("bank", file);
+        await books.RunAsync($"{command} --dry-run", "bank", file, 0, "checked against");
+
+        var run = await books.RunAsync(command, "bank", file, 5, "not checked: 1 of the file's lines did not enter the ledger");
+
+        Assert.DoesNotContain("checked against", run.Out, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_closing_balance_of_zero_checks_nothing_but_money_in_and_out_do()
     {

@@ -115,6 +115,28 @@ public sealed class StatementFormatTests : IDisposable
         var report = await ImportAsync("statement.xlsx", content.ToArray(), "--positive", "in", "--accounts", "none");
 
         Assert.Equal("bank:EUR 176890 EUR/2, bank:USD 100000 USD/2", BalancesOf(report));
+        Assert.DoesNotContain("sheet", report.GetRawText(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_further_sheet_with_lines_brings_a_warning()
+    {
+        static Dictionary<string, object?>[] Lines(object day) => [new() { ["Date"] = day, ["Amount"] = -31.4 }];
+        using var content = new MemoryStream();
+        content.SaveAs(new Dictionary<string, object>
+        {
+            ["March"] = Lines(new DateTime(2026, 3, 3)),
+            ["April"] = Lines(new DateTime(2026, 4, 3)),
+            ["May"] = Lines("3 May 2026"),
+        });
+
+        var report = await ImportAsync("statement.xlsx", content.ToArray(), "--asset", "EUR");
+
+        Assert.Equal("bank -3140 EUR/2", BalancesOf(report));
+        Assert.Collection(
+            report.GetProperty("warning").GetString()!.Split('\n'),
+            warning => Assert.StartsWith("the sheet 'April' is left out", warning, StringComparison.Ordinal),
+            warning => Assert.StartsWith("the sheet 'May' is left out", warning, StringComparison.Ordinal));
     }
 
     [Theory]
