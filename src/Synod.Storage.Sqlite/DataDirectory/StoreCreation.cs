@@ -20,16 +20,26 @@ internal static class StoreCreation
         StoreDirectoryException.ThrowIf(File.Exists(files.Root) ? $"'{files.Root}' is a file; a store needs a directory." : null);
         DurableFile.CreateDirectory(files.Root);
         StoreDirectoryException.ThrowIf(WriteProtection.Describe(files.Root));
-        if (!File.Exists(files.Manifest))
+        if (File.Exists(files.Manifest))
         {
-            RefuseForeignFiles(files);
+            return;
+        }
+
+        // Another process may have begun the store meanwhile. It writes the manifest before any file that seems foreign.
+        if (files.FindForeign() is { } foreign && !File.Exists(files.Manifest))
+        {
+            throw NotEmpty(files, foreign);
         }
     }
 
     /// <summary>Claims the directory for a new store.</summary>
     public static StoreManifest Begin(StoreFiles files, int? acceptors, string? origin, TimeProvider clock, bool isRestore = false)
     {
-        RefuseForeignFiles(files);
+        if (files.FindForeign() is { } foreign)
+        {
+            throw NotEmpty(files, foreign);
+        }
+
         var id = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(StoreIdBytes));
         var manifest = new StoreManifest
         {
@@ -103,15 +113,9 @@ internal static class StoreCreation
         }
     }
 
-    private static void RefuseForeignFiles(StoreFiles files)
-    {
-        if (files.FindForeign() is { } foreign)
-        {
-            throw new StoreDirectoryException(
-                $"The directory '{files.Root}' has no synod.json and is not empty: there is '{Path.GetFileName(foreign)}'. "
-                + "Name an empty directory for a new store; if this was a store, restore its synod.json.");
-        }
-    }
+    private static StoreDirectoryException NotEmpty(StoreFiles files, string foreign) => new(
+        $"The directory '{files.Root}' has no synod.json and is not empty: there is '{Path.GetFileName(foreign)}'. "
+        + "Name an empty directory for a new store; if this was a store, restore its synod.json.");
 
     private static void RequireNoVotes(StoreFiles files, string path, AcceptorIdentity acceptor)
     {
