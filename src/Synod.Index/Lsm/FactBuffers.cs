@@ -10,6 +10,7 @@ namespace Synod.Index;
 internal static class FactBuffers
 {
     private const int BuffersPerSize = 4;
+    private const int SmallestPooled = 16;
 
     // Sizes are powers of two, so the buffers of all sizes take twice as much as those of the largest.
     private const int PooledBytesPerRecord = 2 * BuffersPerSize * FactRecord.Bytes;
@@ -18,7 +19,20 @@ internal static class FactBuffers
         ArrayPool<FactRecord>.Create(LargestPooled(MemtableBudget.PoolBytes), BuffersPerSize);
 
     /// <summary>A buffer for at least this many records, with arbitrary contents.</summary>
-    public static FactRecord[] Rent(int records) => Pool.Rent((int)BitOperations.RoundUpToPowerOf2((uint)records));
+    /// <remarks>Its size depends only on that number, so that other shards do not decide when a memtable is flushed.</remarks>
+    public static FactRecord[] Rent(int records)
+    {
+        var size = (int)BitOperations.RoundUpToPowerOf2((uint)Math.Max(records, SmallestPooled));
+        var buffer = Pool.Rent(size);
+        if (buffer.Length == size)
+        {
+            return buffer;
+        }
+
+        // The pool has run out of this size, and has taken the next one.
+        Pool.Return(buffer);
+        return GC.AllocateUninitializedArray<FactRecord>(size);
+    }
 
     /// <summary>Gives a buffer back, and replaces it by an empty one.</summary>
     public static void Return(ref FactRecord[] buffer)
