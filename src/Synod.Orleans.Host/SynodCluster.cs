@@ -43,23 +43,7 @@ internal static class SynodCluster
         // After a step back of the wall clock, Orleans' collector of idle grains would refuse every new activation.
         silo.Services.AddKeyedSingleton<TimeProvider>(TimeProviderNames.ActivationManagement, clock);
 
-        // Heartbeats move the shards of a lost silo. Orleans' verdict of death ends a process, so it waits for ten seconds of silence. With
-        // three silos, two must suspect one, so indirect probes are not needed.
-        silo.Configure<SynodSiloOptions>(ledger => ledger.FailoverAfter = options.FailoverAfter);
-        silo.Services.AddKeyedSingleton<TimeProvider>(TimeProviderNames.Membership, clock);
-        silo.Configure<ClusterMembershipOptions>(membership =>
-        {
-            membership.ProbeTimeout = membership.MinProbeTimeout = membership.MaxProbeTimeout = ProbeTimeoutOf(options);
-            membership.NumMissedProbesLimit = 5;
-            membership.EnableIndirectProbes = false;
-
-            // That eviction compares the clocks of two silos. Probes find a silo that has ended while it joined.
-            membership.EvictWhenMaxJoinAttemptTimeExceeded = false;
-
-            // After all silos have crashed, a joining silo waits for the old ones until their last sign of life is three such periods old.
-            membership.IAmAliveTablePublishTimeout = LivenessPeriod.Own;
-        });
-
+        DetectFailures(silo, options, clock);
         silo.AddSynodLedger(kind.Store, access).UseShardOptions(_ => options.ToShardOptions());
         if (options.Program is SiloProgram.Application { Grains.Count: > 0 })
         {
@@ -83,6 +67,26 @@ internal static class SynodCluster
     /// <summary>The address on which the silo listens.</summary>
     public static IPAddress ListeningAddress(SiloOptions options) =>
         options.Advertise is { } address ? NodeList.ListeningAddress(address) : IPAddress.Any;
+
+    // Heartbeats move the shards of a lost silo. Orleans' verdict of death ends a process, so it waits for ten seconds of silence. With
+    // three silos, two must suspect one, so indirect probes are not needed.
+    private static void DetectFailures(ISiloBuilder silo, SiloOptions options, TimeProvider clock)
+    {
+        silo.Configure<SynodSiloOptions>(ledger => ledger.FailoverAfter = options.FailoverAfter);
+        silo.Services.AddKeyedSingleton<TimeProvider>(TimeProviderNames.Membership, clock);
+        silo.Configure<ClusterMembershipOptions>(membership =>
+        {
+            membership.ProbeTimeout = membership.MinProbeTimeout = membership.MaxProbeTimeout = ProbeTimeoutOf(options);
+            membership.NumMissedProbesLimit = 5;
+            membership.EnableIndirectProbes = false;
+
+            // That eviction compares the clocks of two silos. Probes find a silo that has ended while it joined.
+            membership.EvictWhenMaxJoinAttemptTimeExceeded = false;
+
+            // After all silos have crashed, a joining silo waits for the old ones until their last sign of life is three such periods old.
+            membership.IAmAliveTablePublishTimeout = LivenessPeriod.Own;
+        });
+    }
 
     private static TimeSpan ProbeTimeoutOf(SiloOptions options) => FailoverLimit.Scale(options.FailoverAfter, seconds: 2);
 

@@ -15,7 +15,8 @@ public class LoopsOnFullHeapTests
             () =>
             {
                 starts++;
-                return Task.Delay(TimeSpan.FromSeconds(1), time);
+                time.CreateTimer(_ => { }, null, TimeSpan.FromSeconds(1), Timeout.InfiniteTimeSpan).Dispose();
+                return Task.CompletedTask;
             },
             time);
 
@@ -38,7 +39,7 @@ public class LoopsOnFullHeapTests
 
         static async Task<int[]> EchoAsync(int[] calls)
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(1), Simulated.Time);
+            await Simulated.PassAsync(TimeSpan.FromMilliseconds(1));
             return calls;
         }
     }
