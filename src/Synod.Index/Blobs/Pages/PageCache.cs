@@ -36,6 +36,7 @@ internal sealed class PageCache(IPageDisk disk, long limit)
     private long _filterBytes;
     private long _bytes;
     private long _unpublishedBytes;
+    private long _spilledBytes;
     private long _number;
 
     /// <summary>The size of all pages.</summary>
@@ -45,6 +46,9 @@ internal sealed class PageCache(IPageDisk disk, long limit)
     public long UnpublishedBytes => Volatile.Read(ref _unpublishedBytes);
 
     private long MaxFilterBytes => limit / 4 * 3;
+
+    // Nothing frees the spilled pages of idle shards. Beyond a quarter of the limit they come on top, or no other page would find room.
+    private long CountedBytes => Bytes - Math.Max(0, Volatile.Read(ref _spilledBytes) - (limit / 4));
 
     /// <summary>Stores a page that a file does not have yet.</summary>
     /// <exception cref="StoreException">The disk is full, or failed.</exception>
@@ -76,6 +80,7 @@ internal sealed class PageCache(IPageDisk disk, long limit)
         lock (_lock)
         {
             _bytes += tail.Size;
+            _spilledBytes += tail.Size;
         }
 
         return tail;
@@ -91,6 +96,7 @@ internal sealed class PageCache(IPageDisk disk, long limit)
         lock (_lock)
         {
             _bytes -= tail.Size;
+            _spilledBytes -= tail.Size;
         }
 
         disk.Delete(tail.Number);
@@ -175,7 +181,7 @@ internal sealed class PageCache(IPageDisk disk, long limit)
     /// <summary>Evicts pages until more bytes fit; false if the unpublished pages alone leave no room.</summary>
     public bool MakeRoom(int bytes)
     {
-        while (Bytes + bytes > limit)
+        while (CountedBytes + bytes > limit)
         {
             if (Oldest() is not { } oldest)
             {

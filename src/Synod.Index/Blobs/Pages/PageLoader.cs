@@ -47,6 +47,11 @@ internal sealed class PageLoader(Func<Task, Task>? wait = null) : IDisposable
 {
     private readonly Queue<(PagedFile File, long Page)[]> _rounds = new();
 
+    // Of a read that resumes: the pages that it has given up, and how many rounds it keeps. A record may lie on two pages, which may be
+    // missed in different rounds.
+    private HashSet<(PagedFile File, long Page)>? _givenUp;
+    private int _keptRounds = 2;
+
     /// <summary>Runs a read, and puts the pages that it needs into the cache.</summary>
     /// <param name="resumes">True if the read continues where it has stopped, and so needs only the pages of the last rounds.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
@@ -74,11 +79,9 @@ internal sealed class PageLoader(Func<Task, Task>? wait = null) : IDisposable
             }
 
             _rounds.Enqueue(missing);
-
-            // A record may lie on two pages, which may be missed in different rounds.
-            while (resumes && _rounds.Count > 2)
+            if (resumes)
             {
-                UnpinOldest();
+                UnpinPassed(missing);
             }
         }
     }
@@ -112,6 +115,22 @@ internal sealed class PageLoader(Func<Task, Task>? wait = null) : IDisposable
     {
         while (_rounds.Count > 0)
         {
+            UnpinOldest();
+        }
+    }
+
+    private void UnpinPassed((PagedFile File, long Page)[] missing)
+    {
+        // One step of the read needs more pages at once than it keeps. Without room in the cache, it would fetch them in turn forever.
+        if (_givenUp?.Overlaps(missing) == true)
+        {
+            _keptRounds++;
+        }
+
+        while (_rounds.Count > _keptRounds)
+        {
+            _givenUp ??= [];
+            _givenUp.UnionWith(_rounds.Peek());
             UnpinOldest();
         }
     }
