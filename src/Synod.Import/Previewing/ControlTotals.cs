@@ -62,7 +62,8 @@ internal sealed class ControlTotals(Choices choices, ImportLedger ledger, ILedge
 
         foreach (var figures in fitting.GroupBy(fit => fit.Total, fit => (fit.Option, fit.Figure)))
         {
-            figures.Key.Verdict = VerdictOf(map, figures.Key, [.. figures]);
+            var verdict = VerdictOf(map, figures.Key, [.. figures]);
+            figures.Key.Verdict = verdict with { IsOfLedger = verdict.By == ClosingBalance.Name };
         }
     }
 

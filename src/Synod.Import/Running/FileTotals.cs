@@ -14,6 +14,9 @@ internal sealed record AccountCheck(string Account, string Asset, string NetChan
 /// <param name="Detail">The same for a person, or the reason why they confirm nothing.</param>
 internal sealed record FigureVerdict(string? By, string Detail)
 {
+    /// <summary>True if the figure was compared with the lines that the ledger accepts, and not with all lines of the file.</summary>
+    public bool IsOfLedger { get; init; }
+
     public static FigureVerdict CheckedBy(string name, string proviso = "") =>
         new(name, $"checked against your {name.Replace('-', ' ')}{proviso}");
 }
@@ -109,8 +112,7 @@ internal sealed class FileTotals(ImportMap map, Coverage coverage)
 
     private FigureVerdict VerdictOf(AccountTotal total)
     {
-        // Only a closing balance is compared with the lines that the ledger accepts. All other figures are compared with the file.
-        if (RefusedByLedger > 0 && total.Verdict?.By != ControlTotals.ClosingBalance.Name)
+        if (RefusedByLedger > 0 && total.Verdict is not { IsOfLedger: true })
         {
             return new(null, $"not checked: {RefusedByLedger.Grouped()} of the file's lines did not enter the ledger");
         }
