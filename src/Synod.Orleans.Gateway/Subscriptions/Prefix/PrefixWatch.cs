@@ -58,7 +58,7 @@ internal sealed class PrefixWatch
         return new PrefixWatchState { SkipsUntil = skipsUntil, CompleteAt = skipsUntil, DirectoryHeight = directory.Heads[0].Height };
     }
 
-    /// <summary>What a later activation needs to find all events that are undelivered now.</summary>
+    /// <summary>The state from which a later activation finds all events that are undelivered now.</summary>
     public PrefixWatchState Snapshot() => new()
     {
         SkipsUntil = _skipsUntil,
