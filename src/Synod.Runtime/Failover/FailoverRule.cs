@@ -75,9 +75,9 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
     /// <summary>True if heartbeats are sent in this tick. A limit always has five, so a starved silo spends less on them.</summary>
     public bool IsBeatDue => _sinceBeat == 0;
 
-    /// <summary>True while this silo may soon accuse another one, or return. Both need a majority of the acceptors.</summary>
+    /// <summary>True while this silo may soon accuse another one, take over or return. All need a majority of the acceptors.</summary>
     public bool NeedsQuorumProbe =>
-        IsResting || OtherLeaders.Any(one => one.Value.Failures > 0 || one.Value.Missed > BeatPeriod + 1);
+        IsResting || MayLeaderLackStorage || OtherLeaders.Any(one => one.Value.Failures > 0 || one.Value.Missed > BeatPeriod + 1);
 
     /// <summary>True if an idle silo may leave out its ticks until the next heartbeat: all are well, and have answered.</summary>
     public bool MayDoze => !IsBeatDue && IsAllWell;
@@ -152,7 +152,7 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
     /// <param name="now">Its time of day.</param>
     /// <remarks>A demoted silo seems well for a moment between leading a shard and following it, so it must be well for longer.</remarks>
     public Heartbeat Beat(DateTimeOffset now) =>
-        new(Newest, _isWell && !IsStarved && (!IsDemoted || IsStandingBy || _ticksWell >= 4 * MinLimit), now)
+        new(Newest, _isWell && !IsStarved && !IsStorageSlow && (!IsDemoted || IsStandingBy || _ticksWell >= 4 * MinLimit), now)
         {
             Outages = [.. OutagesToSend],
         };
@@ -238,6 +238,7 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
     public void Tick(IReadOnlyCollection<string> others, ShardsHealth shards, TimeSpan sinceLast)
     {
         Count(others, sinceLast / tick, shards.IsIdle);
+        WatchSharedStorage(shards);
         var hasQuorum = shards.QuorumWait <= TimeSpan.Zero;
         var longestTurn = (IsFull || _ticks < ColdTicks ? LongTimeout : Limits(2)) * tick;
         var stuck = shards.Failure ?? (shards.LongestTurn > longestTurn ? "One of its shards was stuck in a block." : null);

@@ -114,6 +114,14 @@ public readonly record struct ShardsHealth(string? Failure, TimeSpan LongestTurn
     /// <summary>True if a standby has run out of memory although the silo that leads its shard has room.</summary>
     internal bool HasLessRoomThanLeader { get; init; }
 
+    /// <summary>The time that <see cref="Excuse"/> has subtracted; zero if the silos share no storage.</summary>
+    internal TimeSpan StorageTimeout { get; private init; }
+
     /// <summary>Leaves out the time that a request to shared storage may take. It would be as slow on the next leader.</summary>
-    public ShardsHealth Excuse(TimeSpan request) => this with { LongestTurn = LongestTurn - request, QuorumWait = QuorumWait - request };
+    public ShardsHealth Excuse(TimeSpan request) => this with
+    {
+        LongestTurn = LongestTurn - request,
+        QuorumWait = QuorumWait - request,
+        StorageTimeout = request,
+    };
 }
