@@ -22,8 +22,8 @@ public sealed class LedgerCalendar
     public string TimeZone { get; }
 
     /// <summary>
-    /// Finds a time zone such as <c>Europe/Prague</c>, also by a spelling that an older version has stored; false for one that this
-    /// machine does not know.
+    /// Finds a time zone such as <c>Europe/Prague</c>, also by a former name, or a spelling that an older version has stored; false for
+    /// one that this machine does not know.
     /// </summary>
     public static bool TryFind(string? timeZone, [NotNullWhen(true)] out LedgerCalendar? calendar)
     {
@@ -103,10 +103,14 @@ public sealed class LedgerCalendar
             return OfUtc;
         }
 
+        if (!IsName(text) || TimeZoneNames.Find(text) is not var (name, installed))
+        {
+            return null;
+        }
+
         // The first lookup fails on Windows if .NET does not translate IANA's names.
-        return IsName(text) && TimeZoneNames.Find(text) is { } name
-            && (TimeZoneInfo.TryFindSystemTimeZoneById(name, out var zone)
-                || (OperatingSystem.IsWindows() && TimeZoneInfo.TryFindSystemTimeZoneById(WindowsZones.IdOf(name), out zone)))
+        return TimeZoneInfo.TryFindSystemTimeZoneById(installed, out var zone)
+            || (OperatingSystem.IsWindows() && TimeZoneInfo.TryFindSystemTimeZoneById(WindowsZones.IdOf(installed), out zone))
             ? new LedgerCalendar(name, zone)
             : null;
     }

@@ -9,12 +9,12 @@ internal sealed class PostgresMirror : MirrorDatabase
 {
     private readonly NpgsqlConnection _connection;
     private readonly string _schema;
+    private string _timeZone = LedgerCalendar.Utc;
 
     public PostgresMirror(NpgsqlConnection connection, LedgerName ledger)
         : base(connection) => (_connection, _schema) = (connection, $"\"{ledger}\"");
 
-    // PostgreSQL uses the same names for time zones.
-    protected override string EffectiveDay => $"(effective_at at time zone '{Calendar.TimeZone}')::date";
+    protected override string EffectiveDay => $"(effective_at at time zone '{_timeZone}')::date";
 
     protected override string Find(string name) => $"""
         select count(*) from pg_class c join pg_namespace n on n.oid = c.relnamespace
@@ -31,6 +31,8 @@ internal sealed class PostgresMirror : MirrorDatabase
         {
             await ExecuteAsync($"create schema {_schema}", cancellationToken);
         }
+
+        _timeZone = await FindTimeZoneAsync(cancellationToken);
     }
 
     // Texts are compared byte for byte, as in the ledger, and many times faster than by the rules of a language.
@@ -84,6 +86,21 @@ internal sealed class PostgresMirror : MirrorDatabase
 
     private static string CommentOn<T>(MirrorTable<T> table, MirrorColumn<T> column) =>
         $"comment on column {table.Name}.{column.Name} is '{column.Comment}';";
+
+    // The database's host may have the ledger's zone only under another name.
+    private async Task<string> FindTimeZoneAsync(CancellationToken cancellationToken)
+    {
+        string[] names = [.. TimeZoneNames.AllOf(Calendar.TimeZone)];
+        if (names.Length == 1)
+        {
+            return Calendar.TimeZone;
+        }
+
+        await using var command = new NpgsqlCommand(
+            "select name from pg_timezone_names where name = any($1) order by array_position($1, name) limit 1", _connection);
+        command.Parameters.Add(new NpgsqlParameter { Value = names });
+        return await command.ExecuteScalarAsync(cancellationToken) as string ?? Calendar.TimeZone;
+    }
 
     private Task WriteAsync(NpgsqlBinaryImporter copy, ColumnType type, object? value, CancellationToken stop) => value switch
     {

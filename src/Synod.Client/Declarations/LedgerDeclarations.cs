@@ -112,7 +112,7 @@ internal sealed partial class LedgerDeclarations(
             // Even a repeat is refused until a person accepts the time, and that may need this application to start.
             var found = await FindAsync(client, ledger.Name, cancellationToken);
             if (found is null || (found.Shards, found.Together) != (ledger.Shards, ledger.Together)
-                || !string.Equals(found.TimeZone, ledger.TimeZone, StringComparison.OrdinalIgnoreCase))
+                || !TimeZoneNames.AreSame(found.TimeZone, ledger.TimeZone))
             {
                 throw;
             }

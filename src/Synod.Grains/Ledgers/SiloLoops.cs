@@ -6,7 +6,7 @@ namespace Synod.Grains;
 internal sealed class SiloLoops(
     BackgroundTasks background, ClusterLedgers ledgers, SiloShards shards, SiloReadiness readiness, SiloHeartbeats heartbeats,
     SiloFencing fencing, ClusterPorts ports, ShardOptions options, FormatGate format, SubscriptionMonitor subscriptions,
-    ILogger<SiloLoops> log) : ILifecycleParticipant<ISiloLifecycle>, IDisposable
+    LedgerTimeZones timeZones, ILogger<SiloLoops> log) : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
     // Reading the shards may need a repaired record, or acceptors added since the silo started.
     private const int BeforeShards = ServiceLifecycleStage.ApplicationServices - 1;
@@ -59,7 +59,7 @@ internal sealed class SiloLoops(
     private Trouble[] ReadTroubles() =>
     [
         .. shards.Troubles, .. fencing.Fencing?.Troubles ?? [], .. ledgers.DeletionTroubles, .. ledgers.SleepTroubles,
-        .. subscriptions.Troubles,
+        .. subscriptions.Troubles, .. timeZones.Troubles,
     ];
 
     private Task KeepDeletionsAsync(CancellationToken stop) =>

@@ -20,6 +20,7 @@ internal sealed record LedgerMark(SiloVersion Version, string? Store, int Format
     private const string MaxFormatName = "synod.max-format";
     private const string ScalesName = "synod.scales";
     private const string LeavesOutName = "synod.leaves-out";
+    private const string TimeZonesName = "synod.time-zones";
 
     // Version 1.5 reads only this one. It gets the newest format that the silo allows, and so keeps to the silo's limit.
     private const string FormatName = "synod.format";
@@ -42,6 +43,9 @@ internal sealed record LedgerMark(SiloVersion Version, string? Store, int Format
     /// <summary>True if the silo places no shard on one that is cut off from the acceptors, as from 1.9 on.</summary>
     public bool LeavesOut { get; init; }
 
+    /// <summary>The current names of the silo's time zones, sorted and joined by spaces; null for a silo before 1.10.</summary>
+    public string? TimeZones { get; init; }
+
     /// <summary>The mark in a silo's manifest; null for a silo without the ledger.</summary>
     public static LedgerMark? Of(GrainManifest manifest)
     {
@@ -55,6 +59,7 @@ internal sealed record LedgerMark(SiloVersion Version, string? Store, int Format
                 MaxFormat = NumberOf(told, MaxFormatName),
                 Scales = told.ContainsKey(ScalesName),
                 LeavesOut = told.ContainsKey(LeavesOutName),
+                TimeZones = told.GetValueOrDefault(TimeZonesName),
             };
         }
 
@@ -85,6 +90,7 @@ internal sealed record LedgerMark(SiloVersion Version, string? Store, int Format
                 properties[StoreName] = ports.Store;
                 properties[ScalesName] = bool.TrueString;
                 properties[LeavesOutName] = bool.TrueString;
+                properties[TimeZonesName] = string.Join(' ', TimeZoneNames.Installed);
                 properties[FormatName] = StoreFormats.Newest.ToString(CultureInfo.InvariantCulture);
                 if (options.MaxFormat is { } limit)
                 {

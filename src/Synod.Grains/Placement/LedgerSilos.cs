@@ -31,6 +31,9 @@ internal sealed class LedgerSilos(IClusterMembershipService members, IClusterMan
     /// <summary>True if each of the <see cref="Active"/> silos <see cref="LedgerMark.LeavesOut"/>. It may change either way.</summary>
     public bool AllLeaveOut => Current.AllLeaveOut;
 
+    /// <summary>The time zones of this silo and the <see cref="Active"/> ones; null if they do not matter for the placement.</summary>
+    public SiloTimeZones? TimeZones => Current.TimeZones;
+
     /// <summary>Why this silo cannot work beside one of the active silos, in words for an operator; null if no reason is known.</summary>
     public string? Objection => Current.Objection;
 
@@ -115,6 +118,7 @@ internal sealed class LedgerSilos(IClusterMembershipService members, IClusterMan
             .GroupBy(silo => silo.Endpoint, (_, generations) => generations.MaxBy(silo => silo.Generation)!);
         var (alike, knowsAll, objection) = (new List<SiloAddress>(), true, (string?)null);
         var (lowestFormat, allScale, allLeaveOut) = (StoreFormats.Newest, true, true);
+        var timeZones = new Dictionary<SiloAddress, string?> { [Here] = _own.TimeZones };
         foreach (var silo in active)
         {
             if ((silo.Equals(Here) ? manifests.LocalGrainManifest : known.Silos.GetValueOrDefault(silo)) is not { } manifest)
@@ -131,16 +135,17 @@ internal sealed class LedgerSilos(IClusterMembershipService members, IClusterMan
                     lowestFormat = Math.Min(lowestFormat, mark.Format);
                     allScale &= mark.Scales;
                     allLeaveOut &= mark.LeavesOut;
+                    timeZones[silo] = mark.TimeZones;
                 }
             }
         }
 
         SiloAddress[] seen = [.. alike.Union(seenBefore.Where(silo => snapshot.GetSiloStatus(silo) != SiloStatus.Dead))];
-        return new View(snapshot, known, alike, seen, knowsAll, lowestFormat, allScale, allLeaveOut, objection);
+        return new View(snapshot, known, alike, seen, knowsAll, lowestFormat, allScale, allLeaveOut, objection, SiloTimeZones.Of(timeZones));
     }
 
     // Seen has the silos that are not dead, and were ever among Alike.
     private sealed record View(
         ClusterMembershipSnapshot Members, ClusterManifest Manifests, IReadOnlyList<SiloAddress> Alike, SiloAddress[] Seen, bool KnowsAll,
-        int LowestFormat, bool AllScale, bool AllLeaveOut, string? Objection);
+        int LowestFormat, bool AllScale, bool AllLeaveOut, string? Objection, SiloTimeZones? TimeZones);
 }

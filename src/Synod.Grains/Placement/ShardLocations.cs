@@ -10,8 +10,11 @@ namespace Synod.Grains;
 /// that is not demoted leads it, and the first two hold it. When a silo goes, only its own shards move, each to its standby.
 /// </summary>
 /// <remarks>
+/// <para>Silos that lack a ledger's time zone rank behind all that have it, since they cannot begin a new day for its debit limits.</para>
+/// <para>
 /// Every silo computes it from its own view of the cluster. Two views differ for moments; then a shard has two leaders, which slows it down
 /// but is safe.
+/// </para>
 /// </remarks>
 internal sealed class ShardLocations(LedgerSilos silos)
 {
@@ -19,7 +22,7 @@ internal sealed class ShardLocations(LedgerSilos silos)
     private const int MaxRanks = 100_000;
 
     private readonly ConcurrentDictionary<SiloAddress, SiloCalls> _calls = new();
-    private volatile View _view = new([]);
+    private volatile View _view = new([], null);
     private volatile SiloLayout _layout = new([], []);
     private volatile SiloAddress[] _demoted = [];
     private volatile SiloAddress[] _unreachable = [];
@@ -28,6 +31,10 @@ internal sealed class ShardLocations(LedgerSilos silos)
 
     /// <summary>Invoked at the first call to a shard after <see cref="ForgetCalls"/>.</summary>
     public Action? Called { get; set; }
+
+    /// <inheritdoc cref="LedgerTimeZones.Find"/>
+    /// <remarks>It is called only while the silos differ in their time zones.</remarks>
+    public Func<string, string?> FindTimeZone { get; set; } = _ => null;
 
     /// <summary>The silos that lead no shard for now.</summary>
     public IReadOnlyList<SiloAddress> Demoted => _demoted;
@@ -54,9 +61,12 @@ internal sealed class ShardLocations(LedgerSilos silos)
             return ranking.First;
         }
 
-        return demoted.Contains(ranking.Second)
-            ? silos.Active.Except(demoted).MaxBy(silo => ScoreOf(silo, shard)) ?? ranking.First
-            : ranking.Second;
+        if (!demoted.Contains(ranking.Second))
+        {
+            return ranking.Second;
+        }
+
+        return silos.Active.Except(demoted).MaxBy(ScoringOf(shard, silos.TimeZones).ScoreOf) ?? ranking.First;
     }
 
     /// <summary>The silo that follows a shard; null if there is only one.</summary>
@@ -81,8 +91,8 @@ internal sealed class ShardLocations(LedgerSilos silos)
     /// <param name="shard">The key of its grain.</param>
     public bool IsHeldAmong(IEnumerable<SiloAddress> others, string shard)
     {
-        var own = ScoreOf(Here, shard);
-        return others.Count(silo => ScoreOf(silo, shard) > own) < 2;
+        var scoring = ScoringOf(shard, silos.TimeZones);
+        return others.Count(silo => scoring.Prefers(silo, Here)) < 2;
     }
 
     /// <summary>The refusal of a silo that does not reach a leader.</summary>
@@ -160,30 +170,53 @@ internal sealed class ShardLocations(LedgerSilos silos)
         var (active, view) = (silos.Active, _view);
         if (!ReferenceEquals(view.Active, active) || view.Count >= MaxRanks)
         {
-            _view = view = new View(active);
+            _view = view = new View(active, silos.TimeZones);
         }
 
-        if (!view.Ranks.TryGetValue(shard, out var ranking))
+        if (view.Ranks.TryGetValue(shard, out var ranking))
         {
-            view.Ranks[shard] = ranking = Rank(active, shard);
+            return ranking;
+        }
+
+        var scoring = ScoringOf(shard, view.TimeZones);
+        ranking = Rank(active, scoring);
+        if (scoring.IsFinal)
+        {
+            view.Ranks[shard] = ranking;
             view.Count++;
         }
 
         return ranking;
     }
 
-    private Ranking Rank(IReadOnlyList<SiloAddress> active, string shard) =>
-        active.OrderByDescending(silo => ScoreOf(silo, shard)).Take(2).ToArray() switch
+    private Ranking Rank(IReadOnlyList<SiloAddress> active, Scoring scoring) =>
+        active.OrderByDescending(scoring.ScoreOf).Take(2).ToArray() switch
         {
-            [var first, var second] => new(first, second, IsHeld: ScoreOf(Here, shard) >= ScoreOf(second, shard)),
+            [var first, var second] => new(first, second, IsHeld: !scoring.Prefers(second, Here)),
             var fewer => new(fewer.FirstOrDefault(), null, IsHeld: true),
         };
 
-    // Scored by endpoint, so that a restarted silo gets back the shards whose index is on its disk.
-    private static ulong ScoreOf(SiloAddress silo, string shard) =>
-        BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes($"{silo.Endpoint} {shard}")));
+    private Scoring ScoringOf(string shard, SiloTimeZones? zones) => new(shard, zones, zones is null ? null : FindTimeZone(shard));
 
-    private sealed record View(IReadOnlyList<SiloAddress> Active)
+    /// <summary>Orders the silos for one shard.</summary>
+    /// <param name="SiloZones">Null if time zones do not matter.</param>
+    /// <param name="LedgerZone">Null if they do not matter, or while this silo has not read of the ledger.</param>
+    private sealed record Scoring(string Shard, SiloTimeZones? SiloZones, string? LedgerZone)
+    {
+        public bool IsFinal => SiloZones is null || LedgerZone is not null;
+
+        public bool Prefers(SiloAddress one, SiloAddress other) => ScoreOf(one).CompareTo(ScoreOf(other)) > 0;
+
+        // The hash is of the endpoint, so that a restarted silo gets back the shards whose index is on its disk.
+        public (bool HasZone, ulong Hash) ScoreOf(SiloAddress silo)
+        {
+            var lacksZone = LedgerZone is not null && SiloZones!.Lacks(silo, LedgerZone);
+            var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{silo.Endpoint} {Shard}"));
+            return (!lacksZone, BinaryPrimitives.ReadUInt64BigEndian(hash));
+        }
+    }
+
+    private sealed record View(IReadOnlyList<SiloAddress> Active, SiloTimeZones? TimeZones)
     {
         public ConcurrentDictionary<string, Ranking> Ranks { get; } = new();
 

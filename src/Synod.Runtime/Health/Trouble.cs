@@ -62,6 +62,9 @@ public enum BackgroundWork
 
     /// <summary>Delivering events to the grains of an application.</summary>
     Subscriptions,
+
+    /// <summary>Ending the days of ledgers, which needs their time zones.</summary>
+    TimeZones,
 }
 
 /// <summary>Work in the background that fails now.</summary>

@@ -40,7 +40,7 @@ public sealed record ReadBalanceHistory(
         }
 
         var calendar = LedgerCalendar.TryFind(TimeZone, out var found) ? found : throw new UnavailableException(
-            UnavailableReason.Stopped, $"This host does not know the time zone {TimeZone}. Install its tzdata package.");
+            UnavailableReason.Stopped, $"This host does not know the time zone {TimeZone}. {MissingTimeZone.Advice}");
 
         // Includes the step after the current one: a leg gets its date from another shard, whose clock may be ahead.
         var end = (int)Math.Min(Before ?? ulong.MaxValue, (ulong)NumberOf(calendar.DayOf(shard.Read(state => state.HeadTimestamp))) + 2);

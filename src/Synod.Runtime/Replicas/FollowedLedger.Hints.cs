@@ -7,7 +7,8 @@ internal sealed partial class FollowedLedger
     public bool WasWhole { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     /// <summary>True if a warning would vanish with this copy.</summary>
-    public bool HasFault => Troubles.Any() || Shards[0].Damage.Count > 0;
+    /// <remarks>A missing time zone does not count. It would keep the copies of all tenants open.</remarks>
+    public bool HasFault => Troubles.Any(trouble => trouble.Work is not BackgroundWork.TimeZones) || Shards[0].Damage.Count > 0;
 
     private ulong Height => Shards[0].Read(state => state.Height);
 

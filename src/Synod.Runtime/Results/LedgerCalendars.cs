@@ -11,11 +11,11 @@ public static class LedgerCalendars
         return LedgerCalendar.TryFind(zone, out var calendar)
             ? calendar
             : throw new UnavailableException(
-                UnavailableReason.Stopped, $"This host does not know the time zone {zone}. Install its tzdata package.");
+                UnavailableReason.Stopped, $"This host does not know the time zone {zone}. {MissingTimeZone.Advice}");
     }
 
     /// <summary>The failure of a debit or a read of a limited account, if it needs a calendar that this machine lacks.</summary>
     internal static UnavailableException MissingForLimits() => new(
         UnavailableReason.Clock,
-        "Debit limits need the ledger's time zone, which its host does not know. Install the tzdata package there.");
+        $"Debit limits need the ledger's time zone, which its host does not know. {MissingTimeZone.Advice}");
 }

@@ -23,6 +23,7 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
     private readonly SubmitDeadline _deadline;
     private readonly ShardAlarm? _alarm;
     private readonly RoundFailures _failures;
+    private readonly Trouble[] _missingTimeZone = [];
 
     // The loop; null until it is started.
     private Task? _loop;
@@ -62,11 +63,16 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
         _life = new ShardLife(key, _chain, isWarm, _mailbox, lineage, ports, options, log);
         _blocks = new ChosenBlocks(key, _acceptors, _chain.Index, ports.Cache, ports.Time);
         _earlier = new EarlierTransactions(key, _chain.Index, _blocks);
+        if (!LedgerCalendar.TryFind(identity.TimeZone, out var calendar))
+        {
+            _missingTimeZone = [MissingTimeZone.Report(key.Ledger, identity.TimeZone, log)];
+        }
+
         var pauses = new ShardPauses(ports.Time);
         _reads = new ShardReads(key, _chain, _blocks, _earlier, this, pauses, ports.Time)
         {
             EntriesPerSearch = options.EntriesPerSearch,
-            Calendar = LedgerCalendar.TryFind(identity.TimeZone, out var calendar) ? calendar : null,
+            Calendar = calendar,
         };
 
         var parts = new ShardParts(identity, ports, options, log, _life, _mailbox, _acceptors, _chain, _blocks, _earlier, _reads);
@@ -125,6 +131,7 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
         .. _failures.Troubles,
         .. Trouble.Of(BackgroundWork.Snapshots, _chain.SnapshotTrouble),
         .. Role.Troubles,
+        .. _missingTimeZone,
     ];
 
     /// <summary>How the shard gets its blocks.</summary>

@@ -53,7 +53,8 @@ internal sealed partial class SiloShards
         return Alarms is { IsOn: true } ? ([.. led, .. Alarms.ListUnstored()], true) : (led, false);
     }
 
-    private LedgerInfo? FindListed(LedgerName ledger) =>
+    /// <summary>A ledger in this silo's copy of the directory; null if the copy lacks it, or if there is none.</summary>
+    public LedgerInfo? FindListed(LedgerName ledger) =>
         FindFollowed(ShardKey.Directory)?.Standby.FindListed(ledger) ?? FindLed(ShardKey.Directory)?.FindListed(ledger);
 
     // Reading all ledgers instead may take more memory than there is, so the start waits for the alarms.

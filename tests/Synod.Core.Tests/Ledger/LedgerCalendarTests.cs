@@ -77,6 +77,24 @@ public class LedgerCalendarTests
         }
     }
 
+    [Theory]
+    [InlineData("Asia/Calcutta", "Asia/Kolkata", true)]
+    [InlineData("europe/kyiv", "posix/Europe/Kiev", true)]
+    [InlineData("Europe/Vatican", "Europe/Rome", false)]
+    [InlineData("Asia/Calcutta", "Asia/Colombo", false)]
+    public void Only_the_former_and_current_names_of_a_zone_are_the_same(string one, string other, bool areSame) =>
+        Assert.Equal(areSame, TimeZoneNames.AreSame(one, other));
+
+    [Fact]
+    public void Every_other_name_of_an_installed_zone_is_found_and_kept()
+    {
+        foreach (var name in TimeZoneNames.Installed.SelectMany(TimeZoneNames.AllOf))
+        {
+            Assert.True(LedgerCalendar.TryFindName(name.ToLowerInvariant(), out var found), name);
+            Assert.Equal(name, found);
+        }
+    }
+
     [Fact]
     public void The_last_moment_of_all_years_has_one_in_every_time_zone()
     {

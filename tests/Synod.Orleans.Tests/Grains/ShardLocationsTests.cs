@@ -25,7 +25,7 @@ public class ShardPlacesTests
     public async Task A_silo_that_names_no_format_reads_format_4_and_counts_until_it_is_dead()
     {
         var members = new Members(Silo(1), Silo(2), Silo(3));
-        var silos = new LedgerSilos(members, members, new Here(Silo(1)));
+        var silos = new LedgerSilos(members, new Manifests(members, Silo(1)), new Here(Silo(1)));
         members.Set(Silo(2), SiloStatus.ShuttingDown);
         members.Set(Silo(3), SiloStatus.Dead);
 
@@ -149,12 +149,57 @@ public class ShardPlacesTests
     public void A_cluster_without_an_active_silo_has_no_leaders() =>
         Assert.Null(new Members().SeenFrom(Silo(1)).LeaderOf("bank/0"));
 
+    [Fact]
+    public void The_only_silo_with_a_ledgers_time_zone_leads_it_under_any_name_of_the_zone()
+    {
+        var members = WithTimeZones("UTC", "Asia/Kolkata UTC", "Europe/Prague UTC");
+
+        foreach (var places in members.All.Select(members.SeenFrom))
+        {
+            places.FindTimeZone = _ => "Asia/Calcutta";
+            Assert.All(Keys, key => Assert.Equal(Silo(2), places.LeaderOf(key)));
+            Assert.All(Keys, key => Assert.Equal(places.HoldersOf(key).Contains(places.Here), places.IsHeldHere(key)));
+
+            places.Avoid([Silo(2)], []);
+            Assert.All(Keys, key => Assert.NotEqual(Silo(2), places.LeaderOf(key)));
+        }
+    }
+
+    [Theory]
+    [InlineData("Mars/Utopia", "UTC")]
+    [InlineData("UTC", "UTC")]
+    [InlineData("Asia/Kolkata", null)]
+    public void Time_zones_move_no_shard_if_no_silo_has_the_zone_or_all_have_it_or_one_silo_is_older(string zone, string? ofThird)
+    {
+        var usual = new Members(Silo(1), Silo(2), Silo(3)).SeenFrom(Silo(1));
+        var places = WithTimeZones("UTC", "Asia/Kolkata UTC", ofThird).SeenFrom(Silo(1));
+        places.FindTimeZone = _ => zone;
+
+        Assert.Equal(Keys.Select(usual.LeaderOf), Keys.Select(places.LeaderOf));
+    }
+
+    [Fact]
+    public void A_shard_moves_to_the_silo_with_its_time_zone_once_its_ledger_is_known()
+    {
+        var places = WithTimeZones("UTC", "Asia/Kolkata UTC", "UTC").SeenFrom(Silo(1));
+        Assert.Equal(3, Keys.Select(places.LeaderOf).Distinct().Count());
+
+        places.FindTimeZone = _ => "Asia/Kolkata";
+
+        Assert.Equal([Silo(2)], Keys.Select(places.LeaderOf).Distinct());
+    }
+
+    private static Members WithTimeZones(params string?[] zones) => new(Silo(1), Silo(2), Silo(3))
+    {
+        TimeZones = zones.Select((names, i) => (Silo: Silo(i + 1), Names: names)).ToDictionary(one => one.Silo, one => one.Names),
+    };
+
     private static bool IsAbandoned(SiloCalls calls) => calls.WaitAsync(new TaskCompletionSource<int>().Task).IsCanceled;
 
     private static SiloAddress Silo(int number, int generation = 1) =>
         SiloAddress.New(IPAddress.Parse("10.0.0." + number), 11111, generation);
 
-    private sealed class Members(params SiloAddress[] active) : IClusterMembershipService, IClusterManifestProvider
+    private sealed class Members(params SiloAddress[] active) : IClusterMembershipService
     {
         private long _version = 1;
 
@@ -167,16 +212,7 @@ public class ShardPlacesTests
 
         public IAsyncEnumerable<ClusterMembershipSnapshot> MembershipUpdates => throw new NotSupportedException();
 
-        public GrainManifest LocalGrainManifest { get; } = new(
-            ImmutableDictionary<GrainType, GrainProperties>.Empty.Add(
-                GrainType.Create(GrainTypes.Shard),
-                new GrainProperties(ImmutableDictionary.Create<string, string>(StringComparer.Ordinal).Add("synod.protocol", "1"))),
-            ImmutableDictionary<GrainInterfaceType, GrainInterfaceProperties>.Empty);
-
-        public ClusterManifest Current =>
-            new(new MajorMinorVersion(_version, 0), All.ToImmutableDictionary(s => s, _ => LocalGrainManifest));
-
-        public IAsyncEnumerable<ClusterManifest> Updates => throw new NotSupportedException();
+        public Dictionary<SiloAddress, string?> TimeZones { get; init; } = [];
 
         public void Set(SiloAddress silo, SiloStatus status)
         {
@@ -184,11 +220,34 @@ public class ShardPlacesTests
             _version++;
         }
 
-        public ShardLocations SeenFrom(SiloAddress silo) => new(new LedgerSilos(this, this, new Here(silo)));
+        public ShardLocations SeenFrom(SiloAddress silo) => new(new LedgerSilos(this, new Manifests(this, silo), new Here(silo)));
+
+        public GrainManifest ManifestOf(SiloAddress silo)
+        {
+            var mark = ImmutableDictionary.Create<string, string>(StringComparer.Ordinal).Add("synod.protocol", "1");
+            if (TimeZones.GetValueOrDefault(silo) is { } zones)
+            {
+                mark = mark.Add("synod.time-zones", zones);
+            }
+
+            return new GrainManifest(
+                ImmutableDictionary<GrainType, GrainProperties>.Empty.Add(GrainType.Create(GrainTypes.Shard), new GrainProperties(mark)),
+                ImmutableDictionary<GrainInterfaceType, GrainInterfaceProperties>.Empty);
+        }
 
         public ValueTask Refresh(MembershipVersion minimumVersion, CancellationToken cancellationToken) => default;
 
         public Task<bool> TryKill(SiloAddress siloAddress) => throw new NotSupportedException();
+    }
+
+    private sealed class Manifests(Members members, SiloAddress here) : IClusterManifestProvider
+    {
+        public GrainManifest LocalGrainManifest => members.ManifestOf(here);
+
+        public ClusterManifest Current => new(
+            new MajorMinorVersion(members.CurrentSnapshot.Version.Value, 0), members.All.ToImmutableDictionary(s => s, members.ManifestOf));
+
+        public IAsyncEnumerable<ClusterManifest> Updates => throw new NotSupportedException();
     }
 
     private sealed record Here(SiloAddress SiloAddress) : ILocalSiloDetails

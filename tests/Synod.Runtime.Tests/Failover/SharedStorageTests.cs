@@ -55,7 +55,7 @@ public class SharedStorageTests
         Pass(TimeSpan.FromSeconds(30));
 
         Array.ForEach(_silos, silo => silo.IsCutOff = silo == Writer);
-        Pass((2 * Options.AcceptorTimeout) + Tick);
+        Pass(2 * (Options.AcceptorTimeout + Tick));
 
         Assert.Equal("a", Demoted);
     }

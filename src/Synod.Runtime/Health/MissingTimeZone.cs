@@ -1,0 +1,22 @@
+using Microsoft.Extensions.Logging;
+
+namespace Synod.Runtime;
+
+/// <summary>Warns of a ledger whose time zone this machine lacks. Its debit limits would otherwise fail without notice at midnight.</summary>
+internal static partial class MissingTimeZone
+{
+    /// <summary>The remedy, for every message about a missing zone.</summary>
+    public const string Advice = "Install or update the package tzdata on that host, and restart Synod there.";
+
+    /// <summary>Logs the warning, and returns it for the status.</summary>
+    public static Trouble Report(LedgerName ledger, string timeZone, ILogger log)
+    {
+        var warning = $"The host does not know the time zone {timeZone} of the ledger '{ledger}'. It cannot read that ledger's dates, "
+            + $"or begin a new day for its debit limits. {Advice}";
+        LogMissing(log, warning, ledger.Value, timeZone);
+        return new Trouble(BackgroundWork.TimeZones, warning) { Cause = timeZone };
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Warning}")]
+    private static partial void LogMissing(ILogger log, string warning, string ledger, string timeZone);
+}
