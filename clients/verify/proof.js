@@ -1,7 +1,7 @@
 // @ts-check
 // One part of a receipt: an entry is in a tree (RFC 9162), and a trusted key has signed that tree's checkpoint (C2SP).
 
-import { ProofError, readChange, readCheckpointProof, readPart, require, splitKeys } from './text.js';
+import { ProofError, readChange, readCheckpointProof, readMembers, readPart, require, splitKeys } from './text.js';
 
 /** @import { Bytes, Checkpoint, Key, Member, Part, Signed } from './types.js' */
 /** @import { Policy } from './policy.js' */
@@ -141,8 +141,20 @@ async function checkKeys(keys) {
     require(new DataView(digest.buffer).getUint32(0) === id, 'the id of a verifier key is not that of the key.');
   }));
 
-  // Importing checks the point, and is slow. Shards share a key, so each is imported once.
-  const points = keys.flatMap(key => key.members?.map(member => member.spki) ?? [key.spki]);
+  await checkPoints(keys.flatMap(key => key.members?.map(member => member.spki) ?? [key.spki]));
+}
+
+/**
+ * Checks the key that an entry of kind 20 names: that of one signer, or a member list.
+ * @type {(origin: string, key: Bytes) => Promise<void>}
+ */
+export async function checkSigner(origin, key) {
+  await checkPoints(SPKI.test(hex(key)) ? [key] : readMembers(origin, key).map(member => member.spki));
+}
+
+// Importing checks a point, and is slow. Shards share a key, so each is imported once.
+/** @param {Bytes[]} points */
+async function checkPoints(points) {
   for (const [text, spki] of new Map(points.map(bytes => [hex(bytes), bytes]))) {
     require(SPKI.test(text) && await importKey(spki).then(() => true, () => false), 'a key is not of the curve P-256.');
   }

@@ -81,7 +81,7 @@ export function readKey(text) {
 
 // The key of a consortium ledger is its member list.
 /** @type {(origin: string, bytes: Bytes) => Member[]} */
-function readMembers(origin, bytes) {
+export function readMembers(origin, bytes) {
   const [, ledger, time, ...lines] = MEMBER_LIST.exec(decodeUtf8(bytes)) ?? [];
   const [members = [], issuers = []] = lines.map(text => text.split('\n').slice(0, -1).map(line => line.split(' ').slice(1)));
   const [names, founded] = [members.map(([name]) => name), new Date(`${time}Z`)];

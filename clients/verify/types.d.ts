@@ -80,16 +80,22 @@ export interface Statement { begin: Part | null; postings: (Part & { debits: big
 
 export type Bytes = Uint8Array<ArrayBuffer>;
 
+export interface Formula { transfer: number; share: bigint; parts: bigint; of: string; atMost: bigint | null }
+
 /** An entry as the verifier reads it: each field only after it has checked the kind. */
 export interface Fields extends Required<Entry> {
   agreement: { attempt: number; assets: string[]; votes: { shard: number; prepared: { position: bigint; leaf: Bytes } }[] };
-  formulas?: { of: string }[];
+  formulas?: Formula[];
+  refund?: object;
+  pendingRefunds?: string[];
   assets: string[];
   home: number;
   attempt: number;
   isPending: boolean;
   revision: number;
   creation: bigint;
+  origin: string;
+  key: Bytes;
 }
 
 export interface Proven extends Part { entry: Fields }

@@ -190,9 +190,8 @@ test('a statement needs its witnesses too, and a policy is never ignored', async
 
 test('an entry with an unknown addition is refused, also one that has no bytes', () => {
   const [, ...body] = Buffer.from(parts['payment on one shard'].text[1].slice('extra '.length), 'base64');
-  const withTotalAnd = bit => Uint8Array.of(2, ...body, 0x80, 0x10 | bit, 1, 7);
-  assert.equal(decodeEntry(withTotalAnd(0)).total, 7n);
-  assert.throws(() => decodeEntry(withTotalAnd(0x80)), /an addition that is not known here/);
+  assert.equal(decodeEntry(Uint8Array.of(2, ...body, 0x10)).isPastOverdraft, true);
+  assert.throws(() => decodeEntry(Uint8Array.of(2, ...body, 0x90, 0x80)), /an addition that is not known here/);
 });
 
 test('the steps of a deletion are read', async () => {
