@@ -51,15 +51,15 @@ func checkLegs(parts []Part, at int) error {
 }
 
 func isLegOf(leg, decision Entry, home uint64) bool {
-	isPending := decision.Kind == ReservedAcrossShards || decision.formulaAccounts != nil
+	isPending := decision.Kind == ReservedAcrossShards || decision.formulas != nil
 	return leg.Kind == Prepared && leg.ID == decision.ID && leg.home == home && leg.attempt == decision.attempt &&
 		leg.isPending == isPending && leg.PastOverdraft == decision.PastOverdraft
 }
 
 func (l layout) decides(decision Entry, home uint64) bool {
 	decider := decision.Transfers[0].Debit
-	if decision.formulaAccounts != nil {
-		decider = decision.formulaAccounts[0]
+	if decision.formulas != nil {
+		decider = decision.formulas[0].account
 	} else if decision.Bounds != nil {
 		decider = decision.Bounds[0].Account
 	}
@@ -83,7 +83,7 @@ func (l layout) holds(leg, decision Entry, shard uint64) bool {
 			transfers, assets = append(transfers, transfer), append(assets, decision.Assets[i])
 		}
 	}
-	mayBeLess := decision.formulaAccounts != nil && decision.Total == nil
+	mayBeLess := decision.formulas != nil && decision.Total == nil
 	return slices.Equal(leg.Assets, assets) && (slices.Equal(leg.Transfers, transfers) || (mayBeLess && covers(leg.Transfers, transfers)))
 }
 

@@ -1,20 +1,14 @@
-"""Reads the entries that stand in receipts (docs/reference/formats.md, "Entry")."""
+"""The entries that stand in receipts (docs/reference/formats.md, "Entry")."""
 
-import re
 from base64 import b64decode
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from datetime import UTC, datetime, timedelta
+from datetime import datetime
 from enum import IntEnum
 from hashlib import sha256
-from typing import Final, Literal, NamedTuple
+from typing import Literal, NamedTuple
 
 from ..models import Bound, Transfer
-from ._text import read_text, require
-
-_UNKNOWN = "its proof is valid, but its content is not an entry that is known here."
-_EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
-_GRANT_CHANGES: Final = ("given", "drawn", "returned", "lapsed")
 
 
 class Kind(IntEnum):
@@ -35,7 +29,9 @@ class Kind(IntEnum):
     PENDING_REPLACED = 35
 
 
-_WITH_GRANTS = (Kind.POSTED, Kind.RESERVED, Kind.PENDING_POSTED, Kind.POSTED_ACROSS_SHARDS, Kind.RESERVED_ACROSS_SHARDS)
+CREATIONS = (Kind.POSTED, Kind.RESERVED, Kind.POSTED_ACROSS_SHARDS, Kind.RESERVED_ACROSS_SHARDS)
+RESERVATIONS = (Kind.RESERVED, Kind.RESERVED_ACROSS_SHARDS)
+ENDS = (Kind.PENDING_POSTED, Kind.PENDING_VOIDED, Kind.PENDING_REPLACED, Kind.PENDING_EXPIRED)
 
 
 class GrantChange(NamedTuple):
@@ -117,138 +113,3 @@ class Entry:
 
         # A longer salt could hide pairs.
         return len(salt_bytes) == 32 and sha256(b"M" + salt_bytes + pairs).digest() == self.commitment
-
-
-class _Input:
-    def __init__(self, data: bytes) -> None:
-        self.rest = memoryview(data)
-
-    def take(self, count: int) -> bytes:
-        require(count <= len(self.rest), _UNKNOWN)
-        taken, self.rest = bytes(self.rest[:count]), self.rest[count:]
-        return taken
-
-    def number(self, size: int) -> int:
-        return int.from_bytes(self.take(size))
-
-    def flag(self) -> bool:
-        return self.number(1) == 1
-
-    def amount(self) -> int:
-        digits = self.take(self.number(1))
-        require(len(digits) <= 16 and not digits.startswith(b"\0"), _UNKNOWN)
-        return int.from_bytes(digits)
-
-    def text(self, size: int = 1) -> str:
-        return read_text(self.take(self.number(size)))
-
-    def id(self) -> str:
-        id = self.text()
-        require(re.fullmatch("[A-Za-z0-9:_./-]{1,128}", id), _UNKNOWN)
-        return id
-
-    def time(self) -> datetime:
-        microseconds = self.number(8)
-        require(microseconds < 2**53, _UNKNOWN)
-        return _EPOCH + timedelta(microseconds=microseconds)
-
-    def optional(self, count: int) -> bytes | None:
-        return self.take(count) if self.flag() else None
-
-    def transfers(self) -> list[Transfer]:
-        return [Transfer(debit=self.text(), credit=self.text(), amount=self.amount()) for _ in range(self.number(2))]
-
-    def bound(self) -> Bound:
-        account, ends = self.text(), self.number(1)
-        return Bound(account=account, at_least=self.amount() if ends & 1 else None, at_most=self.amount() if ends & 2 else None)
-
-    def grant_change(self) -> GrantChange:
-        transfer, kind = self.number(2), self.number(1)
-        require(kind < len(_GRANT_CHANGES), _UNKNOWN)
-        return GrantChange(transfer, _GRANT_CHANGES[kind], self.id(), self.time(), self.id(), self.amount())
-
-
-def read_entry(data: bytes) -> Entry:
-    read = _Input(data)
-    version, kind = read.take(2)
-    require(version in (1, 2) and kind in list(Kind), _UNKNOWN)
-    entry = Entry(Kind(kind), read.time(), "" if kind == Kind.TIME_PASSED else read.text())
-    _read_body(entry, read)
-    if version == 2:
-        _read_additions(entry, read)
-    require(not read.rest, _UNKNOWN)
-    return entry
-
-
-def _read_body(entry: Entry, read: _Input) -> None:
-    if entry.kind in (Kind.ACCOUNT_OPENED, Kind.BALANCE_STATED, Kind.CLOSED_BALANCE_STATED):
-        entry.asset, entry.normal_side = read.text(), "debit" if read.flag() else "credit"
-    match entry.kind:
-        case Kind.ACCOUNT_OPENED:
-            entry.overdraft = "unlimited" if read.flag() else read.amount()
-            entry.commitment = read.optional(32)
-        case Kind.BALANCE_STATED:
-            entry.debits, entry.credits, _, _ = (read.amount() for _ in range(4))
-        case Kind.CLOSED_BALANCE_STATED:
-            entry.before, entry.debits, entry.credits = read.time(), read.amount(), read.amount()
-        case Kind.POSTED | Kind.POSTED_ACROSS_SHARDS:
-            entry.transfers, entry.reference = read.transfers(), read.text(2)
-            entry.commitment, entry.reverses = read.optional(32), read.text()
-        case Kind.RESERVED | Kind.RESERVED_ACROSS_SHARDS:
-            entry.transfers, expiry, entry.reference, entry.commitment = read.transfers(), read.time(), read.text(2), read.optional(32)
-            entry.expires_at = None if expiry == _EPOCH else expiry
-        case Kind.PENDING_POSTED:
-            entry.transfers = read.transfers()
-        case Kind.PENDING_REPLACED:
-            entry.replaced_by = read.text()
-        case Kind.HOLD_COMMITTED:
-            read.take(8 + 8 + 32)  # Its leg, and the link to the decision.
-            entry.transfers = read.transfers()
-        case Kind.PREPARED:
-            entry.home, entry.attempt, entry.is_pending, entry.transfers = read.number(4), read.number(4), read.flag(), read.transfers()
-            entry.assets = [read.text() for _ in entry.transfers]
-        case Kind.METADATA_CHANGED:
-            entry.creation, entry.revision, entry.previous = read.number(8), read.number(4), read.number(8)
-            entry.commitment = read.optional(32)
-    if entry.kind in (Kind.POSTED_ACROSS_SHARDS, Kind.RESERVED_ACROSS_SHARDS):
-        entry.attempt, entry.assets = read.number(4), [read.text() for _ in entry.transfers]
-        entry.votes = [Vote(read.number(4), read.number(8), read.take(32)) for _ in range(read.number(2))]
-
-
-def _read_additions(entry: Entry, read: _Input) -> None:
-    bits = read.number(1)
-    later = read.number(1) if bits & 128 else 0
-    require(not bits & (32 | 64) and not later & (4 | 128), _UNKNOWN)
-    if bits & 1:
-        entry.effective_at = read.time()
-    for _ in range(read.number(2) if bits & 2 else 0):
-        read.take(2 + 8 + 8)  # The formula's transfer and share. The transfer has the resulting amount.
-        entry.formula_accounts.append(read.text())
-        if read.flag():
-            read.amount()
-    if bits & 4:  # The amounts that were refunded so far.
-        for _ in range(2 * len(read.transfers())):
-            read.amount()
-        read.optional(8)
-    if bits & 8:
-        entry.part_of, entry.is_last_part, _ = read.text(), read.flag(), read.optional(8)
-    entry.past_overdraft = bool(bits & 16)
-    if later & 1:
-        entry.reverses = read.text()
-    for _ in range(read.number(1) if later & 2 else 0):  # Other reserved refunds.
-        read.text()
-    if later & 8:
-        entry.bounds = [read.bound() for _ in range(read.number(1))]
-    if later & 16:
-        entry.total = read.amount()
-    if later & 32:
-        entry.post_at = read.time()
-    if later & 64:
-        _read_grant_changes(entry, read)
-
-
-def _read_grant_changes(entry: Entry, read: _Input) -> None:
-    entry.grant_changes = [read.grant_change() for _ in range(read.number(2))]
-    numbers = [change.transfer for change in entry.grant_changes]
-    require(entry.kind in _WITH_GRANTS and all(change.amount for change in entry.grant_changes), _UNKNOWN)
-    require(numbers and numbers == sorted(numbers) and numbers[-1] < len(entry.transfers), _UNKNOWN)

@@ -4,7 +4,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from hashlib import sha256
 
-from ._entry import Entry, read_entry
+from ._decode import read_entry
+from ._entry import Entry
 from ._keys import read_keys, with_inherited
 from ._note import Key, check_note, read_note
 from ._policy import Cosignature, Policy

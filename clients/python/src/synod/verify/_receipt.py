@@ -7,15 +7,13 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from ..models import Transfer
-from ._entry import Entry, Kind
+from ._entry import CREATIONS, ENDS, Entry, Kind
+from ._input import MAX_SHARDS
 from ._keys import read_keys
 from ._part import MAGIC, Part, verify_part
 from ._policy import Policy
 from ._text import ProofError, limited, read_text, require
 
-_CREATIONS = (Kind.POSTED, Kind.RESERVED, Kind.POSTED_ACROSS_SHARDS, Kind.RESERVED_ACROSS_SHARDS)
-_ENDS = (Kind.PENDING_POSTED, Kind.PENDING_VOIDED, Kind.PENDING_REPLACED, Kind.PENDING_EXPIRED)
-_MAX_SHARDS = 256
 _MAX_LENGTH = 1 << 24
 
 
@@ -56,7 +54,7 @@ def verify_receipt(
     origin, entry = parts[0].origin, parts[0].entry
     require(ledger is None or origin.split("/")[-2:-1] == [ledger], f"the receipt is of {origin}, not of the ledger '{ledger}'.")
     ids = [entry.id, entry.part_of] if entry.is_last_part else [entry.id]
-    is_it = entry.kind in (*_CREATIONS, *_ENDS, Kind.METADATA_CHANGED) and transaction in ids
+    is_it = entry.kind in (*CREATIONS, *ENDS, Kind.METADATA_CHANGED) and transaction in ids
     require(transaction is None or is_it, f"the receipt is not of the transaction '{transaction}'.")
     return _tie(parts)
 
@@ -80,8 +78,8 @@ def _tie(parts: list[Part]) -> Receipt:
     while parts[at].entry.kind == Kind.METADATA_CHANGED:
         at += 1
         require(at < len(parts) and _is_version_before(parts[at], parts[at - 1]), "it is missing: the metadata before.", at + 1)
-    versions = parts[at::-1] if parts[at].entry.kind in _CREATIONS else []
-    if parts[0].entry.kind in _ENDS and len(parts) > 1:
+    versions = parts[at::-1] if parts[at].entry.kind in CREATIONS else []
+    if parts[0].entry.kind in ENDS and len(parts) > 1:
         at = 1
         require(_is_reservation_of(parts[1], parts[0]), "it is not the reservation across shards that part 1 ends.", 2)
     decision = None if parts[at].entry.votes is None else parts[at]
@@ -100,7 +98,7 @@ def _is_version_before(part: Part, later: Part) -> bool:
     if not _precedes(part, later) or part.index != change.previous:
         return False
     if change.revision == 1:
-        return entry.kind in _CREATIONS and part.index == change.creation
+        return entry.kind in CREATIONS and part.index == change.creation
     return (entry.kind, entry.revision, entry.creation) == (Kind.METADATA_CHANGED, change.revision - 1, change.creation)
 
 
@@ -128,7 +126,7 @@ def _legs_of(parts: list[Part], at: int) -> list[Part]:
     ledger, home = match[1], int(match[2])
 
     # A receipt does not have the ledger's layout. One layout must give this home and these participants.
-    layouts = [_Layout(shards, is_together) for shards in range(max(2, home + 1), _MAX_SHARDS + 1) for is_together in (False, True)]
+    layouts = [_Layout(shards, is_together) for shards in range(max(2, home + 1), MAX_SHARDS + 1) for is_together in (False, True)]
     layouts = [layout for layout in layouts if _participants(decision, layout, home) == [vote.shard for vote in decision.votes]]
     require(layouts, f"whatever the number of shards, '{decision.id}' has another home or other participants than this.", at + 1)
     for i, vote in enumerate(decision.votes, at + 1):
