@@ -26,10 +26,11 @@ function verdictOf({ result, error }) {
   return JSON.stringify([result.origin, result.index, result.legs, result.signers ?? [], result.witnesses, result.postings, changes]);
 }
 
-/** Returns whether the case holds. Fails unless all verifiers agree. */
-async function judge({ name, call = 'verifyReceipt', file, keys, reordered = keys.toReversed(), policy }) {
+/** Returns whether the case holds. Fails unless all verifiers agree, or those that the case names in `only`. */
+async function judge({ name, call = 'verifyReceipt', file, keys, reordered = keys.toReversed(), policy, only }) {
+  const judges = drivers.filter(driver => only?.includes(driver.name) ?? true);
   const orders = keys.length > 1 ? [keys, reordered] : [keys];
-  const answers = await Promise.all(drivers.flatMap(driver => orders.map(async files =>
+  const answers = await Promise.all(judges.flatMap(driver => orders.map(async files =>
     ({ by: driver.name, ...await driver.call(call, file, files, { policy }) }))));
   if (new Set(answers.map(verdictOf)).size > 1) {
     const verdicts = answers.map(answer => `${answer.by}: ${verdictOf(answer)} ${answer.message ?? ''}`);

@@ -1,15 +1,18 @@
-// Seeded cases: histories of keys with forged changes, and mutations of receipts, grant changes, files of keys and policies.
+// Seeded cases: histories of keys with forged changes, and mutations of receipts, entries, files of keys and policies.
 
 import { witnessCases } from '../witnesses.js';
+import { OF_RECEIPTS } from './entries.js';
 import { encodeChanges, HISTORY, ODD_FIELDS, statementOf } from './grants.js';
-import { A, B, C, change, consortium, D, FIRST, golden, keyLine, OTHER_SHARD, receipt, SECOND, sha256, THIRD } from './signing.js';
+import {
+  A, B, C, change, consortium, D, FIRST, golden, keyLine, OTHER_SHARD, receipt, receipts, SECOND, sha256, THIRD,
+} from './signing.js';
 
 const [KEYS, ORIGINS] = [[A, B, C, D], [FIRST, SECOND, THIRD, OTHER_SHARD]];
 const CHARACTERS = [...' \t\n\r\v\f\0\x1b\x1c\x7f\x85\xa0\u180e\u2003\u200b\u2028\u3000\ufeff\ufffd+-=/#—019Aaé٣😀'];
 const NUMBERS = ['0', '1', '2', '01', '-1', '+1', '1.0', '1_0', '24', '60', '65537', '4294967297', '18446744073709551615', `${2n ** 64n}`];
 const BUNDLES = ['receipts.json', 'metadata.json'].map(golden);
 const WITNESSED = witnessCases.filter(one => one.policy && !one.refused);
-const KINDS = [history, history, history, witnessed, witnessed, bundle, members, grants, grants];
+const KINDS = [history, history, history, witnessed, witnessed, bundle, members, grants, grants, entry, entry];
 
 class Random {
   #state;
@@ -75,8 +78,8 @@ function witnessed(random) {
 }
 
 function bundle(random) {
-  const { keys, parts, receipts } = random.pick(BUNDLES);
-  const names = random.pick(receipts).parts;
+  const { keys, parts, receipts: files } = random.pick(BUNDLES);
+  const names = random.pick(files).parts;
   const chosen = random.oneIn(2) ? names : splice(random, names, Object.keys(parts));
   return { file: chosen.flatMap(name => parts[name].text ?? parts[name]).map(line => `${line}\n`).join(''), keys };
 }
@@ -106,6 +109,18 @@ function grants(random) {
   return random.oneIn(3)
     ? { call: 'verifyStatement', file: (random.oneIn(2) ? parts : splice(random, parts, parts)).join(''), keys }
     : { file: parts[at + 1], keys };
+}
+
+// An entry is mutated before the tree is signed. It keeps its kind, since not all verifiers read every kind.
+function entry(random) {
+  const [version, kind, ...rest] = random.pick(Object.values(OF_RECEIPTS.wellFormed));
+  const at = random.below(rest.length);
+  const mutated = random.pick([
+    () => rest.with(at, rest[at] ^ (1 << random.below(8))),
+    () => rest.with(at, random.pick([0, 1, 2, 0xff])),
+    () => splice(random, rest, [0, 1, 2, 0x20, 0x61, 0x80]),
+  ])();
+  return { file: receipts(FIRST, [Buffer.from([version, kind, ...mutated])], A)[0], keys: [keyLine(FIRST, A)] };
 }
 
 // Inserts, replaces or removes an item.

@@ -1,25 +1,15 @@
 // Writes entries with grant changes, right or wrong (docs/reference/formats.md, "Additions").
 
+import { amount, head, number, str8, transfers } from './bytes.js';
 import { A, FIRST, join, receipts } from './signing.js';
 
 const [GIVEN, DRAWN, RETURNED, LAPSED] = [0, 1, 2, 3];
-const [NOW, EXPIRY] = [1_800_000_000_000_000n, 1_801_440_000_000_000n];
+const EXPIRY = 1_801_440_000_000_000n;
 
-const number = (size, value) => Buffer.from(value.toString(16).padStart(2 * size, '0'), 'hex');
-const str8 = text => join([Buffer.byteLength(text)], text);
-const transfers = (...all) =>
-  join(number(2, all.length), ...all.flatMap(([debit, credit, units]) => [str8(debit), str8(credit), amount(units)]));
-
-// An array has the bytes of an amount that is not canonical.
-function amount(value) {
-  const size = value ? Math.ceil(value.toString(16).length / 2) : 0;
-  return Array.isArray(value) ? value : join([size], size ? number(size, value) : []);
-}
-
-const head = (version, kind, id) => join([version, kind], number(8, NOW), str8(id));
+const named = (version, kind, id) => join(head(version, kind), str8(id));
 
 // An entry up to its grant changes, which are its only addition.
-const body = (kind, id, ...fields) => join(head(2, kind, id), ...fields, [0x80, 0x40]);
+const body = (kind, id, ...fields) => join(named(2, kind, id), ...fields, [0x80, 0x40]);
 const posted = (id, moves, reverses = '') => body(3, id, transfers(...moves), [0, 0, 0], str8(reverses));
 const change = (transfer, kind, giver, units) => ({ transfer, kind, transaction: 'gift', expiresAt: EXPIRY, giver, amount: units });
 
@@ -46,8 +36,8 @@ export const HISTORY = [{
   changes: [change(0, LAPSED, 'promo', 15)],
 }];
 
-const OPENING = join(head(1, 2, 'ada'), str8('EUR/2'), [0, 0, 0, 0]);
-const BALANCE = join(head(1, 19, 'ada'), str8('EUR/2'), [0], ...[537, 537, 0, 0].map(amount));
+const OPENING = join(named(1, 2, 'ada'), str8('EUR/2'), [0, 0, 0, 0]);
+const BALANCE = join(named(1, 19, 'ada'), str8('EUR/2'), [0], ...[537, 537, 0, 0].map(amount));
 
 // Kinds that cannot change grants.
 const OTHERS = {

@@ -1,8 +1,9 @@
 // Cases whose verdict docs/reference/formats.md gives: a comparison alone would miss a mistake that all verifiers share.
 
 import { witnessCases } from '../witnesses.js';
+import { OF_CHAINS, OF_RECEIPTS } from './entries.js';
 import { encodeChanges, HISTORY, statementOf, withChanges } from './grants.js';
-import { A, B, C, change, consortium, D, FIRST, keyLine, OTHER_SHARD, receipt, SECOND, THIRD } from './signing.js';
+import { A, B, C, change, consortium, D, FIRST, keyLine, OTHER_SHARD, receipt, receipts, SECOND, THIRD } from './signing.js';
 
 const holds = (name, file, ...keys) => ({ name, file, keys, holds: true });
 const fails = (name, file, ...keys) => ({ name, file, keys, holds: false });
@@ -19,6 +20,8 @@ const [drawn, , second] = HISTORY[1].changes;
 const paying = (...changes) => statementOf(1, encodeChanges(changes))[2];
 const story = statementOf(1, encodeChanges(HISTORY[1].changes));
 const statement = (verdict, name, parts) => ({ ...verdict(name, parts.join(''), key), call: 'verifyStatement' });
+
+const signed = (verdict, entries) => Object.entries(entries).map(([name, bytes]) => verdict(name, receipts(FIRST, [bytes], A)[0], key));
 
 export const knownCases = [
   fails('an old file beside the history', paid, key, key + changed),
@@ -60,6 +63,11 @@ export const knownCases = [
   fails('two members with one name', ...signedBy(consortium([A, B, C, { ...D, name: 'c' }]))),
   fails('a list of a day that does not exist', ...listWith('02-28', '02-30')),
   fails('an issuer that is no member', ...listWith('EUR/2 a', 'EUR/2 e')),
+
+  ...signed(holds, OF_RECEIPTS.wellFormed),
+  ...signed(fails, OF_RECEIPTS.malformed),
+  ...signed(holds, OF_CHAINS.wellFormed).map(one => ({ ...one, only: ['.NET', 'TypeScript'] })),
+  ...signed(fails, OF_CHAINS.malformed),
 
   ...HISTORY.map(({ name }, i) => holds(name, story[i + 1], key)),
   holds('the largest grant change', paying({ ...drawn, giver: 'g'.repeat(128), expiresAt: 2n ** 53n - 1n, amount: 2n ** 128n - 1n }), key),
