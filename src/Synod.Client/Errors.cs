@@ -105,6 +105,10 @@ public sealed record Problem(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<Amount>? Remaining { get; init; }
 
+    /// <summary>With <c>debit-limit-exceeded</c>: the limit, if the caller may read its account. Binary results lack it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public AccountDebitLimit? DebitLimit { get; init; }
+
     /// <summary>For a repeated erasure of a key's name: the acceptors that may still have it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<int>? MissingAcceptors { get; init; }

@@ -40,7 +40,8 @@ public sealed partial class SynodClient
         LedgerName ledger, ChangeAccount change, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(change);
-        var request = new ChangeRequest(change.Overdraft, change.Status, change.Metadata, change.Revision, change.DebitLimits);
+        var request = new ChangeRequest(
+            change.Overdraft, change.Status, change.Metadata, change.Revision, change.DebitLimits, change.ThisPeriod);
         return await _sender.AskAsync(
             ApiRequest.Patch(ApiPath.Account(ledger, change.Id), request, WireJson.Default.ChangeRequest),
             SynodJson.Default.AccountDetails,
@@ -126,6 +127,7 @@ public sealed partial class SynodClient
                 string.IsNullOrEmpty(query.Text) ? "" : Query("text", query.Text),
                 .. MetadataQuery(query.Metadata),
                 Query("asset", query.Asset),
+                query.LimitUsedPercent is { } percent ? Query("limitUsedPercent", percent.ToString(CultureInfo.InvariantCulture)) : "",
                 PageSizeQuery(pageSize),
             ]);
     }

@@ -19,7 +19,7 @@ public sealed partial class SynodClient : IEventPages
     /// </summary>
     /// <param name="after">The cursor to continue after; <see cref="Now"/>; <see cref="Start"/> or null for all events.</param>
     /// <param name="prefix">Only events about an account whose id begins with this; empty for all.</param>
-    /// <param name="types">Only events of these types; null for all but <see cref="EventType.MetadataChanged"/>.</param>
+    /// <param name="types">Only events of these types; null for all but changes of metadata and the warnings of limits.</param>
     /// <param name="cancellationToken">Ends it.</param>
     public IAsyncEnumerable<LedgerEvent> WatchAsync(
         LedgerName ledger, string? after = null, string prefix = "", IReadOnlyCollection<EventType>? types = null,

@@ -84,13 +84,36 @@ public sealed class LedgerCalendar
     /// <summary>The first midnight after a moment, and the first one that begins a month. Neither is after the last timestamp.</summary>
     internal (Timestamp Day, Timestamp Month) EndsAfter(Timestamp moment)
     {
+        var date = NextDayAfter(moment);
+        return (BeginOf(date), BeginOf(date.Day == 1 ? date : date.AddDays(1 - date.Day).AddMonths(1)));
+    }
+
+    /// <summary>The first midnight after a moment that begins the start day of a limit per week or month.</summary>
+    internal Timestamp NextStartOf(DebitLimit limit, Timestamp moment)
+    {
+        var start = limit.StartDay ?? 1;
+        var date = NextDayAfter(moment);
+        while (!IsStart(date))
+        {
+            date = date.AddDays(1);
+        }
+
+        return BeginOf(date);
+
+        // DayOfWeek has 0 for Sunday, which is day 7.
+        bool IsStart(DateOnly day) => limit.Per == LimitPeriod.Week
+            ? (int)day.DayOfWeek == start % 7
+            : day.Day == Math.Min(start, DateTime.DaysInMonth(day.Year, day.Month));
+    }
+
+    private DateOnly NextDayAfter(Timestamp moment)
+    {
         // Where clocks go back across midnight, the next date has begun once already.
         var date = DayOf(moment).AddDays(1);
-        date = BeginOf(date) > moment ? date : date.AddDays(1);
-        return (BeginOf(date), BeginOf(date.Day == 1 ? date : date.AddDays(1 - date.Day).AddMonths(1)));
-
-        Timestamp BeginOf(DateOnly day) => TryFind(day.ToDateTime(TimeOnly.MinValue), out var begin) ? begin : default;
+        return BeginOf(date) > moment ? date : date.AddDays(1);
     }
+
+    private Timestamp BeginOf(DateOnly day) => TryFind(day.ToDateTime(TimeOnly.MinValue), out var begin) ? begin : default;
 
     /// <summary>True if a text has the syntax of a time zone's name.</summary>
     internal static bool IsName([NotNullWhen(true)] string? text) => text?.Length is > 0 and <= MaxLength

@@ -32,6 +32,9 @@ public sealed record Refusal(RefusalCode Code, string Detail)
 
     /// <summary>With <see cref="RefusalCode.RemainingChanged"/>: the reservation's remaining amounts. Null for other refusals.</summary>
     public ValueList<Amount>? Remaining { get; init; }
+
+    /// <summary>With <see cref="RefusalCode.DebitLimitExceeded"/>: the limit. Null for other refusals, and from an older silo.</summary>
+    public AccountDebitLimit? DebitLimit { get; init; }
 }
 
 /// <summary>The ledger's rules, named as in the API's problem types (docs/reference/api/README.md).</summary>
@@ -175,9 +178,11 @@ public enum RefusalCode
     /// <summary>The reservation has other remaining amounts than <see cref="SubmitTransaction.IfRemaining"/>.</summary>
     RemainingChanged,
 
-    /// <summary>An account would pass its debit limit for the day or the month.</summary>
+    /// <summary>An account would pass one of its debit limits.</summary>
     DebitLimitExceeded,
 
-    /// <summary>A limited account is debited after the shard's day. The leader begins the next; clients never see this code.</summary>
+    /// <summary>
+    /// A debit needs another entry for its limits, such as the beginning of a day. The leader writes it; clients never see this code.
+    /// </summary>
     DayNotBegun,
 }

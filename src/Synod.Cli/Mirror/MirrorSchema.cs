@@ -32,7 +32,8 @@ internal static class MirrorSchema
         new("metadata_position", ColumnType.Number, "The index of the entry that set its metadata; null if an older version wrote the row.",
             row => (long)row.Position),
         new("day_limit", ColumnType.Amount, "The most that may be debited in a day; null for no limit.", _ => null),
-        new("month_limit", ColumnType.Amount, "The most that may be debited in a month; null for no limit.", _ => null));
+        new("month_limit", ColumnType.Amount, "The most that may be debited in a month; null for no limit.", _ => null),
+        new("week_limit", ColumnType.Amount, "The most that may be debited in a week; null for no limit.", _ => null));
 
     public static readonly MirrorTable<MirroredTransaction> Transactions = new(
         "transactions", "shard, position", "A transaction.",
@@ -79,7 +80,8 @@ internal static class MirrorSchema
         new("metadata_position", ColumnType.Number, "The entry of its new metadata; null for none.", row => (long?)row.MetadataPosition),
         new("metadata", ColumnType.Json, "Its new metadata.", row => row.Metadata),
         new("day_limit", ColumnType.Amount, "Its limit for a day.", row => row.LimitPer(LimitPeriod.Day)),
-        new("month_limit", ColumnType.Amount, "Its limit for a month.", row => row.LimitPer(LimitPeriod.Month)));
+        new("month_limit", ColumnType.Amount, "Its limit for a month.", row => row.LimitPer(LimitPeriod.Month)),
+        new("week_limit", ColumnType.Amount, "Its limit for a week.", row => row.LimitPer(LimitPeriod.Week)));
 
     /// <summary>The staging table for <see cref="MarkTransactions"/>.</summary>
     public static readonly MirrorTable<MirroredMark> Marked = new(
@@ -179,7 +181,7 @@ internal static class MirrorSchema
     /// <summary>Changes the accounts that are in <see cref="Changed"/>.</summary>
     public const string ChangeAccounts = """
         update accounts set overdraft = changed.overdraft, status = changed.status,
-            day_limit = changed.day_limit, month_limit = changed.month_limit,
+            day_limit = changed.day_limit, month_limit = changed.month_limit, week_limit = changed.week_limit,
             metadata = case when changed.metadata_position is null then accounts.metadata else changed.metadata end,
             metadata_position = coalesce(changed.metadata_position, accounts.metadata_position)
         from changed where accounts.id = changed.id;

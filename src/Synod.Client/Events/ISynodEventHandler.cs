@@ -28,7 +28,7 @@ public sealed record SynodEventOptions
     /// <summary>Only events about an account whose id begins with this; empty for all.</summary>
     public string Prefix { get; init; } = "";
 
-    /// <summary>Only events of these types; none for all but <see cref="EventType.MetadataChanged"/>.</summary>
+    /// <summary>Only events of these types; none for all but changes of metadata and the warnings of limits.</summary>
     public IReadOnlyList<EventType> Types { get; init; } = [];
 
     /// <summary>The longest wait after a first failure; it doubles with each further one.</summary>

@@ -47,7 +47,7 @@ public sealed record AccountDetails(
     [JsonConverter(typeof(SignedAmountConverter)), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public BigInteger? Permanent => Grants?.Aggregate(Available, (rest, grant) => rest - grant.Left.Value);
 
-    /// <summary>Its debit limits with their use, that of the day first; null for none, and in a read of the past.</summary>
+    /// <summary>Its debit limits with their use, the shortest period first; null for none, and in a read of the past.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<DebitLimitUsage>? DebitLimits { get; init; }
 }
@@ -107,6 +107,10 @@ public sealed record AccountSummary(
     /// <summary>Its newest metadata, in a search by text or metadata; null in other lists, and if it was erased.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Metadata? Metadata { get; init; }
+
+    /// <summary>Its debit limits with their use, in a list by the used share of limits; null in other lists.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<DebitLimitUsage>? DebitLimits { get; init; }
 }
 
 /// <summary>A filter for accounts. An account must match all conditions that are set.</summary>
@@ -129,6 +133,12 @@ public sealed record AccountQuery
 
     /// <summary>A pattern that the id fits, written as in a chart, such as <c>*:promo</c>; null for any.</summary>
     public string? Match { get; init; }
+
+    /// <summary>
+    /// The least share, 0 to 100, that the account has used of one of its debit limits; null for any account. With 0 it only needs a limit.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? LimitUsedPercent { get; init; }
 }
 
 /// <summary>Selects and groups the accounts of sums. An account must match all conditions that are set.</summary>

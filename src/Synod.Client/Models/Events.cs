@@ -13,7 +13,7 @@ namespace Synod.Client;
 /// <param name="Time">When, in block time.</param>
 /// <param name="DataContentType">The media type of the data.</param>
 /// <param name="Cursor">The cursor with which to continue after this event.</param>
-/// <param name="Data">The account or the transaction.</param>
+/// <param name="Data">The account, the transaction or the debit limit.</param>
 public sealed record LedgerEvent(
     [property: JsonPropertyName("specversion")] string SpecVersion,
     string Id,
@@ -72,6 +72,10 @@ public enum EventType
     /// <summary>A shard posted its part of a transaction that another shard decided. It comes with balances, and never by name.</summary>
     [JsonStringEnumMemberName("synod.committed")]
     Committed,
+
+    /// <summary>An account has used the share of a debit limit at which it warns. It is delivered only if requested by name.</summary>
+    [JsonStringEnumMemberName("synod.limit-warning")]
+    LimitWarning,
 }
 
 /// <summary>A filter for events.</summary>
@@ -80,7 +84,7 @@ public sealed record EventQuery
     /// <summary>Only events about an account whose id begins with this; empty for all.</summary>
     public string Prefix { get; init; } = "";
 
-    /// <summary>Only events of these types; none for all but <see cref="EventType.MetadataChanged"/>.</summary>
+    /// <summary>Only events of these types; none for all but changes of metadata and the warnings of limits.</summary>
     public IReadOnlyCollection<EventType> Types { get; init; } = [];
 
     /// <summary>True if events have <see cref="EventData.Balances"/>. Those of <see cref="EventType.Committed"/> then come too.</summary>
@@ -94,7 +98,7 @@ public sealed record EventQuery
     public BigInteger? Crosses { get; init; }
 }
 
-/// <summary>The subject of an event: one of the two is set.</summary>
+/// <summary>The subject of an event: an account, a transaction or a debit limit.</summary>
 /// <param name="Account">The account that was opened.</param>
 /// <param name="Transaction">The transaction.</param>
 public sealed record EventData(
@@ -104,6 +108,10 @@ public sealed record EventData(
     /// <summary>The accounts of the event's shard that it touched; null unless balances were asked for.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<EventBalance>? Balances { get; init; }
+
+    /// <summary>In a warning, the limit after the debit that caused it; null in other events.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public AccountDebitLimit? DebitLimit { get; init; }
 }
 
 /// <summary>An event's effect on an account, in minor units on the account's normal side.</summary>
@@ -186,7 +194,7 @@ public sealed record NewWebhook(string Id, string Url)
     /// <summary>Only events about an account whose id begins with this; empty for all.</summary>
     public string Prefix { get; init; } = "";
 
-    /// <summary>Only events of these types; none for all but <see cref="EventType.MetadataChanged"/>.</summary>
+    /// <summary>Only events of these types; none for all but changes of metadata and the warnings of limits.</summary>
     public IReadOnlyList<EventType> Types { get; init; } = [];
 
     /// <summary>True if the events of transactions carry their receipts.</summary>
@@ -204,7 +212,7 @@ public sealed record NewWebhook(string Id, string Url)
 /// <param name="Id">Its name in the ledger.</param>
 /// <param name="Url">The address.</param>
 /// <param name="Prefix">The prefix of the accounts' ids; empty for all.</param>
-/// <param name="Kinds">The kinds of events, such as <c>posted</c>; none for all but <c>metadata-changed</c>.</param>
+/// <param name="Kinds">The kinds of events, such as <c>posted</c>; none for all but changes of metadata and warnings.</param>
 /// <param name="Receipts">True if the events of transactions carry their receipts.</param>
 /// <param name="Status"><c>active</c>, <c>failing</c>, or <c>dead</c> once it was given up.</param>
 /// <param name="FailingSince">Since when it has accepted no event; null if it is not failing.</param>

@@ -29,7 +29,8 @@ internal sealed record AccountRequest(AccountId Id, Asset Asset, NormalSide Norm
 }
 
 internal sealed record ChangeRequest(
-    Overdraft? Overdraft, AccountStatus? Status, Metadata? Metadata, int? Revision, IReadOnlyList<DebitLimit>? DebitLimits);
+    Overdraft? Overdraft, AccountStatus? Status, Metadata? Metadata, int? Revision, IReadOnlyList<DebitLimit>? DebitLimits,
+    PeriodChange? ThisPeriod);
 
 internal readonly record struct TransferRequest(AccountId Debit, AccountId Credit, RequestedAmount? Amount, Timestamp? ExpiresAt = null);
 
@@ -45,7 +46,8 @@ internal sealed record TransactionRequest(
     IReadOnlyList<Bound>? Bounds,
     TransactionId? Replaces,
     IReadOnlyList<Amount>? IfRemaining,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool PastFreeze)
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool PastFreeze,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool PastLimits)
 {
     public static TransactionRequest From(SubmitTransaction command)
     {
@@ -69,7 +71,8 @@ internal sealed record TransactionRequest(
             command.Bounds,
             command.Replaces,
             command.IfRemaining,
-            command.PastFreeze);
+            command.PastFreeze,
+            command.PastLimits);
     }
 
     private static TransferRequest[] TransfersOf(SubmitTransaction command)
@@ -123,11 +126,13 @@ internal sealed record ReverseRequest(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool PastOverdraft,
     PendingRequest? Pending,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool PastFreeze,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool PastLimits,
     TransactionId? Transaction = null)
 {
     public static ReverseRequest From(ReverseTransaction reversal) => new(
         reversal.Id, TransactionRequest.ReferenceOrNull(reversal.Reference), AccountRequest.NoneAsNull(reversal.Metadata),
-        reversal.EffectiveAt, reversal.Amounts, reversal.PastOverdraft, PendingRequest.From(reversal.Pending), reversal.PastFreeze);
+        reversal.EffectiveAt, reversal.Amounts, reversal.PastOverdraft, PendingRequest.From(reversal.Pending), reversal.PastFreeze,
+        reversal.PastLimits);
 }
 
 internal sealed record BatchRequest(bool Atomic, bool Preview, IReadOnlyList<ItemRequest> Items);

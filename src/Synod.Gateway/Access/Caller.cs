@@ -107,7 +107,7 @@ internal sealed class Caller(string name, ValueList<Permission> may, CallerKind 
         CommandResult WithoutTerms(CommandResult result, int i) =>
             result is CommandResult.Refused { Why: var why } && Redacted(why.Code) is { } detail
             && Revealed(why, transactions[i]).Any(account => !MayRead(ledger, account))
-                ? new CommandResult.Refused(why with { Detail = detail, Explanation = null })
+                ? new CommandResult.Refused(why with { Detail = detail, Explanation = null, DebitLimit = null })
                 : result;
 
         static string? Redacted(RefusalCode code) => code switch
@@ -141,8 +141,9 @@ internal sealed class Caller(string name, ValueList<Permission> may, CallerKind 
 
         if (!May(Right.Write, ledger))
         {
-            // These options void a reservation and change an account, which no permission for some accounts allows.
-            if (transactions is not TransactionBatch { ArePostings: true } && transactions.Any(t => t.Replaces is not null || t.PastFreeze))
+            // These options void a reservation, or override an account's terms. No permission for some accounts allows that.
+            if (transactions is not TransactionBatch { ArePostings: true }
+                && transactions.Any(t => t.Replaces is not null || t.PastFreeze || t.PastLimits))
             {
                 Require(Right.Write, ledger);
             }

@@ -42,9 +42,9 @@ internal static class AccountEndpoints
             Query =
             [
                 QueryDoc.Accounts, QueryDoc.EffectiveBefore, QueryDoc.Known, QueryDoc.Prefix, QueryDoc.Search, QueryDoc.Asset,
-                QueryDoc.Limit, QueryDoc.Cursor, QueryDoc.Text, QueryDoc.AccountPair, QueryDoc.Match,
+                QueryDoc.Limit, QueryDoc.Cursor, QueryDoc.Text, QueryDoc.AccountPair, QueryDoc.Match, QueryDoc.LimitUsedPercent,
             ],
-            Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound, ProblemType.EffectiveInFuture],
+            Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound, ProblemType.EffectiveInFuture, ProblemType.UpgradeIncomplete],
         });
         // The first sum is written just after it has filled the heap with a copy of all totals.
         GatewayJson.Load<BalanceList>();
@@ -137,8 +137,9 @@ internal static class AccountEndpoints
         call.Caller.RequireFor([IdPattern.Narrow(filter.Prefix, match) + "*"], Right.Read, name);
         var cursors = call.Query.CursorsOf(name, "accounts");
         var start = call.Query.After(cursors, CursorContent.AccountPageStartOf);
-        var list = await call.AskInTurnAsync(
-            name, new ListAccounts(filter with { Heights = start?.Heights }, start?.After, call.Query.Limit(), match));
+        var question = new ListAccounts(
+            filter with { Heights = start?.Heights }, start?.After, call.Query.Limit(), match, call.Query.LimitUsedPercent());
+        var list = await call.AskInTurnAsync(name, question);
         var next = list.Next is { } last ? cursors.Write(last, list.Heights) : null;
         return Answers.PrefersCsv(call.Http)
             ? Answers.Csv(call.Http, CsvTables.Accounts, list.Accounts, next)
@@ -183,7 +184,7 @@ internal static class AccountEndpoints
         if (await call.AskAsync(name, question) is { } view)
         {
             // Holds and reservations that other shards decide can change without a new block here, so the ETag does not cover them.
-            var known = Answers.IfKnown(call.Http, view.Seen, view.DebitLimits is [var first, ..] ? first.ResetsAt : null);
+            var known = Answers.IfKnown(call.Http, view.Seen, view.DebitLimits.MinBy(limit => limit.ResetsAt.Microseconds)?.ResetsAt);
             return known is not null && view.Holds.Count + view.Reserved.Count == 0 ? known : Answers.Json(Details.Of(view));
         }
 

@@ -38,7 +38,7 @@ internal static class WebhookEndpoints
             Summary = "Creates a webhook for future events",
             Description = "A retry returns 200. Only the response 201 has the secret.",
             Body = ("WebhookRequest", () => WebhookInput.Creation),
-            Problems = [ProblemType.LedgerNotFound, ProblemType.WebhookConflict, ProblemType.OutcomeUnknown],
+            Problems = [ProblemType.LedgerNotFound, ProblemType.WebhookConflict, ProblemType.UpgradeIncomplete, ProblemType.OutcomeUnknown],
         });
         routes.MapDelete(One, DeleteAsync).Produces<WebhookDetails>().Document(new()
         {

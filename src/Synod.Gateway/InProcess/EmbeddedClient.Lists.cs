@@ -44,8 +44,9 @@ internal sealed partial class EmbeddedClient
         Failures.ThrowIfMalformed(search.Length == 0 || AccountId.TryParse(search, out _) ? null : FieldRules.Search + ".");
         CheckPrefix(query.Prefix);
         CheckPageSize(pageSize);
+        Failures.ThrowIfMalformed(query.LimitUsedPercent is < 0 or > 100 ? FieldRules.LimitUsedPercent + "." : null);
         var filter = new AccountFilter(query.Prefix, query.Asset) { Search = search, Text = text, Metadata = query.Metadata };
-        var first = new ListAccounts(filter, After: null, pageSize, MatchOf(query.Match));
+        var first = new ListAccounts(filter, After: null, pageSize, MatchOf(query.Match), query.LimitUsedPercent);
         return new EmbeddedList<AccountList, AccountSummary>(
             token => PagesAsync<AccountList, (AccountId Last, ValueList<ulong>? Heights)>(
                 (call, after) => call.AskAsync(

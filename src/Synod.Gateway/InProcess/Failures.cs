@@ -56,6 +56,7 @@ internal static class Failures
         {
             ReplacedBy = problem.ReplacedBy,
             Remaining = problem.Remaining,
+            DebitLimit = problem.DebitLimit,
         });
 
     /// <summary>The exception for a problem.</summary>
@@ -68,5 +69,6 @@ internal static class Failures
             Processes = problem.Processes,
             ReplacedBy = problem.ReplacedBy,
             Remaining = problem.Remaining,
+            DebitLimit = problem.DebitLimit,
         });
 }

@@ -9,17 +9,6 @@ internal static class AccountInput
     private static readonly FieldType<AccountStatus> Status =
         FieldTypes.Parsed<AccountStatus>(FieldRules.TryParseStatus, FieldRules.Status) with { Words = ["open", "frozen", "closed"] };
 
-    private static readonly FieldType<LimitPeriod> Per = FieldTypes.Parsed<LimitPeriod>(FieldRules.TryParsePer, FieldRules.Per);
-    private static readonly FieldType<Amount> LimitAmount = FieldTypes.Parsed<Amount>(Amount.TryParse, FieldRules.Amount);
-
-    private static readonly FieldType<List<DebitLimit>> Limits =
-        FieldTypes.ArrayOf(FieldTypes.Model<DebitLimit>(), ReadLimit, FieldRules.DebitLimits, most: 2) with { Range = (null, 2) };
-
-    // Responses have limits too, so their model describes them.
-    private static readonly FieldTable<DebitLimit> Limit = new FieldTable<DebitLimit>()
-        .Required("per", Per, (limit, period) => limit with { Per = period })
-        .Required("amount", LimitAmount, (limit, amount) => limit with { Amount = amount });
-
     public static readonly FieldTable<OpenAccount> Opening =
         new FieldTable<OpenAccount>("An account to open. Repeating the request is harmless.")
             .Required("id", Id, (account, id) => account with { Id = id }, "The account's id, unique in the ledger.")
@@ -42,8 +31,12 @@ internal static class AccountInput
                 "At most 64 pairs and 4,096 bytes; {} for none.")
             .Optional("revision", FieldTypes.Revision, (change, revision) => change with { Revision = revision },
                 "The revision that the client has read. If it has changed since, the request is refused.")
-            .Optional("debitLimits", Limits, (change, limits) => change with { DebitLimits = limits },
-                "The most that may be debited per day and per month; [] for no limits. A changed limit keeps what is used.");
+            .Optional("debitLimits", LimitInput.Limits, (change, limits) => change with { DebitLimits = limits },
+                "The most that may be debited per day, week and month; [] for no limits. A changed limit keeps what is used. "
+                + "The fields used, extra, left and resetsAt are ignored, so that limits can be sent back as read.")
+            .Add(
+                new("thisPeriod", LimitInput.ThisPeriod, "An extra amount or a reset for one limit's present period. It needs revision."),
+                (change, ref json, ref fields, at, _) => change with { ThisPeriod = LimitInput.ReadThisPeriod(ref json, ref fields, at) });
 
     public static ChangeAccount ReadChange(ref Utf8JsonReader json, InputErrors errors, AccountId account)
     {
@@ -53,19 +46,23 @@ internal static class AccountInput
             return change;
         }
 
-        if (!fields.Has("overdraft") && !fields.Has("status") && !fields.Has("metadata") && !fields.Has("debitLimits"))
+        if (!fields.Has("overdraft") && !fields.Has("status") && !fields.Has("metadata") && !fields.Has("debitLimits")
+            && !fields.Has("thisPeriod"))
         {
             errors.Add(CommandSyntax.NothingToChange);
         }
 
         // A limit with an error has no meaningful period.
-        if (errors.Count == 0 && change.DebitLimits is { } limits && !DebitLimit.AreValid(limits))
+        if (errors.Count == 0 && change.DebitLimits is { } limits && DebitLimit.ProblemOf(limits) is { } ofLimits)
         {
-            fields.Refuse("debitLimits", DebitLimit.Rule);
+            fields.Refuse("debitLimits", ofLimits);
+        }
+
+        if (errors.Count == 0 && change.ThisPeriod is not null && CommandSyntax.Problem(change) is { } ofPeriod)
+        {
+            fields.Refuse("thisPeriod", ofPeriod);
         }
 
         return change;
     }
-
-    private static DebitLimit ReadLimit(ref Utf8JsonReader json, InputErrors errors) => Limit.Read(ref json, errors, default);
 }

@@ -26,7 +26,8 @@ internal static class ChartInput
         .Optional("normalSide", FieldTypes.Side, (rule, side) => rule with { NormalSide = side })
         .Optional("overdraft", FieldTypes.Overdraft, (rule, limit) => rule with { Overdraft = limit })
         .Optional("with", FieldTypes.ArrayOf(FieldTypes.AnyText, ReadPattern, "'with' must be an array of patterns", MaxItems),
-            (rule, patterns) => rule with { With = patterns });
+            (rule, patterns) => rule with { With = patterns })
+        .Optional("debitLimits", LimitInput.Limits, (rule, limits) => rule with { DebitLimits = limits });
 
     public static ChangeChart Read(ref Utf8JsonReader json, InputErrors errors) => Change.Read(ref json, errors, new([], null));
 

@@ -30,7 +30,11 @@ internal static class FieldRules
         "An asset must be a string with a code and its number of decimal places, such as \"USD/2\"";
     public const string NormalSide = "The normal side must be the string \"credit\" or \"debit\"";
     public const string DebitLimits = "The limits must be an array like [{\"per\": \"day\", \"amount\": \"10000\"}]";
-    public const string Per = "The period of a limit must be the string \"day\" or \"month\"";
+    public const string Per = "The period of a limit must be the string \"day\", \"week\" or \"month\"";
+    public const string StartDay = "A start day must be a whole number: 1 (Monday) to 7 for a week, and 1 to 31 for a month";
+    public const string WarnAtPercent = "The share to warn at must be a whole number from 1 to 100";
+    public const string LimitUsedPercent = "The used share of a limit must be a whole number from 0 to 100";
+    public const string ResetsAt = "The end of the period must be the string resetsAt of the limit, as you have read it";
     public const string Status = "A status must be the string \"open\", \"frozen\" or \"closed\"";
     public const string Revision = "A revision must be a whole number, 0 or more";
     public const string Overdraft =
@@ -70,12 +74,6 @@ internal static class FieldRules
     {
         side = text == "debit" ? Ledger.NormalSide.Debit : Ledger.NormalSide.Credit;
         return text is "debit" or "credit";
-    }
-
-    public static bool TryParsePer(string? text, out LimitPeriod period)
-    {
-        period = text == "month" ? LimitPeriod.Month : LimitPeriod.Day;
-        return text is "day" or "month";
     }
 
     public static bool TryParseStatus(string? text, out AccountStatus status)

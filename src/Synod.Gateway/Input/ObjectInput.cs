@@ -10,6 +10,9 @@ internal static class ObjectInput
 
     public const string PastFreezeDescription = "True if frozen accounts count as open for this transaction. They stay frozen.";
 
+    public const string PastLimitsDescription =
+        "True if its debits pass debit limits and do not count, as for a correction. Funds are still checked. It needs write.";
+
     private static readonly FieldType<TransactionId> Id =
         FieldTypes.Parsed<TransactionId>(TransactionId.TryParse, FieldRules.TransactionId, Patterns.Id);
 
@@ -66,7 +69,8 @@ internal static class ObjectInput
             .Optional("pastOverdraft", FieldTypes.Flag, (refund, flag) => refund with { PastOverdraft = flag }, PastOverdraftDescription)
             .Optional("pending", Pending, (refund, terms) => refund with { Pending = terms },
                 "Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires.")
-            .Optional("pastFreeze", FieldTypes.Flag, (refund, flag) => refund with { PastFreeze = flag }, PastFreezeDescription);
+            .Optional("pastFreeze", FieldTypes.Flag, (refund, flag) => refund with { PastFreeze = flag }, PastFreezeDescription)
+            .Optional("pastLimits", FieldTypes.Flag, (refund, flag) => refund with { PastLimits = flag }, PastLimitsDescription);
 
     private static readonly FieldTable<TransactionId> Void = new();
 

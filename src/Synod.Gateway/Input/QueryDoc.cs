@@ -34,6 +34,10 @@ internal sealed record QueryDoc(
         "match", "Only accounts whose ids fit this pattern, as in a chart. A * is one part between colons; as the last it is one or more.",
         Pattern: Patterns.Match);
 
+    public static QueryDoc LimitUsedPercent { get; } = new(
+        "limitUsedPercent", "Only accounts that have used at least this share of a debit limit, with their limits. 0: all that have one.",
+        Max: 100, Min: 0);
+
     public static QueryDoc Search { get; } = new(
         "search", "Only accounts whose ids contain this, in upper or lower case.", Pattern: Patterns.Prefix);
 
@@ -144,7 +148,7 @@ internal sealed record QueryDoc(
             + "The header Last-Event-ID overrides it when a stream reconnects.");
 
     public static QueryDoc Kind { get; } = new(
-        "kind", "Only events of this kind. Repeat it for several. Default: all but metadata-changed.",
+        "kind", "Only events of this kind. Repeat it for several. Default: all but metadata-changed and limit-warning.",
         Choices: [.. WireNames.EventNames.Select(known => known.Name)],
         MaxTimes: WireNames.EventNames.Count);
 

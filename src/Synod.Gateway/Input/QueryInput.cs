@@ -246,6 +246,14 @@ internal sealed class QueryInput
     /// <summary>Which accounts are to be listed.</summary>
     public AccountFilter ListedAccounts() => new(Prefix(), Asset()) { Search = Search(), Text = Text("text"), Metadata = Metadata() };
 
+    /// <summary>The least share of a debit limit that listed accounts have used; null for any account.</summary>
+    public int? LimitUsedPercent() => One(QueryDoc.LimitUsedPercent.Name) switch
+    {
+        null => null,
+        { } text when PathInput.TryParseWhole(text, out var percent) && percent <= 100 => (int)percent,
+        _ => Wrong<int?>(QueryDoc.LimitUsedPercent.Name, FieldRules.LimitUsedPercent),
+    };
+
     /// <summary>Which grants are to be listed.</summary>
     public GrantFilter Grants(LedgerDates dates)
     {

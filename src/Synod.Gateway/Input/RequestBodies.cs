@@ -48,6 +48,9 @@ internal sealed record TransactionRequestBody
     [MinLength(1), MaxLength(Transfer.MaxPerTransaction)]
     [Description("With replaces: that transaction's remaining, as you have read it. If a capture has changed it, nothing happens.")]
     public IReadOnlyList<Amount>? IfRemaining { get; init; }
+
+    [Description(ObjectInput.PastLimitsDescription)]
+    public bool? PastLimits { get; init; }
 }
 
 [Description("An amount to move from one account to another of the same asset.")]

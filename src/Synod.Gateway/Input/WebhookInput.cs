@@ -21,7 +21,7 @@ internal static class WebhookInput
         .Optional("prefix", Prefix, (hook, prefix) => hook with { Prefix = prefix },
             "Only events about an account whose id begins with this.")
         .Optional("kinds", FieldTypes.ArrayOf(FieldTypes.AnyText, ReadKind, Kinds), (hook, kinds) => hook with { Kinds = kinds },
-            "Only events of these kinds; all but `metadata-changed` if there are none.")
+            "Only events of these kinds; all but `metadata-changed` and `limit-warning` if there are none.")
         .Optional("receipts", FieldTypes.Flag, (hook, flag) => hook with { Receipts = flag },
             "True if the events of transactions carry their receipts.")
         .Optional("balances", FieldTypes.Flag, (hook, flag) => hook with { Balances = flag },

@@ -19,6 +19,7 @@ internal static class WireNames
         ("pending-voided", EventKinds.PendingVoided),
         ("pending-expired", EventKinds.PendingExpired),
         ("metadata-changed", EventKinds.MetadataChanged),
+        ("limit-warning", EventKinds.LimitWarning),
     ];
 
     public static string Of(LedgerState state) => state.ToString().ToLowerInvariant();

@@ -12,6 +12,7 @@ internal static class Outcomes
             Item = refusal.Item,
             ReplacedBy = refusal.ReplacedBy,
             Remaining = refusal.Remaining,
+            DebitLimit = refusal.DebitLimit,
         };
 
     /// <summary>The result that ends an atomic batch or a preview as a whole; null if each item has its own.</summary>

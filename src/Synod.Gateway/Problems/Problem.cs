@@ -28,6 +28,9 @@ internal sealed record Problem(ProblemType Type, string Detail, IReadOnlyList<In
     /// <summary>For a reservation that a capture has changed, its remaining amounts; null for other problems.</summary>
     public IReadOnlyList<Amount>? Remaining { get; init; }
 
+    /// <summary>For an exceeded debit limit that the caller may read, that limit; null for other problems.</summary>
+    public AccountDebitLimit? DebitLimit { get; init; }
+
     /// <summary>For a repeated erasure of a key's name, the acceptors that may still have it; null for none.</summary>
     public IReadOnlyList<int>? MissingAcceptors { get; init; }
 

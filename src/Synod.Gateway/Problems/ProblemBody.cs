@@ -29,4 +29,7 @@ internal sealed record ProblemBody(
     IReadOnlyList<Amount>? Remaining,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     [property: Description("With key-not-found or key-conflict for the erasure of a name: the acceptors that may still have it.")]
-    IReadOnlyList<int>? MissingAcceptors);
+    IReadOnlyList<int>? MissingAcceptors,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [property: Description("With debit-limit-exceeded: the limit, if the caller may read its account.")]
+    AccountDebitLimit? DebitLimit);

@@ -81,6 +81,9 @@ internal sealed record BlockBody(
 [JsonDerivedType(typeof(ShardStateChangedBody), "shard-state-changed")]
 [JsonDerivedType(typeof(GrantExpiryChangedBody), "grant-expiry-changed")]
 [JsonDerivedType(typeof(DayBegunBody), "day-begun")]
+[JsonDerivedType(typeof(LimitPeriodSetBody), "limit-period-set")]
+[JsonDerivedType(typeof(LimitsPassedBody), "limits-passed")]
+[JsonDerivedType(typeof(LimitWarnedBody), "limit-warned")]
 [Description("An entry: one leaf of the shard's Merkle tree. Its timestamp is its block's.")]
 internal abstract record EntryBody
 {
@@ -167,6 +170,9 @@ internal abstract record EntryBody
                 DebitLimits = e.DebitLimits,
             },
             DayBegun e => new DayBegunBody(e.DayEndsAt, e.MonthEndsAt),
+            LimitPeriodSet e => new LimitPeriodSetBody(e.Id.Value, e.Per, e.EndsAt, e.Extra, e.IsReset),
+            LimitsPassed e => new LimitsPassedBody(e.Id.Value),
+            LimitWarned e => new LimitWarnedBody(e.Limit),
             BooksClosed e => new BooksClosedBody(e.Before, e.IsSettled),
             TimePassed => new TimePassedBody(),
             SettingChanged e => new SettingChangedBody(e.Name, e.Value),
@@ -348,6 +354,20 @@ internal sealed record AccountChangedBody(
 internal sealed record DayBegunBody(
     [property: Description("The first moment after the day.")] Timestamp DayEndsAt,
     [property: Description("The first moment after the month.")] Timestamp MonthEndsAt) : EntryBody;
+
+[Description("The present period of an account's debit limit was begun or changed.")]
+internal sealed record LimitPeriodSetBody(
+    string Id,
+    LimitPeriod Per,
+    [property: Description("The first moment after the period.")] Timestamp EndsAt,
+    [property: Description("The amount that adds to the limit until then.")] Amount Extra,
+    [property: Description("True if the used amount became 0.")] bool Reset) : EntryBody;
+
+[Description("The block's next transaction or leg, which has this id, passes debit limits and does not count.")]
+internal sealed record LimitsPassedBody(string Id) : EntryBody;
+
+[Description("The debit before it has used the share of a limit at which the ledger warns.")]
+internal sealed record LimitWarnedBody(AccountDebitLimit DebitLimit) : EntryBody;
 
 [Description("Marks the passing of time: a read of the past found no block that was recent enough.")]
 internal sealed record TimePassedBody : EntryBody;

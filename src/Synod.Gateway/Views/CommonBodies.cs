@@ -14,10 +14,14 @@ internal sealed record ItemProblemBody(
     string? ReplacedBy,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     [property: Description("With remaining-changed: the amounts that remain of the pending transaction now.")]
-    IReadOnlyList<Amount>? Remaining)
+    IReadOnlyList<Amount>? Remaining,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [property: Description("With debit-limit-exceeded: the limit, if the caller may read its account.")]
+    AccountDebitLimit? DebitLimit)
 {
-    public static ItemProblemBody From(Problem problem) =>
-        new(problem.Type.Urn, problem.Type.Title, problem.Detail, problem.Errors, problem.ReplacedBy?.Value, problem.Remaining);
+    public static ItemProblemBody From(Problem problem) => new(
+        problem.Type.Urn, problem.Type.Title, problem.Detail, problem.Errors, problem.ReplacedBy?.Value, problem.Remaining,
+        problem.DebitLimit);
 }
 
 [Description("The outcome of one item: its entry's position, or its problem.")]

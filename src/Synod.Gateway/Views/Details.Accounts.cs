@@ -30,6 +30,7 @@ internal static partial class Details
         {
             Status = account.Status,
             Metadata = listed.Metadata,
+            DebitLimits = listed.DebitLimits,
         };
     }
 

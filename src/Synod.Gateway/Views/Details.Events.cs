@@ -26,6 +26,7 @@ internal static partial class Details
     public static string SubjectOf(Runtime.LedgerEvent happened) => happened.Entry switch
     {
         AccountOpened opened => opened.Id.Value,
+        LimitWarned warned => warned.Limit.Account.Value,
         HoldCommitted leg => leg.Id.Value,
         _ => happened.Creation!.Id.Value,
     };
@@ -86,6 +87,11 @@ internal static partial class Details
 
     private static EventData SubjectDataOf(Runtime.LedgerEvent happened)
     {
+        if (happened.Entry is LimitWarned warned)
+        {
+            return new EventData { DebitLimit = warned.Limit };
+        }
+
         if (happened.Entry is HoldCommitted leg)
         {
             return new EventData(Transaction: new(leg.Id, leg.Transfers, "", happened.Metadata, null) { Assets = happened.Assets });

@@ -54,7 +54,7 @@ internal sealed class ProblemAnswer(Problem problem, int? status = null) : IResu
         var traceId = problem.Type == ProblemType.InternalError ? TraceIdOf(httpContext) : null;
         var body = new ProblemBody(
             problem.Type.Urn, problem.Type.Title, answerStatus, problem.Detail, problem.Errors, traceId, problem.Item, problem.After,
-            problem.Processes, problem.ReplacedBy?.Value, problem.Remaining, problem.MissingAcceptors);
+            problem.Processes, problem.ReplacedBy?.Value, problem.Remaining, problem.MissingAcceptors, problem.DebitLimit);
         return response.WriteAsJsonAsync(body, GatewayJson.Written, MediaType, httpContext.RequestAborted);
     }
 

@@ -9,8 +9,11 @@ internal record struct SetChartSurrogate(Chart Chart);
 [GenerateSerializer, Immutable, Alias("synod.ChartView")]
 internal record struct ChartViewSurrogate(Chart Chart, bool IsComplete);
 
+// With debit limits, the pattern is only in LimitedAccounts. A silo of 1.9 then refuses the rule as malformed.
 [GenerateSerializer, Immutable, Alias("synod.ChartRule")]
-internal record struct ChartRuleSurrogate(string Accounts, Asset? Asset, NormalSide? NormalSide, Overdraft? Overdraft, string[]? With);
+internal record struct ChartRuleSurrogate(
+    string Accounts, Asset? Asset, NormalSide? NormalSide, Overdraft? Overdraft, string[]? With, DebitLimit[]? DebitLimits,
+    string? LimitedAccounts);
 
 [RegisterConverter]
 internal sealed class ChartConverters :
@@ -32,14 +35,20 @@ internal sealed class ChartConverters :
 
     public ChartViewSurrogate ConvertToSurrogate(in ChartView value) => new(value.Chart, value.IsComplete);
 
-    public ChartRule ConvertFromSurrogate(in ChartRuleSurrogate surrogate) => new(surrogate.Accounts)
+    public ChartRule ConvertFromSurrogate(in ChartRuleSurrogate surrogate) => new(surrogate.LimitedAccounts ?? surrogate.Accounts)
     {
         Asset = surrogate.Asset,
         NormalSide = surrogate.NormalSide,
         Overdraft = surrogate.Overdraft,
         With = surrogate.With,
+        DebitLimits = surrogate.DebitLimits,
     };
 
-    public ChartRuleSurrogate ConvertToSurrogate(in ChartRule value) =>
-        new(value.Accounts, value.Asset, value.NormalSide, value.Overdraft, value.With?.ToArray());
+    public ChartRuleSurrogate ConvertToSurrogate(in ChartRule value)
+    {
+        var sent = new ChartRuleSurrogate(
+            value.Accounts, value.Asset, value.NormalSide, value.Overdraft, value.With?.ToArray(), value.DebitLimits?.ToArray(),
+            LimitedAccounts: null);
+        return value.DebitLimits is [_, ..] ? sent with { Accounts = "", LimitedAccounts = value.Accounts } : sent;
+    }
 }

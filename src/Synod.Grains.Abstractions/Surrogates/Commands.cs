@@ -8,11 +8,13 @@ internal record struct OpenAccountSurrogate(
 // and so refuses the transaction as malformed. With a field for the expiries alone, it would post permanent money.
 // Likewise a replacement has its transfers only in Successor, since a silo of 1.7 would reserve the amounts a second time.
 // With IfRemaining they are only in ConditionalSuccessor, since a silo of 1.8 would replace without the condition.
+// With PastLimits they are only in TransfersPastLimits, since a silo of 1.9 would count them.
 [GenerateSerializer, Immutable, Alias("synod.SubmitTransaction")]
 internal record struct SubmitTransactionSurrogate(
     TransactionId Id, Transfer[] Transfers, PendingTerms? Pending, Metadata Metadata, Reference Reference, Timestamp? EffectiveAt,
     bool PastOverdraft, Formula[]? Formulas, ulong[]? Reserved, Amount? Total, Bound[]? Bounds, GrantingTransfers? Granting,
-    TransactionId? Replaces, Transfer[]? Successor, bool PastFreeze, Amount[]? IfRemaining, Transfer[]? ConditionalSuccessor);
+    TransactionId? Replaces, Transfer[]? Successor, bool PastFreeze, Amount[]? IfRemaining, Transfer[]? ConditionalSuccessor,
+    Transfer[]? TransfersPastLimits);
 
 [GenerateSerializer, Immutable, Alias("synod.Bound")]
 internal record struct BoundSurrogate(AccountId Account, Amount? AtLeast, Amount? AtMost);
@@ -34,10 +36,11 @@ internal record struct PostPendingSurrogate(TransactionId Id, Amount[]? Amounts,
 [GenerateSerializer, Immutable, Alias("synod.VoidPending")]
 internal record struct VoidPendingSurrogate(TransactionId Id);
 
+// With PastLimits, Amounts is empty, which a silo of 1.9 refuses as malformed. The amounts are then in AmountsPastLimits.
 [GenerateSerializer, Immutable, Alias("synod.ReverseTransaction")]
 internal record struct ReverseTransactionSurrogate(
     TransactionId Id, TransactionId Reverses, Metadata Metadata, Reference Reference, Timestamp? EffectiveAt, Amount[]? Amounts,
-    bool PastOverdraft, PendingTerms? Pending, bool IsRest, bool PastFreeze);
+    bool PastOverdraft, PendingTerms? Pending, bool IsRest, bool PastFreeze, bool PastLimits, Amount[]? AmountsPastLimits);
 
 [GenerateSerializer, Immutable, Alias("synod.CreateLedger")]
 internal record struct CreateLedgerSurrogate(LedgerName Name, int Shards, string? TimeZone, int? Together);
@@ -49,9 +52,11 @@ internal record struct StateBalanceSurrogate(AccountId Id);
 internal record struct StateClosedBalanceSurrogate(AccountId Id, Timestamp Before, Amount Debits, Amount Credits);
 
 // With debit limits, all changes are only in Limiting. A silo of 1.8 then finds nothing to change and refuses the whole command.
+// Likewise they are only in Extended if a silo of 1.9 does not know one of them.
 [GenerateSerializer, Immutable, Alias("synod.ChangeAccount")]
 internal record struct ChangeAccountSurrogate(
-    AccountId Id, int? Revision, Overdraft? Overdraft, AccountStatus? Status, Metadata? Metadata, LimitingChange? Limiting);
+    AccountId Id, int? Revision, Overdraft? Overdraft, AccountStatus? Status, Metadata? Metadata, LimitingChange? Limiting,
+    LimitingChange? Extended);
 
 [GenerateSerializer, Immutable, Alias("synod.CapturePending")]
 internal record struct CapturePendingSurrogate(
@@ -79,17 +84,30 @@ internal sealed class CommandConverters :
     public OpenAccountSurrogate ConvertToSurrogate(in OpenAccount value) =>
         new(value.Id, value.Asset, value.NormalSide, value.Overdraft, value.Metadata);
 
-    public ChangeAccount ConvertFromSurrogate(in ChangeAccountSurrogate surrogate) => new(surrogate.Id, surrogate.Revision)
+    public ChangeAccount ConvertFromSurrogate(in ChangeAccountSurrogate surrogate)
     {
-        Overdraft = surrogate.Limiting?.Overdraft ?? surrogate.Overdraft,
-        Status = surrogate.Limiting?.Status ?? surrogate.Status,
-        Metadata = surrogate.Limiting?.Metadata ?? surrogate.Metadata,
-        DebitLimits = surrogate.Limiting?.DebitLimits,
-    };
+        var limiting = surrogate.Extended ?? surrogate.Limiting;
+        return new(surrogate.Id, surrogate.Revision)
+        {
+            Overdraft = limiting?.Overdraft ?? surrogate.Overdraft,
+            Status = limiting?.Status ?? surrogate.Status,
+            Metadata = limiting?.Metadata ?? surrogate.Metadata,
+            DebitLimits = limiting?.DebitLimits,
+            ThisPeriod = limiting?.ThisPeriod,
+        };
+    }
 
-    public ChangeAccountSurrogate ConvertToSurrogate(in ChangeAccount value) => value.DebitLimits is { } limits
-        ? new(value.Id, value.Revision, null, null, null, new(value.Overdraft, value.Status, value.Metadata, [.. limits]))
-        : new(value.Id, value.Revision, value.Overdraft, value.Status, value.Metadata, Limiting: null);
+    public ChangeAccountSurrogate ConvertToSurrogate(in ChangeAccount value)
+    {
+        var empty = new ChangeAccountSurrogate { Id = value.Id, Revision = value.Revision };
+        if (value is { DebitLimits: null, ThisPeriod: null })
+        {
+            return empty with { Overdraft = value.Overdraft, Status = value.Status, Metadata = value.Metadata };
+        }
+
+        var limiting = new LimitingChange(value.Overdraft, value.Status, value.Metadata, value.DebitLimits?.ToArray(), value.ThisPeriod);
+        return ExtendedOptions.FindLimitFeature([value]) is null ? empty with { Limiting = limiting } : empty with { Extended = limiting };
+    }
 
     public SubmitTransaction ConvertFromSurrogate(in SubmitTransactionSurrogate surrogate) =>
         new(surrogate.Id, TransfersOf(surrogate), surrogate.Pending, surrogate.Metadata, surrogate.Reference)
@@ -104,6 +122,7 @@ internal sealed class CommandConverters :
             Replaces = surrogate.Replaces,
             IfRemaining = surrogate.IfRemaining,
             PastFreeze = surrogate.PastFreeze,
+            PastLimits = surrogate.TransfersPastLimits is not null,
         };
 
     public SubmitTransactionSurrogate ConvertToSurrogate(in SubmitTransaction value)
@@ -113,9 +132,10 @@ internal sealed class CommandConverters :
             value.Id, [], value.Pending, value.Metadata, value.Reference, value.EffectiveAt, value.PastOverdraft, value.Formulas?.ToArray(),
             value.Reserved?.ToArray(), value.Total, value.Bounds?.ToArray(),
             value.Expiries is { } expiries ? new([], [.. expiries]) : null, value.Replaces, Successor: null, value.PastFreeze,
-            value.IfRemaining?.ToArray(), ConditionalSuccessor: null);
+            value.IfRemaining?.ToArray(), ConditionalSuccessor: null, TransfersPastLimits: null);
         return value switch
         {
+            { PastLimits: true } => sent with { TransfersPastLimits = transfers },
             { IfRemaining: not null } => sent with { ConditionalSuccessor = transfers },
             { Replaces: not null } => sent with { Successor = transfers },
             { Expiries: { } given } => sent with { Granting = new(transfers, [.. given]) },
@@ -123,8 +143,8 @@ internal sealed class CommandConverters :
         };
     }
 
-    private static Transfer[] TransfersOf(in SubmitTransactionSurrogate surrogate) =>
-        surrogate.ConditionalSuccessor ?? surrogate.Successor ?? surrogate.Granting?.Transfers ?? surrogate.Transfers;
+    private static Transfer[] TransfersOf(in SubmitTransactionSurrogate surrogate) => surrogate.TransfersPastLimits
+        ?? surrogate.ConditionalSuccessor ?? surrogate.Successor ?? surrogate.Granting?.Transfers ?? surrogate.Transfers;
 
     public Bound ConvertFromSurrogate(in BoundSurrogate surrogate) => new(surrogate.Account, surrogate.AtLeast, surrogate.AtMost);
 
@@ -160,16 +180,21 @@ internal sealed class CommandConverters :
         new(surrogate.Id, surrogate.Reverses, surrogate.Metadata, surrogate.Reference)
         {
             EffectiveAt = surrogate.EffectiveAt,
-            Amounts = surrogate.Amounts,
+            Amounts = surrogate.PastLimits ? surrogate.AmountsPastLimits : surrogate.Amounts,
             PastOverdraft = surrogate.PastOverdraft,
             Pending = surrogate.Pending,
             IsRest = surrogate.IsRest,
             PastFreeze = surrogate.PastFreeze,
+            PastLimits = surrogate.PastLimits,
         };
 
-    public ReverseTransactionSurrogate ConvertToSurrogate(in ReverseTransaction value) => new(
-        value.Id, value.Reverses, value.Metadata, value.Reference, value.EffectiveAt, value.Amounts?.ToArray(), value.PastOverdraft,
-        value.Pending, value.IsRest, value.PastFreeze);
+    public ReverseTransactionSurrogate ConvertToSurrogate(in ReverseTransaction value)
+    {
+        var sent = new ReverseTransactionSurrogate(
+            value.Id, value.Reverses, value.Metadata, value.Reference, value.EffectiveAt, value.Amounts?.ToArray(), value.PastOverdraft,
+            value.Pending, value.IsRest, value.PastFreeze, value.PastLimits, AmountsPastLimits: null);
+        return value.PastLimits ? sent with { Amounts = [], AmountsPastLimits = sent.Amounts } : sent;
+    }
 
     public CreateLedger ConvertFromSurrogate(in CreateLedgerSurrogate surrogate) =>
         new(surrogate.Name, surrogate.Shards) { TimeZone = surrogate.TimeZone ?? LedgerCalendar.Utc, Together = surrogate.Together };

@@ -69,6 +69,15 @@ internal sealed class TimePassedConverter : EntryConverter<TimePassed>;
 internal sealed class DayBegunConverter : EntryConverter<DayBegun>;
 
 [RegisterConverter]
+internal sealed class LimitPeriodSetConverter : EntryConverter<LimitPeriodSet>;
+
+[RegisterConverter]
+internal sealed class LimitsPassedConverter : EntryConverter<LimitsPassed>;
+
+[RegisterConverter]
+internal sealed class LimitWarnedConverter : EntryConverter<LimitWarned>;
+
+[RegisterConverter]
 internal sealed class AuthorsNamedConverter : EntryConverter<AuthorsNamed>;
 
 [RegisterConverter]

@@ -8,7 +8,7 @@ internal record struct EntryPlaceSurrogate(int Shard, ulong Height, ulong Index,
 [GenerateSerializer, Immutable, Alias("synod.Refusal")]
 internal record struct RefusalSurrogate(
     RefusalCode Code, string Detail, AccountId? Held, int? Item, string? Explanation, AccountId? Lacking, TransactionId? ReplacedBy,
-    Amount[]? Remaining);
+    Amount[]? Remaining, AccountDebitLimit? DebitLimit);
 
 [GenerateSerializer, Immutable, Alias("synod.Done")]
 internal record struct DoneSurrogate(EntryPlace Place, bool IsRepeat, Hash256 Leaf, TransactionView? Transaction);
@@ -58,10 +58,12 @@ internal sealed class ResultConverters :
         Lacking = surrogate.Lacking,
         ReplacedBy = surrogate.ReplacedBy,
         Remaining = surrogate.Remaining is { } remaining ? new ValueList<Amount>(remaining) : null,
+        DebitLimit = surrogate.DebitLimit,
     };
 
     public RefusalSurrogate ConvertToSurrogate(in Refusal value) => new(
-        value.Code, value.Detail, value.Held, value.Item, value.Explanation, value.Lacking, value.ReplacedBy, value.Remaining?.ToArray());
+        value.Code, value.Detail, value.Held, value.Item, value.Explanation, value.Lacking, value.ReplacedBy, value.Remaining?.ToArray(),
+        value.DebitLimit);
 
     public CommandResult.Done ConvertFromSurrogate(in DoneSurrogate surrogate) =>
         new(surrogate.Place, surrogate.IsRepeat) { Leaf = surrogate.Leaf, Transaction = surrogate.Transaction };

@@ -42,7 +42,8 @@ internal abstract class LedgerGrain : FrontGrain, ILedgerGrain
         if (ExtendedOptions.AreIn(commands))
         {
             throw new ArgumentException(
-                $"Totals, bounds, expiries, PostAt, Replaces, PastFreeze and DebitLimits need {nameof(SubmitBatchAsync)}.",
+                $"Totals, bounds, expiries, PostAt, Replaces, PastFreeze, PastLimits, DebitLimits and ThisPeriod "
+                + $"need {nameof(SubmitBatchAsync)}.",
                 nameof(commands));
         }
 

@@ -144,14 +144,21 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
             Times?.Forget(_name);
             return null;
         }
+        catch (ArgumentException) when (ExtendedOptions.FindLimitFeature(sent) is { } feature && AreWellFormed(sent))
+        {
+            // A leader of 1.9 has joined since the format's gate was passed. It finds such a command malformed, and executes none.
+            var older = UpgradeIncompleteException.Of(feature, NameOfLeader());
+            return [.. commands.Select(_ => new CommandResult.Failed(older))];
+        }
         catch (ArgumentException) when (ExtendedOptions.HaveIfRemaining(sent) && AreWellFormed(sent))
         {
             // A leader of 1.8 finds no transfers in such a command, and so executes none of the call: see SubmitTransactionSurrogate.
-            var older = UpgradeIncompleteException.OfIfRemaining(
-                places.LeaderOf(_name) is { } leader ? LedgerSilos.NameOf(leader) : $"the leader of shard {key}");
+            var older = UpgradeIncompleteException.OfIfRemaining(NameOfLeader());
             return [.. commands.Select(_ => new CommandResult.Failed(older))];
         }
     }
+
+    private string NameOfLeader() => places.LeaderOf(_name) is { } leader ? LedgerSilos.NameOf(leader) : $"the leader of shard {key}";
 
     // A malformed command may have no serialized form, and would fail its whole message.
     private static bool MayShareMessage(IReadOnlyList<Command> commands) =>

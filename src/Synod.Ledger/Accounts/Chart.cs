@@ -19,6 +19,7 @@ public sealed class Chart : IEquatable<Chart>
         _accounts = AccountPatterns.Of(rules.Select(rule => rule.Accounts));
         _with = [.. rules.Select(rule => rule.With is null ? null : AccountPatterns.Of(rule.With))];
         RestrictsTransfers = rules.Any(rule => rule.With is not null);
+        HasDebitLimits = rules.Any(rule => rule.DebitLimits is not null);
     }
 
     /// <summary>The chart of a new ledger.</summary>
@@ -32,6 +33,9 @@ public sealed class Chart : IEquatable<Chart>
 
     /// <summary>The canonical text (docs/reference/formats.md, "Entry").</summary>
     public string Text { get; }
+
+    /// <summary>True if a rule gives debit limits to new accounts.</summary>
+    public bool HasDebitLimits { get; }
 
     internal bool RestrictsTransfers { get; }
 
@@ -100,6 +104,9 @@ public sealed class Chart : IEquatable<Chart>
     /// <summary>True if the rules of both accounts allow a transfer between them.</summary>
     internal bool Allows(AccountId debit, AccountId credit) => !RestrictsTransfers || (Admits(debit, credit) && Admits(credit, debit));
 
+    /// <summary>The debit limits that an account gets when it is opened; null for none.</summary>
+    internal ValueList<DebitLimit>? DebitLimitsOf(AccountId id) => HasDebitLimits ? (ValueList<DebitLimit>?)RuleOf(id)?.DebitLimits : null;
+
     // Newtonsoft.Json would otherwise keep a property's initial value, since it has nothing to set.
     [OnDeserializing]
     private void RefuseFilling(StreamingContext context) =>
@@ -108,22 +115,45 @@ public sealed class Chart : IEquatable<Chart>
     private bool Admits(AccountId account, AccountId other) =>
         _accounts.Find(account) is var number && (number < 0 || _with[number] is not { } with || with.Find(other) >= 0);
 
-    private static string LineOf(ChartRule rule) =>
-        $"{rule.Accounts} {rule.Asset?.Value ?? "-"} {(rule.NormalSide == NormalSide.Debit ? "debit" : "credit")} "
-        + (rule.Overdraft ?? Overdraft.None) + string.Concat((rule.With ?? []).Select(pattern => " " + pattern));
+    private static string LineOf(ChartRule rule)
+    {
+        string[] words =
+        [
+            rule.Accounts,
+            rule.Asset?.Value ?? "-",
+            rule.NormalSide == NormalSide.Debit ? "debit" : "credit",
+            (rule.Overdraft ?? Overdraft.None).ToString(),
+            .. DebitLimit.InOrder(rule.DebitLimits ?? [])?.Select(LimitWord.Of) ?? [],
+            .. rule.With ?? [],
+        ];
+        return string.Join(' ', words);
+    }
 
-    private static ChartRule? RuleIn(string line) =>
-        line.Split(' ') is [var accounts, var code, var side, var limit, .. var with] && Overdraft.TryParse(limit, out var overdraft)
-            ? new ChartRule(accounts)
-            {
-                Asset = Asset.TryParse(code, out var asset) ? asset : null,
-                NormalSide = side == "debit" ? NormalSide.Debit : null,
-                Overdraft = overdraft == Overdraft.None ? null : overdraft,
-                With = with is [] ? null : with,
-            }
-            : null;
+    private static ChartRule? RuleIn(string line)
+    {
+        if (line.Split(' ') is not [var accounts, var code, var side, var limit, .. var rest]
+            || !Overdraft.TryParse(limit, out var overdraft))
+        {
+            return null;
+        }
 
-    private static ChartRule WithDefaults(ChartRule rule) => rule.Asset is null
-        ? rule
-        : rule with { NormalSide = rule.NormalSide ?? NormalSide.Credit, Overdraft = rule.Overdraft ?? Overdraft.None };
+        var limits = rest.Select(LimitWord.Read).OfType<DebitLimit>().ToArray();
+        var with = rest[limits.Length..];
+        return new ChartRule(accounts)
+        {
+            Asset = Asset.TryParse(code, out var asset) ? asset : null,
+            NormalSide = side == "debit" ? NormalSide.Debit : null,
+            Overdraft = overdraft == Overdraft.None ? null : overdraft,
+            DebitLimits = limits,
+            With = with is [] ? null : with,
+        };
+    }
+
+    private static ChartRule WithDefaults(ChartRule rule)
+    {
+        var ordered = rule with { DebitLimits = DebitLimit.InOrder(rule.DebitLimits ?? []) };
+        return rule.Asset is null
+            ? ordered
+            : ordered with { NormalSide = rule.NormalSide ?? NormalSide.Credit, Overdraft = rule.Overdraft ?? Overdraft.None };
+    }
 }

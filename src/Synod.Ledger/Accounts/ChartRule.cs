@@ -22,11 +22,16 @@ public sealed record ChartRule(string Accounts)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? With { get; init => field = value is null ? null : new ValueList<string>([.. value]); }
 
+    /// <summary>The debit limits that each account gets when it is opened, if the rule has an asset; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<DebitLimit>? DebitLimits { get; init => field = value is null ? null : new ValueList<DebitLimit>([.. value]); }
+
     /// <summary>An error message if the rule is malformed; otherwise null.</summary>
     public string? Problem() =>
         !(With ?? []).Append(Accounts).All(AccountPatterns.IsValid) ? "A pattern must be an account id, with * for whole parts."
         : With is [] ? "Give at least one pattern in 'with', or leave it out."
         : Asset == default(Asset) || !Enum.IsDefined(NormalSide ?? default) ? "The asset or the normal side is invalid."
         : Asset is null && (NormalSide is not null || Overdraft is not null) ? "A normal side or overdraft needs an asset."
-        : null;
+        : Asset is null && DebitLimits is [_, ..] ? "Debit limits need an asset."
+        : DebitLimit.ProblemOf(DebitLimits ?? []);
 }

@@ -2,39 +2,61 @@ using System.Text.Json.Serialization;
 
 namespace Synod.Ledger;
 
-/// <summary>The period of a debit limit, by the calendar of the ledger's time zone.</summary>
-[JsonConverter(typeof(WordConverter<LimitPeriod>))]
-public enum LimitPeriod
-{
-    /// <summary>From midnight to midnight.</summary>
-    [JsonStringEnumMemberName("day")]
-    Day = 0,
-
-    /// <summary>A calendar month.</summary>
-    [JsonStringEnumMemberName("month")]
-    Month = 1,
-}
-
-/// <summary>The most that may be debited from an account in each day or month.</summary>
+/// <summary>The most that may be debited from an account in each day, week or month.</summary>
 /// <param name="Per">The period, in the ledger's time zone.</param>
 /// <param name="Amount">The limit in minor units. 0 refuses every debit.</param>
 public readonly record struct DebitLimit(LimitPeriod Per, Amount Amount)
 {
-    /// <summary>The message for a list of limits that is not <see cref="AreValid">valid</see>.</summary>
-    public const string Rule = "Give at most one debit limit per day, and one per month.";
+    /// <summary>The message for a list that has an unknown period, or two limits of the same one.</summary>
+    public const string Rule = "Give at most one debit limit per day, one per week, and one per month.";
 
-    /// <summary>True if each limit has a known period, and no other has the same.</summary>
-    public static bool AreValid(IReadOnlyList<DebitLimit> limits) =>
-        limits.All(limit => Enum.IsDefined(limit.Per)) && limits.DistinctBy(limit => limit.Per).Count() == limits.Count;
+    /// <summary>
+    /// The first day of each period: 1 (Monday) to 7 for a week, and 1 to 31 for a month; null for 1. A shorter month uses its last day.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? StartDay { get; init; }
 
-    /// <summary>Valid limits as an entry has them: the day before the month, and null for none.</summary>
-    internal static ValueList<DebitLimit>? InOrder(IEnumerable<DebitLimit> limits) =>
-        limits.OrderBy(limit => limit.Per).ToArray() is [_, ..] sorted ? new(sorted) : null;
+    /// <summary>The used share, 1 to 100, at which the ledger warns once in each period; null for no warning.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? WarnAtPercent { get; init; }
+
+    /// <summary>True for a week or an anniversary month. Other limits have the periods of their shard.</summary>
+    internal bool HasOwnPeriods => Per == LimitPeriod.Week || StartDay > 1;
+
+    /// <summary>True if it has a term that version 1.9 does not know.</summary>
+    internal bool IsExtended => HasOwnPeriods || WarnAtPercent is not null;
+
+    /// <summary>True if the limits have no <see cref="ProblemOf"/>.</summary>
+    public static bool AreValid(IReadOnlyList<DebitLimit> limits) => ProblemOf(limits) is null;
+
+    /// <summary>An error message if one of an account's limits is malformed, or two have the same period; otherwise null.</summary>
+    public static string? ProblemOf(IReadOnlyList<DebitLimit> limits)
+    {
+        if (limits.DistinctBy(limit => limit.Per).Count() != limits.Count)
+        {
+            return Rule;
+        }
+
+        return limits.Select(limit => limit.Problem()).FirstOrDefault(problem => problem is not null);
+    }
+
+    /// <summary>Valid limits as an entry has them: the shortest period first, without a start day of 1, and null for none.</summary>
+    internal static ValueList<DebitLimit>? InOrder(IEnumerable<DebitLimit> limits)
+    {
+        var sorted = limits
+            .OrderBy(limit => Array.IndexOf(LimitPeriods.InOrder, limit.Per))
+            .Select(limit => limit.StartDay == 1 ? limit with { StartDay = null } : limit)
+            .ToArray();
+        return sorted is [] ? null : new(sorted);
+    }
+
+    internal string? Problem() => this switch
+    {
+        _ when !LimitPeriods.IsKnown(Per) => Rule,
+        { Per: LimitPeriod.Day, StartDay: not null } => "A limit per day has no startDay.",
+        { Per: LimitPeriod.Week, StartDay: < 1 or > 7 } => "The startDay of a week must be from 1 (Monday) to 7 (Sunday).",
+        { StartDay: < 1 or > 31 } => "The startDay of a month must be from 1 to 31.",
+        { WarnAtPercent: < 1 or > 100 } => "warnAtPercent must be from 1 to 100.",
+        _ => null,
+    };
 }
-
-/// <summary>A debit limit of an account, and how much of it is used.</summary>
-/// <param name="Per">The period, in the ledger's time zone.</param>
-/// <param name="Amount">The limit in minor units.</param>
-/// <param name="Used">The debits accepted in the present period, pending and held ones included. It may be above the limit.</param>
-/// <param name="ResetsAt">The end of the present period.</param>
-public sealed record DebitLimitUsage(LimitPeriod Per, Amount Amount, Amount Used, Timestamp ResetsAt);

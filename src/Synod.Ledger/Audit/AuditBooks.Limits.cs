@@ -22,10 +22,10 @@ internal sealed partial class AuditBooks
     /// <param name="time">The time of the newest block.</param>
     public string? Compare(AccountId id, LimitCounter[] counters, Timestamp time)
     {
-        var booked = LimitsOf(id).Select(limit => (limit.Terms, time < limit.EndsAt ? limit.Used : 0));
-        return booked.SequenceEqual(counters.Select(counter => (counter.Limit, (BigInteger)counter.At(time).Used)))
-            ? null
-            : $"The entries of the account '{id}' do not add up to its debit limits.";
+        var booked = LimitsOf(id, time).Select(limit => (limit.Terms, limit.EndsAt, limit.Used, limit.Extra, limit.HasWarned));
+        var executed = counters.Select(counter => counter.At(time))
+            .Select(counter => (counter.Limit, counter.EndsAt, (BigInteger)counter.Used, counter.Extra, counter.HasWarned));
+        return booked.SequenceEqual(executed) ? null : $"The entries of the account '{id}' do not add up to its debit limits.";
     }
 
     /// <summary>Counts an entry before it is booked. Returns its fault, or null.</summary>
@@ -35,25 +35,21 @@ internal sealed partial class AuditBooks
         {
             case DayBegun day:
                 return BeginDay(day);
-            case AccountChanged changed:
-                SetLimits(changed);
-                return null;
             case var _ when _limits.Count == 0 || entry.IsLapse:
                 return null;
             case TransactionPosted { Additions.Capture: { } capture } part:
                 var captured = capture.IsLast ? _reserved.GetValueOrDefault(capture.Reservation) : null;
-                Release(capture.Reservation, captured?.Transfers, part.Transfers);
+                Release(entry, capture.Reservation, captured?.Transfers, part.Transfers);
                 return null;
             case TransactionEntry made:
                 return Count(made, made.Transfers, made is TransactionReserved ? made.Id : null);
             case TransactionPrepared leg:
                 return Count(leg, leg.Transfers, leg.Id);
             case ResolutionEntry end:
-                var reserved = _reserved.GetValueOrDefault(end.Id);
-                Release(end.Id, reserved?.Transfers, (end as PendingPosted)?.Transfers, end is PendingVoided { ReplacedBy: not null });
+                Release(entry, end.Id, _reserved.GetValueOrDefault(end.Id)?.Transfers, (end as PendingPosted)?.Transfers);
                 return null;
             case HoldEnded end when end.Additions?.Capture is not { IsLast: false } && _holds.TryGetValue(end.Position, out var hold):
-                Release(hold.Id, hold.Transfers, (end as HoldCommitted)?.Transfers);
+                Release(entry, hold.Id, hold.Transfers, (end as HoldCommitted)?.Transfers);
                 return null;
             default:
                 return null;
@@ -78,67 +74,93 @@ internal sealed partial class AuditBooks
         return next.Timestamp < last.MonthEndsAt && next.MonthEndsAt != last.MonthEndsAt ? "It moves the end of the running month." : null;
     }
 
-    private void SetLimits(AccountChanged changed)
-    {
-        _limits.Remove(changed.Id, out var before);
-        if (changed.DebitLimits is { } limits)
-        {
-            _limits.Add(changed.Id, [.. limits.Select(Carry)]);
-        }
-
-        AuditedLimit Carry(DebitLimit terms)
-        {
-            var limit = before?.SingleOrDefault(earlier => earlier.Terms.Per == terms.Per) ?? new AuditedLimit();
-            limit.Terms = terms;
-            return limit;
-        }
-    }
-
     private string? Count(Entry entry, TransferList transfers, TransactionId? open)
     {
+        var isPassing = _passing == ((entry as TransactionEntry)?.Id ?? open);
+        var hasAvoidedCount = false;
         foreach (var debits in transfers.GroupBy(transfer => transfer.Debit))
         {
-            foreach (var limit in LimitsOf(debits.Key))
+            foreach (var limit in LimitsOf(debits.Key, entry.Timestamp))
             {
                 var (before, excused) = _beforeSuccessor.GetValueOrDefault(limit, (limit.Used, 0));
                 var counted = BigInteger.Max(0, SumOf(debits) - excused);
+                if (isPassing && limit.Used + counted > before)
+                {
+                    // It takes back no more than the release of its reservation gave.
+                    counted = before - limit.Used;
+                    hasAvoidedCount = true;
+                }
+
                 limit.Used += counted;
                 if (open is { } id)
                 {
                     limit.Counted[id] = counted;
                 }
 
-                if (limit.Used > before && entry.Timestamp >= _day.DayEndsAt)
+                if (limit.Used > before && RiseProblem(entry, debits.Key, limit) is { } problem)
                 {
-                    return $"It debits the limited account '{debits.Key}' after the end of the shard's day.";
-                }
-
-                if (limit.Used > before && limit.Used > limit.Terms.Amount.Value && entry.Additions?.IsPastOverdraft != true)
-                {
-                    return $"The account '{debits.Key}' passes its debit limit.";
+                    return problem;
                 }
             }
         }
 
         _beforeSuccessor.Clear();
+        if (!isPassing)
+        {
+            return null;
+        }
+
+        _passing = null;
+        return hasAvoidedCount ? null : "It passes debit limits, although none of them would have counted it.";
+    }
+
+    /// <summary>Checks a limit whose use an entry has raised, and notes the warning that must follow.</summary>
+    private string? RiseProblem(Entry entry, AccountId id, AuditedLimit limit)
+    {
+        if (entry.Timestamp >= _day.DayEndsAt)
+        {
+            return $"It debits the limited account '{id}' after the end of the shard's day.";
+        }
+
+        if (limit.EndsAt == default)
+        {
+            if (limit.Terms is { Per: LimitPeriod.Week } or { StartDay: not null })
+            {
+                return $"It debits the account '{id}' before the period of its limit is set.";
+            }
+
+            limit.EndsAt = limit.Terms.Per == LimitPeriod.Day ? _day.DayEndsAt : _day.MonthEndsAt;
+        }
+
+        var allowed = (BigInteger)limit.Terms.Amount.Value + limit.Extra.Value;
+        if (limit.Used > allowed && entry.Additions?.IsPastOverdraft != true)
+        {
+            return $"The account '{id}' passes its debit limit.";
+        }
+
+        if (limit.Terms.WarnAtPercent is { } percent && !limit.HasWarned && limit.Used * 100 >= allowed * percent)
+        {
+            _owedWarnings.Add((id, limit));
+        }
+
         return null;
     }
 
-    /// <param name="id">The reservation or leg that ends.</param>
+    /// <param name="entry">The entry that ends a reservation or leg.</param>
+    /// <param name="id">That reservation or leg.</param>
     /// <param name="remained">The rest of it; null if there is none to end.</param>
     /// <param name="posted">The part of that which is posted; null for none.</param>
-    /// <param name="isReplaced">True if a successor follows.</param>
-    private void Release(TransactionId id, TransferList? remained, TransferList? posted, bool isReplaced = false)
+    private void Release(Entry entry, TransactionId id, TransferList? remained, TransferList? posted)
     {
         var spent = (posted ?? Enumerable.Empty<Transfer>()).ToLookup(transfer => transfer.Debit);
         foreach (var debits in remained?.GroupBy(transfer => transfer.Debit) ?? [])
         {
             var released = SumOf(debits) - SumOf(spent[debits.Key]);
-            foreach (var limit in LimitsOf(debits.Key))
+            foreach (var limit in LimitsOf(debits.Key, entry.Timestamp))
             {
                 limit.Counted.Remove(id, out var counted);
                 var givenBack = BigInteger.Min(released, counted);
-                if (isReplaced)
+                if (entry is PendingVoided { ReplacedBy: not null })
                 {
                     _beforeSuccessor[limit] = (limit.Used, released - givenBack);
                 }
@@ -148,17 +170,17 @@ internal sealed partial class AuditBooks
         }
     }
 
-    /// <summary>An account's limits, each in the shard's newest period.</summary>
-    private AuditedLimit[] LimitsOf(AccountId id)
+    /// <summary>An account's limits at a time. Those whose periods have ended are cleared.</summary>
+    private AuditedLimit[] LimitsOf(AccountId id, Timestamp time)
     {
         var limits = _limits.GetValueOrDefault(id) ?? [];
         foreach (var limit in limits)
         {
-            var end = limit.Terms.Per == LimitPeriod.Day ? _day.DayEndsAt : _day.MonthEndsAt;
-            if (limit.EndsAt != end)
+            if (limit.EndsAt != default && limit.EndsAt <= time)
             {
-                (limit.EndsAt, limit.Used) = (end, 0);
-                limit.Counted.Clear();
+                limit.ClearUse();
+                limit.EndsAt = default;
+                limit.Extra = Amount.Zero;
             }
         }
 
@@ -169,11 +191,23 @@ internal sealed partial class AuditBooks
     {
         public DebitLimit Terms { get; set; }
 
+        /// <summary>The end of its running period; the default if none runs.</summary>
         public Timestamp EndsAt { get; set; }
 
         public BigInteger Used { get; set; }
 
+        public Amount Extra { get; set; }
+
+        public bool HasWarned { get; set; }
+
         /// <summary>The part of <see cref="Used"/> that each open reservation or leg has counted.</summary>
         public Dictionary<TransactionId, BigInteger> Counted { get; } = [];
+
+        public void ClearUse()
+        {
+            Used = 0;
+            HasWarned = false;
+            Counted.Clear();
+        }
     }
 }

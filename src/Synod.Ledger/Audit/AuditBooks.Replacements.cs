@@ -13,7 +13,7 @@ internal sealed partial class AuditBooks
     private bool _isCovered;
 
     /// <summary>The fault of a block that ends after the current entry; null for none.</summary>
-    public string? BlockEndProblem() => _awaited is { } awaited ? $"Its block lacks the successor '{awaited.Id}'." : null;
+    public string? BlockEndProblem() => _awaited is { } awaited ? $"Its block lacks the successor '{awaited.Id}'." : OwedEntryProblem();
 
     /// <summary>Checks an entry before it is booked, and notes whether it is a successor or needs one.</summary>
     private string? ReplacementProblem(Entry entry)

@@ -63,6 +63,21 @@ public sealed record StoreFeature(int Format, string Name)
     /// <summary>A change that gives an account a debit limit.</summary>
     public static StoreFeature DebitLimit { get; } = new(StoreFormats.WithDebitLimits, "a limit on an account's debits (debitLimits)");
 
+    /// <summary>A chart with a rule that gives debit limits.</summary>
+    public static StoreFeature ChartLimits { get; } = new(StoreFormats.WithExtendedLimits, "a chart with default limits (debitLimits)");
+
+    /// <summary>A webhook that takes the warnings of debit limits.</summary>
+    public static StoreFeature WarningWebhook { get; } = new(StoreFormats.WithExtendedLimits, "a webhook for warnings (limit-warning)");
+
+    /// <summary>A list of accounts by the use of their limits. It raises no format, but needs leaders that know this one.</summary>
+    public static StoreFeature LimitFilter { get; } = new(StoreFormats.WithExtendedLimits, "a list by used limits (limitUsedPercent)");
+
+    /// <summary>A transaction that passes debit limits, and does not count.</summary>
+    internal static StoreFeature PastLimits { get; } = new(StoreFormats.WithExtendedLimits, "a debit that no limit counts (pastLimits)");
+
+    /// <summary>A change of a limit's present period.</summary>
+    internal static StoreFeature ThisPeriod { get; } = new(StoreFormats.WithExtendedLimits, "a change of a limit's period (thisPeriod)");
+
     /// <summary>An index whose runs are split.</summary>
     public static StoreFeature SplitIndex { get; } = new(StoreFormats.WithSplitIndex, "the index of a large ledger");
 
@@ -81,6 +96,19 @@ public sealed record StoreFeature(int Format, string Name)
 
     /// <summary>The feature with the higher format, or the first if both have the same.</summary>
     public static StoreFeature? Newer(StoreFeature? one, StoreFeature? other) => one is null || other?.Format > one.Format ? other : one;
+
+    /// <summary>The feature of the first of these limits that version 1.9 does not know; null if it knows all.</summary>
+    internal static StoreFeature? OfExtended(IEnumerable<DebitLimit> limits)
+    {
+        var name = limits.FirstOrDefault(limit => limit.IsExtended) switch
+        {
+            { Per: LimitPeriod.Week } => "a weekly debit limit (week)",
+            { StartDay: > 1 } => "a debit limit with a start day (startDay)",
+            { WarnAtPercent: not null } => "a debit limit with a warning (warnAtPercent)",
+            _ => null,
+        };
+        return name is null ? null : new(StoreFormats.WithExtendedLimits, name);
+    }
 
     /// <summary>The warning for an operator that it raises a store's format.</summary>
     public string DescribeRaiseFrom(int before) =>

@@ -10,7 +10,7 @@ public static class StoreFormats
     public const int First = 1;
 
     /// <summary>The newest format that this program reads.</summary>
-    public const int Newest = 10;
+    public const int Newest = 11;
 
     /// <summary>The lowest limit that an operator can set. Blocks raise a store up to this format without a check.</summary>
     public const int MinLimit = 5;
@@ -69,6 +69,9 @@ public static class StoreFormats
     /// <summary>The first format whose programs know debit limits.</summary>
     internal const int WithDebitLimits = 10;
 
+    /// <summary>The first format whose programs know weeks, start days, warnings, corrections and a chart's debit limits.</summary>
+    internal const int WithExtendedLimits = 11;
+
     /// <summary>
     /// The format whose rules a consortium ledger keeps. Its members upgrade independently, and must all compute the same block.
     /// </summary>
@@ -92,6 +95,9 @@ public static class StoreFormats
     /// <param name="entry">The decoded entry; null for a posting or a plain step, whose only addition is a date.</param>
     internal static int Of(ReadOnlySpan<byte> bytes, Entry? entry) => (EntryKind)bytes[1] switch
     {
+        EntryKind.ExtendedLimitsChanged or EntryKind.LimitPeriodSet or EntryKind.LimitsPassed or EntryKind.LimitWarned =>
+            WithExtendedLimits,
+        EntryKind.ChartSet when ((ChartSet)entry!).Chart.HasDebitLimits => WithExtendedLimits,
         EntryKind.LimitedAccountChanged or EntryKind.DayBegun => WithDebitLimits,
         EntryKind.PendingReplaced => WithReplacements,
         EntryKind.GrantExpiryChanged => WithChangedGrants,

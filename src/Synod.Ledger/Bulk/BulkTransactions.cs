@@ -71,6 +71,7 @@ public static class BulkTransactions
 
     private static string? ProblemOfOptions(SubmitTransaction transaction) =>
         transaction is { Replaces: not null } or { PastFreeze: true } ? "the binary format has no replaces or pastFreeze. Use JSON."
+        : transaction.PastLimits ? "the binary format has no pastLimits. Use JSON."
         : ExtendedOptions.AreIn(transaction) ? "the binary format has no totals, bounds, expiries or postAt. Use JSON."
         : transaction.Formulas is not null ? "the binary format has no formulas. Use JSON."
         : null;

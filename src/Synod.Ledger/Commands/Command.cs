@@ -43,6 +43,10 @@ public sealed record ChangeAccount(AccountId Id, int? Revision) : Command
     /// <summary>Its debit limits from now on, at most one for each period; empty for none. A changed limit keeps what is used.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<DebitLimit>? DebitLimits { get; init; }
+
+    /// <summary>An extra amount or a reset for the present period of one of its limits. It needs a <see cref="Revision"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PeriodChange? ThisPeriod { get; init; }
 }
 
 /// <summary>Posts a reservation, in full or in part. The rest is released.</summary>
@@ -110,6 +114,10 @@ public sealed record ReverseTransaction(
     /// <inheritdoc cref="SubmitTransaction.PastFreeze"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool PastFreeze { get; init; }
+
+    /// <inheritdoc cref="SubmitTransaction.PastLimits"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool PastLimits { get; init; }
 
     /// <summary>
     /// The terms on which the refund is only reserved, to be posted or voided later; null to post it at once. The original counts as

@@ -175,7 +175,7 @@ public static class CommandSyntax
             return "The account id is missing.";
         }
 
-        if (change is { Overdraft: null, Status: null, Metadata: null, DebitLimits: null })
+        if (change is { Overdraft: null, Status: null, Metadata: null, DebitLimits: null, ThisPeriod: null })
         {
             return NothingToChange;
         }
@@ -185,9 +185,14 @@ public static class CommandSyntax
             return "A revision must be 0 or more.";
         }
 
-        if (change.DebitLimits is { } limits && !DebitLimit.AreValid(limits))
+        if (change.DebitLimits is { } limits && DebitLimit.ProblemOf(limits) is { } ofLimits)
         {
-            return DebitLimit.Rule;
+            return ofLimits;
+        }
+
+        if (change.ThisPeriod?.ProblemIn(change) is { } ofPeriod)
+        {
+            return ofPeriod;
         }
 
         return change.Status is { } status && !Enum.IsDefined(status) ? "The status must be open, frozen or closed." : null;

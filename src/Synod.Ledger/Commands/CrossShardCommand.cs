@@ -27,6 +27,9 @@ public sealed record PrepareTransaction(
     /// <inheritdoc cref="SubmitTransaction.PastFreeze"/>
     public bool PastFreeze { get; init; }
 
+    /// <inheritdoc cref="SubmitTransaction.PastLimits"/>
+    public bool PastLimits { get; init; }
+
     /// <summary>True for the leg of a total, in which an account that gives nothing may be closed or frozen.</summary>
     public bool SkipsEmptySource { get; init; }
 

@@ -1,8 +1,8 @@
 namespace Synod.Ledger;
 
 /// <summary>
-/// Totals, bounds, expiries, dates of posting, replacements, overrides of freezes and debit limits. Bulk transactions and a consortium's
-/// orders have no bytes for these options, and an older silo would drop them without a word.
+/// Totals, bounds, expiries, dates of posting, replacements, debit limits, and overrides of freezes and limits. Bulk transactions and a
+/// consortium's orders have no bytes for these options, and an older silo would drop them without a word.
 /// </summary>
 public static class ExtendedOptions
 {
@@ -29,20 +29,45 @@ public static class ExtendedOptions
     public static bool HaveDebitLimits(IReadOnlyList<Command> commands) =>
         commands is not TransactionBatch && commands.Any(one => one is ChangeAccount { DebitLimits: not null });
 
+    /// <summary>The first feature of debit limits in the commands that a silo of 1.9 does not know; null for none.</summary>
+    public static StoreFeature? FindLimitFeature(IReadOnlyList<Command> commands)
+    {
+        if (commands is TransactionBatch batch)
+        {
+            return !batch.ArePostings && HavePastLimits(batch) ? StoreFeature.PastLimits : null;
+        }
+
+        return commands.Select(LimitFeatureOf).FirstOrDefault(feature => feature is not null);
+    }
+
+    internal static bool IsPastLimits(Command command) => ((command as DecideTransaction)?.Transaction ?? command)
+        is SubmitTransaction { PastLimits: true } or ReverseTransaction { PastLimits: true } or PrepareTransaction { PastLimits: true };
+
     internal static bool AreIn(Command command) => command switch
     {
-        SubmitTransaction submit => AreInEntryOf(submit) || submit.Replaces is not null || submit.PastFreeze,
-        ChangeAccount change => change.DebitLimits is not null,
-        _ => command is PostPending { Total: not null } or CapturePending { Total: not null } or ReverseTransaction { PastFreeze: true },
+        SubmitTransaction submit => AreInEntryOf(submit) || submit.Replaces is not null || submit.PastFreeze || submit.PastLimits,
+        ReverseTransaction reverse => reverse.PastFreeze || reverse.PastLimits,
+        ChangeAccount change => change.DebitLimits is not null || change.ThisPeriod is not null,
+        _ => command is PostPending { Total: not null } or CapturePending { Total: not null },
     };
 
     internal static bool AreIn(TransactionOptions? options) => options
         is { Total: not null } or { Bounds: not null } or { Pending.PostAt: not null } or { Expiries: not null }
-        or { Replaces: not null } or { PastFreeze: true };
+        or { Replaces: not null } or { PastFreeze: true } or { PastLimits: true };
 
     /// <summary>True if a transaction has one of those options that its own entry records.</summary>
     internal static bool AreInEntryOf(SubmitTransaction submit) =>
         submit is { Total: not null } or { Bounds: not null } or { Pending.PostAt: not null } or { Expiries: not null };
+
+    private static StoreFeature? LimitFeatureOf(Command command) => command switch
+    {
+        ChangeAccount { ThisPeriod: not null } => StoreFeature.ThisPeriod,
+        ChangeAccount { DebitLimits: { } limits } => StoreFeature.OfExtended(limits),
+        _ => IsPastLimits(command) ? StoreFeature.PastLimits : null,
+    };
+
+    private static bool HavePastLimits(TransactionBatch batch) =>
+        Enumerable.Range(0, batch.Count).Any(number => batch.OptionsOf(number) is { PastLimits: true });
 
     // A method of its own, so that postings do not allocate its closure.
     private static bool HaveReplacements(TransactionBatch batch) =>

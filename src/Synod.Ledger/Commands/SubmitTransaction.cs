@@ -87,6 +87,12 @@ public sealed record SubmitTransaction(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool PastFreeze { get; init; }
 
+    /// <summary>
+    /// True if its debits pass debit limits and do not count, as for a correction. Funds are still checked. A retry does not compare it.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool PastLimits { get; init; }
+
     /// <summary>The additions of its entry, without its draws; null for none.</summary>
     internal Additions? Additions => ExtendedOptions.AreInEntryOf(this)
         ? new Additions
@@ -127,6 +133,7 @@ public sealed record SubmitTransaction(
             Replaces = options?.Replaces,
             IfRemaining = options?.IfRemaining,
             PastFreeze = options?.PastFreeze ?? false,
+            PastLimits = options?.PastLimits ?? false,
         };
 
     private GrantChange GiftOf(TransferExpiry expiry) => new(
@@ -161,6 +168,9 @@ public sealed record TransactionOptions(PendingTerms? Pending, Metadata Metadata
 
     /// <inheritdoc cref="SubmitTransaction.PastFreeze"/>
     public bool PastFreeze { get; init; }
+
+    /// <inheritdoc cref="SubmitTransaction.PastLimits"/>
+    public bool PastLimits { get; init; }
 
     /// <summary>The options; null if all of them are absent.</summary>
     public static TransactionOptions? Of(

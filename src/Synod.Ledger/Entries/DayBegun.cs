@@ -15,10 +15,7 @@ public sealed record DayBegun(Timestamp Timestamp, Timestamp DayEndsAt, Timestam
 /// <summary>The ends of a shard's newest day and month. Both are the beginning of time until it begins its first day.</summary>
 internal readonly record struct PeriodEnds(Timestamp Day, Timestamp Month)
 {
-    // Some zones have repeated a whole day.
-    private const long LongestDay = 48 * 3_600_000_000L;
-    private const long LongestMonth = 33 * 24 * 3_600_000_000L;
-
+    /// <summary>The end for a limit without <see cref="DebitLimit.HasOwnPeriods"/>.</summary>
     public Timestamp Of(LimitPeriod period) => period == LimitPeriod.Day ? Day : Month;
 
     /// <summary>The ends of the periods that contain a time; null if the day has ended and there is no calendar.</summary>
@@ -41,9 +38,13 @@ internal readonly record struct PeriodEnds(Timestamp Day, Timestamp Month)
         return time < Month ? new(day < Month ? day : Month, Month) : new(day, month);
     }
 
+    /// <summary>The end of a limit's period that would begin at a time; null if that needs a calendar, and there is none.</summary>
+    public Timestamp? EndOf(DebitLimit limit, Timestamp time, LedgerCalendar? calendar) =>
+        limit.HasOwnPeriods ? calendar?.NextStartOf(limit, time) : At(time, calendar)?.Of(limit.Per);
+
     /// <summary>True if these ends may follow earlier ones at a time, in any time zone.</summary>
-    public bool MayFollow(PeriodEnds before, Timestamp time) => before.Day <= time && time < Day && Day <= Month
-        && Day.Microseconds - time.Microseconds <= LongestDay
-        && Month.Microseconds - time.Microseconds <= LongestMonth
+    public bool MayFollow(PeriodEnds before, Timestamp time) => before.Day <= time && Day <= Month
+        && LimitPeriods.MayEndAt(LimitPeriod.Day, Day, time)
+        && LimitPeriods.MayEndAt(LimitPeriod.Month, Month, time)
         && (before.Month <= time || Month == before.Month);
 }

@@ -59,7 +59,7 @@ public sealed record AccountChanged(
     Timestamp Timestamp, AccountId Id, int Revision, ulong Before, Overdraft Overdraft, AccountStatus Status, NewMetadata? Metadata)
     : Entry(Timestamp)
 {
-    /// <summary>Its debit limits from now on, that of the day first; null for none.</summary>
+    /// <summary>Its debit limits from now on, the shortest period first; null for none.</summary>
     public ValueList<DebitLimit>? DebitLimits { get; init; }
 }
 

@@ -121,6 +121,15 @@ public static partial class EntryCodec
                 writer.Time(day.DayEndsAt);
                 writer.Time(day.MonthEndsAt);
                 break;
+            case LimitPeriodSet set:
+                Write(ref writer, set);
+                break;
+            case LimitsPassed passed:
+                writer.Name(passed.Id.AsSpan());
+                break;
+            case LimitWarned warned:
+                Write(ref writer, warned);
+                break;
             case TimePassed:
                 // It has no body.
                 break;
@@ -163,7 +172,11 @@ public static partial class EntryCodec
             EntryKind.HoldReleased => new HoldReleased(time, reader.TransactionId(), reader.U64(), ReadReference(ref reader)),
             EntryKind.TransactionAborted => new TransactionAborted(time, reader.TransactionId(), ReadOrdinal(ref reader, "attempt")),
             EntryKind.AccountChanged => ReadAccountChanged(ref reader, time),
-            EntryKind.LimitedAccountChanged => ReadAccountChanged(ref reader, time) with { DebitLimits = ReadDebitLimits(ref reader) },
+            EntryKind.LimitedAccountChanged => ReadLimitedChange(ref reader, time, isExtended: false),
+            EntryKind.ExtendedLimitsChanged => ReadLimitedChange(ref reader, time, isExtended: true),
+            EntryKind.LimitPeriodSet => ReadLimitPeriodSet(ref reader, time),
+            EntryKind.LimitsPassed => new LimitsPassed(time, reader.TransactionId()),
+            EntryKind.LimitWarned => ReadLimitWarned(ref reader, time),
             EntryKind.DayBegun => new DayBegun(time, reader.Time(), reader.Time()),
             EntryKind.BooksClosed => new BooksClosed(time, reader.Time(), reader.Flag()),
             EntryKind.TimePassed => new TimePassed(time),
@@ -215,8 +228,13 @@ public static partial class EntryCodec
         HoldCommitted => EntryKind.HoldCommitted,
         HoldReleased => EntryKind.HoldReleased,
         TransactionAborted => EntryKind.TransactionAborted,
-        AccountChanged changed => changed.DebitLimits is null ? EntryKind.AccountChanged : EntryKind.LimitedAccountChanged,
+        AccountChanged { DebitLimits: { } limits } =>
+            AreExtended(limits) ? EntryKind.ExtendedLimitsChanged : EntryKind.LimitedAccountChanged,
+        AccountChanged => EntryKind.AccountChanged,
         DayBegun => EntryKind.DayBegun,
+        LimitPeriodSet => EntryKind.LimitPeriodSet,
+        LimitsPassed => EntryKind.LimitsPassed,
+        LimitWarned => EntryKind.LimitWarned,
         BooksClosed => EntryKind.BooksClosed,
         TimePassed => EntryKind.TimePassed,
         SettingChanged => EntryKind.SettingChanged,
@@ -258,7 +276,7 @@ public static partial class EntryCodec
 
         if (changed.DebitLimits is { } limits)
         {
-            Write(ref writer, limits);
+            Write(ref writer, limits, AreExtended(limits));
         }
     }
 
@@ -419,4 +437,11 @@ internal enum EntryKind
     LimitedAccountChanged = 36,
 
     DayBegun = 37,
+
+    /// <summary><see cref="Ledger.AccountChanged"/> with a debit limit that has a week, a start day or a warning.</summary>
+    ExtendedLimitsChanged = 38,
+
+    LimitPeriodSet = 39,
+    LimitsPassed = 40,
+    LimitWarned = 41,
 }

@@ -1,47 +1,86 @@
 namespace Synod.Ledger;
 
 /// <content>
-/// The entries around that of an accepted command. In order: the openings by the chart, the unfreezings, the release of a replaced
-/// reservation, the command's own entry, and the freezings. All of them enter one block, or none does.
+/// The entries around that of an accepted command. All of them enter one block, or none does. Before it come the openings by the chart with
+/// their debit limits, the unfreezings, the periods of limits or the note that they are passed, and the release of a replaced reservation.
+/// After it come the warnings, the limits or periods that an opening or a change sets, and the freezings.
 /// </content>
 public sealed partial class BlockDraft
 {
     private static bool IsPastFreeze(Command command) => ((command as DecideTransaction)?.Transaction ?? command)
         is SubmitTransaction { PastFreeze: true } or ReverseTransaction { PastFreeze: true } or PrepareTransaction { PastFreeze: true };
 
-    /// <summary>Appends the entries before an accepted one, and stages it again. Returns false, and appends none, unless all fit.</summary>
-    private bool TryPrecede(Entry entry, Decision decision, Account[] missing, List<AccountId> frozen)
+    /// <summary>The entries around one that has just passed its trial; null if it needs none.</summary>
+    private Companions? CompanionsOf(Entry entry, in Decision decision, Account[] missing, List<AccountId>? frozen)
     {
-        Entry[] openings = [.. missing.Select(a => new AccountOpened(Timestamp, a.Id, a.Asset, a.NormalSide, a.Overdraft, null))];
-        Entry[] unfreezings = [.. frozen.Select(id => ChangeOfStatus(id, AccountStatus.Open))];
-        Entry[] release = decision.Release is null ? [] : [decision.Release];
+        var limits = Overlay.StagedLimits is { NeedsEntries: true } staged ? staged : null;
+        if (missing is [] && frozen is null or [] && limits is null && decision is { Release: null, Following: null })
+        {
+            return null;
+        }
 
-        // A freezing has the size of its unfreezing.
-        Entry[] all = [.. openings, .. unfreezings, .. release, entry, .. unfreezings];
+        var companions = new Companions([], [.. limits?.Warnings ?? [], .. decision.Following ?? []]);
+        foreach (var account in missing)
+        {
+            AddOpening(companions, account);
+        }
+
+        foreach (var id in frozen ?? [])
+        {
+            AddUnfreezing(companions, id);
+        }
+
+        companions.Before.AddRange(limits?.Periods ?? []);
+        if (limits is { AvoidsCount: true })
+        {
+            companions.Before.Add(new LimitsPassed(Timestamp, (entry as TransactionEntry)?.Id ?? ((TransactionPrepared)entry).Id));
+        }
+
+        if (decision.Release is { } release)
+        {
+            companions.Before.Add(release);
+        }
+
+        return companions;
+    }
+
+    private void AddOpening(Companions companions, Account account)
+    {
+        var index = NextIndex + (ulong)companions.Before.Count;
+        var opening = new AccountOpened(Timestamp, account.Id, account.Asset, account.NormalSide, account.Overdraft, null);
+        companions.Before.Add(opening);
+        if (Overlay.DefaultLimitsOf(opening, index) is { } limits)
+        {
+            companions.Before.Add(limits);
+        }
+    }
+
+    private void AddUnfreezing(Companions companions, AccountId id)
+    {
+        var index = NextIndex + (ulong)companions.Before.Count;
+        var account = Overlay.Existing(id);
+        var unfreezing = new AccountChanged(
+            Timestamp, id, account.Revision + 1, account.Change?.Index ?? account.OpenedAt, account.Overdraft, AccountStatus.Open, null)
+        {
+            DebitLimits = Overlay.LimitsOf(id),
+        };
+        companions.Before.Add(unfreezing);
+        companions.After.Add(unfreezing with { Revision = unfreezing.Revision + 1, Before = index, Status = AccountStatus.Frozen });
+    }
+
+    /// <summary>Appends the entries before an accepted one, and stages it again. Returns false, and appends none, unless all fit.</summary>
+    private bool TryPrecede(Entry entry, Metadata metadata, Companions companions)
+    {
+        Entry[] all = [.. companions.Before, entry, .. companions.After];
         var size = all.Sum(one => BlockFrame.EntryOverhead + EntryCodec.Encode(one).Length);
-        if (!HasRoomFor(size + SizeOfAttachment(decision.Metadata), all.Length))
+        if (!HasRoomFor(size + SizeOfAttachment(metadata), all.Length))
         {
             return false;
         }
 
-        foreach (var before in openings.Concat(unfreezings).Concat(release))
-        {
-            AppendAccepted(before);
-        }
-
+        companions.Before.ForEach(AppendAccepted);
         StageAccepted(entry);
         return true;
-    }
-
-    private void FreezeAgain(AccountId id) => AppendAccepted(ChangeOfStatus(id, AccountStatus.Frozen));
-
-    private AccountChanged ChangeOfStatus(AccountId id, AccountStatus status)
-    {
-        var account = Overlay.Existing(id);
-        return new(Timestamp, id, account.Revision + 1, account.Change?.Index ?? account.OpenedAt, account.Overdraft, status, null)
-        {
-            DebitLimits = Overlay.LimitsOf(id),
-        };
     }
 
     private void AppendAccepted(Entry entry)
@@ -57,4 +96,6 @@ public sealed partial class BlockDraft
             throw new InvalidOperationException($"An entry is refused although its command passed the trial. {refusal.Detail}");
         }
     }
+
+    private sealed record Companions(List<Entry> Before, List<Entry> After);
 }

@@ -114,14 +114,14 @@ public sealed partial class BlockDraft
     /// </summary>
     /// <param name="refusal">The rule that refuses it; null if it is accepted.</param>
     /// <returns>False if the block has no room for that, or allows no more expiries.</returns>
-    private bool TryStage(Entry entry, PendingVoided? release, List<AccountId>? frozen, out Refusal? refusal)
+    private bool TryStage(Command command, Entry entry, PendingVoided? release, List<AccountId>? frozen, out Refusal? refusal)
     {
         for (var limit = 1; ; limit *= 2)
         {
-            refusal = Overlay.StageOnTrial(entry, release, frozen);
+            refusal = Overlay.StageOnTrial(entry, release, frozen, ExtendedOptions.IsPastLimits(command), Calendar);
             if (refusal?.Code == RefusalCode.DayNotBegun && StageNextDay() is { } day)
             {
-                return TryAppendWithoutAuthor(day) && TryStage(entry, release, frozen, out refusal);
+                return TryAppendWithoutAuthor(day) && TryStage(command, entry, release, frozen, out refusal);
             }
 
             if (refusal is null || _isNothingDue || Overlay.Lacking is not { } side)

@@ -144,7 +144,7 @@ public sealed partial class BlockDraft
             if (refusal.Code == RefusalCode.DayNotBegun
                 || (refusal.Code == RefusalCode.AccountNotFound && Overlay.OpenedBy(transactions[number]) is not []))
             {
-                // Other entries must precede it.
+                // Other entries must accompany it.
                 return _before is null && TryExecuteWhole(transactions[number], history, salted.Salt, out index, out other);
             }
 
@@ -206,6 +206,11 @@ public sealed partial class BlockDraft
         if (Overlay.StageNew(TransfersOf(transactions, number)) is { } refusal)
         {
             return refusal;
+        }
+
+        if (Overlay.StagedLimits is { NeedsEntries: true })
+        {
+            return LimitRefusals.WarningDue;
         }
 
         NoteStagedFeature();

@@ -213,11 +213,11 @@ public sealed partial class BlockDraft
 
         // Entries cannot be undone. So accounts that the chart opens are only supposed, until the command is known to be accepted.
         var missing = Overlay.OpenedBy(command);
-        Overlay.Accounts.Suppose(missing);
+        Overlay.Accounts.Suppose(missing, Overlay.Chart.HasDebitLimits);
         var decision = new CommandDecider(Overlay, history, salt, Calendar).Decide(command);
         List<AccountId>? frozen = IsPastFreeze(command) ? [] : null;
         Refusal? refusal = null;
-        var isStaged = decision.IsOpen(out var entry, out outcome) && TryStage(entry, decision.Release, frozen, out refusal);
+        var isStaged = decision.IsOpen(out var entry, out outcome) && TryStage(command, entry, decision.Release, frozen, out refusal);
         Overlay.Accounts.Suppose([]);
         if (entry is null || !isStaged)
         {
@@ -228,7 +228,7 @@ public sealed partial class BlockDraft
         entry = refusal is null ? Overlay.WithDraws(entry) : entry;
         var addedBytes = missing is [] && FitsInPlaceOf(decision.Release, entry)
             ? 0
-            : StateSize.BytesAddedBy(command, entry, missing, Overlay.BytesAddedToLimits());
+            : StateSize.BytesAddedBy(command, entry, missing, Overlay.BytesAddedToLimits(), Overlay.Chart);
         refusal ??= RefusalOfGrowth(addedBytes);
         if (refusal is not null)
         {
@@ -236,8 +236,8 @@ public sealed partial class BlockDraft
             return true;
         }
 
-        var isAlone = missing is [] && frozen is null or [] && decision.Release is null;
-        var isReady = isAlone || TryPrecede(entry, decision, missing, frozen ?? []);
+        var companions = CompanionsOf(entry, decision, missing, frozen);
+        var isReady = companions is null || TryPrecede(entry, decision.Metadata, companions);
         if (!isReady || !TryAppend(entry, decision.Metadata, salt, out var index))
         {
             // No later block has more room than an empty one.
@@ -248,7 +248,7 @@ public sealed partial class BlockDraft
         _addedBytes += addedBytes;
         NoteStagedFeature();
         Note(decision.Feature);
-        frozen?.ForEach(FreezeAgain);
+        companions?.After.ForEach(AppendAccepted);
         if (entry is TransactionReserved { Additions.PostAt: not null } reserved)
         {
             // Without room, the next block posts it.

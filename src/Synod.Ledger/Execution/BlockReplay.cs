@@ -104,6 +104,7 @@ internal sealed class BlockReplay
         var attachment = HasAttachment(position) ? _block.Attachments[_nextAttachment] : null;
         if (_postings?.Has(position) != true
             || Overlay.AwaitsSuccessor
+            || Overlay.PassesLimits
             || EntryCodec.TimeOfPosting(entry.Span) != _block.Header.Timestamp
             || (attachment is not null && !NextAttachmentHas(EntryCodec.CommitmentOfPosting(entry.Span)))
             || !_draft.TryReplay(_postings, position, entry, attachment))
@@ -213,6 +214,9 @@ internal sealed class BlockReplay
                 "It is not the next order that a member has signed.",
             PendingVoided { ReplacedBy: { } successor } replaced when successor == replaced.Id || !IsSuccessorAt(position + 1, successor) =>
                 $"The block's next entry is not its successor '{successor}'.",
+            LimitsPassed passed when !IsDebitAfter(position, passed.Id) => $"The block's next transaction or leg is not '{passed.Id}'.",
+            LimitPeriodSet set when !BeginsPeriod(set) && !FollowsChange(position, set.Id) =>
+                $"It alters a period of '{set.Id}', and does not follow a change of that account.",
             PendingExpired expired when !IsDue(expired.Id) => $"The reservation '{expired.Id}' is not due.",
             _ => null,
         };
@@ -239,6 +243,33 @@ internal sealed class BlockReplay
 
     private bool IsSuccessorAt(int position, TransactionId id) => position < _block.Entries.Count
         && _block.Entries[position] is TransactionEntry { Parent: null, IsLapse: false } next && next.Id == id;
+
+    // The release of a replaced reservation stays next to its successor.
+    private bool IsDebitAfter(int position, TransactionId id) => _block.Entries.ElementAtOrDefault(position + 1) switch
+    {
+        PendingVoided { ReplacedBy: { } successor } => successor == id,
+        TransactionEntry { Additions.Capture: not null } or { IsLapse: true } => false,
+        TransactionEntry transaction => transaction.Id == id,
+        TransactionPrepared leg => leg.Id == id,
+        _ => false,
+    };
+
+    private bool BeginsPeriod(LimitPeriodSet set) => set is { Extra.IsZero: true, IsReset: false }
+        && Overlay.FindCounter(set.Id, set.Per) is { Limit.HasOwnPeriods: true } counter && !counter.IsRunning(set.Timestamp);
+
+    // A change alters at most one period for each of its limits.
+    private bool FollowsChange(int position, AccountId id)
+    {
+        for (var at = position - 1; at >= 0 && at >= position - LimitPeriods.InOrder.Length; at--)
+        {
+            if (_block.Entries[at] is not LimitPeriodSet other || other.Id != id)
+            {
+                return _block.Entries[at] is AccountChanged change && change.Id == id;
+            }
+        }
+
+        return false;
+    }
 
     private bool IsDue(TransactionId id) =>
         !Overlay.Pendings.TryGetOpen(id, out var reservation) || reservation.IsDue(_block.Header.Timestamp);

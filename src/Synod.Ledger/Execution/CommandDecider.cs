@@ -332,59 +332,6 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
         return Decision.Try(new MetadataChanged(Time, change.Id, known.Index, revision + 1, before, Commit(metadata)), metadata);
     }
 
-    private Decision Decide(OpenAccount open)
-    {
-        RequireHere(open.Id);
-        if (overlay.Accounts.TryGet(open.Id, out var account))
-        {
-            var metadata = overlay.FindMetadata(open.Id) ?? history.FindMetadata(open.Id);
-            return SameContent.Difference(open, overlay.Accounts.OpeningOf(account), metadata) is { } difference
-                ? Decision.Refused(Refusals.AccountConflict(open.Id, difference))
-                : Decision.Repeated(account.OpenedAt);
-        }
-
-        var entry = new AccountOpened(
-            Time, open.Id, open.Asset, open.NormalSide, open.Overdraft, Commit(open.Metadata));
-        return overlay.RefusalOfEmptyPart(open.Id) is { } refusal ? Decision.Refused(refusal) : Decision.Try(entry, open.Metadata);
-    }
-
-    private Decision Decide(ChangeAccount change)
-    {
-        RequireHere(change.Id);
-        if (!overlay.Accounts.TryGet(change.Id, out var account))
-        {
-            return Decision.Refused(Refusals.AccountNotFound(change.Id));
-        }
-
-        var metadata = overlay.FindNewestMetadata(change.Id) ?? history.NewestMetadata.GetValueOrDefault(change.Id);
-        var before = account.Change?.Index ?? account.OpenedAt;
-        var overdraft = change.Overdraft ?? account.Overdraft;
-        var status = change.Status ?? account.Status;
-        var presentLimits = overlay.LimitsOf(change.Id);
-        var limits = change.DebitLimits is { } given ? DebitLimit.InOrder(given) : presentLimits;
-        var isSame = overdraft == account.Overdraft && status == account.Status && Equals(limits, presentLimits)
-            && (change.Metadata is null || (change.Metadata.Seal is null && change.Metadata.Equals(metadata)));
-
-        // A retry names the revision from before its own change, so it is one behind.
-        var behind = account.Revision - (change.Revision ?? account.Revision);
-        if (isSame && behind is 0 or 1)
-        {
-            return Decision.Repeated(before);
-        }
-
-        if (change.Revision is { } known && known != account.Revision)
-        {
-            return Decision.Refused(Refusals.AccountChanged(account));
-        }
-
-        NewMetadata? newMetadata = change.Metadata is null ? null : new NewMetadata(Commit(change.Metadata));
-        var entry = new AccountChanged(Time, change.Id, account.Revision + 1, before, overdraft, status, newMetadata)
-        {
-            DebitLimits = limits,
-        };
-        return Decision.Try(entry, change.Metadata ?? Metadata.None);
-    }
-
     private Decision Decide(StateBalance state)
     {
         RequireHere(state.Id);
@@ -542,6 +489,9 @@ internal readonly record struct Decision
 
     /// <summary>The end of the reservation that the entry replaces; null for none.</summary>
     public PendingVoided? Release { get; init; }
+
+    /// <summary>The entries that must follow it, and that no rule refuses if it is accepted; null for none.</summary>
+    public IReadOnlyList<Entry>? Following { get; init; }
 
     public static Decision Try(Entry entry) => new(entry, Metadata.None, null);
 

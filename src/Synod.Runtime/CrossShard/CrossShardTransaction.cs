@@ -452,6 +452,7 @@ internal sealed class CrossShardTransaction(
     {
         PastOverdraft = command is SubmitTransaction { PastOverdraft: true } or ReverseTransaction { PastOverdraft: true },
         PastFreeze = command is SubmitTransaction { PastFreeze: true } or ReverseTransaction { PastFreeze: true },
+        PastLimits = command is SubmitTransaction { PastLimits: true } or ReverseTransaction { PastLimits: true },
         SkipsEmptySource = _skipsEmptySource,
         AddsReservation = _isPending && command is not SubmitTransaction { Replaces: not null },
     };

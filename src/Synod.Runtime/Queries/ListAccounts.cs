@@ -8,7 +8,8 @@ namespace Synod.Runtime;
 /// <param name="After">The <see cref="AccountList.Next"/> of the page before; null for the first.</param>
 /// <param name="Limit">At most this many accounts, 1 to 1,000.</param>
 /// <param name="Match">Only accounts that fit this <see cref="IdPattern"/>; null for all.</param>
-public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Limit, string? Match = null)
+/// <param name="LimitUsedPercent">Only accounts that have used at least this share of a debit limit, 0 to 100; null for all.</param>
+public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Limit, string? Match = null, int? LimitUsedPercent = null)
     : ShardQuestion<AccountList>, ILedgerQuestion<AccountList>
 {
     /// <inheritdoc/>
@@ -65,9 +66,10 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
         var (seen, size) = await shard.ListedAsync(Filter.Heights?[shard.Key.Number], cancellationToken);
         var accounts = shard.Read(state => state.AccountNames).ById();
         var (prefix, pattern) = (IdPattern.Narrow(Filter.Prefix, Match), IdPattern.Of(Match));
+        var limits = LimitFilter.Of(shard, LimitUsedPercent);
         if (Filter.Text.Length > 0 || !Filter.Metadata.IsEmpty)
         {
-            var search = new AccountSearch(shard, accounts, Filter with { Prefix = prefix }, pattern, size);
+            var search = new AccountSearch(shard, accounts, Filter with { Prefix = prefix }, pattern, size, limits);
             var page = await search.ReadAsync(After, Limit, cancellationToken);
             return page with { Heights = new([seen.Height]) };
         }
@@ -87,6 +89,12 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
                 continue;
             }
 
+            var usages = limits?.Select(accounts.IdAt(place));
+            if (limits is not null && usages is null)
+            {
+                continue;
+            }
+
             var (account, holds) = shard.Read(state =>
             {
                 var account = state.AccountAt(place);
@@ -94,7 +102,7 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
             });
             if (account.OpenedAt < size && (Filter.Asset is null || account.Asset == Filter.Asset))
             {
-                found.Add(new ListedAccount(shard.Key.Number, account, holds));
+                found.Add(new ListedAccount(shard.Key.Number, account, holds) { DebitLimits = usages });
             }
 
             lookedAt++;

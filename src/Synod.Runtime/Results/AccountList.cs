@@ -49,6 +49,9 @@ public sealed record ListedAccount(int Shard, Account Account, IReadOnlyList<Hol
     /// <summary>Its newest metadata, if the list was filtered by text or metadata; null in other lists, and if it was erased.</summary>
     public Metadata? Metadata { get; init; }
 
+    /// <summary>Its debit limits with their use, if the list was filtered by them; null in other lists.</summary>
+    public IReadOnlyList<DebitLimitUsage>? DebitLimits { get; init; }
+
     /// <summary>
     /// The balance, less the amounts that reservations and transactions of other shards may still take. The overdraft is not included.
     /// </summary>

@@ -37,6 +37,9 @@ public enum EventKinds
 
     /// <summary>A shard posted its leg of a transaction that another shard decided. Readers of balances get these events.</summary>
     Committed = 128,
+
+    /// <summary>A debit limit has reached its warning. It is not in <see cref="All"/>, since older readers do not know it.</summary>
+    LimitWarning = 256,
 }
 
 /// <summary>A filter for events.</summary>
@@ -86,7 +89,7 @@ public sealed record BalanceChange(AccountId Account, Asset Asset, BigInteger Be
 /// </summary>
 /// <param name="Place">Where the entry is.</param>
 /// <param name="Entry">The entry.</param>
-/// <param name="Creation">The entry that made the transaction, maybe the same; null for an account and for a leg.</param>
+/// <param name="Creation">The entry that made the transaction, maybe the same; null for an account, a warning and a leg.</param>
 /// <param name="Metadata">The metadata of the account or the transaction as the entry left it; null if erased, and for a leg.</param>
 public sealed record LedgerEvent(EntryPlace Place, Entry Entry, TransactionEntry? Creation, Metadata? Metadata)
 {
@@ -121,9 +124,12 @@ public sealed record LedgerEvent(EntryPlace Place, Entry Entry, TransactionEntry
     public ValueList<BalanceChange>? Balances { get; init; }
 
     /// <summary>The accounts that it is about.</summary>
-    internal IEnumerable<AccountId> Accounts => Entry is AccountOpened opened
-        ? [opened.Id]
-        : (Creation?.Transfers ?? Transfers).SelectMany(transfer => new[] { transfer.Debit, transfer.Credit });
+    internal IEnumerable<AccountId> Accounts => Entry switch
+    {
+        AccountOpened opened => [opened.Id],
+        LimitWarned warned => [warned.Limit.Account],
+        _ => (Creation?.Transfers ?? Transfers).SelectMany(transfer => new[] { transfer.Debit, transfer.Credit }),
+    };
 
     /// <summary>The kind of event that an entry is; <see cref="EventKinds.None"/> for one that only the ledger itself needs.</summary>
     internal static EventKinds KindOf(Entry entry) => entry switch
@@ -136,6 +142,7 @@ public sealed record LedgerEvent(EntryPlace Place, Entry Entry, TransactionEntry
         PendingExpired => EventKinds.PendingExpired,
         MetadataChanged => EventKinds.MetadataChanged,
         HoldCommitted => EventKinds.Committed,
+        LimitWarned => EventKinds.LimitWarning,
         _ => EventKinds.None,
     };
 }

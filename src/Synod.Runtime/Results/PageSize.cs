@@ -26,5 +26,5 @@ internal static class PageSize
     // Each transfer makes two lines, and both repeat the metadata.
     public static long Of(JournalEntry entry) => Footprint.Of(entry.Transfers) + (2 * entry.Transfers.Count * Footprint.Of(entry.Metadata));
 
-    public static long Of(ListedAccount account) => OfRow + Footprint.Of(account.Metadata);
+    public static long Of(ListedAccount account) => OfRow + Footprint.Of(account.Metadata) + (OfRow * (account.DebitLimits?.Count ?? 0));
 }

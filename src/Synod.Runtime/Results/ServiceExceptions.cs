@@ -97,6 +97,12 @@ public sealed class UpgradeIncompleteException(int format, IReadOnlyList<string>
     public static UpgradeIncompleteException OfIfRemaining(string silo) =>
         new(0, [silo]) { Feature = "the condition of a replacement (ifRemaining)" };
 
+    /// <summary>A silo has refused a command with a feature that it does not know.</summary>
+    /// <param name="feature">The feature.</param>
+    /// <param name="silo">Names that silo for an operator.</param>
+    public static UpgradeIncompleteException Of(StoreFeature feature, string silo) =>
+        new(feature.Format, [silo]) { Feature = feature.Name };
+
     private static string Describe(int format, string processes, int? maxFormat) => (format, maxFormat) switch
     {
         (0, _) => $"These processes are too old for this request: {processes}. Upgrade every silo, and then try again.",

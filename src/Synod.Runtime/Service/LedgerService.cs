@@ -82,7 +82,8 @@ public abstract partial class LedgerService : ILedgerService
         },
         () => LedHere,
         SendsEventsOf,
-        Signer);
+        Signer,
+        RequireFeatureAsync);
 
     internal static RefusedException NoMember => new(new Refusal(
         RefusalCode.LedgerConflict,
@@ -226,7 +227,21 @@ public abstract partial class LedgerService : ILedgerService
 
     /// <inheritdoc/>
     public virtual ValueTask<T> AskAsync<T>(LedgerName ledger, ILedgerQuestion<T> question, CancellationToken cancellationToken) =>
-        AnswerAsync(async () => await (await FindAsync(ledger, cancellationToken)).AskAsync(question, cancellationToken));
+        AnswerAsync(async () =>
+        {
+            var shards = await FindAsync(ledger, cancellationToken);
+            if (question is ChangeChart change && change.Rules.Any(rule => rule.DebitLimits is [_, ..]))
+            {
+                await CheckFeatureAsync(shards, StoreFeature.ChartLimits, cancellationToken);
+            }
+
+            if (question is ListAccounts { LimitUsedPercent: not null } && Format is { } gate)
+            {
+                await gate.CheckVersionsAsync(StoreFeature.LimitFilter, cancellationToken);
+            }
+
+            return await shards.AskAsync(question, cancellationToken);
+        });
 
     /// <summary>The gate of the store's format; null for a service that never raises it.</summary>
     protected virtual FormatGate? Format => null;
@@ -306,6 +321,11 @@ public abstract partial class LedgerService : ILedgerService
     /// <summary>The newest feature for which an older leader could not read one of the commands; null for none.</summary>
     private static StoreFeature? FeatureOf(IReadOnlyList<Command> commands)
     {
+        if (ExtendedOptions.FindLimitFeature(commands) is { } feature)
+        {
+            return feature;
+        }
+
         if (ExtendedOptions.HaveDebitLimits(commands))
         {
             return StoreFeature.DebitLimit;
@@ -330,22 +350,51 @@ public abstract partial class LedgerService : ILedgerService
         LedgerName name, IReadOnlyList<Command> commands, CancellationToken cancellationToken)
     {
         var ledger = await FindBooksAsync(name, cancellationToken);
-
-        // A consortium refuses these features.
-        if (Format is { } gate && FeatureOf(commands) is { } feature && ledger.Info.Members is null)
+        if (FeatureOf(commands) is { } feature)
         {
-            try
-            {
-                await gate.CheckAsync(feature.Format, cancellationToken);
-            }
-            catch (UpgradeIncompleteException e)
-            {
-                throw new UpgradeIncompleteException(e.Format, e.Processes, e.MaxFormat) { Feature = feature.Name };
-            }
+            await CheckFeatureAsync(ledger, feature, cancellationToken);
         }
 
         return ledger;
     }
+
+    private async ValueTask CheckFeatureAsync(LedgerShards ledger, StoreFeature feature, CancellationToken cancellationToken)
+    {
+        // A consortium refuses these features.
+        if (Format is not { } gate || ledger.Info.Members is not null)
+        {
+            return;
+        }
+
+        try
+        {
+            await gate.CheckAsync(feature.Format, cancellationToken);
+        }
+        catch (UpgradeIncompleteException e)
+        {
+            throw Naming(feature, e);
+        }
+    }
+
+    private async ValueTask RequireFeatureAsync(StoreFeature feature, CancellationToken cancellationToken)
+    {
+        if (Format is not { } gate)
+        {
+            return;
+        }
+
+        try
+        {
+            await gate.RequireOnceAsync(feature, cancellationToken);
+        }
+        catch (UpgradeIncompleteException e)
+        {
+            throw Naming(feature, e);
+        }
+    }
+
+    private static UpgradeIncompleteException Naming(StoreFeature feature, UpgradeIncompleteException refusal) =>
+        new(refusal.Format, refusal.Processes, refusal.MaxFormat) { Feature = feature.Name };
 
     // The ledger that lists the others has no books.
     private ValueTask<LedgerShards> FindBooksAsync(LedgerName name, CancellationToken cancellationToken) =>

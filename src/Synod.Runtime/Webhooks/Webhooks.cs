@@ -14,12 +14,20 @@ public sealed partial class Webhooks
     private readonly Func<IEnumerable<Shard>> _ledHere;
     private readonly Func<ShardKey, bool> _leads;
     private readonly ICheckpointSigner _signer;
+    private readonly Func<StoreFeature, CancellationToken, ValueTask> _requireFormat;
 
     internal Webhooks(
         Func<LedgerName, CancellationToken, ValueTask<LedgerShards>> find,
         Func<CancellationToken, ValueTask<IReadOnlyList<LedgerInfo>>> list, Func<IEnumerable<Shard>> ledHere, Func<ShardKey, bool> leads,
-        ICheckpointSigner signer) =>
-        (_find, _list, _ledHere, _leads, _signer) = (find, list, ledHere, leads, signer);
+        ICheckpointSigner signer, Func<StoreFeature, CancellationToken, ValueTask> requireFormat)
+    {
+        _find = find;
+        _list = list;
+        _ledHere = ledHere;
+        _leads = leads;
+        _signer = signer;
+        _requireFormat = requireFormat;
+    }
 
     /// <summary>The ledgers that have a webhook, and whose first shard this process leads. It reads only this process's memory.</summary>
     public IReadOnlyList<LedgerName> LedgersSentHere =>
@@ -100,6 +108,11 @@ public sealed partial class Webhooks
                 if (all.Count >= Webhook.MaxPerLedger)
                 {
                     return new WebhookCreation(null, null, $"A ledger can have at most {Webhook.MaxPerLedger} webhooks. Delete one first.");
+                }
+
+                if (webhook.Filter.Kinds.HasFlag(EventKinds.LimitWarning))
+                {
+                    await _requireFormat(StoreFeature.WarningWebhook, cancellationToken);
                 }
 
                 var text = WebhookSettings.Write(webhook, await shards.EndsAsync(cancellationToken));

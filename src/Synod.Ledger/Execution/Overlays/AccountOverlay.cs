@@ -32,6 +32,7 @@ internal sealed partial class AccountOverlay(AccountBook accounts, AccountOverla
 
     // Accounts that count as open while a transaction is tried, each with the number of the newest entry that staged it.
     private Dictionary<AccountId, (Account Account, int Entry, StagedAccount? Staged)>? _supposed;
+    private bool _supposesLimits;
 
     // The rows that a trial has changed, as they were before it.
     private (int Row, AccountDraft Draft)[] _beforeTrial = [];
@@ -52,7 +53,7 @@ internal sealed partial class AccountOverlay(AccountBook accounts, AccountOverla
     /// <summary>The accounts that the current entry touches, in the order of first touch.</summary>
     public ReadOnlySpan<StagedAccount> Staged => CollectionsMarshal.AsSpan(_staged)[.._stagedCount];
 
-    /// <summary>True if one of the <see cref="Staged"/> accounts has debit limits.</summary>
+    /// <summary>True if one of the <see cref="Staged"/> accounts has debit limits, or may get them when it is opened.</summary>
     public bool StagesLimits { get; private set; }
 
     /// <summary>Makes room for entries of about this many transactions.</summary>
@@ -156,9 +157,13 @@ internal sealed partial class AccountOverlay(AccountBook accounts, AccountOverla
     }
 
     /// <summary>Lets missing accounts count as open until the next call. They leave no trace.</summary>
-    public void Suppose(Account[] missing) => _supposed = missing is []
-        ? null
-        : missing.ToDictionary(account => account.Id, account => (account, -1, (StagedAccount?)null));
+    /// <param name="missing">The accounts.</param>
+    /// <param name="mayHaveLimits">True if the chart may give them debit limits.</param>
+    public void Suppose(Account[] missing, bool mayHaveLimits = false)
+    {
+        _supposesLimits = mayHaveLimits;
+        _supposed = missing is [] ? null : missing.ToDictionary(account => account.Id, account => (account, -1, (StagedAccount?)null));
+    }
 
     /// <summary>Makes a supposed account part of the current entry; null if it is not supposed.</summary>
     public StagedAccount? StageSupposed(AccountId id)
@@ -170,6 +175,7 @@ internal sealed partial class AccountOverlay(AccountBook accounts, AccountOverla
 
         if (supposed.Entry != _entry)
         {
+            StagesLimits |= _supposesLimits;
             supposed = (supposed.Account, _entry, NextStaged());
             _supposed[id] = supposed;
             supposed.Staged.Begin(supposed.Account);

@@ -39,6 +39,13 @@ internal sealed partial class BlockOverlay
         };
     }
 
+    /// <summary>The change that gives a new account the debit limits of its rule; null if the rule has none.</summary>
+    /// <param name="opened">The account's opening.</param>
+    /// <param name="index">The opening's position in the tree.</param>
+    public AccountChanged? DefaultLimitsOf(AccountOpened opened, ulong index) => Chart.DebitLimitsOf(opened.Id) is { } limits
+        ? new(time, opened.Id, Revision: 1, index, opened.Overdraft, AccountStatus.Open, Metadata: null) { DebitLimits = limits }
+        : null;
+
     private Account[] OpenedBy(IReadOnlyList<Transfer> transfers) =>
     [
         .. transfers.SelectMany(transfer => new[] { transfer.Debit, transfer.Credit })

@@ -3,10 +3,18 @@ namespace Synod.Ledger;
 /// <content>The rules for debit limits (docs/internals/debit-limits.md). A block without limited accounts allocates nothing here.</content>
 internal sealed partial class BlockOverlay
 {
-    // The counters of accounts by place: after the committed entries, in the order of first touch, and after the staged entry.
+    // The counters of accounts by place after the committed entries, in the order of first touch.
     private OrderedDictionary<int, LimitCounter[]>? _limits;
-    private List<(int Place, LimitCounter[] Counters)>? _stagedLimits;
     private PeriodEnds? _ends;
+
+    // In a trial, the calendar by which a debit may begin its limits' own periods; otherwise null.
+    private LedgerCalendar? _calendar;
+
+    /// <summary>The effect of the staged entry on debit limits; null for none.</summary>
+    public StagedLimits? StagedLimits { get; private set; }
+
+    /// <summary>True if the next transaction or leg passes limits: after a <see cref="LimitsPassed"/>, or in a trial.</summary>
+    public bool PassesLimits { get; private set; }
 
     /// <summary>The ends of the shard's newest day and month.</summary>
     public PeriodEnds Ends => _ends ?? state.LimitBook.Ends;
@@ -18,21 +26,31 @@ internal sealed partial class BlockOverlay
     public ValueList<DebitLimit>? LimitsOf(AccountId id) =>
         CountersAt(Accounts.FindNumber(id)) is [_, ..] counters ? new(Array.ConvertAll(counters, counter => counter.Limit)) : null;
 
+    /// <summary>An account's counter for a period, at the block's time; null if it has no such limit.</summary>
+    public LimitCounter? FindCounter(AccountId id, LimitPeriod period) =>
+        Array.Find(CountersAt(Accounts.FindNumber(id)), counter => counter.Limit.Per == period)?.At(time);
+
     /// <summary>The bytes by which the staged entry grows the counters, as <see cref="StateSize"/> estimates them.</summary>
-    public long BytesAddedToLimits() => _stagedLimits is null
-        ? 0
-        : Math.Max(0, _stagedLimits.Sum(staged => StateSize.Of(staged.Counters).Bytes - StateSize.Of(CountersAt(staged.Place)).Bytes));
+    public long BytesAddedToLimits()
+    {
+        if (StagedLimits is not { } staged)
+        {
+            return 0;
+        }
+
+        return Math.Max(0, staged.Accounts.Sum(after => StateSize.Of(after.Counters).Bytes - StateSize.Of(CountersAt(after.Place)).Bytes));
+    }
 
     /// <summary>Commits the staged entry's effect on limits.</summary>
     public void CommitLimits()
     {
-        if (_stagedLimits is null)
+        if (StagedLimits is not { } staged)
         {
             return;
         }
 
         _limits ??= [];
-        foreach (var (place, counters) in _stagedLimits)
+        foreach (var (place, counters) in staged.Accounts)
         {
             _limits[place] = counters;
         }
@@ -65,106 +83,52 @@ internal sealed partial class BlockOverlay
             return null;
         }
 
-        _stagedLimits = [(place, entry.DebitLimits?.Select(CounterOf).ToArray() ?? [])];
+        StagedLimits = new();
+        StagedLimits.Accounts.Add((place, entry.DebitLimits?.Select(CounterOf).ToArray() ?? []));
 
-        // With an earlier limit the store has the format, and the changes around a transaction past a freeze must not be refused.
-        return before is [] ? Use(StoreFeature.DebitLimit, StoreFeature.BeyondMaxFormat) : null;
+        // With such limits in the chart or the account, the store has the format. The changes around a transaction must not be refused.
+        if (entry.DebitLimits is not { } limits || Chart.HasDebitLimits || Array.Exists(before, counter => counter.Limit.IsExtended))
+        {
+            return null;
+        }
+
+        var feature = StoreFeature.OfExtended(limits) ?? (before is [] ? StoreFeature.DebitLimit : null);
+        return feature is null ? null : Use(feature, StoreFeature.BeyondMaxFormat);
 
         LimitCounter CounterOf(DebitLimit limit) =>
-            Array.Find(before, counter => counter.Limit.Per == limit.Per) is { } kept ? kept with { Limit = limit } : new(limit);
+            Array.Find(before, counter => counter.Limit.Per == limit.Per)?.Under(limit) ?? new(limit);
     }
 
-    /// <summary>Counts new debits, after their accounts are staged. A successor counts only the difference to its reservation.</summary>
-    /// <param name="transfers">The transfers that the entry posts, reserves or holds.</param>
-    /// <param name="opened">The id under which they stay open; null if they are posted.</param>
-    /// <param name="mayExceed">True if they pass a limit, and still count.</param>
-    private Refusal? StageDebits(ReadOnlySpan<Transfer> transfers, TransactionId? opened, bool mayExceed)
+    private Refusal? StagePeriod(LimitPeriodSet entry)
     {
-        if (_replaced is null && !Accounts.StagesLimits)
+        if (FindCounter(entry.Id, entry.Per) is not { } counter || !LimitPeriods.MayEndAt(entry.Per, entry.EndsAt, time))
         {
-            return null;
+            return LimitRefusals.NoPeriod(entry);
         }
 
-        return StageCounters(new DebitChange(_replaced?.Id, opened), _replaced?.Transfers, transfers, mayExceed);
-    }
-
-    /// <summary>Gives back the amounts that the end of a reservation or leg does not post. It is never refused: nothing rises.</summary>
-    private void StageRelease(TransactionId id, TransferList remained, TransferList? posted) =>
-        _ = StageCounters(new DebitChange(id, Opened: null), remained, posted is null ? [] : posted.AsSpan(), mayExceed: true);
-
-    private Refusal? StageCounters(DebitChange empty, TransferList? remained, ReadOnlySpan<Transfer> debited, bool mayExceed)
-    {
-        if (_limits is null && state.LimitBook.ByPlace.Count == 0)
-        {
-            return null;
-        }
-
-        foreach (var (place, change) in SumByLimitedAccount(empty, remained is null ? [] : remained.AsSpan(), debited))
-        {
-            if (change.Rise > 0 && Ends.Day <= time)
-            {
-                return LimitRefusals.DayNotBegun;
-            }
-
-            var counters = CountersAt(place).Select(counter => counter.At(time)).ToArray();
-            if (!mayExceed && RefusalOfRise(place, counters, change.Rise) is { } refusal)
-            {
-                return refusal;
-            }
-
-            _stagedLimits ??= [];
-            _stagedLimits.Add((place, Array.ConvertAll(counters, counter => counter.After(change, Ends))));
-        }
-
+        StageCounter(entry.Id, counter.After(entry, Existing(entry.Id).Revision));
         return null;
     }
 
-    private OrderedDictionary<int, DebitChange> SumByLimitedAccount(
-        DebitChange empty, ReadOnlySpan<Transfer> remained, ReadOnlySpan<Transfer> debited)
+    private Refusal? StageWarning(LimitWarned entry)
     {
-        var changes = new OrderedDictionary<int, DebitChange>();
-        foreach (ref readonly var transfer in remained)
+        var id = entry.Limit.Account;
+        if (FindCounter(id, entry.Limit.Per) is not { IsWarningDue: true } counter
+            || !counter.IsRunning(time)
+            || entry.Limit != counter.Report(Existing(id), counter.EndsAt))
         {
-            if (IsLimited(transfer.Debit, out var place, out var change))
-            {
-                changes[place] = change with { Remained = change.Remained + transfer.Amount.Value };
-            }
+            return LimitRefusals.NoWarning(entry);
         }
 
-        foreach (ref readonly var transfer in debited)
-        {
-            if (IsLimited(transfer.Debit, out var place, out var change))
-            {
-                changes[place] = change with { Debited = change.Debited + transfer.Amount.Value };
-            }
-        }
-
-        return changes;
-
-        bool IsLimited(AccountId id, out int place, out DebitChange soFar)
-        {
-            place = Accounts.FindNumber(id);
-            soFar = changes.TryGetValue(place, out var known) ? known : empty;
-            return CountersAt(place) is not [];
-        }
+        StageCounter(id, counter with { HasWarned = true });
+        return null;
     }
 
-    private Refusal? RefusalOfRise(int place, LimitCounter[] counters, UInt128 rise)
+    private void StageCounter(AccountId id, LimitCounter changed)
     {
-        // Names the limit that refuses for longest, so that its advice holds for the other one too.
-        var exceeded = counters.Where(counter => rise > counter.Left).ToArray();
-        if (exceeded is [])
-        {
-            return null;
-        }
-
-        var named = Array.FindLast(exceeded, counter => rise > counter.Limit.Amount.Value) ?? exceeded[^1];
-        var account = Accounts.AccountAt(place);
-        var held = Holds.HeldOf(place).Debits;
-        var mayPass = Array.TrueForAll(exceeded, one => rise <= (one with { Used = one.Used - UInt128.Min(one.Used, held) }).Left);
-
-        // A due reservation gives its amount back when it expires.
-        Lacking = new AccountSide(account.Id, IsDebit: true);
-        return LimitRefusals.Exceeded(account, named, rise, Ends.Of(named.Limit.Per)) with { Held = mayPass ? account.Id : null };
+        var place = Accounts.FindNumber(id);
+        var counters = Array.ConvertAll(CountersAt(place), counter => counter.Limit.Per == changed.Limit.Per ? changed : counter);
+        StagedLimits = new();
+        StagedLimits.Accounts.Add((place, counters));
     }
 }

@@ -1,8 +1,8 @@
 namespace Synod.Ledger;
 
 /// <content>
-/// Replacements and overrides of freezes (docs/internals/architecture.md, "Execute"). Both put entries before a transaction's own, and
-/// entries cannot be undone. So a leader first stages the transaction on trial, as if those entries were committed.
+/// Replacements, overrides of freezes, and debit limits (docs/internals/architecture.md, "Execute") put entries before a transaction's own,
+/// which cannot be undone. So a leader first stages the transaction on trial, as if those entries were committed.
 /// </content>
 internal sealed partial class BlockOverlay
 {
@@ -18,14 +18,18 @@ internal sealed partial class BlockOverlay
     /// <summary>True if the next entry must be the successor of a reservation.</summary>
     public bool AwaitsSuccessor => _replaced is not null;
 
-    /// <summary>Stages an entry as if a reservation were released, and frozen accounts open. With neither, it may be committed.</summary>
+    /// <summary>Stages an entry as if the entries before it were committed. If it needs none, it may be committed.</summary>
     /// <param name="release">The end of the reservation that it replaces; null for none.</param>
     /// <param name="frozen">Receives the accounts that must be opened for it; null if their freezes refuse it.</param>
-    public Refusal? StageOnTrial(Entry entry, PendingVoided? release, List<AccountId>? frozen)
+    /// <param name="passesLimits">True if its debits pass limits, and do not count.</param>
+    /// <param name="calendar">The calendar for the periods that its debits begin; null if the leader has none.</param>
+    public Refusal? StageOnTrial(Entry entry, PendingVoided? release, List<AccountId>? frozen, bool passesLimits, LedgerCalendar? calendar)
     {
         try
         {
             _frozen = frozen;
+            _calendar = calendar;
+            PassesLimits = passesLimits;
             return (release is null ? null : BeginTrial(release)) ?? Stage(entry);
         }
         finally
@@ -56,6 +60,8 @@ internal sealed partial class BlockOverlay
     {
         _replaced = null;
         _frozen = null;
+        _calendar = null;
+        PassesLimits = false;
         Accounts.EndTrial();
         Grants.EndTrial();
     }

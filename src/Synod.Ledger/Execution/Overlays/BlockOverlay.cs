@@ -42,6 +42,9 @@ internal sealed partial class BlockOverlay(
 
     public Timestamp Time => time;
 
+    /// <summary>The position in the tree of the block's next entry.</summary>
+    public ulong NextIndex => firstIndex + (ulong)entries.Count;
+
     public ShardLayout Layout => _genesis?.Layout ?? state.Layout;
 
     /// <summary>The keys that sign the shard's checkpoints, up to this block's. They do not change when the state moves on.</summary>
@@ -131,9 +134,12 @@ internal sealed partial class BlockOverlay(
             AccountOpened opened when Accounts.Count >= state.MaxAccounts => Refusals.ShardFull(opened.Id, Key, state.MaxAccounts),
             AccountOpened opened => RefusalOfChart(opened),
             ChartSet set when set.Chart.Revision <= Chart.Revision => Refusals.ChartChanged(Chart),
+            ChartSet { Chart.HasDebitLimits: true } => Use(StoreFeature.ChartLimits, StoreFeature.BeyondMaxFormat),
             ClosedBalanceStated stated when stated.Before > Closing.SettledBefore => Refusals.BooksOpen(stated.Before),
             AccountChanged changed => StageChange(changed) ?? StageLimits(changed),
             DayBegun day when !day.Ends.MayFollow(Ends, time) => LimitRefusals.NoDay(day),
+            LimitPeriodSet set => StagePeriod(set),
+            LimitWarned warned => StageWarning(warned),
             GrantExpiryChanged changed => StageExpiry(changed),
             BooksClosed closed => StageClosing(closed),
             LedgerStateChanged changed => RefusalOfStep(changed),
@@ -164,6 +170,7 @@ internal sealed partial class BlockOverlay(
         {
             case TransactionEntry transaction:
                 _replaced = null;
+                PassesLimits = false;
                 CommitTransaction(transaction, index, metadata);
                 Grants.Commit();
                 return Accounts.Commit();
@@ -173,6 +180,7 @@ internal sealed partial class BlockOverlay(
                 Grants.Commit();
                 return Accounts.Commit();
             case TransactionPrepared prepared:
+                PassesLimits = false;
                 var made = new Hold(prepared.Id, index, prepared.Home, prepared.Attempt, prepared.IsPending, time, prepared.Transfers);
                 Holds.Make(Place(made), made.Id.GetHashCode());
                 break;
@@ -225,6 +233,12 @@ internal sealed partial class BlockOverlay(
                 break;
             case DayBegun day:
                 _ends = day.Ends;
+                break;
+            case LimitPeriodSet or LimitWarned:
+                CommitLimits();
+                break;
+            case LimitsPassed:
+                PassesLimits = true;
                 break;
             case BooksClosed closed:
                 _closing = Closing.After(closed, index);
@@ -490,7 +504,7 @@ internal sealed partial class BlockOverlay(
     {
         Accounts.Begin();
         Grants.Begin();
-        _stagedLimits = null;
+        StagedLimits = null;
         Lacking = null;
         StagedFeature = null;
         _isCovered = false;

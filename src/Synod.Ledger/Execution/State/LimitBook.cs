@@ -14,7 +14,7 @@ internal sealed class LimitBook
     /// <summary>Their part of the <see cref="StateSize"/>.</summary>
     public StateSize Size { get; private set; }
 
-    /// <summary>The counters of the account at a place, the day's first; empty if it has no limits.</summary>
+    /// <summary>The counters of the account at a place, the shortest period first; empty if it has no limits.</summary>
     public LimitCounter[] Of(int place) => _byPlace.GetValueOrDefault(place) ?? [];
 
     public void Set(int place, LimitCounter[] counters)
@@ -42,8 +42,30 @@ public sealed class AccountLimits
     /// <summary>The limits as a debit at a time would find them; null if that needs the calendar, and there is none.</summary>
     /// <param name="time">A time that is not before the block.</param>
     /// <param name="calendar">The ledger's calendar; null if this machine does not know its time zone.</param>
-    public IReadOnlyList<DebitLimitUsage>? At(Timestamp time, LedgerCalendar? calendar) => _ends.At(time, calendar) is { } ends
-        ? Array.ConvertAll(
-            _counters, one => new DebitLimitUsage(one.Limit.Per, one.Limit.Amount, new Amount(one.At(time).Used), ends.Of(one.Limit.Per)))
-        : null;
+    public IReadOnlyList<DebitLimitUsage>? At(Timestamp time, LedgerCalendar? calendar)
+    {
+        if (_ends.At(time, calendar) is not { } ends)
+        {
+            return null;
+        }
+
+        var usages = new List<DebitLimitUsage>(_counters.Length);
+        foreach (var counter in _counters.Select(counter => counter.At(time)))
+        {
+            if (counter.EndAt(time, ends, calendar) is not { } end)
+            {
+                return null;
+            }
+
+            var limit = counter.Limit;
+            usages.Add(new DebitLimitUsage(limit.Per, limit.Amount, new Amount(counter.Used), end)
+            {
+                StartDay = limit.StartDay,
+                WarnAtPercent = limit.WarnAtPercent,
+                Extra = counter.Extra,
+            });
+        }
+
+        return usages.ToArray();
+    }
 }

@@ -14,25 +14,72 @@ internal sealed record LimitCounter(DebitLimit Limit)
     /// <summary>The part of <see cref="Used"/> that each open reservation or leg has counted, unless that is 0.</summary>
     public ImmutableDictionary<TransactionId, UInt128> Open { get; init; } = ImmutableDictionary<TransactionId, UInt128>.Empty;
 
+    /// <summary>The amount that adds to the limit in this period.</summary>
+    public Amount Extra { get; init; }
+
+    /// <summary>True if it has warned in this period, since its last reset and the last change of its threshold.</summary>
+    public bool HasWarned { get; init; }
+
+    /// <summary>The account's revision that last reset it in this period, by which a retry is recognized; 0 for none.</summary>
+    public int ResetRevision { get; init; }
+
+    /// <summary>True if it has a value that the digests and snapshots of version 1.9 lack.</summary>
+    public bool HasExtendedState => !Extra.IsZero || HasWarned || ResetRevision > 0;
+
     /// <summary>The most by which an entry may raise <see cref="Used"/>.</summary>
-    public UInt128 Left => Limit.Amount.Value - UInt128.Min(Used, Limit.Amount.Value);
+    public UInt128 Left => LimitMath.Left(Limit.Amount.Value, Extra.Value, Used);
+
+    /// <summary>True if a counted debit that leaves it like this causes a warning.</summary>
+    public bool IsWarningDue =>
+        !HasWarned && Limit.WarnAtPercent is { } percent && LimitMath.HasUsed(percent, Limit.Amount.Value, Extra.Value, Used);
+
+    /// <summary>True if it has a period that contains a time.</summary>
+    public bool IsRunning(Timestamp time) => time < EndsAt;
 
     /// <summary>The counter at a time. It is empty once its period has ended, so midnight needs no work.</summary>
-    public LimitCounter At(Timestamp time) => time < EndsAt ? this : new(Limit);
+    public LimitCounter At(Timestamp time) => IsRunning(time) ? this : new(Limit);
+
+    /// <summary>The end of the period that contains a time; null if that needs a calendar, and there is none.</summary>
+    public Timestamp? EndAt(Timestamp time, PeriodEnds ends, LedgerCalendar? calendar) =>
+        IsRunning(time) ? EndsAt : ends.EndOf(Limit, time, calendar);
+
+    /// <summary>The counter under other terms of the same period. It keeps its count.</summary>
+    public LimitCounter Under(DebitLimit limit) => this with
+    {
+        Limit = limit,
+        HasWarned = HasWarned && limit.Amount == Limit.Amount && limit.WarnAtPercent == Limit.WarnAtPercent,
+    };
+
+    /// <summary>The counter after its period is set. Call it on the result of <see cref="At"/>.</summary>
+    /// <param name="set">The entry.</param>
+    /// <param name="revision">The account's revision.</param>
+    public LimitCounter After(LimitPeriodSet set, int revision) => set.IsReset
+        ? new(Limit) { EndsAt = set.EndsAt, Extra = set.Extra, ResetRevision = revision }
+        : this with { EndsAt = set.EndsAt, Extra = set.Extra, HasWarned = HasWarned && set.Extra == Extra };
+
+    /// <summary>The counter as a refusal or a warning reports it.</summary>
+    public AccountDebitLimit Report(Account account, Timestamp end) =>
+        AccountDebitLimit.Of(account.Id, account.Asset, Limit, end, Extra, new Amount(Used));
 
     /// <summary>The counter after an entry. Call it on the result of <see cref="At"/>.</summary>
     /// <param name="change">The entry's effect on the account's debits.</param>
-    /// <param name="ends">The shard's periods. They must be running if the change is a rise.</param>
+    /// <param name="ends">The shard's periods. For a rise they must be running, and so must a period of the limit's own.</param>
     public LimitCounter After(in DebitChange change, PeriodEnds ends)
     {
         // A reservation gives back at most what it has counted here. Otherwise a void of yesterday's would make room today.
         var inherited = change.Ended is { } id ? Open.GetValueOrDefault(id) : 0;
         var givenBack = UInt128.Min(change.Fall, inherited);
         var counted = inherited - givenBack + change.Rise;
+        if (change.PassesLimits)
+        {
+            // The rest was captured. A void of the larger successor would otherwise give that back too.
+            counted = UInt128.Min(counted, change.Remained);
+        }
+
         var open = change.Ended is { } ended ? Open.Remove(ended) : Open;
         return this with
         {
-            EndsAt = change.Rise > 0 ? ends.Of(Limit.Per) : EndsAt,
+            EndsAt = change.Rise > 0 && EndsAt == default ? ends.Of(Limit.Per) : EndsAt,
             Used = checked(Used - givenBack + change.Rise),
             Open = change.Opened is { } opened && counted > 0 ? open.Add(opened, counted) : open,
         };
@@ -50,7 +97,10 @@ internal readonly record struct DebitChange(TransactionId? Ended, TransactionId?
     /// <summary>The debits that the entry posts, reserves or holds.</summary>
     public UInt128 Debited { get; init; }
 
-    public UInt128 Rise => Debited - UInt128.Min(Debited, Remained);
+    /// <summary>True if an increase does not count.</summary>
+    public bool PassesLimits { get; init; }
+
+    public UInt128 Rise => PassesLimits ? 0 : Debited - UInt128.Min(Debited, Remained);
 
     public UInt128 Fall => Remained - UInt128.Min(Debited, Remained);
 }

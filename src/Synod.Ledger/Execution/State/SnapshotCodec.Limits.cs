@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 
 namespace Synod.Ledger;
 
-/// <content>The additions of version 12: the ends of the shard's periods, and debit limits.</content>
+/// <content>The additions of versions 12 and 13: the ends of the shard's periods, and debit limits.</content>
 public static partial class SnapshotCodec
 {
-    private static void WriteLimits(ref ByteWriter writer, StateCopy state)
+    private static void WriteLimits(ref ByteWriter writer, StateCopy state, bool isExtended)
     {
         writer.Time(state.Ends.Day);
         writer.Time(state.Ends.Month);
@@ -13,7 +13,7 @@ public static partial class SnapshotCodec
         foreach (var (place, counters) in state.Limits)
         {
             writer.U32(place);
-            EntryCodec.Write(ref writer, new ValueList<DebitLimit>(Array.ConvertAll(counters, counter => counter.Limit)));
+            EntryCodec.Write(ref writer, new ValueList<DebitLimit>(Array.ConvertAll(counters, counter => counter.Limit)), isExtended);
             foreach (var counter in counters)
             {
                 writer.Time(counter.EndsAt);
@@ -24,11 +24,16 @@ public static partial class SnapshotCodec
                     writer.Name(id.AsSpan());
                     writer.Amount(new Amount(counted));
                 }
+
+                if (isExtended)
+                {
+                    StateDigest.WriteExtendedState(ref writer, counter);
+                }
             }
         }
     }
 
-    private static void ReadLimits(ref ByteReader reader, ShardState state)
+    private static void ReadLimits(ref ByteReader reader, ShardState state, bool isExtended)
     {
         var book = state.LimitBook;
         book.Ends = new PeriodEnds(reader.Time(), reader.Time());
@@ -48,11 +53,17 @@ public static partial class SnapshotCodec
             }
 
             before = place;
-            var limits = EntryCodec.ReadDebitLimits(ref reader);
+            var limits = EntryCodec.ReadDebitLimits(ref reader, isExtended);
             var counters = new LimitCounter[limits.Count];
             for (var number = 0; number < counters.Length; number++)
             {
-                counters[number] = ReadCounter(ref reader, limits[number], state);
+                var counter = ReadCounter(ref reader, limits[number], state);
+                if (!isExtended && counter.EndsAt > book.Ends.Of(counter.Limit.Per))
+                {
+                    throw reader.Fault("a debit limit counts a period that the shard has not begun");
+                }
+
+                counters[number] = isExtended ? ReadExtendedState(ref reader, counter, changed.Change.Revision) : counter;
             }
 
             book.Set((int)place, counters);
@@ -81,8 +92,19 @@ public static partial class SnapshotCodec
             open.Add(id, counted);
         }
 
-        return end <= state.LimitBook.Ends.Of(limit.Per)
-            ? new LimitCounter(limit) { EndsAt = end, Used = used, Open = open.ToImmutable() }
-            : throw reader.Fault("a debit limit counts a period that the shard has not begun");
+        return new LimitCounter(limit) { EndsAt = end, Used = used, Open = open.ToImmutable() };
+    }
+
+    private static LimitCounter ReadExtendedState(ref ByteReader reader, LimitCounter counter, int revision)
+    {
+        var extra = reader.Amount();
+        var hasWarned = reader.Flag();
+        var resetRevision = reader.U32();
+        if (resetRevision > revision)
+        {
+            throw reader.Fault("a debit limit was reset by a revision that its account has not reached");
+        }
+
+        return counter with { Extra = extra, HasWarned = hasWarned, ResetRevision = (int)resetRevision };
     }
 }

@@ -11,7 +11,8 @@ public static partial class SnapshotCodec
     // Version 1 has no list of holds, version 2 no closing, no changed accounts, no parts of reservations and no settings, version 3 no
     // changes of the signer, version 4 no "together", version 5 no consortium among its ledgers, and version 6 no change of the acceptors.
     // Version 7 has no reservations that are posted at a date, version 8 no deletions, version 9 no grants, version 10 no changed
-    // grants and no notes, and version 11 no debit limits. The lowest version that can hold the state is written.
+    // grants and no notes, version 11 no debit limits, and version 12 only the limits of 1.9. The lowest version that can hold the state
+    // is written.
     private const byte WithoutHolds = 1;
     private const byte WithHolds = 2;
     private const byte WithChanges = 3;
@@ -24,6 +25,7 @@ public static partial class SnapshotCodec
     private const byte WithGrants = 10;
     private const byte WithNotes = 11;
     private const byte WithLimits = 12;
+    private const byte WithExtendedLimits = 13;
 
     // A snapshot is written in pieces: for a million accounts it is larger than the accounts in memory.
     private const int PieceBytes = 1 << 16;
@@ -102,7 +104,7 @@ public static partial class SnapshotCodec
 
         if (version >= WithLimits)
         {
-            WriteLimits(ref writer, state);
+            WriteLimits(ref writer, state, isExtended: version >= WithExtendedLimits);
         }
 
         writer.Flush();
@@ -125,7 +127,7 @@ public static partial class SnapshotCodec
     {
         using var input = new SnapshotInput(snapshot);
         var reader = new ByteReader(default, "a snapshot", input);
-        var version = reader.Version(WithoutHolds, WithLimits);
+        var version = reader.Version(WithoutHolds, WithExtendedLimits);
 
         var head = BlockHeader.Decode(reader.Bytes16());
         var state = new ShardState(head.Shard);
@@ -170,7 +172,7 @@ public static partial class SnapshotCodec
 
         if (version >= WithLimits)
         {
-            ReadLimits(ref reader, state);
+            ReadLimits(ref reader, state, isExtended: version >= WithExtendedLimits);
         }
 
         reader.End();
@@ -182,7 +184,7 @@ public static partial class SnapshotCodec
     {
         if (state.LimitedCount > 0 || state.Ends != default)
         {
-            return WithLimits;
+            return state.HasExtendedLimits ? WithExtendedLimits : WithLimits;
         }
 
         if (state.NoteCount > 0 || state.HasChangedGrants)

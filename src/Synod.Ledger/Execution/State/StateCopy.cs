@@ -72,6 +72,10 @@ public sealed class StateCopy
     /// <summary>The counters of each account that has debit limits, in the order of their places.</summary>
     internal IEnumerable<KeyValuePair<int, LimitCounter[]>> Limits => _limits.OrderBy(account => account.Key);
 
+    /// <summary>True if a debit limit has terms or values that version 1.9 lacks, or a period that the shard has not begun.</summary>
+    internal bool HasExtendedLimits => _limits.SelectMany(account => account.Value)
+        .Any(counter => counter.Limit.IsExtended || counter.HasExtendedState || counter.EndsAt > Ends.Of(counter.Limit.Per));
+
     /// <summary>True if a grant has another expiry than it was given with.</summary>
     internal bool HasChangedGrants => Array.Exists(_grants, holder => holder.Value.ChangedCount > 0);
 

@@ -16,6 +16,7 @@ internal static class StateDigest
     private const byte OriginalExpiryTag = 0x4F;
     private const byte NoteTag = 0x4E;
     private const byte LimitTag = 0x4C;
+    private const byte ExtendedLimitTag = 0x58;
 
     // The input of the hash is not kept, and may have a megabyte. It goes through a buffer that fits the CPU cache.
     private const int PieceBytes = 1 << 14;
@@ -111,6 +112,14 @@ internal static class StateDigest
         writer.Amount(note.Charge);
     }
 
+    /// <summary>Writes the values of a debit limit that version 1.9 lacks, as digests and snapshots have them.</summary>
+    public static void WriteExtendedState(ref ByteWriter writer, LimitCounter counter)
+    {
+        writer.Amount(counter.Extra);
+        writer.Flag(counter.HasWarned);
+        writer.U32(counter.ResetRevision);
+    }
+
     /// <summary>Reads an account record.</summary>
     /// <param name="name">Receives the name; long enough for any.</param>
     /// <param name="before">The terms of the account before, which are shared if they are equal. Null for none.</param>
@@ -154,6 +163,11 @@ internal static class StateDigest
                 writer.U8((byte)counter.Limit.Per);
                 writer.Time(counter.EndsAt);
                 writer.Amount(new Amount(counter.Used));
+                if (counter.HasExtendedState)
+                {
+                    writer.U8(ExtendedLimitTag);
+                    WriteExtendedState(ref writer, counter);
+                }
             }
         }
     }

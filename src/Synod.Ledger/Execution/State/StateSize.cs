@@ -14,7 +14,7 @@ public readonly record struct StateSize(long Accounts, long Pending, long Grants
     private const int PerAccount = 160;
     private const int PerChangedAccount = 192;
     private const int PerDistinctTerms = 160;
-    private const int PerLimit = 208;
+    private const int PerLimit = 272;
 
     // An account with anything pending has wide totals, and lists of its reservations.
     private const int PerWideTotals = 384;
@@ -74,13 +74,19 @@ public readonly record struct StateSize(long Accounts, long Pending, long Grants
     /// <param name="entry">Its entry, with its changes of grants.</param>
     /// <param name="opened">The accounts that the chart opens for it.</param>
     /// <param name="inLimits">The bytes that it adds to debit limits.</param>
-    internal static long BytesAddedBy(Command command, Entry entry, Account[] opened, long inLimits)
+    /// <param name="chart">The chart, which may give limits to new accounts.</param>
+    internal static long BytesAddedBy(Command command, Entry entry, Account[] opened, long inLimits, Chart chart)
     {
-        var bytes = opened is [] ? 0 : opened.Sum(account => BytesOfAccount(account.Id));
+        var bytes = 0L;
+        foreach (var account in opened)
+        {
+            bytes += BytesOfAccount(account.Id, chart);
+        }
+
         var given = entry.Additions?.GrantChanges?.Count(change => change.Kind == GrantChangeKind.Given) ?? 0;
         return bytes + (given * PerGrant) + entry switch
         {
-            AccountOpened account => BytesOfAccount(account.Id),
+            AccountOpened account => BytesOfAccount(account.Id, chart),
             AccountChanged => inLimits,
             TransactionReserved reserved => BytesOfReservation(reserved.Id, reserved.Transfers) + inLimits,
             TransactionPrepared leg when command is PrepareTransaction { AddsReservation: true } =>
@@ -90,7 +96,8 @@ public readonly record struct StateSize(long Accounts, long Pending, long Grants
         };
     }
 
-    private static long BytesOfAccount(AccountId id) => PerAccount + id.AsSpan().Length;
+    private static long BytesOfAccount(AccountId id, Chart chart) => PerAccount + id.AsSpan().Length
+        + (chart.DebitLimitsOf(id) is { } limits ? PerChangedAccount + (limits.Count * PerLimit) : 0);
 
     // Each id is in memory twice while a snapshot for a shared index is written.
     private static long BytesOfReservation(TransactionId id, TransferList transfers)

@@ -56,6 +56,8 @@ internal sealed class MemberAdmission(ShardIncarnation shard)
     {
         SubmitTransaction { Replaces: not null } => "replaces",
         SubmitTransaction { PastFreeze: true } or ReverseTransaction { PastFreeze: true } => "pastFreeze",
+        SubmitTransaction { PastLimits: true } or ReverseTransaction { PastLimits: true } => "pastLimits",
+        ChangeAccount { ThisPeriod: not null } => "thisPeriod",
         ChangeAccount => "debitLimits",
         _ => "totals, bounds, grants or postAt",
     };

@@ -7,7 +7,9 @@ namespace Synod.Runtime;
 /// <param name="filter">Which accounts.</param>
 /// <param name="pattern">Only accounts that fit it; null for all.</param>
 /// <param name="size">Only accounts that were opened before this position of the tree.</param>
-internal sealed class AccountSearch(ShardReads shard, AccountsById accounts, AccountFilter filter, IdPattern? pattern, ulong size)
+/// <param name="limits">Only accounts that it selects; null for all.</param>
+internal sealed class AccountSearch(
+    ShardReads shard, AccountsById accounts, AccountFilter filter, IdPattern? pattern, ulong size, LimitFilter? limits)
 {
     /// <summary>The most accounts that one request checks in memory, which is much cheaper than reading them.</summary>
     public const int MaxSearched = 100 * ShardReads.MaxLookedAt;
@@ -80,15 +82,21 @@ internal sealed class AccountSearch(ShardReads shard, AccountsById accounts, Acc
             return null;
         }
 
+        var usages = limits?.Select(account.Id);
+        if (limits is not null && usages is null)
+        {
+            return null;
+        }
+
         var position = account.Change?.MetadataIndex ?? account.OpenedAt;
         var isTextInId = accounts.IdContains(place, filter.Text);
         if (shard.MetadataFilters.Find(place, position) is not { } known)
         {
-            return new Candidate(place, position, isTextInId, IsLikely: isTextInId && filter.Metadata.IsEmpty);
+            return new Candidate(place, position, isTextInId, IsLikely: isTextInId && filter.Metadata.IsEmpty, usages);
         }
 
         return known.MayContain(_pairs) && (isTextInId || known.MayContain(_text))
-            ? new Candidate(place, position, isTextInId, IsLikely: true)
+            ? new Candidate(place, position, isTextInId, IsLikely: true, usages)
             : null;
     }
 
@@ -99,13 +107,13 @@ internal sealed class AccountSearch(ShardReads shard, AccountsById accounts, Acc
         var order = Enumerable.Range(0, candidates.Count).OrderBy(i => candidates[i].Position);
         await foreach (var i in shard.Blocks.ReadAheadAsync(order, i => candidates[i].Position, cancellationToken))
         {
-            var (place, position, isTextInId, _) = candidates[i];
+            var (place, position, isTextInId, _, usages) = candidates[i];
             var metadata = (await shard.Blocks.OfEntryAsync(position, cancellationToken)).MetadataOf(position);
             shard.MetadataFilters.Set(place, position, metadata ?? Metadata.None);
             var pairs = metadata?.Pairs ?? [];
             if (filter.Metadata.Pairs.All(pairs.Contains) && (isTextInId || pairs.Any(HasText)))
             {
-                matches[i] = shard.AccountsOf([accounts.IdAt(place)])[0] with { Metadata = metadata };
+                matches[i] = shard.AccountsOf([accounts.IdAt(place)])[0] with { Metadata = metadata, DebitLimits = usages };
                 _room -= PageSize.Of(matches[i]);
                 DropBeyondPage(matches);
             }
@@ -132,5 +140,7 @@ internal sealed class AccountSearch(ShardReads shard, AccountsById accounts, Acc
     /// <param name="Position">The entry that has its newest metadata.</param>
     /// <param name="IsTextInId">True if its id contains the text, or if there is no text.</param>
     /// <param name="IsLikely">True if its id or its filter suggests a match.</param>
-    private readonly record struct Candidate(int Place, ulong Position, bool IsTextInId, bool IsLikely);
+    /// <param name="Limits">Its debit limits, if the list is filtered by them; otherwise null.</param>
+    private readonly record struct Candidate(
+        int Place, ulong Position, bool IsTextInId, bool IsLikely, IReadOnlyList<DebitLimitUsage>? Limits);
 }

@@ -52,16 +52,28 @@ internal sealed partial class ShardReads
         return versions;
     }
 
-    /// <summary>An account as it is now. Its limits depend on the shard's time too, since they reset without a block.</summary>
+    /// <summary>An account as it is now.</summary>
     public async ValueTask<AccountView> ViewAsync(PresentAccount present, Seen seen, CancellationToken cancellationToken)
     {
-        var limits = present.Limits is null ? [] : present.Limits.At(_leadership.Role.ReadClock().Time, Calendar);
+        var limits = UsageOf(present.Limits);
         return await ViewAsync(present.Account, seen, cancellationToken) with
         {
             Holds = present.Holds,
             Grants = present.Grants,
-            DebitLimits = limits ?? throw LedgerCalendars.MissingForLimits(),
+            DebitLimits = limits,
         };
+    }
+
+    /// <summary>An account's debit limits as they are now. That depends on the shard's time, since they reset without a block.</summary>
+    /// <exception cref="UnavailableException">They need the ledger's time zone, which this machine does not know.</exception>
+    public IReadOnlyList<DebitLimitUsage> UsageOf(AccountLimits? limits)
+    {
+        if (limits is null)
+        {
+            return [];
+        }
+
+        return limits.At(_leadership.Role.ReadClock().Time, Calendar) ?? throw LedgerCalendars.MissingForLimits();
     }
 
     /// <summary>An account, completed with its data from disk.</summary>

@@ -12,7 +12,7 @@ internal static class ModelSchemas
 {
     // The ledger's own types that are parts of models.
     private static readonly Type[] OfLedger =
-        [typeof(Transfer), typeof(Bound), typeof(ChartRule), typeof(DebitLimit), typeof(DebitLimitUsage)];
+        [typeof(Transfer), typeof(Bound), typeof(ChartRule), typeof(DebitLimit), typeof(DebitLimitUsage), typeof(AccountDebitLimit)];
 
     /// <summary>Completes the schema of a model. Returns false for other types.</summary>
     public static bool TryDescribe(OpenApiSchema schema, Type model)
@@ -120,8 +120,9 @@ internal static class ModelSchemas
         // An empty list is a page, and never the answer to a read by ids.
         member.MinItems = (model, name) is ("Accounts", "accounts") ? 1 : member.MinItems;
 
-        // Balance is also the schema of a GroupBalance, which has no period. Older services have a shorter status.
-        if ((model, name) is ("Balance", "opening" or "closing") or ("Status", "lastBackup" or "mending" or "copies"))
+        // Balance is also the schema of a GroupBalance, which has no period. Older services have a shorter status and shorter limits.
+        if ((model, name) is ("Balance", "opening" or "closing") or ("Status", "lastBackup" or "mending" or "copies")
+            or ("DebitLimitUsage", "extra" or "left"))
         {
             schema.Required!.Remove(name);
         }

@@ -41,7 +41,9 @@ internal static class TypeSchemas
 
         if (type.IsEnum)
         {
-            var words = Enum.GetValues(type).Cast<object>().Select(word => JsonSerializer.SerializeToNode(word, type, json));
+            // Only a client has an unknown period.
+            var values = Enum.GetValues(type).Cast<object>().Where(value => value is not LimitPeriod.Unknown);
+            var words = values.Select(word => JsonSerializer.SerializeToNode(word, type, json));
             return new() { Type = JsonSchemaType.String | orNull, Enum = [.. words.OfType<JsonNode>()] };
         }
 

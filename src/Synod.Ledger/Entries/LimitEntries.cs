@@ -1,0 +1,24 @@
+namespace Synod.Ledger;
+
+/// <summary>
+/// The present period of a debit limit was set. It precedes the first counted debit of a week or an anniversary month. It also follows a
+/// change of the account that alters a running period.
+/// </summary>
+/// <param name="Timestamp">The timestamp of its block.</param>
+/// <param name="Id">The account.</param>
+/// <param name="Per">The limit's period.</param>
+/// <param name="EndsAt">The first moment after the period, by the leader's calendar.</param>
+/// <param name="Extra">The amount that adds to the limit until then.</param>
+/// <param name="IsReset">True if the used amount becomes 0.</param>
+public sealed record LimitPeriodSet(Timestamp Timestamp, AccountId Id, LimitPeriod Per, Timestamp EndsAt, Amount Extra, bool IsReset)
+    : Entry(Timestamp);
+
+/// <summary>The block's next transaction or leg passes debit limits, and does not count.</summary>
+/// <param name="Timestamp">The timestamp of its block.</param>
+/// <param name="Id">That transaction.</param>
+public sealed record LimitsPassed(Timestamp Timestamp, TransactionId Id) : Entry(Timestamp);
+
+/// <summary>The debit before this entry has used the share of a limit at which the ledger warns.</summary>
+/// <param name="Timestamp">The timestamp of its block.</param>
+/// <param name="Limit">The limit after that debit.</param>
+public sealed record LimitWarned(Timestamp Timestamp, AccountDebitLimit Limit) : Entry(Timestamp);

@@ -1,0 +1,142 @@
+namespace Synod.Ledger;
+
+/// <content>Openings and changes of accounts.</content>
+internal readonly ref partial struct CommandDecider
+{
+    private Decision Decide(OpenAccount open)
+    {
+        RequireHere(open.Id);
+        if (overlay.Accounts.TryGet(open.Id, out var account))
+        {
+            var metadata = overlay.FindMetadata(open.Id) ?? history.FindMetadata(open.Id);
+            return SameContent.Difference(open, overlay.Accounts.OpeningOf(account), metadata) is { } difference
+                ? Decision.Refused(Refusals.AccountConflict(open.Id, difference))
+                : Decision.Repeated(account.OpenedAt);
+        }
+
+        if (overlay.RefusalOfEmptyPart(open.Id) is { } refusal)
+        {
+            return Decision.Refused(refusal);
+        }
+
+        var entry = new AccountOpened(Time, open.Id, open.Asset, open.NormalSide, open.Overdraft, Commit(open.Metadata));
+        var limits = overlay.DefaultLimitsOf(entry, overlay.NextIndex);
+        return Decision.Try(entry, open.Metadata) with { Following = limits is null ? null : [limits] };
+    }
+
+    private Decision Decide(ChangeAccount change)
+    {
+        RequireHere(change.Id);
+        if (!overlay.Accounts.TryGet(change.Id, out var account))
+        {
+            return Decision.Refused(Refusals.AccountNotFound(change.Id));
+        }
+
+        var metadata = overlay.FindNewestMetadata(change.Id) ?? history.NewestMetadata.GetValueOrDefault(change.Id);
+        var before = account.Change?.Index ?? account.OpenedAt;
+        var overdraft = change.Overdraft ?? account.Overdraft;
+        var status = change.Status ?? account.Status;
+        var presentLimits = overlay.LimitsOf(change.Id);
+        var limits = change.DebitLimits is { } given ? DebitLimit.InOrder(given) : presentLimits;
+        var isSame = overdraft == account.Overdraft && status == account.Status && Equals(limits, presentLimits)
+            && (change.Metadata is null || (change.Metadata.Seal is null && change.Metadata.Equals(metadata)));
+
+        // A retry names the revision from before its own change, so it is one behind.
+        var behind = account.Revision - (change.Revision ?? account.Revision);
+        if (behind == 1 && isSame && IsInEffect(change))
+        {
+            return Decision.Repeated(before);
+        }
+
+        if (behind != 0)
+        {
+            return Decision.Refused(Refusals.AccountChanged(account));
+        }
+
+        if (change.ThisPeriod is { } period && RefusalOfPeriod(change.Id, period) is { } stale)
+        {
+            return Decision.Refused(stale);
+        }
+
+        if (isSame && IsInEffect(change))
+        {
+            return Decision.Repeated(before);
+        }
+
+        NewMetadata? newMetadata = change.Metadata is null ? null : new NewMetadata(Commit(change.Metadata));
+        var entry = new AccountChanged(Time, change.Id, account.Revision + 1, before, overdraft, status, newMetadata)
+        {
+            DebitLimits = limits,
+        };
+        return TryWithPeriods(change, entry);
+    }
+
+    /// <summary>True if a change's present period is as it asks. A reset is so only if the revision after the named one made it.</summary>
+    private bool IsInEffect(ChangeAccount change)
+    {
+        if (change.ThisPeriod is not { } period)
+        {
+            return true;
+        }
+
+        return Time < period.ResetsAt
+            && overlay.FindCounter(change.Id, period.Per) is { } counter
+            && (period.Extra is null || period.Extra == counter.Extra)
+            && (!period.Reset || counter.ResetRevision - 1 == change.Revision);
+    }
+
+    private Refusal? RefusalOfPeriod(AccountId id, PeriodChange period)
+    {
+        if (overlay.FindCounter(id, period.Per) is not { } counter)
+        {
+            return LimitRefusals.NoLimit(id, period.Per);
+        }
+
+        if (counter.EndAt(Time, overlay.Ends, calendar) is not { } end)
+        {
+            return LimitRefusals.DayNotBegun;
+        }
+
+        if (end != period.ResetsAt)
+        {
+            return LimitRefusals.OtherPeriod(id, period, end);
+        }
+
+        return overlay.Allows(StoreFeature.ThisPeriod) ? null : StoreFeature.BeyondMaxFormat;
+    }
+
+    /// <summary>A change, followed by an entry for each period that it alters: by name, or by moving the start day while it runs.</summary>
+    private Decision TryWithPeriods(ChangeAccount change, AccountChanged entry)
+    {
+        List<Entry>? periods = null;
+        foreach (var limit in entry.DebitLimits ?? Enumerable.Empty<DebitLimit>())
+        {
+            if (overlay.FindCounter(entry.Id, limit.Per) is not { } counter)
+            {
+                continue;
+            }
+
+            var asked = change.ThisPeriod?.Per == limit.Per ? change.ThisPeriod : null;
+            var isMoved = limit.StartDay != counter.Limit.StartDay;
+            if (asked is null && !(isMoved && counter.IsRunning(Time)))
+            {
+                continue;
+            }
+
+            var end = isMoved ? overlay.Ends.EndOf(limit, Time, calendar) : asked!.ResetsAt;
+            if (end is null || !LimitPeriods.MayEndAt(limit.Per, end.Value, Time))
+            {
+                return Decision.Refused(LimitRefusals.DayNotBegun);
+            }
+
+            periods ??= [];
+            periods.Add(new LimitPeriodSet(Time, entry.Id, limit.Per, end.Value, asked?.Extra ?? counter.Extra, asked?.Reset ?? false));
+        }
+
+        return Decision.Try(entry, change.Metadata ?? Metadata.None) with
+        {
+            Following = periods,
+            Feature = change.ThisPeriod is null ? null : StoreFeature.ThisPeriod,
+        };
+    }
+}
