@@ -66,7 +66,7 @@ public sealed class Marketplace(ISynodClient ledger)
             });
             return true;
         }
-        catch (SynodProblemException e) when (e.Problem.Code == "insufficient-funds")
+        catch (SynodProblemException e) when (e.Problem.Code == ProblemCodes.InsufficientFunds)
         {
             return false;
         }
@@ -91,7 +91,7 @@ public sealed class Marketplace(ISynodClient ledger)
         {
             await ledger.ReverseAsync(Books, new ReverseTransaction(refund, sale));
         }
-        catch (SynodProblemException e) when (e.Problem.Code == "insufficient-funds")
+        catch (SynodProblemException e) when (e.Problem.Code == ProblemCodes.InsufficientFunds)
         {
             // A loan covers the reversal. A plain transfer to the buyer would leave the sale for staff to refund again.
             var share = await UnrefundedAsync(sale, WalletOf(seller));

@@ -84,7 +84,7 @@ public sealed record Problem(
     public int? Item { get; init; }
 
     /// <summary>
-    /// The last part of <see cref="Type"/>, for example <c>insufficient-funds</c>; empty if the type is not one of Synod's.
+    /// The last part of <see cref="Type"/>, which is one of the <see cref="ProblemCodes"/>; empty if the type is not one of Synod's.
     /// </summary>
     [JsonIgnore]
     public string Code => Type is not null && Type.StartsWith(Prefix, StringComparison.Ordinal) ? Type[Prefix.Length..] : "";
@@ -117,7 +117,8 @@ public sealed record Problem(
     internal static Problem Of(string code, string detail) => new(Prefix + code, null, null, detail);
 
     /// <summary>The problem of a request that the client refuses to send, as the service would word it.</summary>
-    internal static Problem Malformed(string detail) => Of("malformed-request", detail) with { Title = "The request is malformed." };
+    internal static Problem Malformed(string detail) =>
+        Of(ProblemCodes.MalformedRequest, detail) with { Title = "The request is malformed." };
 }
 
 /// <summary>One thing that is wrong with a request.</summary>

@@ -10,7 +10,7 @@ public static class SynodFinders
         this ISynodClient client, LedgerName name, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(client);
-        return OrNullAsync(client.ReadLedgerAsync(name, cancellationToken), "ledger-not-found");
+        return OrNullAsync(client.ReadLedgerAsync(name, cancellationToken), ProblemCodes.LedgerNotFound);
     }
 
     /// <summary>
@@ -43,7 +43,7 @@ public static class SynodFinders
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(client);
-        return OrNullAsync(client.ReadAccountAsync(ledger, id, at, local, cancellationToken), "account-not-found");
+        return OrNullAsync(client.ReadAccountAsync(ledger, id, at, local, cancellationToken), ProblemCodes.AccountNotFound);
     }
 
     /// <summary>A transaction; null if the ledger has none of that name.</summary>
@@ -51,7 +51,7 @@ public static class SynodFinders
         this ISynodClient client, LedgerName ledger, TransactionId id, bool local = false, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(client);
-        return OrNullAsync(client.ReadTransactionAsync(ledger, id, local, cancellationToken), "transaction-not-found");
+        return OrNullAsync(client.ReadTransactionAsync(ledger, id, local, cancellationToken), ProblemCodes.TransactionNotFound);
     }
 
     /// <summary>A transaction's receipt, not verified; null if the ledger has no such transaction.</summary>
@@ -60,7 +60,7 @@ public static class SynodFinders
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(client);
-        return OrNullAsync(client.ReadReceiptAsync(ledger, id, of, cancellationToken), "transaction-not-found");
+        return OrNullAsync(client.ReadReceiptAsync(ledger, id, of, cancellationToken), ProblemCodes.TransactionNotFound);
     }
 
     /// <summary>A chosen block's bytes; null if the shard has none at that height yet.</summary>
@@ -68,7 +68,7 @@ public static class SynodFinders
         this ISynodClient client, LedgerName ledger, int shard, ulong height, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(client);
-        return OrNullAsync(client.ReadBlockAsync(ledger, shard, height, cancellationToken), "block-not-found");
+        return OrNullAsync(client.ReadBlockAsync(ledger, shard, height, cancellationToken), ProblemCodes.BlockNotFound);
     }
 
     private static async Task<T?> OrNullAsync<T>(Task<T> read, string notFound)

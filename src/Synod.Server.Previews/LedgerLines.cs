@@ -92,7 +92,7 @@ internal sealed class LedgerLines(ISynodClient client, LedgerName ledger, Cancel
         {
             return await items.MoveNextAsync();
         }
-        catch (SynodProblemException problem) when (problem.Problem.Code is "account-not-found" or "ledger-not-found")
+        catch (SynodProblemException problem) when (problem.Problem.Code is ProblemCodes.AccountNotFound or ProblemCodes.LedgerNotFound)
         {
             // An import opens no account and creates no ledger for lines that it leaves out, so either may be missing.
             return false;

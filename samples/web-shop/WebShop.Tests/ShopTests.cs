@@ -3,6 +3,7 @@ using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Time.Testing;
+using Synod.Client;
 using Synod.Ledger;
 using Synod.Testing;
 using Xunit;
@@ -117,7 +118,7 @@ public sealed partial class ShopTests : IDisposable
 
         Assert.Equal([409, 409, 400, 400, 400, 400], responses.Select(one => (int)one.StatusCode));
         Assert.All(responses, one => Assert.Equal("application/problem+json", one.Content.Headers.ContentType?.MediaType));
-        Assert.Contains("transaction-conflict", await responses[0].Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.Contains(ProblemCodes.TransactionConflict, await responses[0].Content.ReadAsStringAsync(), StringComparison.Ordinal);
         Assert.Contains("customer", await responses[^1].Content.ReadAsStringAsync(), StringComparison.Ordinal);
     }
 

@@ -23,7 +23,7 @@ public sealed class Outbox(IServiceScopeFactory scopes, ILogger<Outbox> log) : B
                 // OrderEvents will record the successor.
                 continue;
             }
-            catch (SynodProblemException e) when (e.Status == 422 || e.Problem.Code == "transaction-not-found")
+            catch (SynodProblemException e) when (e.Status == 422 || e.Problem.Code == ProblemCodes.TransactionNotFound)
             {
                 await RecordRefusalAsync(db, message, e.Problem.Code, stop);
             }

@@ -109,7 +109,7 @@ internal sealed class AccountAssets(CommandSession session)
         {
             return (await session.Client.ReadAccountAsync(session.Ledger, id, cancellationToken: cancellationToken)).Asset;
         }
-        catch (SynodProblemException missing) when (missing.Problem.Code == "account-not-found")
+        catch (SynodProblemException missing) when (missing.Problem.Code == ProblemCodes.AccountNotFound)
         {
             if ((await ReadChartAsync(cancellationToken))?.RuleOf(id)?.Asset is { } asset)
             {

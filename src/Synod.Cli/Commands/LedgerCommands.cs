@@ -132,7 +132,7 @@ internal static class LedgerCommands
                         ? new SealedBooks(session, ledger).WarnOfScheduledAsync()
                         : Task.CompletedTask);
                 }
-                catch (SynodProblemException e) when (e.Problem.Code == "ledger-deleted")
+                catch (SynodProblemException e) when (e.Problem.Code == ProblemCodes.LedgerDeleted)
                 {
                     if (await DeletionCommands.TryReadAsync(session, ledger) is not { } deletion)
                     {

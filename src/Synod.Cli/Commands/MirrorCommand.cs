@@ -35,7 +35,7 @@ internal static class MirrorCommand
             {
                 throw target.ExceptionFor(exception);
             }
-            catch (Client.SynodProblemException exception) when (exception.Problem.Code == "ledger-deleted")
+            catch (Client.SynodProblemException exception) when (exception.Problem.Code == Client.ProblemCodes.LedgerDeleted)
             {
                 session.Output.Note($"A purge does not reach mirrors. Delete the ledger's tables in {target.Name} yourself.");
                 throw;

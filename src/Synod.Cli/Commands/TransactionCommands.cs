@@ -262,7 +262,7 @@ internal static class TransactionCommands
                 await assets.WarnIfMinorAsync(session.Get(amounts) ?? [], written.Value.Transfers);
                 return ExitCode.Ok;
             }
-            catch (SynodProblemException refusal) when (refusal.Problem.Code == "not-posted")
+            catch (SynodProblemException refusal) when (refusal.Problem.Code == ProblemCodes.NotPosted)
             {
                 var advice = await FindCapturesAsync(session, reversal.Reverses) is { } captures
                     ? $"\nIts captures moved the money. Refund one of them instead: {captures}."

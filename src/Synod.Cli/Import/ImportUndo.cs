@@ -22,7 +22,6 @@ internal sealed record UndoReport(
 /// <param name="input">The file.</param>
 internal sealed class ImportUndo(SynodClient client, ImportLedger ledger, ImportFile input, CancellationToken cancellationToken)
 {
-    private const string Funds = "insufficient-funds";
     private const int Batch = 256;
 
     private readonly long[] _outcomes = new long[Enum.GetValues<Outcome>().Length];
@@ -113,7 +112,8 @@ internal sealed class ImportUndo(SynodClient client, ImportLedger ledger, Import
             await Parallel.ForAsync(0, batch.Length, BookedLines.Reads, async (i, _) => results[i] = await reverse(batch[i]));
             for (var i = 0; i < batch.Length; i++)
             {
-                var (outcome, problem, detail) = results[i].Problem == Funds ? await reverse(batch[i]) : results[i];
+                var lacksFunds = results[i].Problem == ProblemCodes.InsufficientFunds;
+                var (outcome, problem, detail) = lacksFunds ? await reverse(batch[i]) : results[i];
                 _outcomes[(int)outcome]++;
                 if (outcome == Outcome.Refused)
                 {
@@ -150,7 +150,7 @@ internal sealed class ImportUndo(SynodClient client, ImportLedger ledger, Import
                 : file is not null || _isMarked ? new Result(Outcome.OfOtherFile)
                 : ledger.IsLine(LedgerLines.Of(known), line) ? await ReverseAsync(known)
                 : new Result(
-                    Outcome.Refused, "transaction-conflict",
+                    Outcome.Refused, ProblemCodes.TransactionConflict,
                     $"{id} differs from this line under this mapping: use the mapping of the original import");
         }
     }

@@ -14,8 +14,6 @@ internal sealed class LedgerTarget(
     SynodClient client, ImportLedger ledger, bool isMissing, ImportMap map, ImportGuard guard, CancellationToken cancellationToken)
     : IImportTarget
 {
-    private const string Conflict = "transaction-conflict";
-
     private bool _isMissing = isMissing;
 
     // The file that brought the last line that was looked up; null for an import that is older than the ids of files.
@@ -72,7 +70,7 @@ internal sealed class LedgerTarget(
 
     public Task LeaveOutAsync(IReadOnlyList<MappedRow> rows, ImportTally tally) => guard.LeaveOutAsync(rows, tally);
 
-    private static bool IsConflict(ItemResult result) => result.Problem?.Code == Conflict;
+    private static bool IsConflict(ItemResult result) => result.Problem?.Code == ProblemCodes.TransactionConflict;
 
     // A journal's debits and credits do not depend on the normal side, which each suggested mapping guesses anew.
     private async Task<bool> IsOfJournalAsync(OpenAccount account) => map.Journal is not null

@@ -73,7 +73,7 @@ internal sealed class LedgerFeed
         {
             await Task.WhenAll(_shards.Select(shard => shard.ReadAsync()));
         }
-        catch (SynodProblemException e) when (e.Problem.Code == "block-not-found")
+        catch (SynodProblemException e) when (e.Problem.Code == ProblemCodes.BlockNotFound)
         {
             // The ledger had the block before. If a setback has also taken blocks of the mirror, this reports the setback.
             await ExtendAsync();

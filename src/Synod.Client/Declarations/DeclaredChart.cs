@@ -66,7 +66,7 @@ internal static partial class DeclaredChart
             LogSet(log, ledger.Name, set.Revision);
             return true;
         }
-        catch (SynodProblemException e) when (e.Problem.Code == "chart-changed")
+        catch (SynodProblemException e) when (e.Problem.Code == ProblemCodes.ChartChanged)
         {
             return false;
         }

@@ -93,9 +93,13 @@ internal sealed partial class LedgerDeclarations(
 
     private static bool IsPassing(SynodException e) => e
         is SynodUnavailableException or SynodOutcomeUnknownException
-        or SynodProblemException { Status: 408 or 429 or 502 or 503 or 504, Problem.Code: not ("fenced" or "follower") };
+        or SynodProblemException
+        {
+            Status: 408 or 429 or 502 or 503 or 504,
+            Problem.Code: not (ProblemCodes.Fenced or ProblemCodes.Follower),
+        };
 
-    private static string Describe(SynodException e) => e is SynodProblemException { Problem.Code: "clock" }
+    private static string Describe(SynodException e) => e is SynodProblemException { Problem.Code: ProblemCodes.Clock }
         ? e.Message + " If only this application can accept the time, start once without this declaration, call AcceptClockAsync, "
             + "and make any write."
         : e.Message;
@@ -107,7 +111,7 @@ internal sealed partial class LedgerDeclarations(
         {
             return (await client.CreateLedgerAsync(ledger.Creation, cancellationToken)).Value.State;
         }
-        catch (SynodProblemException e) when (e.Problem.Code == "clock")
+        catch (SynodProblemException e) when (e.Problem.Code == ProblemCodes.Clock)
         {
             // Even a repeat is refused until a person accepts the time, and that may need this application to start.
             var found = await FindAsync(client, ledger.Name, cancellationToken);

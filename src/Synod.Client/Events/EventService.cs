@@ -165,7 +165,7 @@ internal sealed partial class EventService(EventSubscription subscription, IServ
         }
 
         // Many applications create their ledger just after they have started.
-        var level = e is SynodProblemException { Problem.Code: "ledger-not-found" } ? LogLevel.Information : LogLevel.Warning;
+        var level = e is SynodProblemException { Problem.Code: ProblemCodes.LedgerNotFound } ? LogLevel.Information : LogLevel.Warning;
         LogFailure(log, status == HealthStatus.Degraded ? level : LogLevel.Error, problem, e);
     }
 

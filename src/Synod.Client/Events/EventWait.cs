@@ -132,7 +132,7 @@ internal static class EventWait
 
                 return cursor is not null && page.Events.Count == 0;
             }
-            catch (SynodProblemException e) when (e.Problem.Code == "ledger-not-found")
+            catch (SynodProblemException e) when (e.Problem.Code == ProblemCodes.LedgerNotFound)
             {
                 // The test has not created this ledger, so it has no events.
                 return true;

@@ -77,7 +77,7 @@ internal static class RepeatedBatch
             : read(answer);
 
     private static ItemResult AsUnknown(ItemResult item, string why) =>
-        item with { Status = OutcomeUnknown, Problem = Problem.Of("outcome-unknown", why) };
+        item with { Status = OutcomeUnknown, Problem = Problem.Of(ProblemCodes.OutcomeUnknown, why) };
 
     private static int[] OpenOf(ItemResult[] results) =>
         [.. Enumerable.Range(0, results.Length).Where(i => IsPassing(results[i].Status))];

@@ -48,7 +48,10 @@ internal static class Failures
     /// <summary>True if a repeat in this process may succeed.</summary>
     public static bool IsPassing(SynodException failure) => failure
         is SynodOutcomeUnknownException
-        or SynodProblemException { Problem.Code: "overloaded" or "no-quorum" or "starting" or "transaction-undecided" };
+        or SynodProblemException
+        {
+            Problem.Code: ProblemCodes.Overloaded or ProblemCodes.NoQuorum or ProblemCodes.Starting or ProblemCodes.TransactionUndecided,
+        };
 
     private static ItemResult Item(string id, Gateway.Problem problem) => new(
         id, problem.Type.Status,

@@ -22,7 +22,7 @@ internal readonly struct FrontCall(IIncomingGrainCallContext context)
     private static readonly ApiReply Overloaded = new(
         TooManyRequests, $"{RetryAfterSeconds}", Link: null,
         JsonSerializer.SerializeToUtf8Bytes(
-            Problem.Of("overloaded", Why) with { Title = "Too much is waiting: slow down.", Status = TooManyRequests },
+            Problem.Of(ProblemCodes.Overloaded, Why) with { Title = "Too much is waiting: slow down.", Status = TooManyRequests },
             SynodJson.Default.Problem));
 
     private readonly object? _firstArgument = context.Request.GetArgumentCount() > 0 ? context.Request.GetArgument(0) : null;

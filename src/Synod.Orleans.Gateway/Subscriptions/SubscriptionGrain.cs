@@ -205,7 +205,7 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain
         _status = new SubscriptionStatus(IsResting: false, failure.Problem, failure.IsPassing);
     }
 
-    private static bool IsMissingLedger(Exception e) => e is SynodProblemException { Problem.Code: "ledger-not-found" };
+    private static bool IsMissingLedger(Exception e) => e is SynodProblemException { Problem.Code: ProblemCodes.LedgerNotFound };
 
     [LoggerMessage(Message = "The subscription '{Subscription}' has failed, and tries again. {Problem}")]
     private static partial void LogFailure(ILogger log, LogLevel level, string subscription, string problem, Exception exception);

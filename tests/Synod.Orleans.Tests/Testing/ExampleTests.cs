@@ -59,7 +59,7 @@ public class ExampleTests
 
         await PayAsync("dinner");
         var refusal = await Assert.ThrowsAsync<SynodProblemException>(() => PayAsync("taxi"));
-        Assert.Equal("debit-limit-exceeded", refusal.Problem.Code);
+        Assert.Equal(ProblemCodes.DebitLimitExceeded, refusal.Problem.Code);
 
         clock.Advance(TimeSpan.FromHours(1));
         await PayAsync("taxi");

@@ -92,7 +92,7 @@ internal sealed class LedgerFeed(LedgerName ledger, FeedContext context)
                 await DeliverPageAsync(_pass, _stored, stop);
             }
         }
-        catch (SynodProblemException e) when (e.Problem.Code is "ledger-deleted" or "ledger-not-found")
+        catch (SynodProblemException e) when (e.Problem.Code is ProblemCodes.LedgerDeleted or ProblemCodes.LedgerNotFound)
         {
             // A ledger that was listed, and is not found, was lost in a restore.
             NotePurge();

@@ -67,6 +67,17 @@ public sealed partial class DocumentTests : IAsyncLifetime
     }
 
     [Fact]
+    public void Every_problem_has_a_constant_in_the_client_and_no_other()
+    {
+        var expected = ProblemType.All.Select(type => (PascalCase(type.Name), type.Name)).Distinct();
+        var constants = typeof(Client.ProblemCodes).GetFields().Select(field => (field.Name, (string)field.GetRawConstantValue()!));
+
+        Assert.Equal(expected.Order(), constants.Order());
+
+        static string PascalCase(string code) => string.Concat(code.Split('-').Select(word => char.ToUpperInvariant(word[0]) + word[1..]));
+    }
+
+    [Fact]
     public void Every_problem_is_some_operations()
     {
         // These two come from routing, before there is an operation.
