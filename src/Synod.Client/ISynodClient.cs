@@ -1,437 +1,188 @@
 using System.ComponentModel;
-using System.Text.Json.Nodes;
-using Synod.Proofs;
 
 namespace Synod.Client;
 
 /// <summary>
-/// The calls of a ledger service, wherever it is: <see cref="SynodClient"/> makes them over HTTP, the package <c>Synod</c> answers them in
-/// the process. Both retry by themselves, take the same arguments and fail with the same <see cref="SynodException"/>.
+/// The client of a Synod ledger service. The same interface works over HTTP (<see cref="SynodClient"/>), over Orleans grains, and with a
+/// ledger that is embedded in the process. Many threads may share one client.
 /// </summary>
-public interface ISynodClient
+/// <remarks>
+/// <para>
+/// <b>Retries.</b> The client retries transient failures with the same ids, within the bounds of its <see cref="RetryPolicy"/>. You can
+/// also repeat a call yourself if its method is safe to retry: the service recognizes a write that it has applied already.
+/// </para>
+/// <para>
+/// <b>Errors.</b> A call that still fails throws a <see cref="SynodException"/>. A <see cref="SynodProblemException"/> is a refusal by the
+/// service: compare its <see cref="Problem.Code"/> with <see cref="ProblemCodes"/>. After a <see cref="SynodUnavailableException"/>,
+/// nothing has happened. After a <see cref="SynodOutcomeUnknownException"/> or a cancellation, a write may have taken effect.
+/// </para>
+/// <para>
+/// Each method names its most important codes, and docs/reference/api lists all. Most calls can also get
+/// <see cref="ProblemCodes.MalformedRequest"/>, <see cref="ProblemCodes.Unauthorized"/>, <see cref="ProblemCodes.Forbidden"/>,
+/// <see cref="ProblemCodes.LedgerNotFound"/> and, once the retries are used up, a code such as <see cref="ProblemCodes.Overloaded"/> or
+/// <see cref="ProblemCodes.NoQuorum"/>.
+/// </para>
+/// <para>
+/// <b>Lists.</b> A method that returns an <see cref="ApiList{T}"/> or an <see cref="IAsyncEnumerable{T}"/> fetches one page at a time while
+/// you enumerate the result. Expect its exceptions there.
+/// </para>
+/// <para>
+/// <b>Amounts</b> are in minor units, such as cents. <see cref="Asset"/> converts them to and from decimals.
+/// </para>
+/// <para>
+/// <b>Examples</b> are from samples/tour. In them, <c>client</c> is this interface, <c>shop</c> a <see cref="LedgerName"/>, <c>euro</c> an
+/// <see cref="Asset"/>, and <c>bank</c>, <c>ada</c> and <c>sales</c> are <see cref="AccountId"/> values.
+/// </para>
+/// </remarks>
+public partial interface ISynodClient
 {
-    /// <inheritdoc cref="SynodClient.CreateLedgerAsync(LedgerName, int, CancellationToken)"/>
+    /// <summary>Creates a ledger whose time zone is UTC. It is safe to retry.</summary>
+    /// <param name="name">The ledger's name.</param>
+    /// <param name="shards">The number of shards, 1 to 256. It cannot be changed later.</param>
+    /// <returns>The ledger. If it is not <see cref="Written{T}.IsNew"/>, it existed before, and may have another tenant's books.</returns>
+    /// <exception cref="SynodProblemException">
+    /// <see cref="ProblemCodes.LedgerConflict"/>: the name belongs to a ledger with other settings, or to a deleted one.
+    /// </exception>
+    /// <exception cref="SynodOutcomeUnknownException">The ledger may have been created. Call again.</exception>
+    /// <example>
+    /// <code>
+    /// var shop = LedgerName.Parse("shop");
+    /// await client.CreateLedgerAsync(shop);
+    /// </code>
+    /// </example>
     Task<Written<LedgerSummary>> CreateLedgerAsync(LedgerName name, int shards = 1, CancellationToken cancellationToken = default);
 
-    /// <inheritdoc cref="SynodClient.CreateLedgerAsync(CreateLedger, CancellationToken)"/>
+    /// <summary>Creates a ledger with a time zone or other options, which cannot be changed later. It is safe to retry.</summary>
+    /// <returns>
+    /// The ledger. If it is not <see cref="Written{T}.IsNew"/>, it existed before: it may have another tenant's books, even while it is
+    /// sealed for deletion.
+    /// </returns>
+    /// <exception cref="SynodProblemException">
+    /// <see cref="ProblemCodes.LedgerConflict"/>: the name belongs to a ledger with other settings, or to a deleted one.
+    /// </exception>
+    /// <exception cref="SynodOutcomeUnknownException">The ledger may have been created. Call again.</exception>
     Task<Written<LedgerSummary>> CreateLedgerAsync(CreateLedger ledger, CancellationToken cancellationToken = default);
 
-    /// <inheritdoc cref="SynodClient.ListLedgersAsync"/>
+    /// <summary>Superseded by <see cref="FindLedgersAsync"/>.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     Task<IReadOnlyList<LedgerSummary>> ListLedgersAsync(CancellationToken cancellationToken = default);
 
-    /// <inheritdoc cref="SynodClient.FindLedgersAsync"/>
+    /// <summary>Lists the ledgers that the caller may see. The service must be of version 1.5 or later.</summary>
+    /// <param name="query">The filter; null for all ledgers that are not deleted.</param>
+    /// <param name="pageSize">The number of ledgers in each request, 1 to <see cref="SynodClient.MaxPage"/>.</param>
+    /// <returns>The ledgers, sorted by name.</returns>
     ApiList<LedgerSummary> FindLedgersAsync(
         LedgerQuery? query = null, int pageSize = SynodClient.MaxPage, CancellationToken cancellationToken = default) =>
         throw new NotSupportedException("This client does not support pages of ledgers.");
 
-    /// <inheritdoc cref="SynodClient.ReadLedgerAsync"/>
+    /// <summary>Reads a ledger's settings, and the newest block of each shard.</summary>
+    /// <returns>The ledger.</returns>
+    /// <exception cref="SynodProblemException">
+    /// <see cref="ProblemCodes.LedgerNotFound"/>: there is no such ledger. <see cref="SynodFinders.FindLedgerAsync"/> returns null instead.
+    /// </exception>
     Task<LedgerDetails> ReadLedgerAsync(LedgerName name, CancellationToken cancellationToken = default);
 
-    /// <inheritdoc cref="SynodClient.DeleteLedgerAsync"/>
-    Task<DeletionDetails> DeleteLedgerAsync(LedgerName name, CancellationToken cancellationToken = default) => throw DeletesNoLedgers();
-
-    /// <inheritdoc cref="SynodClient.UndeleteLedgerAsync"/>
-    Task<DeletionDetails> UndeleteLedgerAsync(LedgerName name, CancellationToken cancellationToken = default) => throw DeletesNoLedgers();
-
-    /// <inheritdoc cref="SynodClient.PurgeLedgerAsync"/>
-    Task<DeletionDetails> PurgeLedgerAsync(LedgerName name, CancellationToken cancellationToken = default) => throw DeletesNoLedgers();
-
-    /// <inheritdoc cref="SynodClient.ReadDeletionAsync"/>
-    Task<DeletionDetails> ReadDeletionAsync(LedgerName name, CancellationToken cancellationToken = default) => throw DeletesNoLedgers();
-
-    /// <inheritdoc cref="SynodClient.ListAllLedgersAsync"/>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    Task<IReadOnlyList<LedgerSummary>> ListAllLedgersAsync(CancellationToken cancellationToken = default) => throw DeletesNoLedgers();
-
-    /// <inheritdoc cref="SynodClient.AcceptClockAsync"/>
+    /// <summary>
+    /// Advances the time of all ledgers to their nodes' clocks, however far ahead these are. A ledger that refuses writes with
+    /// <see cref="ProblemCodes.Clock"/> then accepts them again.
+    /// </summary>
+    /// <remarks>Check the clocks first, because a ledger's time never goes back.</remarks>
+    /// <returns>How far the ledgers' time advanced, in whole seconds.</returns>
+    /// <exception cref="SynodOutcomeUnknownException">The time may have advanced. Call again.</exception>
     Task<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken = default);
 
-    /// <inheritdoc cref="SynodClient.RaiseFormatAsync"/>
+    /// <summary>
+    /// Permanently raises the store's format to that of the service's version. Older versions can then no longer open the store. It is safe
+    /// to retry.
+    /// </summary>
+    /// <remarks>The service's status advises this call when a ledger's index has grown large.</remarks>
+    /// <returns>The store's format.</returns>
+    /// <exception cref="SynodProblemException">
+    /// <see cref="ProblemCodes.UpgradeIncomplete"/>: a process may not read the format, or forbids it with <c>--max-format</c>.
+    /// </exception>
+    /// <exception cref="SynodOutcomeUnknownException">The format may have been raised. Call again.</exception>
     Task<int> RaiseFormatAsync(CancellationToken cancellationToken = default) =>
         throw new NotSupportedException("This client cannot raise the store's format.");
 
-    /// <inheritdoc cref="SynodClient.CloseBooksAsync"/>
+    /// <summary>
+    /// Permanently closes a ledger's books for the time before a date. The ledger then refuses postings with an earlier effective date. It
+    /// is safe to retry.
+    /// </summary>
+    /// <param name="before">The first instant that stays open.</param>
+    /// <returns>The ledger, with the date in <see cref="LedgerDetails.ClosedBefore"/>.</returns>
+    /// <exception cref="SynodProblemException">
+    /// <para><see cref="ProblemCodes.PeriodClosed"/>: the books are already closed up to a later date.</para>
+    /// <para><see cref="ProblemCodes.EffectiveInFuture"/>: the date is in the future.</para>
+    /// </exception>
+    /// <exception cref="SynodOutcomeUnknownException">
+    /// Some or all shards may have closed their books. Call again to complete the closing.
+    /// </exception>
     Task<LedgerDetails> CloseBooksAsync(LedgerName name, Timestamp before, CancellationToken cancellationToken = default);
 
-    /// <inheritdoc cref="SynodClient.WhyNotReadyAsync"/>
-    Task<string?> WhyNotReadyAsync(CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.ReadStatusAsync"/>
-    Task<ServiceDetails> ReadStatusAsync(CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("The status is available only over HTTP. Use WhyNotReadyAsync.");
-
-    /// <inheritdoc cref="SynodClient.ReadHeadsAsync"/>
-    Task<HeadList> ReadHeadsAsync(Timestamp? since = null, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This client does not support listing heads.");
-
-    /// <inheritdoc cref="SynodClient.ReadChangedHeadsAsync"/>
-    Task<HeadList> ReadChangedHeadsAsync(Timestamp since, CancellationToken cancellationToken = default) =>
-        ReadHeadsAsync(since, cancellationToken);
-
-    /// <inheritdoc cref="SynodClient.OpenAccountAsync"/>
-    Task<Written<AccountDetails>> OpenAccountAsync(
-        LedgerName ledger, OpenAccount account, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.OpenAccountsAsync"/>
-    Task<IReadOnlyList<ItemResult>> OpenAccountsAsync(
-        LedgerName ledger, IReadOnlyList<OpenAccount> accounts, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.ChangeAccountAsync"/>
-    Task<AccountDetails> ChangeAccountAsync(
-        LedgerName ledger, ChangeAccount change, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.ReadAccountAsync"/>
-    Task<AccountDetails> ReadAccountAsync(
-        LedgerName ledger, AccountId id, ReadPoint? at = null, bool local = false, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.ReadAccountsAsync"/>
-    Task<IReadOnlyList<AccountDetails>> ReadAccountsAsync(
-        LedgerName ledger, IReadOnlyList<AccountId> ids, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.ReadAccountsBeforeAsync"/>
-    Task<AccountList> ReadAccountsBeforeAsync(
-        LedgerName ledger, IReadOnlyList<AccountId> ids, Timestamp before, string? known = null,
-        CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.ListAccountsAsync"/>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    ApiList<AccountSummary> ListAccountsAsync(
-        LedgerName ledger, string prefix = "", Asset? asset = null, int pageSize = SynodClient.MaxPage,
-        CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.SearchAccountsAsync"/>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    ApiList<AccountSummary> SearchAccountsAsync(
-        LedgerName ledger, string search, string prefix = "", Asset? asset = null, int pageSize = SynodClient.MaxPage,
-        CancellationToken cancellationToken = default) => throw new NotSupportedException(
-            "This client does not support searching accounts.");
-
-    /// <inheritdoc cref="SynodClient.FindAccountsAsync"/>
-    ApiList<AccountSummary> FindAccountsAsync(
-        LedgerName ledger, AccountQuery query, int pageSize = SynodClient.MaxPage, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This client does not support searching the metadata of accounts.");
-
-    /// <inheritdoc cref="SynodClient.ReadBalancesAsync"/>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    ApiList<GroupBalance> ReadBalancesAsync(
-        LedgerName ledger, string prefix = "", int group = 0, Timestamp? at = null, Timestamp? effectiveBefore = null,
-        CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.ReadPeriodBalancesAsync"/>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    ApiList<PeriodBalance> ReadPeriodBalancesAsync(
-        LedgerName ledger, LedgerPeriod period, string prefix = "", int group = 0, IReadOnlyList<string>? under = null,
-        CancellationToken cancellationToken = default) => throw HasNoPeriods();
-
-    /// <inheritdoc cref="SynodClient.SumBalancesAsync"/>
-    ApiList<GroupBalance> SumBalancesAsync(
-        LedgerName ledger, BalanceQuery query, Timestamp? at = null, Timestamp? effectiveBefore = null,
-        CancellationToken cancellationToken = default) => throw HasNoPatterns();
-
-    /// <inheritdoc cref="SynodClient.SumPeriodBalancesAsync"/>
-    ApiList<PeriodBalance> SumPeriodBalancesAsync(
-        LedgerName ledger, LedgerPeriod period, BalanceQuery query, CancellationToken cancellationToken = default) => throw HasNoPatterns();
-
-    /// <inheritdoc cref="SynodClient.ReadPeriodStatementAsync"/>
-    Task<StatementSlice> ReadPeriodStatementAsync(
-        LedgerName ledger, AccountId id, LedgerPeriod period, int limit = SynodClient.MaxStatementPage, string? cursor = null,
-        CancellationToken cancellationToken = default) => throw HasNoPeriods();
-
-    /// <inheritdoc cref="SynodClient.ReadBalanceHistoryAsync"/>
-    ApiList<HistoryBalance> ReadBalanceHistoryAsync(
-        LedgerName ledger, AccountId id, HistoryStep by = HistoryStep.Day, LedgerPeriod period = default,
-        int pageSize = SynodClient.MaxPage, CancellationToken cancellationToken = default) => throw HasNoPeriods();
-
-    /// <inheritdoc cref="SynodClient.ReadJournalAsync"/>
-    ApiList<JournalLine> ReadJournalAsync(
-        LedgerName ledger, LedgerPeriod period, int pageSize = SynodClient.MaxPage, CancellationToken cancellationToken = default) =>
-        throw HasNoPeriods();
-
-    /// <inheritdoc cref="SynodClient.ReadStatementPageAsync(LedgerName, AccountId, int, string, CancellationToken)"/>
-    Task<StatementSlice> ReadStatementPageAsync(
-        LedgerName ledger, AccountId id, int limit, string? cursor = null, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.ReadStatementPageAsync(LedgerName, AccountId, StatementOrder, int, string, CancellationToken)"/>
-    Task<StatementSlice> ReadStatementPageAsync(
-        LedgerName ledger, AccountId id, StatementOrder order, int limit, string? cursor = null,
-        CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.ReadStatementAsync(LedgerName, AccountId, int, CancellationToken)"/>
-    IAsyncEnumerable<StatementItem> ReadStatementAsync(
-        LedgerName ledger, AccountId id, int pageSize = SynodClient.MaxStatementPage, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.ReadStatementAsync(LedgerName, AccountId, StatementOrder, int, CancellationToken)"/>
-    ApiList<StatementItem> ReadStatementAsync(
-        LedgerName ledger, AccountId id, StatementOrder order, int pageSize = SynodClient.MaxStatementPage,
-        CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.ReadStatementAsync(LedgerName, AccountId, Timestamp?, Timestamp?, int, CancellationToken)"/>
-    ApiList<StatementItem> ReadStatementAsync(
-        LedgerName ledger, AccountId id, Timestamp? effectiveFrom, Timestamp? effectiveBefore,
-        int pageSize = SynodClient.MaxStatementPage, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.WatchAsync(LedgerName, string, string, IReadOnlyCollection{EventType}, CancellationToken)"/>
-    IAsyncEnumerable<LedgerEvent> WatchAsync(
-        LedgerName ledger, string? after = null, string prefix = "", IReadOnlyCollection<EventType>? types = null,
-        CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.WatchAsync(LedgerName, string, EventQuery, CancellationToken)"/>
-    IAsyncEnumerable<LedgerEvent> WatchAsync(
-        LedgerName ledger, string? after, EventQuery query, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This client does not support balances in events.");
-
-    /// <inheritdoc cref="SynodClient.ListWebhooksAsync"/>
-    Task<IReadOnlyList<WebhookDetails>> ListWebhooksAsync(LedgerName ledger, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.CreateWebhookAsync"/>
-    Task<Written<WebhookDetails>> CreateWebhookAsync(
-        LedgerName ledger, NewWebhook webhook, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.ChangeWebhookUrlAsync"/>
-    Task<WebhookDetails> ChangeWebhookUrlAsync(LedgerName ledger, string id, string url, CancellationToken cancellationToken = default) =>
-        throw ChangesNoWebhooks();
-
-    /// <inheritdoc cref="SynodClient.ChangeWebhookSecretAsync"/>
-    Task<WebhookDetails> ChangeWebhookSecretAsync(LedgerName ledger, string id, CancellationToken cancellationToken = default) =>
-        throw ChangesNoWebhooks();
-
-    /// <inheritdoc cref="SynodClient.DeleteWebhookAsync"/>
-    Task<WebhookDetails> DeleteWebhookAsync(LedgerName ledger, string id, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.ReplayWebhookAsync"/>
-    Task<WebhookDetails> ReplayWebhookAsync(
-        LedgerName ledger, string id, string? after = null, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.ListFailedEventsAsync"/>
-    Task<IReadOnlyList<FailedEvent>> ListFailedEventsAsync(
-        LedgerName ledger, string id, CancellationToken cancellationToken = default) => throw HasNoFailedEvents();
-
-    /// <inheritdoc cref="SynodClient.RetryFailedEventsAsync"/>
-    Task<IReadOnlyList<FailedEvent>> RetryFailedEventsAsync(
-        LedgerName ledger, string id, string? eventId = null, CancellationToken cancellationToken = default) => throw HasNoFailedEvents();
-
-    /// <inheritdoc cref="SynodClient.ForgetFailedEventAsync"/>
-    Task<FailedEvent> ForgetFailedEventAsync(
-        LedgerName ledger, string id, string eventId, CancellationToken cancellationToken = default) => throw HasNoFailedEvents();
-
-    /// <inheritdoc cref="SynodClient.SubmitAsync"/>
-    Task<Written<TransactionDetails>> SubmitAsync(
-        LedgerName ledger, SubmitTransaction transaction, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.SubmitManyAsync"/>
-    Task<IReadOnlyList<ItemResult>> SubmitManyAsync(
-        LedgerName ledger, IReadOnlyList<SubmitTransaction> transactions, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.SubmitBulkAsync"/>
-    Task<IReadOnlyList<ItemResult>> SubmitBulkAsync(
-        LedgerName ledger, IReadOnlyList<SubmitTransaction> transactions, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.ReadTransactionAsync"/>
-    Task<TransactionDetails> ReadTransactionAsync(
-        LedgerName ledger, TransactionId id, bool local = false, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.ListTransactionsAsync"/>
-    ApiList<TransactionDetails> ListTransactionsAsync(
-        LedgerName ledger, TransactionQuery? query = null, int pageSize = SynodClient.MaxPage,
-        CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.PostAsync(LedgerName, TransactionId, IReadOnlyList{Amount}, CancellationToken)"/>
-    Task<Written<TransactionDetails>> PostAsync(
-        LedgerName ledger, TransactionId id, IReadOnlyList<Amount>? amounts = null, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.PostAsync(LedgerName, PostPending, CancellationToken)"/>
-    Task<Written<TransactionDetails>> PostAsync(LedgerName ledger, PostPending post, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.CaptureAsync"/>
-    Task<Written<TransactionDetails>> CaptureAsync(
-        LedgerName ledger, CapturePending capture, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.VoidAsync"/>
-    Task<Written<TransactionDetails>> VoidAsync(LedgerName ledger, TransactionId id, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.ReverseAsync"/>
-    Task<Written<TransactionDetails>> ReverseAsync(
-        LedgerName ledger, ReverseTransaction reversal, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.ChangeMetadataAsync"/>
-    Task<TransactionDetails> ChangeMetadataAsync(LedgerName ledger, ChangeMetadata change, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This client does not support changing metadata.");
-
-    /// <inheritdoc cref="SynodClient.ReadMetadataHistoryAsync"/>
-    Task<MetadataHistory> ReadMetadataHistoryAsync(LedgerName ledger, TransactionId id, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This client does not support metadata versions.");
-
-    /// <inheritdoc cref="SynodClient.ChangeGrantAsync"/>
-    Task<GrantExpiryDetails> ChangeGrantAsync(LedgerName ledger, ChangeGrant change, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This client does not support changing grants.");
-
-    /// <inheritdoc cref="SynodClient.ListGrantsAsync"/>
-    ApiList<GrantSummary> ListGrantsAsync(
-        LedgerName ledger, GrantQuery? query = null, int pageSize = SynodClient.MaxPage, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This client does not support listing grants.");
-
-    /// <inheritdoc cref="SynodClient.ReadReceiptAsync"/>
-    Task<byte[]> ReadReceiptAsync(
-        LedgerName ledger, TransactionId id, ReceiptSubject of = ReceiptSubject.Latest, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.VerifiedReceiptAsync"/>
-    Task<TransactionReceipt> VerifiedReceiptAsync(
-        LedgerName ledger, TransactionId id, ReceiptSubject of = ReceiptSubject.Latest, IReadOnlyList<VerifierKey>? trusted = null,
-        CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.ReadBalanceProofAsync"/>
-    Task<byte[]> ReadBalanceProofAsync(LedgerName ledger, AccountId id, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.ReadStatementProofAsync"/>
-    Task<byte[]> ReadStatementProofAsync(
-        LedgerName ledger, AccountId id, ulong from = 0, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.ListStatedBalancesAsync"/>
-    IAsyncEnumerable<StatedBalanceDetails> ListStatedBalancesAsync(
-        LedgerName ledger, AccountId id, int pageSize = SynodClient.MaxPage, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This client does not support listing stated balances.");
-
-    /// <inheritdoc cref="SynodClient.ReadKeysAsync"/>
-    Task<IReadOnlyList<VerifierKey>> ReadKeysAsync(LedgerName ledger, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.EraseMetadataAsync"/>
-    Task<ErasureDetails> EraseMetadataAsync(LedgerName ledger, MetadataOwner owner, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This client does not support erasure.");
-
-    /// <inheritdoc cref="SynodClient.ReadKeyChangesAsync"/>
-    Task<string> ReadKeyChangesAsync(LedgerName ledger, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.ReadLogKeysAsync"/>
-    Task<string> ReadLogKeysAsync(LedgerName ledger, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This client does not support reading keys for witnesses.");
-
-    /// <inheritdoc cref="SynodClient.ReadKeyHistoryAsync"/>
-    Task<string> ReadKeyHistoryAsync(LedgerName ledger, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This client does not support the key history.");
-
-    /// <inheritdoc cref="SynodClient.ReadCallerAsync"/>
-    Task<CallerDetails> ReadCallerAsync(CancellationToken cancellationToken = default) => throw HasNoKeys();
-
-    /// <inheritdoc cref="SynodClient.ReadProviderAsync"/>
-    Task<ProviderDetails?> ReadProviderAsync(CancellationToken cancellationToken = default) => throw HasNoKeys();
-
-    /// <inheritdoc cref="SynodClient.ListKeysAsync"/>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    Task<IReadOnlyList<KeyDetails>> ListKeysAsync(CancellationToken cancellationToken = default) => throw HasNoKeys();
-
-    /// <inheritdoc cref="SynodClient.CreateKeyAsync(NewKey, CancellationToken)"/>
-    Task<KeyDetails> CreateKeyAsync(NewKey key, CancellationToken cancellationToken = default) => throw HasNoKeys();
-
-    /// <inheritdoc cref="SynodClient.CreateKeyAsync(string, IReadOnlyList{string}, CancellationToken)"/>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    Task<KeyDetails> CreateKeyAsync(string name, IReadOnlyList<string> may, CancellationToken cancellationToken = default) =>
-        throw HasNoKeys();
-
-    /// <inheritdoc cref="SynodClient.CreateKeyWithRateAsync"/>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    Task<KeyDetails> CreateKeyWithRateAsync(
-        string name, IReadOnlyList<string> may, int rate, CancellationToken cancellationToken = default) => throw HasNoKeys();
-
-    /// <inheritdoc cref="SynodClient.CreateExpiringKeyAsync"/>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    Task<KeyDetails> CreateExpiringKeyAsync(
-        string name, IReadOnlyList<string> may, Timestamp expiresAt, int? rate = null, CancellationToken cancellationToken = default) =>
-        throw HasNoKeys();
-
-    /// <inheritdoc cref="SynodClient.FindKeysAsync"/>
-    IAsyncEnumerable<KeyDetails> FindKeysAsync(
-        LedgerName? ledger = null, string? search = null, CancellationToken cancellationToken = default) => throw HasNoKeys();
-
-    /// <inheritdoc cref="SynodClient.ReadKeyLogAsync"/>
-    IAsyncEnumerable<KeyLogChange> ReadKeyLogAsync(string? name = null, CancellationToken cancellationToken = default) => throw HasNoKeys();
-
-    /// <inheritdoc cref="SynodClient.UpgradeKeysAsync"/>
-    Task UpgradeKeysAsync(CancellationToken cancellationToken = default) => throw HasNoKeys();
-
-    /// <inheritdoc cref="SynodClient.ImportKeysAsync"/>
-    Task<KeyImportDetails> ImportKeysAsync(IReadOnlyList<KeyLogChange> changes, CancellationToken cancellationToken = default) =>
-        throw HasNoKeys();
-
-    /// <inheritdoc cref="SynodClient.RevokeKeyAsync"/>
-    Task<IReadOnlyList<KeyDetails>> RevokeKeyAsync(string name, CancellationToken cancellationToken = default) => throw HasNoKeys();
-
-    /// <inheritdoc cref="SynodClient.ReadAuthorAsync"/>
-    Task<AuthorDetails> ReadAuthorAsync(LedgerName ledger, TransactionId id, CancellationToken cancellationToken = default) =>
-        throw HasNoKeys();
-
-    /// <inheritdoc cref="SynodClient.EraseAuthorAsync"/>
-    Task EraseAuthorAsync(string name, CancellationToken cancellationToken = default) => throw HasNoKeys();
-
-    /// <inheritdoc cref="SynodClient.EraseAuthorNameAsync"/>
-    Task<IReadOnlyList<int>> EraseAuthorNameAsync(string name, CancellationToken cancellationToken = default) => throw HasNoKeys();
-
-    /// <inheritdoc cref="SynodClient.ReadCheckpointAsync"/>
-    Task<string> ReadCheckpointAsync(LedgerName ledger, int shard, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.ReadCheckpointProofAsync"/>
-    Task<CheckpointProof> ReadCheckpointProofAsync(
-        LedgerName ledger, int shard, ulong oldSize, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException("This client does not support checkpoint proofs.");
-
-    /// <inheritdoc cref="SynodClient.ReadBlockAsync"/>
-    Task<byte[]> ReadBlockAsync(LedgerName ledger, int shard, ulong height, CancellationToken cancellationToken = default);
-
-    /// <inheritdoc cref="SynodClient.JoinConsortiumAsync"/>
-    Task<Written<LedgerSummary>> JoinConsortiumAsync(MemberList list, string member, CancellationToken cancellationToken = default) =>
-        throw IsNoMember();
-
-    /// <inheritdoc cref="SynodClient.JoinChangedConsortiumAsync"/>
-    Task<Written<LedgerSummary>> JoinChangedConsortiumAsync(
-        MemberList list, string member, string trust, CancellationToken cancellationToken = default) => throw IsNoMember();
-
-    /// <inheritdoc cref="SynodClient.ChangeMembersAsync"/>
-    Task<ConsortiumDetails> ChangeMembersAsync(MemberList list, bool afterStop = false, CancellationToken cancellationToken = default) =>
-        throw IsNoMember();
-
-    /// <inheritdoc cref="SynodClient.CancelMemberChangeAsync"/>
-    Task<ConsortiumDetails> CancelMemberChangeAsync(LedgerName ledger, CancellationToken cancellationToken = default) => throw IsNoMember();
-
-    /// <inheritdoc cref="SynodClient.ReadMembersAsync"/>
-    Task<ConsortiumDetails> ReadMembersAsync(LedgerName ledger, CancellationToken cancellationToken = default) => throw IsNoMember();
-
-    /// <inheritdoc cref="SynodClient.SubmitBatchAsync"/>
-    Task<IReadOnlyList<ItemResult>> SubmitBatchAsync(
-        LedgerName ledger, IReadOnlyList<Command> commands, bool atomic = false, bool preview = false,
-        CancellationToken cancellationToken = default) => throw TakesNoBatches();
-
-    /// <inheritdoc cref="SynodClient.SubmitBatchJsonAsync"/>
-    Task<IReadOnlyList<ItemResult>> SubmitBatchJsonAsync(
-        LedgerName ledger, JsonObject request, CancellationToken cancellationToken = default) => throw TakesNoBatches();
-
-    /// <inheritdoc cref="SynodClient.SetChartAsync"/>
+    /// <summary>
+    /// Replaces the chart of accounts: the rules that say which accounts may exist, and which may exchange money. It is safe to retry.
+    /// </summary>
+    /// <param name="rules">The first rule that fits an account applies. Without rules, everything is allowed.</param>
+    /// <param name="revision">
+    /// The revision that you have read, so that the call cannot overwrite another caller's change; null to replace any.
+    /// </param>
+    /// <returns>The chart, with its new revision and a warning for each rule that no account can reach.</returns>
+    /// <exception cref="SynodProblemException">
+    /// <para><see cref="ProblemCodes.ChartChanged"/>: the chart is not at the given revision.</para>
+    /// <para><see cref="ProblemCodes.LimitReached"/>: the chart is too large.</para>
+    /// </exception>
+    /// <exception cref="SynodOutcomeUnknownException">
+    /// Some or all shards may have the new chart. Call again with the same rules to complete the change.
+    /// </exception>
     Task<ChartDetails> SetChartAsync(
         LedgerName ledger, IReadOnlyList<ChartRule> rules, int? revision = null, CancellationToken cancellationToken = default) =>
         throw HasNoCharts();
 
-    /// <inheritdoc cref="SynodClient.ReadChartAsync"/>
+    /// <summary>Reads the chart of accounts.</summary>
+    /// <returns>The chart. That of a new ledger has no rules, and the revision 0.</returns>
     Task<ChartDetails> ReadChartAsync(LedgerName ledger, CancellationToken cancellationToken = default) => throw HasNoCharts();
 
-    /// <inheritdoc cref="SynodClient.ProveClosedBalanceAsync"/>
-    Task<byte[]> ProveClosedBalanceAsync(LedgerName ledger, AccountId id, DateOnly month, CancellationToken cancellationToken = default) =>
-        throw HasNoPeriods();
+    /// <summary>Permanently erases all versions of the metadata of an account or a transaction. It is safe to retry.</summary>
+    /// <param name="owner">The account or the transaction.</param>
+    /// <returns>
+    /// The extent of the erasure. If it has <see cref="ErasureDetails.MissingAcceptors"/>, call again when they are back.
+    /// </returns>
+    /// <exception cref="SynodProblemException">
+    /// <see cref="ProblemCodes.AccountNotFound"/> or <see cref="ProblemCodes.TransactionNotFound"/>: the owner does not exist.
+    /// </exception>
+    /// <exception cref="SynodOutcomeUnknownException">The erasure may be incomplete. Call again.</exception>
+    Task<ErasureDetails> EraseMetadataAsync(LedgerName ledger, MetadataOwner owner, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException("This client does not support erasure.");
 
-    private static NotSupportedException TakesNoBatches() => new("This client does not support such batches.");
+    /// <summary>Checks whether the service is ready for requests. The check is not retried, and reports a failure in its result.</summary>
+    /// <returns>Null if the service is ready; otherwise the reason why it is not.</returns>
+    Task<string?> WhyNotReadyAsync(CancellationToken cancellationToken = default);
 
-    private static NotSupportedException DeletesNoLedgers() => new("This client does not support deleting ledgers.");
+    /// <summary>Reads the status of the service. The call is not retried, and works even while the service is not ready.</summary>
+    /// <returns>The service's processes, storage, shards and health warnings.</returns>
+    /// <exception cref="NotSupportedException">An embedded ledger does not support this method.</exception>
+    Task<ServiceDetails> ReadStatusAsync(CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException("The status is available only over HTTP. Use WhyNotReadyAsync.");
+
+    /// <summary>Reads the heights of the shards of all ledgers, so that a reader of many ledgers can find those with new blocks.</summary>
+    /// <param name="since">Only shards whose newest block is later than this; null for all.</param>
+    /// <returns>
+    /// The heights as of <see cref="HeadList.Now"/>, which can be a second ago, or minutes if the service lets ledgers sleep. A shard
+    /// without a leader can be missing.
+    /// </returns>
+    Task<HeadList> ReadHeadsAsync(Timestamp? since = null, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException("This client does not support listing heads.");
+
+    /// <summary>
+    /// Reads the heights of the shards that were awake after a time. Unlike <see cref="ReadHeadsAsync"/>, this also finds blocks whose
+    /// commit a failure has delayed.
+    /// </summary>
+    /// <param name="since">
+    /// A minute before the <see cref="HeadList.Now"/> of the last list that was <see cref="HeadList.Complete"/>.
+    /// </param>
+    /// <returns>The heights. Unless the list is <see cref="HeadList.Complete"/>, it may lack such shards.</returns>
+    Task<HeadList> ReadChangedHeadsAsync(Timestamp since, CancellationToken cancellationToken = default) =>
+        ReadHeadsAsync(since, cancellationToken);
 
     private static NotSupportedException HasNoCharts() => new("This client does not support charts of accounts.");
-
-    private static NotSupportedException IsNoMember() => new("Only a server can be a member of a consortium.");
-
-    private static NotSupportedException HasNoPeriods() => new("This client does not support periods.");
-
-    private static NotSupportedException HasNoPatterns() => new("This client sums accounts only by prefix.");
-
-    private static NotSupportedException ChangesNoWebhooks() => new("This client does not support changing webhooks.");
-
-    private static NotSupportedException HasNoFailedEvents() => new("This client does not support failed events.");
-
-    // An application that embeds the ledger has its own access control.
-    private static NotSupportedException HasNoKeys() => new("API keys can be managed only over HTTP.");
 }

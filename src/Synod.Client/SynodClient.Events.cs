@@ -13,23 +13,13 @@ public sealed partial class SynodClient : IEventPages
     /// <summary>The cursor for starting with a ledger's first event.</summary>
     public const string Start = "start";
 
-    /// <summary>
-    /// Streams the events of a ledger until the sequence is cancelled or the service stops answering. Store the
-    /// <see cref="LedgerEvent.Cursor"/> of the last event that you handled, and start after it next time: no event is lost or repeated.
-    /// </summary>
-    /// <param name="after">The cursor to continue after; <see cref="Now"/>; <see cref="Start"/> or null for all events.</param>
-    /// <param name="prefix">Only events about an account whose id begins with this; empty for all.</param>
-    /// <param name="types">Only events of these types; null for all but changes of metadata and the warnings of limits.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <inheritdoc/>
     public IAsyncEnumerable<LedgerEvent> WatchAsync(
         LedgerName ledger, string? after = null, string prefix = "", IReadOnlyCollection<EventType>? types = null,
         CancellationToken cancellationToken = default) =>
         WatchAsync(ledger, after, new EventQuery { Prefix = prefix, Types = types ?? [] }, cancellationToken);
 
-    /// <summary>Streams the events that a query selects, which can have balances, or be only those that cross a limit.</summary>
-    /// <param name="after">The cursor to continue after; <see cref="Now"/>; <see cref="Start"/> or null for all events.</param>
-    /// <param name="query">Which events.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <inheritdoc/>
     public async IAsyncEnumerable<LedgerEvent> WatchAsync(
         LedgerName ledger, string? after, EventQuery query, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
@@ -77,14 +67,11 @@ public sealed partial class SynodClient : IEventPages
         }
     }
 
-    /// <summary>All webhooks of a ledger, by name.</summary>
+    /// <inheritdoc/>
     public async Task<IReadOnlyList<WebhookDetails>> ListWebhooksAsync(LedgerName ledger, CancellationToken cancellationToken = default) =>
         (await _sender.AskAsync(ApiRequest.Get(ApiPath.Webhooks(ledger)), WireJson.Default.WebhookList, cancellationToken)).Webhooks;
 
-    /// <summary>
-    /// Creates a webhook for events from now on. Repeating the call is harmless. <see cref="WebhookDetails.Secret"/> is set only if the
-    /// webhook is new.
-    /// </summary>
+    /// <inheritdoc/>
     public Task<Written<WebhookDetails>> CreateWebhookAsync(
         LedgerName ledger, NewWebhook webhook, CancellationToken cancellationToken = default)
     {
@@ -98,9 +85,7 @@ public sealed partial class SynodClient : IEventPages
             cancellationToken);
     }
 
-    /// <summary>
-    /// Gives a webhook another address, to which its waiting events go at once, even if it was dead. Repeating the call is harmless.
-    /// </summary>
+    /// <inheritdoc/>
     public async Task<WebhookDetails> ChangeWebhookUrlAsync(
         LedgerName ledger, string id, string url, CancellationToken cancellationToken = default)
     {
@@ -108,24 +93,17 @@ public sealed partial class SynodClient : IEventPages
         return await _sender.AskAsync(request, SynodJson.Default.WebhookDetails, cancellationToken);
     }
 
-    /// <summary>
-    /// Gives a webhook a new <see cref="WebhookDetails.Secret"/>. Each secret that it replaces signs too for a day, so a call whose answer
-    /// was lost can be repeated.
-    /// </summary>
+    /// <inheritdoc/>
     public async Task<WebhookDetails> ChangeWebhookSecretAsync(
         LedgerName ledger, string id, CancellationToken cancellationToken = default) =>
         await _sender.AskAsync(
             ApiRequest.Post(ApiPath.Webhook(ledger, id) + "/secret"), SynodJson.Default.WebhookDetails, cancellationToken);
 
-    /// <summary>Deletes a webhook, and returns it as it was.</summary>
+    /// <inheritdoc/>
     public async Task<WebhookDetails> DeleteWebhookAsync(LedgerName ledger, string id, CancellationToken cancellationToken = default) =>
         await _sender.AskAsync(ApiRequest.Delete(ApiPath.Webhook(ledger, id)), SynodJson.Default.WebhookDetails, cancellationToken);
 
-    /// <summary>Resumes a webhook, even a dead one.</summary>
-    /// <param name="id">The webhook.</param>
-    /// <param name="after">
-    /// The cursor after which all events are sent again, or <see cref="Start"/>; null to continue where the webhook stopped.
-    /// </param>
+    /// <inheritdoc/>
     public async Task<WebhookDetails> ReplayWebhookAsync(
         LedgerName ledger, string id, string? after = null, CancellationToken cancellationToken = default)
     {
@@ -134,16 +112,12 @@ public sealed partial class SynodClient : IEventPages
         return await _sender.AskAsync(request, SynodJson.Default.WebhookDetails, cancellationToken);
     }
 
-    /// <summary>
-    /// The events that a webhook has refused while accepting others. They are sent for three days more, and then given up.
-    /// </summary>
+    /// <inheritdoc/>
     public async Task<IReadOnlyList<FailedEvent>> ListFailedEventsAsync(
         LedgerName ledger, string id, CancellationToken cancellationToken = default) =>
         await AskFailedAsync(ApiRequest.Get(ApiPath.FailedEvents(ledger, id)), cancellationToken);
 
-    /// <summary>Resends failed events of a webhook at once, even those given up. Returns their previous state.</summary>
-    /// <param name="id">The webhook.</param>
-    /// <param name="eventId">The <see cref="FailedEvent.Id"/> of one; null for all.</param>
+    /// <inheritdoc/>
     public async Task<IReadOnlyList<FailedEvent>> RetryFailedEventsAsync(
         LedgerName ledger, string id, string? eventId = null, CancellationToken cancellationToken = default)
     {
@@ -151,7 +125,7 @@ public sealed partial class SynodClient : IEventPages
         return await AskFailedAsync(ApiRequest.Post(which + "/retry"), cancellationToken);
     }
 
-    /// <summary>Takes a failed event of a webhook off the list, so that it is not sent any more, and returns it as it was.</summary>
+    /// <inheritdoc/>
     public async Task<FailedEvent> ForgetFailedEventAsync(
         LedgerName ledger, string id, string eventId, CancellationToken cancellationToken = default) =>
         (await AskFailedAsync(ApiRequest.Delete(ApiPath.FailedEvent(ledger, id, eventId)), cancellationToken))[0];

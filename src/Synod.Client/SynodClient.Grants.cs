@@ -3,10 +3,7 @@ namespace Synod.Client;
 /// <content>Credits that expire.</content>
 public sealed partial class SynodClient
 {
-    /// <summary>
-    /// Ends, shortens or extends the unexpired grants that a transaction gave. An expired grant never changes, so an end is final.
-    /// Repeating the call is harmless.
-    /// </summary>
+    /// <inheritdoc/>
     public async Task<GrantExpiryDetails> ChangeGrantAsync(
         LedgerName ledger, ChangeGrant change, CancellationToken cancellationToken = default)
     {
@@ -18,9 +15,7 @@ public sealed partial class SynodClient
             cancellationToken);
     }
 
-    /// <summary>The grants that have an amount left, by expiry and then by account. A page is in memory at a time.</summary>
-    /// <param name="query">Which grants; null for all.</param>
-    /// <param name="pageSize">How many grants to ask for at a time, 1 to <see cref="MaxPage"/>.</param>
+    /// <inheritdoc/>
     public ApiList<GrantSummary> ListGrantsAsync(
         LedgerName ledger, GrantQuery? query = null, int pageSize = MaxPage, CancellationToken cancellationToken = default)
     {

@@ -6,11 +6,11 @@ namespace Synod.Client;
 /// <content>Access keys.</content>
 public sealed partial class SynodClient
 {
-    /// <summary>The name and the permissions of this client's key or token.</summary>
+    /// <inheritdoc/>
     public Task<CallerDetails> ReadCallerAsync(CancellationToken cancellationToken = default) =>
         _sender.AskAsync(ApiRequest.Get(ApiPath.Caller), SynodJson.Default.CallerDetails, cancellationToken);
 
-    /// <summary>Where callers get tokens; null if the service takes none, or is too old to say. It needs no key.</summary>
+    /// <inheritdoc/>
     public async Task<ProviderDetails?> ReadProviderAsync(CancellationToken cancellationToken = default)
     {
         try
@@ -26,14 +26,12 @@ public sealed partial class SynodClient
         }
     }
 
-    /// <summary>Superseded by <see cref="FindKeysAsync"/>.</summary>
+    /// <inheritdoc/>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public async Task<IReadOnlyList<KeyDetails>> ListKeysAsync(CancellationToken cancellationToken = default) =>
         (await _sender.AskAsync(ApiRequest.Get(ApiPath.Keys), WireJson.Default.KeyList, cancellationToken)).Keys;
 
-    /// <summary>The API keys of the service, by name. They are fetched in pages.</summary>
-    /// <param name="ledger">Only keys with a permission that names this ledger.</param>
-    /// <param name="search">Only keys whose names contain this.</param>
+    /// <inheritdoc/>
     public async IAsyncEnumerable<KeyDetails> FindKeysAsync(
         LedgerName? ledger = null, string? search = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
@@ -48,8 +46,7 @@ public sealed partial class SynodClient
         }
     }
 
-    /// <summary>Who made and revoked keys, and when, oldest first. The changes are fetched in pages.</summary>
-    /// <param name="name">Only the changes of keys with this name.</param>
+    /// <inheritdoc/>
     public async IAsyncEnumerable<KeyLogChange> ReadKeyLogAsync(
         string? name = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
@@ -64,12 +61,11 @@ public sealed partial class SynodClient
         }
     }
 
-    /// <summary>Moves the keys to the key log, unless they are there. Versions without it can no longer open the store.</summary>
+    /// <inheritdoc/>
     public async Task UpgradeKeysAsync(CancellationToken cancellationToken = default) =>
         await _sender.AskAsync(ApiRequest.Put(ApiPath.KeyLog), WireJson.Default.KeyList, cancellationToken);
 
-    /// <summary>Adds keys of another store, and moves the keys to the key log. Repeating the call is harmless.</summary>
-    /// <param name="changes">All changes of each key, at most 1,000. A creation needs its <see cref="KeyLogChange.Hash"/>.</param>
+    /// <inheritdoc/>
     public async Task<KeyImportDetails> ImportKeysAsync(IReadOnlyList<KeyLogChange> changes, CancellationToken cancellationToken = default)
     {
         var body = new KeyLogPage([.. changes.Select(change => change with { ByName = null, ImportedAt = null, ImportedBy = null })]);
@@ -77,50 +73,45 @@ public sealed partial class SynodClient
             ApiRequest.Post(ApiPath.KeyLog, body, WireJson.Default.KeyLogPage), SynodJson.Default.KeyImportDetails, cancellationToken);
     }
 
-    /// <summary>
-    /// Creates an API key. Only this response has its <see cref="KeyDetails.Secret"/>: if it was lost, revoke the key and create another.
-    /// </summary>
+    /// <inheritdoc/>
     public async Task<KeyDetails> CreateKeyAsync(NewKey key, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(key);
         return await PutKeyAsync(key.Name, new KeyRequest(key.May, key.Rate, key.ExpiresAt), cancellationToken);
     }
 
-    /// <summary>Superseded by <see cref="CreateKeyAsync(NewKey, CancellationToken)"/>.</summary>
+    /// <inheritdoc/>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public async Task<KeyDetails> CreateKeyAsync(string name, IReadOnlyList<string> may, CancellationToken cancellationToken = default) =>
         await PutKeyAsync(name, new KeyRequest(may), cancellationToken);
 
-    /// <summary>Superseded by <see cref="CreateKeyAsync(NewKey, CancellationToken)"/>.</summary>
+    /// <inheritdoc/>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public async Task<KeyDetails> CreateKeyWithRateAsync(
         string name, IReadOnlyList<string> may, int rate, CancellationToken cancellationToken = default) =>
         await PutKeyAsync(name, new KeyRequest(may, rate), cancellationToken);
 
-    /// <summary>Superseded by <see cref="CreateKeyAsync(NewKey, CancellationToken)"/>.</summary>
+    /// <inheritdoc/>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public async Task<KeyDetails> CreateExpiringKeyAsync(
         string name, IReadOnlyList<string> may, Timestamp expiresAt, int? rate = null, CancellationToken cancellationToken = default) =>
         await PutKeyAsync(name, new KeyRequest(may, rate, expiresAt), cancellationToken);
 
-    /// <summary>Revokes a key.</summary>
-    /// <returns>The first 200 of the remaining keys.</returns>
+    /// <inheritdoc/>
     public async Task<IReadOnlyList<KeyDetails>> RevokeKeyAsync(string name, CancellationToken cancellationToken = default) =>
         (await _sender.AskAsync(ApiRequest.Delete(ApiPath.Key(name)), WireJson.Default.KeyList, cancellationToken)).Keys;
 
-    /// <summary>Shows whose key or token submitted a transaction.</summary>
+    /// <inheritdoc/>
     public async Task<AuthorDetails> ReadAuthorAsync(
         LedgerName ledger, TransactionId id, CancellationToken cancellationToken = default) =>
         await _sender.AskAsync(
             ApiRequest.Get(ApiPath.Transaction(ledger, id) + "/author"), SynodJson.Default.AuthorDetails, cancellationToken);
 
-    /// <summary>Permanently erases the name of a revoked key. The entries submitted with the key are unchanged.</summary>
-    /// <remarks>Prefer <see cref="EraseAuthorNameAsync"/>, which says whether the erasure is complete.</remarks>
+    /// <inheritdoc/>
     public Task EraseAuthorAsync(string name, CancellationToken cancellationToken = default) =>
         EraseAuthorNameAsync(name, cancellationToken);
 
-    /// <summary>Permanently erases the name of a revoked key. The entries submitted with the key are unchanged.</summary>
-    /// <returns>The numbers of the acceptors that did not answer, and may still have the name. Call again when they are back.</returns>
+    /// <inheritdoc/>
     public async Task<IReadOnlyList<int>> EraseAuthorNameAsync(string name, CancellationToken cancellationToken = default)
     {
         var keys = await _sender.AskAsync(ApiRequest.Delete(ApiPath.Author(name)), WireJson.Default.KeyList, cancellationToken);

@@ -11,7 +11,7 @@ public sealed partial class SynodClient
 
     private string WitnessedQuery => _options.Witnessed ? "witnessed=true" : "";
 
-    /// <summary>A transaction's receipt, its file's bytes, not verified. See <see cref="VerifiedReceiptAsync"/>.</summary>
+    /// <inheritdoc/>
     public async Task<byte[]> ReadReceiptAsync(
         LedgerName ledger, TransactionId id, ReceiptSubject of = ReceiptSubject.Latest,
         CancellationToken cancellationToken = default)
@@ -25,13 +25,7 @@ public sealed partial class SynodClient
         return (await _sender.SendAsync(ApiRequest.Get(path, PlainText), cancellationToken)).Body;
     }
 
-    /// <summary>
-    /// A transaction's receipt, verified against <paramref name="trusted"/> or the keys that the client was made with, and checked to be of
-    /// this transaction and ledger. It also satisfies <see cref="SynodClientOptions.Witnesses"/>.
-    /// </summary>
-    /// <exception cref="ProofException">The receipt is invalid: the service or an intermediary is at fault.</exception>
-    /// <exception cref="WrongReceiptException">The receipt is valid, but for something else.</exception>
-    /// <exception cref="InvalidOperationException">There is no key to trust.</exception>
+    /// <inheritdoc/>
     public async Task<TransactionReceipt> VerifiedReceiptAsync(
         LedgerName ledger, TransactionId id, ReceiptSubject of = ReceiptSubject.Latest,
         IReadOnlyList<VerifierKey>? trusted = null, CancellationToken cancellationToken = default)
@@ -42,21 +36,14 @@ public sealed partial class SynodClient
             file, keys, _options.Witnesses, ledger, id, of, () => ReadKeyChangesAsync(ledger, cancellationToken));
     }
 
-    /// <summary>
-    /// The proof of an account's current balance, as the bytes of its file. It is not verified:
-    /// <see cref="LedgerStatement.Verify(ReadOnlySpan{byte}, IReadOnlyList{VerifierKey})"/> does that.
-    /// </summary>
+    /// <inheritdoc/>
     public async Task<byte[]> ReadBalanceProofAsync(LedgerName ledger, AccountId id, CancellationToken cancellationToken = default)
     {
         var path = WithQuery(ApiPath.Account(ledger, id) + "/proof", WitnessedQuery);
         return (await _sender.SendAsync(ApiRequest.Get(path, PlainText), cancellationToken)).Body;
     }
 
-    /// <summary>
-    /// The receipt of an account's balance at the end of a month whose books are closed (otherwise 422 <c>books-open</c>), not verified.
-    /// <see cref="LedgerReceipt"/> reads it as a <see cref="ClosedBalanceStated"/>.
-    /// </summary>
-    /// <param name="month">Any day of the month, which ends in the ledger's time zone.</param>
+    /// <inheritdoc/>
     public async Task<byte[]> ProveClosedBalanceAsync(
         LedgerName ledger, AccountId id, DateOnly month, CancellationToken cancellationToken = default)
     {
@@ -65,11 +52,7 @@ public sealed partial class SynodClient
         return (await _sender.SendAsync(new ApiRequest(HttpMethod.Put, path, null, PlainText, IsWrite: true), cancellationToken)).Body;
     }
 
-    /// <summary>An account's complete statement: the proof of its balance, and of all postings that led to it.</summary>
-    /// <param name="from">
-    /// The index of the last entry of an earlier statement, or of a balance that was proved, to continue from there; 0 to begin with the
-    /// account's opening.
-    /// </param>
+    /// <inheritdoc/>
     public async Task<byte[]> ReadStatementProofAsync(
         LedgerName ledger, AccountId id, ulong from = 0, CancellationToken cancellationToken = default)
     {
@@ -78,17 +61,14 @@ public sealed partial class SynodClient
         return (await _sender.SendAsync(ApiRequest.Get(path, PlainText), cancellationToken)).Body;
     }
 
-    /// <summary>The balances of an account that were stated for proofs, newest first, a page in memory at a time.</summary>
+    /// <inheritdoc/>
     public IAsyncEnumerable<StatedBalanceDetails> ListStatedBalancesAsync(
         LedgerName ledger, AccountId id, int pageSize = MaxPage, CancellationToken cancellationToken = default) =>
         ListOf<StatedBalancePage, StatedBalanceDetails>(
             ApiPath.Account(ledger, id) + "/stated-balances", WireJson.Default.StatedBalancePage, cancellationToken,
             PageSizeQuery(pageSize));
 
-    /// <summary>
-    /// The verifier keys of the ledger's shards, in order. They come from the service itself: store them once, and compare later answers
-    /// with them.
-    /// </summary>
+    /// <inheritdoc/>
     public async Task<IReadOnlyList<VerifierKey>> ReadKeysAsync(
         LedgerName ledger, CancellationToken cancellationToken = default)
     {
@@ -103,10 +83,7 @@ public sealed partial class SynodClient
         }
     }
 
-    /// <summary>
-    /// The changes of the ledger's keys: notes that each earlier key has signed for the next one, for <see cref="TrustedKeys.Follow"/> or
-    /// for the end of a file of trusted keys. Empty if no key has changed.
-    /// </summary>
+    /// <inheritdoc/>
     public async Task<string> ReadKeyChangesAsync(LedgerName ledger, CancellationToken cancellationToken = default)
     {
         try
@@ -124,26 +101,19 @@ public sealed partial class SynodClient
         }
     }
 
-    /// <summary>
-    /// A file of trusted keys that verifies every receipt of the ledger, old or new, as text: the first keys, and how they changed.
-    /// <see cref="TrustedKeys.Parse"/> reads it. It comes from the service itself: store it once, and compare later answers with it.
-    /// </summary>
+    /// <inheritdoc/>
     public Task<string> ReadKeyHistoryAsync(LedgerName ledger, CancellationToken cancellationToken = default) =>
         ReadTextAsync(ApiPath.Ledger(ledger) + "/key/history", cancellationToken);
 
-    /// <summary>The ledger's <c>log</c> lines for a <see cref="WitnessPolicy"/>: the keys by which witnesses know its shards.</summary>
+    /// <inheritdoc/>
     public Task<string> ReadLogKeysAsync(LedgerName ledger, CancellationToken cancellationToken = default) =>
         ReadTextAsync(ApiPath.Ledger(ledger) + "/key/logs", cancellationToken);
 
-    /// <summary>A shard's newest signed checkpoint, as text.</summary>
+    /// <inheritdoc/>
     public Task<string> ReadCheckpointAsync(LedgerName ledger, int shard, CancellationToken cancellationToken = default) =>
         ReadTextAsync(ApiPath.Shard(ledger, shard) + "/checkpoint", cancellationToken);
 
-    /// <summary>
-    /// A shard's newest signed checkpoint, with the proof that its tree continues the one of <paramref name="oldSize"/> entries. It is not
-    /// verified: <see cref="CheckpointProof.Verify"/> does that. A size that the shard does not have is refused (400).
-    /// </summary>
-    /// <exception cref="ProofException">The answer has another format.</exception>
+    /// <inheritdoc/>
     public async Task<CheckpointProof> ReadCheckpointProofAsync(
         LedgerName ledger, int shard, ulong oldSize, CancellationToken cancellationToken = default)
     {
@@ -151,7 +121,7 @@ public sealed partial class SynodClient
         return CheckpointProof.Parse((await _sender.SendAsync(ApiRequest.Get(path, PlainText), cancellationToken)).Body);
     }
 
-    /// <summary>A chosen block's bytes (docs/reference/formats.md, "Block").</summary>
+    /// <inheritdoc/>
     public async Task<byte[]> ReadBlockAsync(
         LedgerName ledger, int shard, ulong height, CancellationToken cancellationToken = default)
     {

@@ -10,7 +10,7 @@ public sealed partial class SynodClient
     /// <summary>The most items of one batch.</summary>
     public const int MaxBatch = 8_192;
 
-    /// <summary>Posts or reserves a transaction, exactly once however often it is repeated.</summary>
+    /// <inheritdoc/>
     public Task<Written<TransactionDetails>> SubmitAsync(
         LedgerName ledger, SubmitTransaction transaction, CancellationToken cancellationToken = default) => WriteAsync(
             ApiRequest.Post(
@@ -18,10 +18,7 @@ public sealed partial class SynodClient
             SynodJson.Default.TransactionDetails,
             cancellationToken);
 
-    /// <summary>
-    /// Submits many independent transactions, at most <see cref="MaxBatch"/>, each with its own result, in order. Items that fail
-    /// transiently are retried. If they still fail at the end, their status says so (429, 503, 504).
-    /// </summary>
+    /// <inheritdoc/>
     public Task<IReadOnlyList<ItemResult>> SubmitManyAsync(
         LedgerName ledger, IReadOnlyList<SubmitTransaction> transactions, CancellationToken cancellationToken = default) =>
         SubmitEachAsync(
@@ -31,10 +28,7 @@ public sealed partial class SynodClient
             (_, answer) => ReadJson(answer),
             cancellationToken);
 
-    /// <summary>
-    /// The same as <see cref="SubmitManyAsync"/> in a binary format (docs/reference/formats.md, "Bulk transactions"). It costs both sides a
-    /// fraction of JSON, and is meant for large volumes. Its problems have no title.
-    /// </summary>
+    /// <inheritdoc/>
     public Task<IReadOnlyList<ItemResult>> SubmitBulkAsync(
         LedgerName ledger, IReadOnlyList<SubmitTransaction> transactions, CancellationToken cancellationToken = default) =>
         SubmitEachAsync(
@@ -44,13 +38,7 @@ public sealed partial class SynodClient
             ReadBulk,
             cancellationToken);
 
-    /// <summary>
-    /// Opens, submits, posts, voids and reverses in one request, with a result for each item. Without a switch the items are independent,
-    /// as in <see cref="SubmitManyAsync"/>. With one there are at most 1,000, and one shard has to decide them (422 <c>batch-apart</c>).
-    /// </summary>
-    /// <param name="commands">The items.</param>
-    /// <param name="atomic">True if all take effect, or none. A refusal is then thrown, with its <see cref="Problem.Item"/>.</param>
-    /// <param name="preview">True to learn the outcome, and change nothing. A single item may cross shards.</param>
+    /// <inheritdoc/>
     public Task<IReadOnlyList<ItemResult>> SubmitBatchAsync(
         LedgerName ledger, IReadOnlyList<Command> commands, bool atomic = false, bool preview = false,
         CancellationToken cancellationToken = default) => RepeatedBatch.SubmitAsync(
@@ -65,7 +53,7 @@ public sealed partial class SynodClient
             cancellationToken,
             _ => atomic || preview);
 
-    /// <summary>Sends a batch that is the API's JSON already, over HTTP only. Single items are not retried.</summary>
+    /// <inheritdoc/>
     public Task<IReadOnlyList<ItemResult>> SubmitBatchJsonAsync(
         LedgerName ledger, JsonObject request, CancellationToken cancellationToken = default)
     {
@@ -74,8 +62,7 @@ public sealed partial class SynodClient
         return SendBatchAsync(ledger, Encoding.UTF8.GetBytes(request.ToJsonString()), isPreview, cancellationToken);
     }
 
-    /// <summary>A transaction.</summary>
-    /// <param name="local">True to read the server's own state without confirmation by a majority. The result may be stale.</param>
+    /// <inheritdoc/>
     public async Task<TransactionDetails> ReadTransactionAsync(
         LedgerName ledger, TransactionId id, bool local = false, CancellationToken cancellationToken = default)
     {
@@ -83,11 +70,7 @@ public sealed partial class SynodClient
         return await _sender.AskAsync(ApiRequest.Get(path), SynodJson.Default.TransactionDetails, cancellationToken);
     }
 
-    /// <summary>
-    /// Transactions, newest first by the time of their blocks or, if the query says so, by their dates. A page is in memory at a time.
-    /// </summary>
-    /// <param name="query">Which transactions; null for all.</param>
-    /// <param name="pageSize">How many transactions to ask for at a time, 1 to <see cref="MaxPage"/>.</param>
+    /// <inheritdoc/>
     public ApiList<TransactionDetails> ListTransactionsAsync(
         LedgerName ledger, TransactionQuery? query = null, int pageSize = MaxPage, CancellationToken cancellationToken = default)
     {
@@ -119,14 +102,12 @@ public sealed partial class SynodClient
             ]);
     }
 
-    /// <summary>Posts a reservation.</summary>
-    /// <param name="id">The reservation.</param>
-    /// <param name="amounts">One amount for each transfer, to post in part; null for all of it.</param>
+    /// <inheritdoc/>
     public Task<Written<TransactionDetails>> PostAsync(
         LedgerName ledger, TransactionId id, IReadOnlyList<Amount>? amounts = null,
         CancellationToken cancellationToken = default) => PostAsync(ledger, new PostPending(id, amounts), cancellationToken);
 
-    /// <summary>Posts a reservation.</summary>
+    /// <inheritdoc/>
     public Task<Written<TransactionDetails>> PostAsync(
         LedgerName ledger, PostPending post, CancellationToken cancellationToken = default)
     {
@@ -138,9 +119,7 @@ public sealed partial class SynodClient
         return WriteAsync(request, SynodJson.Default.TransactionDetails, cancellationToken);
     }
 
-    /// <summary>
-    /// Posts a part of a reservation as a transaction of its own, and returns that transaction. The rest stays reserved.
-    /// </summary>
+    /// <inheritdoc/>
     public Task<Written<TransactionDetails>> CaptureAsync(
         LedgerName ledger, CapturePending capture, CancellationToken cancellationToken = default)
     {
@@ -152,17 +131,14 @@ public sealed partial class SynodClient
             cancellationToken);
     }
 
-    /// <summary>Releases a reservation.</summary>
+    /// <inheritdoc/>
     public Task<Written<TransactionDetails>> VoidAsync(
         LedgerName ledger, TransactionId id, CancellationToken cancellationToken = default) => WriteAsync(
             ApiRequest.Post(ApiPath.Transaction(ledger, id) + "/void"),
             SynodJson.Default.TransactionDetails,
             cancellationToken);
 
-    /// <summary>
-    /// Undoes a posted transaction, or a part of it, by a new one, and returns the new one. With
-    /// <see cref="ReverseTransaction.Pending"/> that is a reservation, to be posted or voided.
-    /// </summary>
+    /// <inheritdoc/>
     public Task<Written<TransactionDetails>> ReverseAsync(
         LedgerName ledger, ReverseTransaction reversal, CancellationToken cancellationToken = default)
     {
@@ -174,10 +150,7 @@ public sealed partial class SynodClient
             cancellationToken);
     }
 
-    /// <summary>
-    /// Marks a transaction: sets and removes pairs of its metadata, in closed books too. If the metadata is not at the revision that the
-    /// change names, nothing changes (409 <c>metadata-changed</c>).
-    /// </summary>
+    /// <inheritdoc/>
     public async Task<TransactionDetails> ChangeMetadataAsync(
         LedgerName ledger, ChangeMetadata change, CancellationToken cancellationToken = default)
     {
@@ -189,7 +162,7 @@ public sealed partial class SynodClient
             cancellationToken);
     }
 
-    /// <summary>All versions of a transaction's metadata, oldest first.</summary>
+    /// <inheritdoc/>
     public async Task<MetadataHistory> ReadMetadataHistoryAsync(
         LedgerName ledger, TransactionId id, CancellationToken cancellationToken = default) => await _sender.AskAsync(
             ApiRequest.Get(ApiPath.Transaction(ledger, id) + "/metadata"), SynodJson.Default.MetadataHistory, cancellationToken);

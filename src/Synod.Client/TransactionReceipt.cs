@@ -41,7 +41,7 @@ public sealed record TransactionReceipt(ReadOnlyMemory<byte> File, LedgerReceipt
 
         var found = receipt.Entry switch
         {
-            // The capture that takes all that is left ends its reservation.
+            // The capture that takes all that is left ends its pending transaction.
             TransactionPosted { Additions.Capture: { IsLast: true } last } when of == ReceiptSubject.Latest && last.Reservation == id => id,
             TransactionEntry creation => creation.Id,
             ResolutionEntry resolution when of == ReceiptSubject.Latest => resolution.Id,
@@ -88,7 +88,7 @@ public sealed record TransactionReceipt(ReadOnlyMemory<byte> File, LedgerReceipt
 /// <summary>Which of a transaction's entries a receipt is for.</summary>
 public enum ReceiptSubject
 {
-    /// <summary>The entry that gave it its current status: the end of its reservation, maybe a capture, or else its creation.</summary>
+    /// <summary>The entry that gave it its current status: the one that ended it if it was pending, or else its creation.</summary>
     Latest,
 
     /// <summary>The entry that gave it its id.</summary>

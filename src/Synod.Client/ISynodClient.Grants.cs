@@ -1,0 +1,31 @@
+namespace Synod.Client;
+
+/// <content>Credits that expire.</content>
+public partial interface ISynodClient
+{
+    /// <summary>Ends, shortens or extends the unexpired grants that a transaction gave. A grant is a credit that expires.</summary>
+    /// <remarks>
+    /// It is safe to retry, but the last change wins, so a late retry can undo a later change. An expired grant never changes, so ending a
+    /// grant is final.
+    /// </remarks>
+    /// <returns>The position of the new entry. All its fields are null if nothing changed, as in a retry.</returns>
+    /// <exception cref="SynodProblemException">
+    /// <para><see cref="ProblemCodes.AgainstGrant"/>: the change selects no grant, has a past expiry, or extends grants that have all
+    /// expired.</para>
+    /// <para><see cref="ProblemCodes.TransactionNotFound"/>: there is no such transaction.</para>
+    /// </exception>
+    /// <exception cref="SynodOutcomeUnknownException">The expiry may have been changed. Call again with the same expiry.</exception>
+    Task<GrantExpiryDetails> ChangeGrantAsync(LedgerName ledger, ChangeGrant change, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException("This client does not support changing grants.");
+
+    /// <summary>Lists the grants that have an amount left. A grant is a credit that expires.</summary>
+    /// <param name="query">The filter; null for all grants.</param>
+    /// <param name="pageSize">The number of grants in each request, 1 to <see cref="SynodClient.MaxPage"/>.</param>
+    /// <returns>
+    /// The grants, sorted by expiry and then by account. Each page shows the present, so a grant that changes meanwhile can be missing or
+    /// repeated.
+    /// </returns>
+    ApiList<GrantSummary> ListGrantsAsync(
+        LedgerName ledger, GrantQuery? query = null, int pageSize = SynodClient.MaxPage, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException("This client does not support listing grants.");
+}

@@ -1,0 +1,160 @@
+using Synod.Proofs;
+
+namespace Synod.Client;
+
+/// <content>Receipts, keys, checkpoints and blocks: the means to verify a ledger without trusting the service.</content>
+public partial interface ISynodClient
+{
+    /// <summary>Reads a transaction's receipt without verifying it. <see cref="VerifiedReceiptAsync"/> also verifies it.</summary>
+    /// <param name="of">Which of the transaction's entries the receipt proves.</param>
+    /// <returns>The bytes of the receipt's file, which anyone with the ledger's keys can verify offline.</returns>
+    /// <exception cref="SynodProblemException">
+    /// <para><see cref="ProblemCodes.TransactionNotFound"/>: there is no such transaction.</para>
+    /// <para><see cref="ProblemCodes.NotWitnessed"/>: the client asks for witnessed proofs, and too few witnesses cosigned in time.</para>
+    /// </exception>
+    Task<byte[]> ReadReceiptAsync(
+        LedgerName ledger, TransactionId id, ReceiptSubject of = ReceiptSubject.Latest, CancellationToken cancellationToken = default);
+
+    /// <summary>
+    /// Reads a transaction's receipt, and verifies that a trusted key has signed it and that it is for this transaction and ledger. It must
+    /// also satisfy <see cref="SynodClientOptions.Witnesses"/>, if those are set.
+    /// </summary>
+    /// <param name="of">Which of the transaction's entries the receipt proves.</param>
+    /// <param name="trusted">The keys to trust; null for <see cref="SynodClientOptions.TrustedKeys"/>.</param>
+    /// <returns>The proven entries, and the receipt's file to keep.</returns>
+    /// <exception cref="SynodProblemException">
+    /// <para><see cref="ProblemCodes.TransactionNotFound"/>: there is no such transaction.</para>
+    /// <para><see cref="ProblemCodes.NotWitnessed"/>: the client asks for witnessed proofs, and too few witnesses cosigned in time.</para>
+    /// </exception>
+    /// <exception cref="ProofException">The receipt is invalid, or no trusted key has signed it.</exception>
+    /// <exception cref="WrongReceiptException">The receipt is valid, but for something else.</exception>
+    /// <exception cref="InvalidOperationException">There is no key to trust.</exception>
+    /// <example>
+    /// <code>
+    /// // In production, pin the keys: keys that come from the service prove nothing about it.
+    /// var keys = await client.ReadKeysAsync(shop);
+    /// var receipt = await client.VerifiedReceiptAsync(shop, TransactionId.Parse("top-up-1"), trusted: keys);
+    /// Console.WriteLine($"The receipt proves a {receipt.Entry.GetType().Name} entry.");
+    /// </code>
+    /// </example>
+    Task<TransactionReceipt> VerifiedReceiptAsync(
+        LedgerName ledger, TransactionId id, ReceiptSubject of = ReceiptSubject.Latest, IReadOnlyList<VerifierKey>? trusted = null,
+        CancellationToken cancellationToken = default);
+
+    /// <summary>Reads a proof of an account's current balance, without verifying it.</summary>
+    /// <remarks>
+    /// The ledger writes an entry that states the balance, unless an entry of the same day has this balance and the current signing key.
+    /// </remarks>
+    /// <returns>
+    /// The bytes of the proof's file. <see cref="LedgerStatement.Verify(ReadOnlySpan{byte}, IReadOnlyList{VerifierKey})"/> verifies them.
+    /// </returns>
+    /// <exception cref="SynodProblemException">
+    /// <para><see cref="ProblemCodes.AccountNotFound"/>: there is no such account.</para>
+    /// <para><see cref="ProblemCodes.NotWitnessed"/>: the client asks for witnessed proofs, and too few witnesses cosigned in time.</para>
+    /// </exception>
+    Task<byte[]> ReadBalanceProofAsync(LedgerName ledger, AccountId id, CancellationToken cancellationToken = default);
+
+    /// <summary>
+    /// Writes an entry that states an account's balance at the end of a closed month, and reads its receipt. It is safe to retry: an
+    /// existing entry under the current signing key is reused.
+    /// </summary>
+    /// <param name="month">Any day of the month. The month ends in the ledger's time zone.</param>
+    /// <returns>
+    /// The bytes of the receipt's file, not verified. <see cref="LedgerReceipt"/> reads its entry as a <see cref="ClosedBalanceStated"/>.
+    /// </returns>
+    /// <exception cref="SynodProblemException">
+    /// <para><see cref="ProblemCodes.BooksOpen"/>: the books are not closed for the whole month.</para>
+    /// <para><see cref="ProblemCodes.AccountNotFound"/>: there is no such account.</para>
+    /// <para><see cref="ProblemCodes.NotWitnessed"/>: the client asks for witnessed proofs, and too few witnesses cosigned in time.</para>
+    /// </exception>
+    /// <exception cref="SynodOutcomeUnknownException">The entry may have been written. Call again.</exception>
+    Task<byte[]> ProveClosedBalanceAsync(LedgerName ledger, AccountId id, DateOnly month, CancellationToken cancellationToken = default) =>
+        throw HasNoPeriods();
+
+    /// <summary>
+    /// Reads a balance proof with history, without verifying it. It proves an account's balance and all postings that led to it, and a
+    /// verifier detects any omission.
+    /// </summary>
+    /// <param name="from">
+    /// The index of the entry to continue from: the last one of an earlier proof, or one from <see cref="ListStatedBalancesAsync"/>. 0
+    /// begins with the account's opening.
+    /// </param>
+    /// <returns>
+    /// The bytes of the proof's file. <see cref="LedgerStatement.Verify(ReadOnlySpan{byte}, IReadOnlyList{VerifierKey})"/> verifies them.
+    /// </returns>
+    /// <exception cref="SynodProblemException">
+    /// <para><see cref="ProblemCodes.AccountNotFound"/>: there is no such account.</para>
+    /// <para><see cref="ProblemCodes.NotWitnessed"/>: the client asks for witnessed proofs, and too few witnesses cosigned in time.</para>
+    /// </exception>
+    Task<byte[]> ReadStatementProofAsync(
+        LedgerName ledger, AccountId id, ulong from = 0, CancellationToken cancellationToken = default);
+
+    /// <summary>
+    /// Lists the entries that state an account's balance for a proof. <see cref="ReadStatementProofAsync"/> can begin at any of them.
+    /// </summary>
+    /// <param name="pageSize">The number of entries in each request, 1 to <see cref="SynodClient.MaxPage"/>.</param>
+    /// <returns>The stated balances, newest first.</returns>
+    /// <exception cref="SynodProblemException"><see cref="ProblemCodes.AccountNotFound"/>: there is no such account.</exception>
+    IAsyncEnumerable<StatedBalanceDetails> ListStatedBalancesAsync(
+        LedgerName ledger, AccountId id, int pageSize = SynodClient.MaxPage, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException("This client does not support listing stated balances.");
+
+    /// <summary>Reads the current public keys that verify the ledger's receipts.</summary>
+    /// <remarks>Keys that come from the service prove nothing about it. Store them once, and compare later results with them.</remarks>
+    /// <returns>One key for each shard, in the order of the shards.</returns>
+    Task<IReadOnlyList<VerifierKey>> ReadKeysAsync(LedgerName ledger, CancellationToken cancellationToken = default);
+
+    /// <summary>
+    /// Reads the changes of the ledger's verifier keys. Each is a note in which the previous key has signed for the next one.
+    /// </summary>
+    /// <returns>
+    /// The notes as text, for <see cref="TrustedKeys.Follow"/> or for the end of a file of trusted keys. The text is empty if no key has
+    /// changed.
+    /// </returns>
+    /// <exception cref="SynodProblemException">
+    /// <see cref="ProblemCodes.LedgerNotFound"/>, only if the ledger is embedded. Otherwise an unknown ledger has an empty text.
+    /// </exception>
+    Task<string> ReadKeyChangesAsync(LedgerName ledger, CancellationToken cancellationToken = default);
+
+    /// <summary>Reads the keys that verify every receipt of the ledger, old or new: its first keys, and their signed changes.</summary>
+    /// <remarks>Keys that come from the service prove nothing about it. Store the file once, and compare later results with it.</remarks>
+    /// <returns>A file of trusted keys as text, which <see cref="TrustedKeys.Parse"/> reads.</returns>
+    Task<string> ReadKeyHistoryAsync(LedgerName ledger, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException("This client does not support the key history.");
+
+    /// <summary>Reads the keys by which witnesses know the ledger's shards.</summary>
+    /// <returns>The <c>log</c> lines of a <see cref="WitnessPolicy"/>, as text.</returns>
+    Task<string> ReadLogKeysAsync(LedgerName ledger, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException("This client does not support reading keys for witnesses.");
+
+    /// <summary>
+    /// Reads a shard's newest signed checkpoint, without verifying it. A checkpoint has the size and root hash of the shard's Merkle tree.
+    /// </summary>
+    /// <param name="shard">The shard's number, from 0.</param>
+    /// <returns>The checkpoint as a C2SP signed note.</returns>
+    /// <exception cref="SynodProblemException"><see cref="ProblemCodes.ShardNotFound"/>: there is no such shard.</exception>
+    Task<string> ReadCheckpointAsync(LedgerName ledger, int shard, CancellationToken cancellationToken = default);
+
+    /// <summary>Reads a shard's newest signed checkpoint, with the proof that its Merkle tree extends an earlier one.</summary>
+    /// <param name="shard">The shard's number, from 0.</param>
+    /// <param name="oldSize">The number of entries in the earlier tree.</param>
+    /// <returns>The checkpoint and the proof, not verified. <see cref="CheckpointProof.Verify"/> verifies them.</returns>
+    /// <exception cref="SynodProblemException">
+    /// <para><see cref="ProblemCodes.MalformedRequest"/>: the shard has no tree of that size.</para>
+    /// <para><see cref="ProblemCodes.ShardNotFound"/>: there is no such shard.</para>
+    /// </exception>
+    /// <exception cref="ProofException">The response is not in the format of such a proof.</exception>
+    Task<CheckpointProof> ReadCheckpointProofAsync(
+        LedgerName ledger, int shard, ulong oldSize, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException("This client does not support checkpoint proofs.");
+
+    /// <summary>Reads a committed block of a shard's chain.</summary>
+    /// <param name="shard">The shard's number, from 0.</param>
+    /// <param name="height">The block's position in the chain.</param>
+    /// <returns>The block's bytes, as docs/reference/formats.md specifies them.</returns>
+    /// <exception cref="SynodProblemException">
+    /// <see cref="ProblemCodes.BlockNotFound"/>: the shard has no such block yet. <see cref="SynodFinders.FindBlockAsync"/> returns null
+    /// instead.
+    /// </exception>
+    Task<byte[]> ReadBlockAsync(LedgerName ledger, int shard, ulong height, CancellationToken cancellationToken = default);
+}
