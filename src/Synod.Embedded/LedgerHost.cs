@@ -6,7 +6,7 @@ using Synod.Storage.Sqlite;
 namespace Synod.Embedded;
 
 /// <summary>Opens the ledgers of a directory when they are first needed, and closes them with the application.</summary>
-internal sealed class LedgerHost : ILedgerHost, IAsyncDisposable, IDisposable
+internal sealed partial class LedgerHost : ILedgerHost, IAsyncDisposable, IDisposable
 {
     private readonly SynodLedgerOptions _options;
     private readonly TimeProvider _time;
@@ -98,7 +98,7 @@ internal sealed class LedgerHost : ILedgerHost, IAsyncDisposable, IDisposable
         var store = DirectoryStore.Open(_options.Data, _options.Acceptors, _options.Origin, mustExist: _options.MustExist);
         if (store.IsNew)
         {
-            _logs.CreateLogger<LedgerHost>().LogInformation(Store.CreationNotice + " in {Place}", store.Place);
+            LogCreated(_logs.CreateLogger<LedgerHost>(), store.Place);
         }
 
         foreach (var warning in store.Warnings)
@@ -109,7 +109,16 @@ internal sealed class LedgerHost : ILedgerHost, IAsyncDisposable, IDisposable
         return store.OpenLedgers(_options.ToShardOptions(), _options.WarnAt, _time, _logs, memberships: null, _witnesses);
     }
 
-    private void Warn(string warning) => _logs.CreateLogger<LedgerHost>().LogWarning("{Warning}", warning);
+    private void Warn(string warning) => LogWarning(_logs.CreateLogger<LedgerHost>(), warning);
+
+    /// <summary>An embedded ledger has found no store.</summary>
+    [LoggerMessage(EventId = 2300, Level = LogLevel.Information, Message = Store.CreationNotice + " in {Place}")]
+    private static partial void LogCreated(ILogger log, string place);
+
+    /// <summary>An embedded ledger's store or witness policy needs attention.</summary>
+    /// <seealso href="docs/operate/runbooks.md#the-store-warns"/>
+    [LoggerMessage(EventId = 2301, Level = LogLevel.Warning, Message = "{Warning}")]
+    private static partial void LogWarning(ILogger log, string warning);
 
     private sealed record Opened(ILedgerService Ledgers) : ILedgerHost
     {

@@ -250,12 +250,16 @@ public sealed partial class LeaderStandby(
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Reason}")]
+    /// <summary>A newer process leads the ledgers, and this one stands by.</summary>
+    /// <seealso href="docs/operate/runbooks.md#another-process-has-taken-over"/>
+    [LoggerMessage(EventId = 2623, Level = LogLevel.Warning, Message = "{Reason}")]
     private partial void LogDeposed(string reason);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The newer process has ended, and this one leads again.")]
+    /// <seealso href="docs/operate/runbooks.md#another-process-has-taken-over"/>
+    [LoggerMessage(EventId = 2624, Level = LogLevel.Warning, Message = "The newer process has ended, and this one leads again.")]
     private partial void LogLeading();
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "This process cannot lead the ledgers now, and tries again: {Reason}")]
+    /// <seealso href="docs/operate/runbooks.md#another-process-has-taken-over"/>
+    [LoggerMessage(EventId = 2625, Level = LogLevel.Error, Message = "This process cannot lead the ledgers now, and tries again: {Reason}")]
     private partial void LogFailure(string reason);
 }

@@ -7,7 +7,7 @@ namespace Synod.Hosting;
 
 /// <summary>Reports a store's disk space and the age of its backup as gauges, warnings and log lines, until it is disposed of.</summary>
 /// <remarks>A loop takes the samples, so that a scrape never waits for a disk or a table.</remarks>
-public sealed class StoreMonitor : IDisposable
+public sealed partial class StoreMonitor : IDisposable
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
 
@@ -88,7 +88,7 @@ public sealed class StoreMonitor : IDisposable
             var warnings = Findings;
             foreach (var warning in warnings.Except(logged))
             {
-                log.LogWarning("{Warning}", warning);
+                LogFinding(log, warning);
             }
 
             logged = warnings;
@@ -120,6 +120,11 @@ public sealed class StoreMonitor : IDisposable
         () => _disks.Select(disk => new Measurement<double>(
             read(disk), KeyValuePair.Create("use", (object?)disk.Use), KeyValuePair.Create("path", (object?)disk.Path))),
         "By", description);
+
+    /// <summary>A disk is nearly full, a backup is overdue or incomplete, or the index or the database needs attention.</summary>
+    /// <seealso href="docs/operate/runbooks.md#the-store-warns"/>
+    [LoggerMessage(EventId = 2305, Level = LogLevel.Warning, Message = "{Warning}")]
+    private static partial void LogFinding(ILogger log, string warning);
 
     private sealed record NotedBackup(Timestamp? Began, string? Warning);
 }

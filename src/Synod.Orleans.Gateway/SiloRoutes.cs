@@ -13,7 +13,7 @@ namespace Synod.Orleans;
 /// The endpoints of an application's own silo. They pass their requests to the <see cref="PrivateGateway"/>, so its middleware and JSON
 /// options never touch the application's routes.
 /// </summary>
-internal static class SiloRoutes
+internal static partial class SiloRoutes
 {
     // The whole gateway is below this path. At the root, the console would hide the application's start page and static files.
     public const string Home = "/synod";
@@ -100,7 +100,12 @@ internal static class SiloRoutes
 
         if (app.Services.GetRequiredService<ClusterPorts>().Access is { } keys && OpenDoor.Danger(keys, app.Urls, hasLogin) is { } danger)
         {
-            app.Services.GetRequiredService<ILogger<PrivateGateway>>().LogWarning("{Warning}", danger);
+            LogOpenAccess(app.Services.GetRequiredService<ILogger<PrivateGateway>>(), danger);
         }
     }
+
+    /// <summary>The store has no API key, so other hosts have full access.</summary>
+    /// <seealso href="docs/operate/access.md#api-keys-and-permissions"/>
+    [LoggerMessage(EventId = 2804, Level = LogLevel.Warning, Message = "{Warning}")]
+    private static partial void LogOpenAccess(ILogger log, string warning);
 }

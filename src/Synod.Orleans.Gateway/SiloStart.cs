@@ -5,7 +5,8 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Orleans;
 
 /// <summary>Fails a call to the ledger that would wait for a silo whose start waits for that call.</summary>
-internal sealed class SiloStart(IServiceProvider services, ILogger<SiloStart> log) : ILifecycleParticipant<ISiloLifecycle>, IHostedService
+internal sealed partial class SiloStart(IServiceProvider services, ILogger<SiloStart> log)
+    : ILifecycleParticipant<ISiloLifecycle>, IHostedService
 {
     private const string TooEarly = "The ledger was called before its silo has started. Create ledgers with DeclareSynodLedger. Make other "
         + "calls after 'await app.StartAsync()', in silo.AddStartupTask, or in a hosted service that is registered after UseOrleans.";
@@ -56,7 +57,7 @@ internal sealed class SiloStart(IServiceProvider services, ILogger<SiloStart> lo
         {
             if (_isHostStarting && MayStartWithoutTheCall())
             {
-                log.LogWarning("{Warning} The call waits for the silo.", TooEarly);
+                LogCalledTooEarly(log, TooEarly);
             }
             else if (!_begun.Task.IsCompleted)
             {
@@ -73,4 +74,8 @@ internal sealed class SiloStart(IServiceProvider services, ILogger<SiloStart> lo
         var earlier = services.GetServices<IHostedService>().TakeWhile(one => one.GetType().Assembly != orleans).Where(one => one != this);
         return earlier.ToArray() is [_, _, ..] or [BackgroundService { ExecuteTask.IsCompleted: false }];
     }
+
+    /// <seealso href="docs/operate/runbooks.md#the-ledger-was-called-before-its-silo-has-started"/>
+    [LoggerMessage(EventId = 2115, Level = LogLevel.Warning, Message = "{Warning} The call waits for the silo.")]
+    private static partial void LogCalledTooEarly(ILogger log, string warning);
 }

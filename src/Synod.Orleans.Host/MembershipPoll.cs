@@ -52,7 +52,10 @@ internal sealed partial class MembershipPoll(Func<CancellationToken, ValueTask> 
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The list of silos cannot be read, and the silo tries again: {Reason}")]
+    /// <seealso href="docs/operate/runbooks.md#a-silo-cannot-read-the-membership-table"/>
+    [LoggerMessage(
+        EventId = 2104, Level = LogLevel.Warning,
+        Message = "The list of silos cannot be read, and the silo tries again: {Reason}")]
     private static partial void LogFailed(ILogger log, string reason);
 
     private Task StartAsync(CancellationToken cancellationToken)

@@ -59,7 +59,9 @@ internal sealed partial class PatientMembership(IMembershipTable table, string w
     public Task DeleteMembershipTableEntries(string clusterId) =>
         table.DeleteMembershipTableEntriesAsync(clusterId, CancellationToken.None);
 
-    [LoggerMessage(EventId = 2300, Level = LogLevel.Warning, Message = "{Why}")]
+    /// <summary>The start waits for the membership table.</summary>
+    /// <seealso href="docs/operate/runbooks.md#a-start-waits"/>
+    [LoggerMessage(EventId = 2105, Level = LogLevel.Warning, Message = "{Why}")]
     private static partial void LogWait(ILogger log, string why);
 
     // Orleans wraps the SDK's errors of a query.

@@ -6,24 +6,24 @@ using Synod.Hosting;
 namespace Synod.Orleans;
 
 /// <summary>The store that a silo's options name: opened with the silo, and closed with its services.</summary>
-internal sealed class HostedStore : IAsyncDisposable
+internal sealed partial class HostedStore : IAsyncDisposable
 {
     public HostedStore(
         IOptions<SynodSiloOptions> options, ILocalSiloDetails silo, IHostApplicationLifetime host, ILogger<HostedStore> log)
     {
-        options.Value.OnWait = warning => log.LogWarning("{Warning}", warning);
+        options.Value.OnWait = warning => LogWaiting(log, warning);
 
         // Blocks: Orleans builds the silo's manifest, which names the store, in a constructor that runs before any hosted service.
         (Store, Access) = Task.Run(() => OpenAsync(options.Value, silo.SiloAddress.Endpoint.Port, host.ApplicationStopping))
             .GetAwaiter().GetResult();
         if (Store.IsNew)
         {
-            log.LogInformation(Store.CreationNotice + " in {Place}", Store.Place);
+            LogCreated(log, Store.Place);
         }
 
         foreach (var warning in Store.Warnings)
         {
-            log.LogWarning("{Warning}", warning);
+            LogStoreWarning(log, warning);
         }
     }
 
@@ -55,6 +55,20 @@ internal sealed class HostedStore : IAsyncDisposable
             throw;
         }
     }
+
+    /// <summary>Your own silo has found no store.</summary>
+    [LoggerMessage(EventId = 2302, Level = LogLevel.Information, Message = Store.CreationNotice + " in {Place}")]
+    private static partial void LogCreated(ILogger log, string place);
+
+    /// <summary>The store of your own silo needs attention.</summary>
+    /// <seealso href="docs/operate/runbooks.md#the-store-warns"/>
+    [LoggerMessage(EventId = 2303, Level = LogLevel.Warning, Message = "{Warning}")]
+    private static partial void LogStoreWarning(ILogger log, string warning);
+
+    /// <summary>The start of your own silo waits for the store.</summary>
+    /// <seealso href="docs/operate/runbooks.md#a-start-waits"/>
+    [LoggerMessage(EventId = 2304, Level = LogLevel.Warning, Message = "{Warning}")]
+    private static partial void LogWaiting(ILogger log, string warning);
 }
 
 /// <summary>Reloads the keys periodically, since other processes create and revoke keys.</summary>

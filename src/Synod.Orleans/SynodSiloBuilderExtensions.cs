@@ -12,7 +12,7 @@ using Synod.Orleans;
 namespace Orleans.Hosting;
 
 /// <summary>Puts the ledger into a silo.</summary>
-public static class SynodSiloBuilderExtensions
+public static partial class SynodSiloBuilderExtensions
 {
     /// <summary>Adds the ledger's grains to a silo, whose own grains then call <see cref="ILedgerGrain"/>.</summary>
     /// <remarks>
@@ -144,6 +144,11 @@ public static class SynodSiloBuilderExtensions
         Warnings = () => store.AllWarnings,
         Witnesses = HttpWitnesses.Open(
             OptionsOf(services).Witnesses,
-            warning => services.GetRequiredService<ILogger<HttpWitnesses>>().LogWarning("{Warning}", warning)),
+            warning => LogWitnessPolicy(services.GetRequiredService<ILogger<HttpWitnesses>>(), warning)),
     };
+
+    /// <summary>Your own silo cannot reload the witness policy.</summary>
+    /// <seealso href="docs/operate/runbooks.md#the-store-warns"/>
+    [LoggerMessage(EventId = 2711, Level = LogLevel.Warning, Message = "{Warning}")]
+    private static partial void LogWitnessPolicy(ILogger log, string warning);
 }

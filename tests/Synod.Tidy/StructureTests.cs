@@ -169,9 +169,5 @@ public class StructureTests
         .Where(name => !Regex.IsMatch(name, @"^(System|Azure|Microsoft\.(Extensions|Orleans))\."))
         .Distinct().Order(StringComparer.Ordinal);
 
-    private static bool HasAnchor(string path, string anchor) =>
-        anchor.Length == 0 || File.ReadLines(path)
-            .Where(line => line.StartsWith('#'))
-            .Select(line => "#" + Regex.Replace(line.TrimStart('#').Trim().ToLowerInvariant(), @"[^\p{L}\p{N} -]", "").Replace(' ', '-'))
-            .Contains(anchor);
+    private static bool HasAnchor(string path, string anchor) => anchor.Length == 0 || Headings.Find(path, anchor) is not null;
 }

@@ -72,11 +72,14 @@ internal static partial class DeclaredChart
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "The ledger '{Ledger}' now has its declared chart, as revision {Revision}.")]
+    [LoggerMessage(
+        EventId = 2501, Level = LogLevel.Information,
+        Message = "The ledger '{Ledger}' now has its declared chart, as revision {Revision}.")]
     private static partial void LogSet(ILogger log, LedgerName ledger, int revision);
 
+    /// <seealso href="docs/operate/runbooks.md#a-declaration-is-not-applied"/>
     [LoggerMessage(
-        Level = LogLevel.Warning,
+        EventId = 2502, Level = LogLevel.Warning,
         Message = "The chart of '{Ledger}' (revision {Revision}) differs from the declared one in {Difference}, and stays as it is. "
             + "Declare its rules as Chart to keep them, or in EarlierCharts to replace them.")]
     private static partial void LogDiffers(ILogger log, LedgerName ledger, int revision, string difference);

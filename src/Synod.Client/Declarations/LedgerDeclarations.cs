@@ -149,10 +149,14 @@ internal sealed partial class LedgerDeclarations(
         await DeclaredChart.ApplyAsync(new ClientCharts(client), ledger, log, cancellationToken);
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The declared ledger '{Ledger}' is deleted. Undelete it, or stop declaring it.")]
+    /// <seealso href="docs/operate/runbooks.md#a-declaration-is-not-applied"/>
+    [LoggerMessage(
+        EventId = 2503, Level = LogLevel.Warning,
+        Message = "The declared ledger '{Ledger}' is deleted. Undelete it, or stop declaring it.")]
     private static partial void LogDeleted(ILogger log, LedgerName ledger);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The start waits for the declared ledger '{Ledger}': {Problem}")]
+    /// <seealso href="docs/operate/runbooks.md#a-start-waits"/>
+    [LoggerMessage(EventId = 2504, Level = LogLevel.Warning, Message = "The start waits for the declared ledger '{Ledger}': {Problem}")]
     private static partial void LogWaiting(ILogger log, LedgerName ledger, string problem);
 
     private sealed class Start(IServiceProvider services) : IHostedService

@@ -139,6 +139,7 @@ internal sealed partial class PrefixDeclarations(
         }
     }
 
+    /// <seealso href="docs/operate/runbooks.md#a-declaration-is-not-applied"/>
     [LoggerMessage(
         EventId = 2500, Level = LogLevel.Warning,
         Message = "The ledger '{Ledger}' cannot be given its declared chart, so writes use the chart that it has: {Problem}")]

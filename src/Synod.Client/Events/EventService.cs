@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Synod.Ledger;
 
 namespace Synod.Client;
 
@@ -166,9 +167,13 @@ internal sealed partial class EventService(EventSubscription subscription, IServ
 
         // Many applications create their ledger just after they have started.
         var level = e is SynodProblemException { Problem.Code: ProblemCodes.LedgerNotFound } ? LogLevel.Information : LogLevel.Warning;
-        LogFailure(log, status == HealthStatus.Degraded ? level : LogLevel.Error, problem, e);
+        LogFailure(log, status == HealthStatus.Degraded ? level : LogLevel.Error, problem, e, ledger);
     }
 
-    [LoggerMessage(Message = "{Problem}, and will retry.")]
-    private static partial void LogFailure(ILogger log, LogLevel level, string problem, Exception exception);
+    /// <summary>
+    /// An event handler fails, which is an error, or waits for its ledger, which is a warning. A missing ledger is information.
+    /// </summary>
+    /// <seealso href="docs/operate/runbooks.md#a-subscription-or-an-event-handler-fails"/>
+    [LoggerMessage(EventId = 2505, Message = "{Problem}, and will retry.")]
+    private static partial void LogFailure(ILogger log, LogLevel level, string problem, Exception exception, LedgerName Ledger);
 }

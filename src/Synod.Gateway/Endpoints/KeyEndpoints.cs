@@ -8,7 +8,7 @@ using Synod.Client;
 namespace Synod.Gateway;
 
 /// <summary>Access keys (docs/reference/api/keys.md).</summary>
-internal static class KeyEndpoints
+internal static partial class KeyEndpoints
 {
     private const string Tag = "Keys";
 
@@ -175,8 +175,7 @@ internal static class KeyEndpoints
     {
         if (await access.MoveBeforeForgettingAsync(name, GateOf(call, expires: false), call.Http.RequestAborted) is { } problem)
         {
-            call.Http.RequestServices.GetRequiredService<ILogger<AccessControl>>().LogWarning(
-                "A key's name is erased outside the key log, so the import of an older backup would revive that key. {Problem}", problem);
+            LogErasedOutsideLog(LoggerOf(call), problem);
         }
 
         return await access.EraseNameAsync(name, call.Http.RequestAborted);
@@ -232,10 +231,22 @@ internal static class KeyEndpoints
             .RequireFormatAsync(format, cause, call.Http.RequestAborted);
     }
 
-    private static void Log(GatewayCall call, string change) => call.Http.RequestServices.GetRequiredService<ILogger<AccessControl>>()
-        .LogInformation("'{Caller}' (author {Author}) {Change}.", call.Caller.Name, Authorship.Current, change);
+    private static void Log(GatewayCall call, string change) => LogChange(LoggerOf(call), call.Caller.Name, Authorship.Current, change);
+
+    private static ILogger<AccessControl> LoggerOf(GatewayCall call) =>
+        call.Http.RequestServices.GetRequiredService<ILogger<AccessControl>>();
 
     private static AccessKeys KeysOf(GatewayCall call) => AccessOf(call).Keys ?? AccessKeys.None;
 
     private static AccessControl AccessOf(GatewayCall call) => call.Http.RequestServices.GetRequiredService<AccessControl>();
+
+    /// <summary>A caller has changed the API keys.</summary>
+    [LoggerMessage(EventId = 2800, Level = LogLevel.Information, Message = "'{Caller}' (author {Author}) {Change}.")]
+    private static partial void LogChange(ILogger log, string? caller, AuthorId author, string change);
+
+    /// <seealso href="docs/operate/runbooks.md#revoked-keys-may-work-again"/>
+    [LoggerMessage(
+        EventId = 2801, Level = LogLevel.Warning,
+        Message = "A key's name is erased outside the key log, so the import of an older backup would revive that key. {Problem}")]
+    private static partial void LogErasedOutsideLog(ILogger log, string problem);
 }

@@ -8,7 +8,7 @@ namespace Synod.Gateway;
 /// Turns into a problem everything that ends a request without an answer: exceptions, and the bare statuses that routing sets (404, 405).
 /// It runs before routing, so that nothing escapes it.
 /// </summary>
-internal sealed class ProblemMiddleware(RequestDelegate next, ILogger<ProblemMiddleware> logger)
+internal sealed partial class ProblemMiddleware(RequestDelegate next, ILogger<ProblemMiddleware> logger)
 {
     // nginx's "client closed request". The client is gone; the status keeps access logs from counting a success.
     private const int ClientClosedRequest = 499;
@@ -61,9 +61,8 @@ internal sealed class ProblemMiddleware(RequestDelegate next, ILogger<ProblemMid
         if (problem.Type == ProblemType.InternalError)
         {
             // The endpoint's name, not the path: paths hold ids.
-            logger.LogError(
-                e, "{Method} {Endpoint} failed, trace {TraceId}.",
-                httpContext.Request.Method, httpContext.GetEndpoint()?.DisplayName, ProblemAnswer.TraceIdOf(httpContext));
+            LogFailed(
+                    logger, e, httpContext.Request.Method, httpContext.GetEndpoint()?.DisplayName, ProblemAnswer.TraceIdOf(httpContext));
         }
 
         if (httpContext.Response.HasStarted)
@@ -96,4 +95,9 @@ internal sealed class ProblemMiddleware(RequestDelegate next, ILogger<ProblemMid
 
     private static bool IsBare(HttpResponse response) =>
         !response.HasStarted && response.ContentType is null && response.ContentLength is null;
+
+    /// <summary>A request has got 500.</summary>
+    /// <seealso href="docs/operate/runbooks.md#an-unexpected-error-is-logged"/>
+    [LoggerMessage(EventId = 2002, Level = LogLevel.Error, Message = "{Method} {Endpoint} failed, trace {TraceId}.")]
+    private static partial void LogFailed(ILogger log, Exception cause, string method, string? endpoint, string traceId);
 }

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Gateway;
 
 /// <summary>The places of requests that wait for events, blocks or witnesses, with their warning and their metric.</summary>
-internal sealed class ReaderPermits(GatewayOptions options, TimeProvider time, ILogger<ReaderPermits> log)
+internal sealed partial class ReaderPermits(GatewayOptions options, TimeProvider time, ILogger<ReaderPermits> log)
 {
     private readonly PermitPool _places = new(options.MaxEventReaders, reserve: options.MaxEventReaders);
     private readonly string _full =
@@ -25,7 +25,7 @@ internal sealed class ReaderPermits(GatewayOptions options, TimeProvider time, I
         var minute = time.GetUtcNow().UtcTicks / TimeSpan.TicksPerMinute;
         if (Interlocked.Exchange(ref _loggedMinute, minute) != minute)
         {
-            log.LogWarning("{Warning}", _full);
+            LogFull(log, _full);
         }
 
         return new Problem(
@@ -38,4 +38,9 @@ internal sealed class ReaderPermits(GatewayOptions options, TimeProvider time, I
         GatewayTelemetry.CountReaders(-1);
         _places.Release(caller);
     }
+
+    /// <summary>All places for waiting readers are taken.</summary>
+    /// <seealso href="docs/operate/runbooks.md#all-places-for-readers-are-taken"/>
+    [LoggerMessage(EventId = 2003, Level = LogLevel.Warning, Message = "{Warning}")]
+    private static partial void LogFull(ILogger log, string warning);
 }

@@ -24,7 +24,7 @@ internal readonly struct RequestReport(GatewayRequest request, ILogger logger) :
             var took = Count(outcome);
             if (logger.IsEnabled(LogLevel.Debug))
             {
-                logger.LogDebug("{Kind} on {Ledger}: {Outcome} in {ElapsedMs} ms.", request.Kind, Ledger, outcome, took.TotalMilliseconds);
+                RequestLog.Answered(logger, request.Kind, Ledger, outcome, took.TotalMilliseconds);
             }
         }
     }
@@ -35,9 +35,8 @@ internal readonly struct RequestReport(GatewayRequest request, ILogger logger) :
         var outcome = Outcomes.WordOf(e, cancellationToken);
         _activity?.SetStatus(ActivityStatusCode.Error, outcome);
         var took = Count(outcome);
-        logger.Log(
-            Outcomes.IsForOperators(e) ? LogLevel.Warning : LogLevel.Debug, new EventId(0, outcome),
-            "{Kind} on {Ledger}: {Outcome} in {ElapsedMs} ms: {Reason}", request.Kind, Ledger, outcome, took.TotalMilliseconds, e.Message);
+        var level = Outcomes.IsForOperators(e) ? LogLevel.Warning : LogLevel.Debug;
+        RequestLog.Failed(logger, level, request.Kind, Ledger, outcome, took.TotalMilliseconds, e.Message);
     }
 
     /// <summary>Ends the span.</summary>

@@ -92,7 +92,7 @@ internal sealed partial class WebhookService(
         else
         {
             var problem = state.Progress.Problem ?? (state.Failed is [var first, ..] ? first.Problem : null);
-            LogTrouble(trouble.IsDead ? LogLevel.Error : LogLevel.Warning, trouble.Warning, problem);
+            LogTrouble(trouble.IsDead ? LogLevel.Error : LogLevel.Warning, trouble.Warning, problem, ledger);
         }
     }
 
@@ -114,13 +114,16 @@ internal sealed partial class WebhookService(
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "Webhook delivery for {Ledger} has failed, and will be retried")]
+    /// <seealso href="docs/operate/runbooks.md#an-unexpected-error-is-logged"/>
+    [LoggerMessage(EventId = 2010, Level = LogLevel.Error, Message = "Webhook delivery for {Ledger} has failed, and will be retried")]
     private partial void LogFailure(Exception e, LedgerName ledger);
 
-    [LoggerMessage(Message = "{Warning} Last error: {Problem}")]
-    private partial void LogTrouble(LogLevel level, string warning, string? problem);
+    /// <summary>A webhook or some of its events are failing. It is an error if the webhook is dead, and otherwise a warning.</summary>
+    /// <seealso href="docs/guides/webhooks.md#handle-failures"/>
+    [LoggerMessage(EventId = 2011, Message = "{Warning} Last error: {Problem}")]
+    private partial void LogTrouble(LogLevel level, string warning, string? problem, LedgerName Ledger);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "The webhook '{Webhook}' of '{Ledger}' is active again")]
+    [LoggerMessage(EventId = 2012, Level = LogLevel.Information, Message = "The webhook '{Webhook}' of '{Ledger}' is active again")]
     private partial void LogRecovery(string webhook, LedgerName ledger);
 
     /// <summary>The work for one webhook. Its two tasks share a sender, so that an answer to either task paces both.</summary>

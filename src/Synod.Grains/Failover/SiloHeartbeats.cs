@@ -226,10 +226,12 @@ internal sealed partial class SiloHeartbeats
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Demotion} The limit here is {Seconds:0.0} s.")]
+    /// <summary>A silo is demoted, and leads no shard.</summary>
+    /// <seealso href="docs/operate/cluster.md#node-failures"/>
+    [LoggerMessage(EventId = 2101, Level = LogLevel.Warning, Message = "{Demotion} The limit here is {Seconds:0.0} s.")]
     private partial void LogDemoted(string demotion, double seconds);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "{Silo} is no longer demoted.")]
+    [LoggerMessage(EventId = 2102, Level = LogLevel.Information, Message = "{Silo} is no longer demoted.")]
     private partial void LogReturned(string silo);
 }
 

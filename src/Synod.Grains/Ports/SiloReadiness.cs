@@ -105,6 +105,9 @@ internal sealed partial class SiloReadiness : IDisposable
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The silo was stalled and cannot read the membership table. It will retry.")]
+    /// <seealso href="docs/operate/runbooks.md#a-silo-cannot-read-the-membership-table"/>
+    [LoggerMessage(
+        EventId = 2103, Level = LogLevel.Warning,
+        Message = "The silo was stalled and cannot read the membership table. It will retry.")]
     private partial void LogCannotRead(Exception e);
 }

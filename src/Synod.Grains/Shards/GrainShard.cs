@@ -221,6 +221,7 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
         e is UnavailableException { Reason: UnavailableReason.Draining } or OrleansException or TimeoutException
             or OperationCanceledException;
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Shard} did not answer: {Reason}")]
+    /// <seealso href="docs/operate/runbooks.md#a-shard-does-not-answer"/>
+    [LoggerMessage(EventId = 2106, Level = LogLevel.Warning, Message = "{Shard} did not answer: {Reason}")]
     private static partial void LogNoAnswer(ILogger log, ShardKey shard, string reason);
 }

@@ -290,6 +290,7 @@ internal sealed partial class ShardGrain(
     }
 
     [LoggerMessage(
-        Level = LogLevel.Information, Message = "Leads {Shard} at height {Height}, from a snapshot at {SnapshotHeight}, after {Ms:0} ms")]
+        EventId = 2107, Level = LogLevel.Information,
+        Message = "Leads {Shard} at height {Height}, from a snapshot at {SnapshotHeight}, after {Ms:0} ms")]
     private partial void LogLeads(ShardKey shard, ulong height, ulong snapshotHeight, double ms);
 }

@@ -59,6 +59,7 @@ internal sealed partial class RefusedCalls(ILogger<RefusedCalls> log)
 
     private static bool IsRecent(long? timestamp) => timestamp is { } at && Time.GetElapsedTime(at) < WarningTime;
 
+    /// <seealso href="docs/reference/limits.md#calls-over-grains"/>
     [LoggerMessage(EventId = 2100, Level = LogLevel.Warning, Message = Text)]
     private partial void LogRefusals();
 }

@@ -30,6 +30,8 @@ internal sealed partial class DiscoveryLog(string place, ILogger logger)
         return message;
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Problem}")]
+    /// <summary>A client app finds no silo, or cannot refresh its list of silos.</summary>
+    /// <seealso href="docs/operate/runbooks.md#a-client-app-finds-no-silo"/>
+    [LoggerMessage(EventId = 2116, Level = LogLevel.Warning, Message = "{Problem}")]
     private static partial void LogWarning(ILogger logger, string problem);
 }

@@ -108,6 +108,10 @@ internal sealed partial class HeadWatch(ISynodClient client, IReadOnlySet<Ledger
         return grown;
     }
 
-    [LoggerMessage(Message = "Subscriptions keep their ledgers awake while they cannot read the status and the heads: {Problem}")]
+    /// <summary>It is information the first time, and then debug.</summary>
+    /// <seealso href="docs/guides/orleans.md#events-in-your-grains"/>
+    [LoggerMessage(
+        EventId = 2517,
+        Message = "Subscriptions keep their ledgers awake while they cannot read the status and the heads: {Problem}")]
     private static partial void LogNoHeads(ILogger log, LogLevel level, string problem);
 }

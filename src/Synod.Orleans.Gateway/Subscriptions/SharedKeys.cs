@@ -60,6 +60,7 @@ internal sealed partial class SharedKeys(IEnumerable<Subscription> subscriptions
         }
     }
 
+    /// <seealso href="docs/guides/orleans.md#events-in-your-grains"/>
     [LoggerMessage(
         EventId = 2510, Level = LogLevel.Warning,
         Message = "The subscriptions '{Subscription}' and '{Other}' use the same grain keys, so one grain may get the events of both "

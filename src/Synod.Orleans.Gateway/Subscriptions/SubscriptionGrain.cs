@@ -7,6 +7,7 @@ using Orleans.Placement;
 using Orleans.Storage;
 using Synod.Client;
 using Synod.Grains;
+using Synod.Ledger;
 
 namespace Synod.Orleans;
 
@@ -199,7 +200,8 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain
 
         if (failure.Problem != _status.Problem)
         {
-            LogFailure(_log, IsMissingLedger(e) ? LogLevel.Information : failure.Level, _subscription.Key, failure.Problem, e);
+            var level = IsMissingLedger(e) ? LogLevel.Information : failure.Level;
+            LogFailure(_log, level, _subscription.Key, failure.Problem, e, _subscription.Ledger);
         }
 
         _status = new SubscriptionStatus(IsResting: false, failure.Problem, failure.IsPassing);
@@ -207,8 +209,11 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain
 
     private static bool IsMissingLedger(Exception e) => e is SynodProblemException { Problem.Code: ProblemCodes.LedgerNotFound };
 
-    [LoggerMessage(Message = "The subscription '{Subscription}' has failed, and tries again. {Problem}")]
-    private static partial void LogFailure(ILogger log, LogLevel level, string subscription, string problem, Exception exception);
+    /// <summary>It is a warning while the ledger is unavailable, and otherwise an error. A missing ledger is information.</summary>
+    /// <seealso href="docs/operate/runbooks.md#a-subscription-or-an-event-handler-fails"/>
+    [LoggerMessage(EventId = 2514, Message = "The subscription '{Subscription}' has failed, and tries again. {Problem}")]
+    private static partial void LogFailure(
+        ILogger log, LogLevel level, string subscription, string problem, Exception exception, LedgerName Ledger);
 
     // It stays on a silo that has called it, because other silos may have only other subscriptions.
     [GrainType("synod.subscription"), PreferLocalPlacement, Immovable]

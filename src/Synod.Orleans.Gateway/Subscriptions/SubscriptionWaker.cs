@@ -58,6 +58,9 @@ internal sealed partial class SubscriptionWaker(
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The grain that wakes the subscriptions does not respond: {Problem}")]
+    /// <seealso href="docs/operate/runbooks.md#a-subscription-or-an-event-handler-fails"/>
+    [LoggerMessage(
+        EventId = 2516, Level = LogLevel.Warning,
+        Message = "The grain that wakes the subscriptions does not respond: {Problem}")]
     private static partial void LogSilent(ILogger log, string problem);
 }

@@ -123,7 +123,8 @@ internal abstract partial class WatchGrain : Grain, IWatchGrain
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The subscription '{Subscription}' delivers nothing. {Problem}")]
+    /// <seealso href="docs/operate/runbooks.md#a-subscription-or-an-event-handler-fails"/>
+    [LoggerMessage(EventId = 2515, Level = LogLevel.Warning, Message = "The subscription '{Subscription}' delivers nothing. {Problem}")]
     private static partial void LogSilent(ILogger log, string subscription, string problem);
 
     /// <summary>Names this silo's grain in its manifest, for the <see cref="SubscriptionMonitor"/> of every silo.</summary>

@@ -127,8 +127,7 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
                 _trouble = harm = _ignored;
                 if (usedLog && !_usesLog && _keys is { Keys.Count: > 0 })
                 {
-                    log.LogWarning(
-                        "The key document no longer points to the key log. Its own keys are accepted, even if the log revoked them.");
+                    LogKeyLogAbandoned(log);
                 }
             }
             catch (OperationCanceledException)
@@ -147,7 +146,7 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
             EndWatches();
             if (_trouble is { } trouble && harm != before)
             {
-                log.LogWarning("{Trouble}", trouble);
+                LogReloadFailed(log, trouble);
             }
         }
     }
@@ -335,4 +334,15 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
             }
         }
     }
+
+    /// <seealso href="docs/operate/runbooks.md#revoked-keys-may-work-again"/>
+    [LoggerMessage(
+        EventId = 2802, Level = LogLevel.Warning,
+        Message = "The key document no longer points to the key log. Its own keys are accepted, even if the log revoked them.")]
+    private static partial void LogKeyLogAbandoned(ILogger log);
+
+    /// <summary>The API keys cannot be reloaded.</summary>
+    /// <seealso href="docs/operate/access.md#if-the-key-log-cannot-be-read"/>
+    [LoggerMessage(EventId = 2803, Level = LogLevel.Warning, Message = "{Trouble}")]
+    private static partial void LogReloadFailed(ILogger log, string trouble);
 }

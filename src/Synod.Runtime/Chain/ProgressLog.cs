@@ -8,7 +8,7 @@ namespace Synod.Runtime;
 /// <param name="first">How many items are done at the start.</param>
 /// <param name="items">What is counted, such as <c>blocks</c>.</param>
 /// <param name="write">Gets the lines.</param>
-internal sealed class ProgressLog(string work, ulong first, TimeProvider time, string items, Action<string> write)
+internal sealed partial class ProgressLog(string work, ulong first, TimeProvider time, string items, Action<string> write)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
@@ -16,8 +16,9 @@ internal sealed class ProgressLog(string work, ulong first, TimeProvider time, s
     private volatile string? _line;
 
     /// <summary>Counts blocks, and logs warnings: a shard is unavailable meanwhile, or a copy is incomplete.</summary>
-    public ProgressLog(string work, ulong first, TimeProvider time, ILogger log)
-        : this(work, first, time, "blocks", line => log.LogWarning("{Progress}", line))
+    /// <param name="shard">The shard that the blocks belong to; null for work on several.</param>
+    public ProgressLog(string work, ulong first, TimeProvider time, ILogger log, ShardKey? shard = null)
+        : this(work, first, time, "blocks", line => LogProgress(log, line, shard))
     {
     }
 
@@ -46,4 +47,9 @@ internal sealed class ProgressLog(string work, ulong first, TimeProvider time, s
 
         _last = (done, time.GetTimestamp());
     }
+
+    /// <summary>The progress of a long replay or copy, with the time left.</summary>
+    /// <seealso href="docs/operate/runbooks.md#a-replay-or-a-copy-takes-long"/>
+    [LoggerMessage(EventId = 2217, Level = LogLevel.Warning, Message = "{Progress}")]
+    private static partial void LogProgress(ILogger log, string progress, ShardKey? Shard);
 }

@@ -151,7 +151,7 @@ internal sealed partial class ShardChain(
         catch (Exception e) when (e is FormatException or IOException)
         {
             // A snapshot is derived data: replaying the chain gives the same state, only more slowly.
-            log.LogWarning("The snapshot of {Shard} is not used: {Reason}", shard, e.Message);
+            LogSnapshotUnused(log, shard, e.Message);
             return 0;
         }
 
@@ -225,7 +225,7 @@ internal sealed partial class ShardChain(
     {
         var reading = new ChainReading(set, new Slot(_state.Height + 1), options, stop);
         var start = _state.Height;
-        var progress = _progress = new ProgressLog($"Replaying {shard}", start, clock, log);
+        var progress = _progress = new ProgressLog($"Replaying {shard}", start, clock, log, shard);
 
         // The slot after the newest block, if its votes show no majority. A vote in the slot after it may name its block.
         SlotState?[]? open = null;
@@ -445,7 +445,7 @@ internal sealed partial class ShardChain(
         catch (StoreException e)
         {
             // The index is derived data, and the next start writes the rest again.
-            log.LogWarning("The index of {Shard} was not closed cleanly: {Reason}", shard, e.Message);
+            LogIndexNotClosed(log, shard, e.Message);
         }
     }
 
@@ -509,7 +509,7 @@ internal sealed partial class ShardChain(
         }
         catch (StoreException e)
         {
-            log.LogWarning("The checkpoint of block {Height} of {Shard} was not saved: {Reason}", head.Height, shard, e.Message);
+            LogCheckpointNotSaved(log, head.Height, shard, e.Message);
         }
     }
 
@@ -535,4 +535,18 @@ internal sealed partial class ShardChain(
             throw _indexing.HasAnotherBlock(header.Height);
         }
     }
+
+    /// <seealso href="docs/operate/runbooks.md#a-snapshot-checkpoint-or-index-was-not-saved"/>
+    [LoggerMessage(EventId = 2213, Level = LogLevel.Warning, Message = "The snapshot of {Shard} is not used: {Reason}")]
+    private static partial void LogSnapshotUnused(ILogger log, ShardKey shard, string reason);
+
+    /// <seealso href="docs/operate/runbooks.md#a-snapshot-checkpoint-or-index-was-not-saved"/>
+    [LoggerMessage(EventId = 2214, Level = LogLevel.Warning, Message = "The index of {Shard} was not closed cleanly: {Reason}")]
+    private static partial void LogIndexNotClosed(ILogger log, ShardKey shard, string reason);
+
+    /// <seealso href="docs/operate/runbooks.md#a-snapshot-checkpoint-or-index-was-not-saved"/>
+    [LoggerMessage(
+        EventId = 2215, Level = LogLevel.Warning,
+        Message = "The checkpoint of block {Height} of {Shard} was not saved: {Reason}")]
+    private static partial void LogCheckpointNotSaved(ILogger log, ulong height, ShardKey shard, string reason);
 }

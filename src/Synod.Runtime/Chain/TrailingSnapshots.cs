@@ -9,7 +9,7 @@ namespace Synod.Runtime;
 /// At most one snapshot is written at a time. Only the loop may call this class. An unexpected exception surfaces at the loop's next call.
 /// Copying and encoding change nothing, so a full heap there costs only the snapshot.
 /// </remarks>
-internal sealed class TrailingSnapshots(ShardKey shard, ILogger log)
+internal sealed partial class TrailingSnapshots(ShardKey shard, ILogger log)
 {
     private const string NoMemory = "The process has too little free memory for it.";
 
@@ -109,6 +109,10 @@ internal sealed class TrailingSnapshots(ShardKey shard, ILogger log)
     private void NoteFailure(ulong height, string reason)
     {
         _trouble = $"No snapshot of {shard} was saved, so its next start takes longer. {reason}";
-        log.LogWarning("No snapshot of {Shard} at block {Height}: {Reason}", shard, height, reason);
+        LogNotSaved(log, shard, height, reason);
     }
+
+    /// <seealso href="docs/operate/runbooks.md#a-snapshot-checkpoint-or-index-was-not-saved"/>
+    [LoggerMessage(EventId = 2216, Level = LogLevel.Warning, Message = "No snapshot of {Shard} at block {Height}: {Reason}")]
+    private static partial void LogNotSaved(ILogger log, ShardKey shard, ulong height, string reason);
 }

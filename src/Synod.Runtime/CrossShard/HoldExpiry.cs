@@ -9,7 +9,7 @@ namespace Synod.Runtime;
 /// <param name="ledger">The shards of its ledger, including the homes.</param>
 /// <param name="options">How often it checks.</param>
 /// <param name="log">Logs unexpected errors.</param>
-internal sealed class HoldExpiry(IShard shard, CrossShardLedger ledger, ShardOptions options, TimeProvider time, ILogger log)
+internal sealed partial class HoldExpiry(IShard shard, CrossShardLedger ledger, ShardOptions options, TimeProvider time, ILogger log)
 {
     // A reservation may last for years. The older it is, the less often its home is asked.
     private const int MaxWait = 16;
@@ -48,7 +48,7 @@ internal sealed class HoldExpiry(IShard shard, CrossShardLedger ledger, ShardOpt
         catch (Exception e)
         {
             // This loop has no caller that could restart it, and without it holds could last for ever. So it survives every exception.
-            log.LogCritical(e, "{Shard} could not check its prepared cross-shard legs, and will retry.", shard.Key);
+            LogCheckFailed(log, e, shard.Key);
             _failure = $"The prepared cross-shard legs of {shard.Key} cannot be resolved. {e.Message}";
         }
     }
@@ -93,6 +93,12 @@ internal sealed class HoldExpiry(IShard shard, CrossShardLedger ledger, ShardOpt
                 + $"{open.Refused[hold.Position].Detail} See docs/operate/repair.md, \"A store from an inconsistent copy\".";
         }
     }
+
+    /// <seealso href="docs/operate/runbooks.md#an-unexpected-error-is-logged"/>
+    [LoggerMessage(
+        EventId = 2218, Level = LogLevel.Critical,
+        Message = "{Shard} could not check its prepared cross-shard legs, and will retry.")]
+    private static partial void LogCheckFailed(ILogger log, Exception cause, ShardKey shard);
 
     private sealed class Watch(long since)
     {

@@ -13,8 +13,10 @@ public sealed partial class ShardStandby
     /// <summary>True from a shortage of memory until it has read the chain again.</summary>
     internal bool IsOutOfMemory => _isOutOfMemory;
 
-    [LoggerMessage(EventId = 2201, Level = LogLevel.Error, Message = "{Trouble}")]
-    private static partial void LogDropped(ILogger log, Exception? cause, string trouble);
+    /// <summary>A standby has run out of memory, and has dropped its state.</summary>
+    /// <seealso href="docs/operate/runbooks.md#a-ledger-ran-out-of-memory"/>
+    [LoggerMessage(EventId = 2114, Level = LogLevel.Error, Message = "{Trouble}")]
+    private static partial void LogDropped(ILogger log, Exception? cause, string trouble, ShardKey Shard);
 
     private ShardChain NewChain() =>
         new(Key, new ShardAcceptors(Key, _ports, _options), _ports.Index, _ports.Signer, _options, _time, _log)
@@ -38,7 +40,7 @@ public sealed partial class ShardStandby
         {
             _reopening.NoteFailure(Chain.Counted?.NeededBytes ?? 0);
             _trouble = $"The standby of {Key} has dropped its state, so a failover would fail. {StateMemory.DoesNotFit(Key.Ledger)}";
-            LogDropped(_log, Chain.Shortage.Cause, _trouble);
+            LogDropped(_log, Chain.Shortage.Cause, _trouble, Key);
         }
 
         await Chain.CloseAsync();

@@ -271,7 +271,7 @@ public sealed partial class ShardStandby
                 var isDamage = VoteDamage.Find(Key, e) is not null;
                 if (_trouble is null || isDamage != _awaitsRepair)
                 {
-                    _log.LogWarning("The standby of {Shard} cannot keep up now: {Reason}", Key, e.Message);
+                    LogBehind(_log, Key, e.Message);
                 }
 
                 _trouble = $"The standby of {Key} cannot keep up now, so a failover would be slow. {e.Message}";
@@ -283,7 +283,7 @@ public sealed partial class ShardStandby
                 _hasEnded = true;
                 _trouble = $"The standby of {Key} has stopped, so a failover would be slow. {e.Message}";
                 var level = RoundFailures.IsOutage(e) ? LogLevel.Error : LogLevel.Critical;
-                _log.Log(level, e, "The standby of {Shard} has stopped: {Reason}", Key, e.Message);
+                LogStopped(_log, level, e, Key, e.Message);
                 return;
             }
 
@@ -422,4 +422,13 @@ public sealed partial class ShardStandby
             }
         }
     }
+
+    /// <seealso href="docs/operate/runbooks.md#a-standby-cannot-keep-up"/>
+    [LoggerMessage(EventId = 2112, Level = LogLevel.Warning, Message = "The standby of {Shard} cannot keep up now: {Reason}")]
+    private static partial void LogBehind(ILogger log, ShardKey shard, string reason);
+
+    /// <summary>It is an error after a fault of the store, and otherwise critical.</summary>
+    /// <seealso href="docs/operate/runbooks.md#a-standby-cannot-keep-up"/>
+    [LoggerMessage(EventId = 2113, Message = "The standby of {Shard} has stopped: {Reason}")]
+    private static partial void LogStopped(ILogger log, LogLevel level, Exception cause, ShardKey shard, string reason);
 }

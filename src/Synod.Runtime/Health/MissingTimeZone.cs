@@ -13,10 +13,12 @@ internal static partial class MissingTimeZone
     {
         var warning = $"The host does not know the time zone {timeZone} of the ledger '{ledger}'. It cannot read that ledger's dates, "
             + $"or begin a new day for its debit limits. {Advice}";
-        LogMissing(log, warning, ledger.Value, timeZone);
+        LogMissing(log, warning, ledger, timeZone);
         return new Trouble(BackgroundWork.TimeZones, warning) { Cause = timeZone };
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Warning}")]
-    private static partial void LogMissing(ILogger log, string warning, string ledger, string timeZone);
+    /// <summary>The host lacks a ledger's time zone.</summary>
+    /// <seealso href="docs/reference/api/ledgers.md#time-zones"/>
+    [LoggerMessage(EventId = 2222, Level = LogLevel.Warning, Message = "{Warning}")]
+    private static partial void LogMissing(ILogger log, string warning, LedgerName Ledger, string TimeZone);
 }

@@ -7,7 +7,8 @@ namespace Synod.Runtime;
 /// A failure is logged when it begins: an outage as a warning, and any other exception as critical, with its stack. That fails a
 /// simulation, even if the next round succeeds.
 /// </remarks>
-internal sealed class RoundFailures(ILogger log)
+/// <param name="shard">The shard that all of the work is for, which the log names; null if there is none.</param>
+internal sealed partial class RoundFailures(ILogger log, ShardKey? shard = null)
 {
     private readonly Lock _lock = new();
 
@@ -34,21 +35,23 @@ internal sealed class RoundFailures(ILogger log)
         or UpgradeIncompleteException or AcceptorChangeException or MachineRefusedException or RefusedException or LedgerNotFoundException;
 
     /// <summary>Keeps a failure until <see cref="Clear"/>. The first bug is logged even during an outage.</summary>
+    /// <param name="key">Identifies the work. If it is the name of a ledger, the log has that as a property.</param>
     /// <param name="cause">The exception, if there was one.</param>
     public void Report(object key, Trouble trouble, Exception? cause = null)
     {
         var isBug = cause is not null && !IsOutage(cause);
+        var ledger = key as LedgerName?;
         lock (_lock)
         {
             var isKnown = _failing.TryGetValue(key, out var known);
             _failing[key] = (trouble, isBug || known.HadBug);
             if (isBug && !known.HadBug)
             {
-                log.LogCritical(cause, "{Trouble}", trouble.Text);
+                LogBug(log, cause, trouble.Text, trouble.Work, ledger, shard);
             }
             else if (!isKnown)
             {
-                log.LogWarning("{Trouble}", trouble.Text);
+                LogFailure(log, trouble.Text, trouble.Work, ledger, shard);
             }
         }
     }
@@ -70,4 +73,15 @@ internal sealed class RoundFailures(ILogger log)
             return _failing.ContainsKey(key);
         }
     }
+
+    /// <summary>A background task has begun to fail, and retries.</summary>
+    /// <seealso href="docs/operate/runbooks.md#a-background-task-fails"/>
+    [LoggerMessage(EventId = 2600, Level = LogLevel.Warning, Message = "{Trouble}")]
+    private static partial void LogFailure(ILogger log, string trouble, BackgroundWork Work, LedgerName? Ledger, ShardKey? Shard);
+
+    /// <summary>A background task has met an unexpected error, and retries.</summary>
+    /// <seealso href="docs/operate/runbooks.md#an-unexpected-error-is-logged"/>
+    [LoggerMessage(EventId = 2601, Level = LogLevel.Critical, Message = "{Trouble}")]
+    private static partial void LogBug(
+        ILogger log, Exception? cause, string trouble, BackgroundWork Work, LedgerName? Ledger, ShardKey? Shard);
 }

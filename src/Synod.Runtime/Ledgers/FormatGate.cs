@@ -6,7 +6,7 @@ namespace Synod.Runtime;
 /// <summary>Raises the format of a store that is in use. A process checks the format only when it opens the store.</summary>
 /// <param name="store">The declared format; null for a store that declares none.</param>
 /// <param name="time">The clock for timeouts.</param>
-public sealed class FormatGate(IStoreFormat? store, TimeProvider time) : IFormatGate
+public sealed partial class FormatGate(IStoreFormat? store, TimeProvider time) : IFormatGate
 {
     // The status must also answer while the store does not.
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(1);
@@ -47,7 +47,7 @@ public sealed class FormatGate(IStoreFormat? store, TimeProvider time) : IFormat
     {
         foreach (var warning in Warnings)
         {
-            Log.LogWarning("{Warning}", warning);
+            LogAboveMaxFormat(Log, warning);
         }
     }
 
@@ -156,7 +156,7 @@ public sealed class FormatGate(IStoreFormat? store, TimeProvider time) : IFormat
         // Logged first, since a write that fails may still take effect.
         if (!await IsDeclaredAsync(cause.Format, cancellationToken))
         {
-            Log.LogWarning("{Warning}", cause.DescribeRaiseFrom(_known));
+            LogRaising(Log, cause.DescribeRaiseFrom(_known));
         }
 
         // Written even if a read shows the format: an interrupted raise may have reached only some copies.
@@ -232,6 +232,16 @@ public sealed class FormatGate(IStoreFormat? store, TimeProvider time) : IFormat
             throw new UpgradeIncompleteException(format, [.. older.Order(StringComparer.Ordinal)]);
         }
     }
+
+    /// <summary>The store's format is already above <c>--max-format</c>.</summary>
+    /// <seealso href="docs/operate/upgrades.md#keep-a-rollback-possible"/>
+    [LoggerMessage(EventId = 2306, Level = LogLevel.Warning, Message = "{Warning}")]
+    private static partial void LogAboveMaxFormat(ILogger log, string warning);
+
+    /// <summary>The store's format rises, so older versions can no longer open it.</summary>
+    /// <seealso href="docs/operate/upgrades.md#keep-a-rollback-possible"/>
+    [LoggerMessage(EventId = 2307, Level = LogLevel.Warning, Message = "{Warning}")]
+    private static partial void LogRaising(ILogger log, string warning);
 }
 
 /// <summary>The other processes of a store, which may stand in the way of a newer format.</summary>

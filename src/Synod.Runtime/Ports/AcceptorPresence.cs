@@ -8,7 +8,7 @@ namespace Synod.Runtime;
 /// Any thread may use it.
 /// </summary>
 /// <remarks>Reads and writes count separately, since an acceptor with a full disk still answers reads.</remarks>
-internal sealed class AcceptorPresence
+internal sealed partial class AcceptorPresence
 {
     /// <summary>After this many failures in a row an acceptor is absent.</summary>
     public const int MaxFailures = 3;
@@ -60,7 +60,10 @@ internal sealed class AcceptorPresence
             if (breaker.IsLoggedAbsent)
             {
                 breaker.IsLoggedAbsent = false;
-                _output?.Log.LogWarning("Acceptor {Number} is back.", number);
+                if (_output is var (log, _))
+                {
+                    LogBack(log, number);
+                }
             }
         }
     }
@@ -75,7 +78,7 @@ internal sealed class AcceptorPresence
                 && (breaker.LoggedAt is not { } last || time.GetElapsedTime(last) >= LogPeriod))
             {
                 (breaker.IsLoggedAbsent, breaker.LoggedAt) = (true, time.GetTimestamp());
-                log.LogWarning("Acceptor {Number} is absent. {Reason}", number, Describe(failure));
+                LogAbsent(log, number, Describe(failure));
             }
         }
     }
@@ -88,6 +91,14 @@ internal sealed class AcceptorPresence
             : failure.Message;
 
     private Breaker BreakerOf(int number) => _breakers.GetOrAdd(number, static _ => new Breaker());
+
+    /// <seealso href="docs/operate/runbooks.md#an-acceptor-is-absent"/>
+    [LoggerMessage(EventId = 2310, Level = LogLevel.Warning, Message = "Acceptor {Number} is absent. {Reason}")]
+    private static partial void LogAbsent(ILogger log, int number, string reason);
+
+    /// <seealso href="docs/operate/repair.md#after-an-outage"/>
+    [LoggerMessage(EventId = 2311, Level = LogLevel.Warning, Message = "Acceptor {Number} is back.")]
+    private static partial void LogBack(ILogger log, int number);
 
     private sealed class Breaker
     {

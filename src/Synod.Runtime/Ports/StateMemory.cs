@@ -111,7 +111,7 @@ public sealed partial class StateMemory(ShardOptions options, ILogger log)
 
         if (warning is not null)
         {
-            log.LogWarning("{Warning}", warning);
+            LogNearLimit(log, warning, ledger);
         }
     }
 
@@ -180,6 +180,11 @@ public sealed partial class StateMemory(ShardOptions options, ILogger log)
             return read();
         }
     }
+
+    /// <summary>State in memory is near its limit. The property names the ledger that grew last.</summary>
+    /// <seealso href="docs/operate/runbooks.md#state-is-near-its-limit"/>
+    [LoggerMessage(EventId = 2219, Level = LogLevel.Warning, Message = "{Warning}")]
+    private static partial void LogNearLimit(ILogger log, string warning, LedgerName Ledger);
 }
 
 /// <summary>A silo's limit on state, and the bytes that it holds.</summary>

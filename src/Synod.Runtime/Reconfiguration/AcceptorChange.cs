@@ -15,7 +15,7 @@ namespace Synod.Runtime;
 /// <param name="timeout">How long one acceptor may take for one request.</param>
 /// <param name="entropy">Randomness.</param>
 /// <param name="time">The clock for timeouts and pauses.</param>
-public sealed class AcceptorChange(
+public sealed partial class AcceptorChange(
     StoreAcceptors store, Func<CancellationToken, IAsyncEnumerable<IMovingChain>> listShards, TimeSpan timeout, IEntropy entropy,
     TimeProvider time)
 {
@@ -98,13 +98,13 @@ public sealed class AcceptorChange(
             await store.LookForRetiredAsync(stop);
             foreach (var line in store.Unreached.Except(known))
             {
-                log.LogWarning("{Trouble}", line);
+                LogRetiredUnreached(log, line);
             }
         }
         catch (Exception e)
         {
             var level = RoundFailures.IsOutage(e) ? LogLevel.Error : LogLevel.Critical;
-            log.Log(stop.IsCancellationRequested ? LogLevel.Debug : level, e, "The retired acceptors were not looked for.");
+            LogRetiredNotChecked(log, stop.IsCancellationRequested ? LogLevel.Debug : level, e);
         }
     }
 
@@ -114,7 +114,7 @@ public sealed class AcceptorChange(
         {
             while (store.Plan is { Stage: not ChangeStage.None } plan && isInCharge() && await AdvanceAsync(plan, log, stop))
             {
-                log.LogInformation("The change of the acceptors has completed the stage {Stage}.", plan.Stage);
+                LogStageCompleted(log, plan.Stage);
             }
 
             if (_mayHaveNote && store.Plan.Stage == ChangeStage.None)
@@ -382,6 +382,19 @@ public sealed class AcceptorChange(
 
         return new Copy(settler, target);
     }
+
+    [LoggerMessage(EventId = 2312, Level = LogLevel.Information, Message = "The change of the acceptors has completed the stage {Stage}.")]
+    private static partial void LogStageCompleted(ILogger log, ChangeStage stage);
+
+    /// <summary>Erasures cannot reach a retired acceptor.</summary>
+    /// <seealso href="docs/operate/acceptors.md#retired-acceptors"/>
+    [LoggerMessage(EventId = 2313, Level = LogLevel.Warning, Message = "{Trouble}")]
+    private static partial void LogRetiredUnreached(ILogger log, string trouble);
+
+    /// <summary>It is an error in an outage, debug during a shutdown, and otherwise critical.</summary>
+    /// <seealso href="docs/operate/runbooks.md#an-acceptor-is-absent"/>
+    [LoggerMessage(EventId = 2314, Message = "The retired acceptors were not looked for.")]
+    private static partial void LogRetiredNotChecked(ILogger log, LogLevel level, Exception cause);
 
     /// <summary>A chain, and the last slot that one pass is to settle.</summary>
     /// <param name="IsHint">True if the slot is from a stored head, and not from the chain's leader.</param>

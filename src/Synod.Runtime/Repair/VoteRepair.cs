@@ -14,7 +14,7 @@ namespace Synod.Runtime;
 /// </remarks>
 /// <param name="led">Returns the shards that the process leads.</param>
 /// <param name="log">Logs the findings.</param>
-public sealed class VoteRepair(MendingPorts ports, Func<IEnumerable<Shard>> led, ILogger log)
+public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shard>> led, ILogger log)
 {
     /// <summary>The most bytes that are read in a second, of all acceptors together.</summary>
     public const int BytesPerSecond = 20_000_000;
@@ -135,7 +135,7 @@ public sealed class VoteRepair(MendingPorts ports, Func<IEnumerable<Shard>> led,
             // Leaders write alarms all the same, and no poll reports the damage that they meet.
             foreach (var damage in Own.SelectMany(own => own.Votes!.Alarms?.TakeDamage() ?? []))
             {
-                log.LogWarning("{Finding}", damage);
+                LogAlarmDamaged(log, damage);
             }
 
             return heights;
@@ -311,7 +311,7 @@ public sealed class VoteRepair(MendingPorts ports, Func<IEnumerable<Shard>> led,
         // A text may have a count that changes with each round, so a work is logged only when its failure begins.
         foreach (var trouble in _failures.Where(trouble => !before.Any(known => known.Work == trouble.Work)))
         {
-            log.LogWarning("{Trouble}", trouble.Text);
+            LogFailure(log, trouble.Text, trouble.Work);
         }
     }
 
@@ -331,10 +331,25 @@ public sealed class VoteRepair(MendingPorts ports, Func<IEnumerable<Shard>> led,
             string[] lines = [.. _finalSummaries, .. _warnings];
             foreach (var line in lines.Except(_logged))
             {
-                log.LogWarning("{Finding}", line);
+                LogFinding(log, line);
             }
 
             _logged = lines;
         }
     }
+
+    /// <summary>An acceptor has missing or damaged votes. A line that ends with "mended" needs no action.</summary>
+    /// <seealso href="docs/operate/repair.md#warnings-that-need-action"/>
+    [LoggerMessage(EventId = 2320, Level = LogLevel.Warning, Message = "{Finding}")]
+    private static partial void LogFinding(ILogger log, string finding);
+
+    /// <summary>The repair of votes or the scrub fails.</summary>
+    /// <seealso href="docs/operate/runbooks.md#the-repair-or-the-scrub-fails"/>
+    [LoggerMessage(EventId = 2321, Level = LogLevel.Warning, Message = "{Trouble}")]
+    private static partial void LogFailure(ILogger log, string trouble, BackgroundWork Work);
+
+    /// <summary>An alarm is damaged in a store whose ledgers do not sleep now.</summary>
+    /// <seealso href="docs/operate/tenants.md#troubleshooting"/>
+    [LoggerMessage(EventId = 2322, Level = LogLevel.Warning, Message = "{Finding}")]
+    private static partial void LogAlarmDamaged(ILogger log, string finding);
 }

@@ -64,8 +64,10 @@ internal sealed partial class FirstCatchUp(FollowedLedger directory, ChangesHost
         }
     }
 
+    /// <seealso href="docs/operate/runbooks.md#a-read-replica-cannot-keep-up"/>
     [LoggerMessage(
-        EventId = 2301, Level = LogLevel.Warning, Message = "{Shard} cannot be copied, so the replica's readiness does not wait for it.")]
+        EventId = 2400, Level = LogLevel.Warning,
+        Message = "{Shard} cannot be copied, so the replica's readiness does not wait for it.")]
     private static partial void LogSkipped(ILogger log, ShardKey shard);
 
     /// <summary>Runs a step with one source after the other, until it succeeds.</summary>

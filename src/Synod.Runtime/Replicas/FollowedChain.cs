@@ -261,7 +261,7 @@ internal sealed partial class FollowedChain
 
     private async ValueTask NoteProgressAsync(IBlockSource source, bool isBehind, CancellationToken stop)
     {
-        _catchUp = isBehind ? _catchUp ?? new ProgressLog($"Copying {Key}", Chain.State.Height, _ports.Time, _log) : null;
+        _catchUp = isBehind ? _catchUp ?? new ProgressLog($"Copying {Key}", Chain.State.Height, _ports.Time, _log, Key) : null;
         if (_catchUp is { } progress && progress.IsDue(Chain.State.Height))
         {
             progress.Write(Chain.State.Height, (await ProveAsync(source, 0, null, stop)).Checkpoint.Height);

@@ -336,7 +336,7 @@ internal sealed partial class FollowedLedger
                 + e.Message;
             if (_sources.NoteFailure(source))
             {
-                _log.LogWarning("{Problem}", _problems.GetValueOrDefault(source));
+                LogCannotFollow(_log, _problems.GetValueOrDefault(source), Router.Info.Name);
             }
         }
 
@@ -356,4 +356,9 @@ internal sealed partial class FollowedLedger
                 end.Cancel();
             }
         }));
+
+    /// <summary>A source cannot be followed, or the copy cannot be written. Only the first ledger that meets the failure logs it.</summary>
+    /// <seealso href="docs/operate/runbooks.md#a-read-replica-cannot-keep-up"/>
+    [LoggerMessage(EventId = 2401, Level = LogLevel.Warning, Message = "{Problem}")]
+    private static partial void LogCannotFollow(ILogger log, string? problem, LedgerName Ledger);
 }

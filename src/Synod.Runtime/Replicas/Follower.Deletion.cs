@@ -141,7 +141,7 @@ public sealed partial class Follower
         }
         catch (StoreException e)
         {
-            _log.LogWarning("The purges of some copies were not noted, so the next start checks them again: {Reason}", e.Message);
+            LogPurgesNotNoted(_log, e.Message);
         }
     }
 
@@ -193,7 +193,7 @@ public sealed partial class Follower
         }
         else if (ledger is not null && await copy.FindContradictionAsync() is { } evidence)
         {
-            _log.LogError("{Evidence}", evidence);
+            LogContradiction(_log, evidence, info.Name);
             await (isEvidence ? default : _ports.Notes.KeepEvidenceAsync(evidence));
         }
         else if (fault is not null && (KeepsDeleted || isEvidence))
@@ -213,7 +213,7 @@ public sealed partial class Follower
         {
             Close(info.Name);
             await copy.PurgeAsync(stop);
-            _log.LogInformation("The copy of the deleted ledger {Ledger} is purged.", info.Name);
+            LogPurged(_log, info.Name);
         }
 
         return null;
@@ -227,4 +227,18 @@ public sealed partial class Follower
             CopyRole.Of(shard).Close();
         }
     }
+
+    /// <seealso href="docs/operate/runbooks.md#a-read-replica-cannot-keep-up"/>
+    [LoggerMessage(
+        EventId = 2405, Level = LogLevel.Warning,
+        Message = "The purges of some copies were not noted, so the next start checks them again: {Reason}")]
+    private static partial void LogPurgesNotNoted(ILogger log, string reason);
+
+    [LoggerMessage(EventId = 2406, Level = LogLevel.Information, Message = "The copy of the deleted ledger {Ledger} is purged.")]
+    private static partial void LogPurged(ILogger log, LedgerName ledger);
+
+    /// <summary>A ledger's deletion contradicts its copy, which is kept as evidence.</summary>
+    /// <seealso href="docs/operate/followers.md#detect-a-forked-history"/>
+    [LoggerMessage(EventId = 2407, Level = LogLevel.Error, Message = "{Evidence}")]
+    private static partial void LogContradiction(ILogger log, Discrepancy evidence, LedgerName Ledger);
 }

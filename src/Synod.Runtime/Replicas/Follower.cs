@@ -282,7 +282,7 @@ public sealed partial class Follower : LedgerService, ILedgerService
         }
         catch (StoreException e)
         {
-            _log.LogWarning("The heads of some copies were not stored, which the next start makes up for: {Reason}", e.Message);
+            LogHeadsNotStored(_log, e.Message);
         }
     }
 
@@ -345,6 +345,12 @@ public sealed partial class Follower : LedgerService, ILedgerService
         {
             Sleeping = OpenCopies.MayClose(ledger.Router.Info) && state.Height > 0 ? SleepingHead.Of(shard.Key.Ledger, state) : null,
         }));
+
+    /// <seealso href="docs/operate/runbooks.md#a-read-replica-cannot-keep-up"/>
+    [LoggerMessage(
+        EventId = 2404, Level = LogLevel.Warning,
+        Message = "The heads of some copies were not stored, which the next start makes up for: {Reason}")]
+    private static partial void LogHeadsNotStored(ILogger log, string reason);
 }
 
 /// <summary>The end of a read replica's copy of a shard.</summary>

@@ -6,7 +6,7 @@ namespace Synod.Runtime;
 /// <summary>
 /// The sources of a read replica. One that has lied about any ledger is dropped for all, as long as the evidence is kept.
 /// </summary>
-internal sealed class FollowerSources(FollowerPorts ports, BackgroundTasks background, ILogger log)
+internal sealed partial class FollowerSources(FollowerPorts ports, BackgroundTasks background, ILogger log)
 {
     private readonly Dictionary<IBlockSource, CancellationTokenSource> _dropped =
         ports.Sources.ToDictionary(source => source, _ => new CancellationTokenSource());
@@ -49,7 +49,7 @@ internal sealed class FollowerSources(FollowerPorts ports, BackgroundTasks backg
     /// <summary>Reports and keeps evidence against a source, and ends all following of it.</summary>
     public async Task DropAsync(IBlockSource source, Discrepancy evidence)
     {
-        log.LogError("{Evidence}", evidence);
+        LogDropped(log, evidence, evidence.Shard);
         var keeping = ports.Notes.KeepEvidenceAsync(evidence);
         _dropped[source].Cancel();
         try
@@ -58,7 +58,18 @@ internal sealed class FollowerSources(FollowerPorts ports, BackgroundTasks backg
         }
         catch (StoreException e)
         {
-            log.LogError("The evidence against {Source} cannot be saved, and will be lost at a restart: {Reason}", source.Name, e.Message);
+            LogEvidenceNotSaved(log, source.Name, e.Message, evidence.Shard);
         }
     }
+
+    /// <summary>A source has sent false data or another history, and is no longer followed.</summary>
+    /// <seealso href="docs/operate/followers.md#detect-a-forked-history"/>
+    [LoggerMessage(EventId = 2408, Level = LogLevel.Error, Message = "{Evidence}")]
+    private static partial void LogDropped(ILogger log, Discrepancy evidence, string Shard);
+
+    /// <seealso href="docs/operate/runbooks.md#a-read-replica-cannot-keep-up"/>
+    [LoggerMessage(
+        EventId = 2409, Level = LogLevel.Error,
+        Message = "The evidence against {Source} cannot be saved, and will be lost at a restart: {Reason}")]
+    private static partial void LogEvidenceNotSaved(ILogger log, string source, string reason, string Shard);
 }

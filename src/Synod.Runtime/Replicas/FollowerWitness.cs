@@ -9,7 +9,7 @@ namespace Synod.Runtime;
 /// A read replica as a witness of C2SP tlog-witness (docs/operate/witnesses.md). It cosigns only trees that are in its copy, so its
 /// cosignature also says that it has executed and stored every entry.
 /// </summary>
-public sealed class FollowerWitness
+public sealed partial class FollowerWitness
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
     private static readonly WitnessAnswer UnknownLog = new(HttpStatusCode.NotFound, "This witness does not know that log.\n");
@@ -102,7 +102,7 @@ public sealed class FollowerWitness
         if (isCopied == false && _forks.TryAdd(
             shard.Key, $"The service's key has signed another history of {shard.Key}. This witness has refused:\n{request.Note}".TrimEnd()))
         {
-            _log.LogWarning("{Trouble}", _forks[shard.Key]);
+            LogFork(_log, _forks[shard.Key], shard.Key);
         }
 
         return refusal ?? isCopied switch
@@ -172,4 +172,9 @@ public sealed class FollowerWitness
     // Null before the first block, and in a consortium.
     private static string? OriginOf(FollowedChain chain) =>
         chain.Shard.Read(state => state.Signers.Members is null ? state.Signers.Newest?.Origin : null);
+
+    /// <summary>A read replica that is a witness was offered another history, and has refused it.</summary>
+    /// <seealso href="docs/operate/followers.md#detect-a-forked-history"/>
+    [LoggerMessage(EventId = 2712, Level = LogLevel.Warning, Message = "{Trouble}")]
+    private static partial void LogFork(ILogger log, string trouble, ShardKey Shard);
 }

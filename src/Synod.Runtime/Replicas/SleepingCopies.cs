@@ -7,7 +7,7 @@ namespace Synod.Runtime;
 /// Keeps the copies of ledgers up to date that sleep at their source (docs/operate/followers.md, "Sleeping ledgers"). They have no loop.
 /// A copy is opened for a read, or if a source's head differs from its own, and is closed when it is idle.
 /// </summary>
-internal sealed class SleepingCopies(ChangesHost host, FollowerSources sources, ILogger log)
+internal sealed partial class SleepingCopies(ChangesHost host, FollowerSources sources, ILogger log)
 {
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan TrimPeriod = TimeSpan.FromHours(1);
@@ -131,7 +131,7 @@ internal sealed class SleepingCopies(ChangesHost host, FollowerSources sources, 
             + $"Ledgers that wait to be copied or compared: at least {Waiting}.";
         if (_backlogWarning.Length == 0)
         {
-            log.LogWarning("{Problem}", warning);
+            LogBehind(log, warning);
         }
 
         _backlogWarning = [warning];
@@ -144,7 +144,7 @@ internal sealed class SleepingCopies(ChangesHost host, FollowerSources sources, 
         Array.ForEach(host.Rows.TakeDamage(), _findings.AddLoss);
         foreach (var finding in _findings.TakeUnlogged())
         {
-            log.LogWarning("{Finding}", finding);
+            LogHeadDamaged(log, finding);
         }
     }
 
@@ -229,4 +229,14 @@ internal sealed class SleepingCopies(ChangesHost host, FollowerSources sources, 
             _failures.Report(work, new Trouble(BackgroundWork.Following, problem), e);
         }
     }
+
+    /// <summary>Ledgers have waited 30 seconds to be copied or compared.</summary>
+    /// <seealso href="docs/operate/runbooks.md#a-read-replica-cannot-keep-up"/>
+    [LoggerMessage(EventId = 2402, Level = LogLevel.Warning, Message = "{Problem}")]
+    private static partial void LogBehind(ILogger log, string problem);
+
+    /// <summary>A row with a copy's head is damaged.</summary>
+    /// <seealso href="docs/operate/runbooks.md#a-read-replica-cannot-keep-up"/>
+    [LoggerMessage(EventId = 2403, Level = LogLevel.Warning, Message = "{Finding}")]
+    private static partial void LogHeadDamaged(ILogger log, string finding);
 }

@@ -10,7 +10,7 @@ namespace Synod.Runtime;
 /// </remarks>
 /// <param name="isStrict">See <see cref="ShardOptions.Strict"/>.</param>
 /// <param name="log">Gets the warnings.</param>
-public sealed class AmbiguityGuard(bool isStrict, ILogger log)
+public sealed partial class AmbiguityGuard(bool isStrict, ILogger log)
 {
     // A leader of version 1.6 refuses every lookup.
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromMinutes(1);
@@ -172,8 +172,13 @@ public sealed class AmbiguityGuard(bool isStrict, ILogger log)
         if (_warned.TryAdd(ambiguity.Kind, true))
         {
             var remedy = ambiguity.Kind == AmbiguityKind.MissingShare ? "" : " --strict (Strict in .NET) refuses such requests.";
-            log.LogWarning(
-                "Ledger {Ledger} got an ambiguous request. {Reason} This is logged once.", ledger.Info.Name, ambiguity.Text + remedy);
+            LogAmbiguous(log, ledger.Info.Name, ambiguity.Text + remedy);
         }
     }
+
+    /// <seealso href="docs/operate/runbooks.md#a-request-was-ambiguous"/>
+    [LoggerMessage(
+        EventId = 2220, Level = LogLevel.Warning,
+        Message = "Ledger {Ledger} got an ambiguous request. {Reason} This is logged once.")]
+    private static partial void LogAmbiguous(ILogger log, LedgerName ledger, string reason);
 }

@@ -9,7 +9,7 @@ namespace Synod.Runtime;
 /// since its state is unknown. Loops run on the caller's scheduler, and nothing is kept of one that was told to stop.
 /// </remarks>
 /// <param name="log">Gets each failure when it begins.</param>
-public sealed class BackgroundTasks(ILogger log)
+public sealed partial class BackgroundTasks(ILogger log)
 {
     private readonly ConcurrentQueue<Func<IEnumerable<Trouble>>> _sources = [];
     private readonly ConcurrentDictionary<object, Trouble> _stopped = new();
@@ -43,7 +43,7 @@ public sealed class BackgroundTasks(ILogger log)
         {
             var key = new object();
             var text = $"The background task '{work.ToString().ToLowerInvariant()}' has stopped until a restart. {e.Message}";
-            log.LogCritical(e, "{Trouble}", text);
+            LogStopped(log, e, text, work);
             _stopped[key] = new Trouble(work, text);
             stop.Register(() => _stopped.TryRemove(key, out _));
         }
@@ -63,4 +63,9 @@ public sealed class BackgroundTasks(ILogger log)
             _rounds.Report(harm, new Trouble(work, $"{harm} {e.Message}"), e);
         }
     }
+
+    /// <summary>A background task has stopped until a restart.</summary>
+    /// <seealso href="docs/operate/runbooks.md#an-unexpected-error-is-logged"/>
+    [LoggerMessage(EventId = 2602, Level = LogLevel.Critical, Message = "{Trouble}")]
+    private static partial void LogStopped(ILogger log, Exception cause, string trouble, BackgroundWork Work);
 }

@@ -17,7 +17,7 @@ namespace Synod.Runtime;
 /// <param name="followed">The shards that it stands by for.</param>
 /// <param name="reachAsync">Returns the store's ledgers, as soon as this process can reach them.</param>
 /// <param name="log">Gets the warnings, and the reason for the fence.</param>
-public sealed class Fencing(
+public sealed partial class Fencing(
     string origin, IFollowerProbe probe, Func<IEnumerable<Shard>> led, Func<IEnumerable<ShardStandby>> followed,
     Func<CancellationToken, Task<LedgerService>> reachAsync, ILogger log)
 {
@@ -200,9 +200,7 @@ public sealed class Fencing(
             SetFence(Explain(successor, key));
             if (!await TrySaveFenceAsync(service, FindNote(successor, key)!.ToString(), cancellationToken))
             {
-                log.LogWarning(
-                    "Not every ledger has saved that this store was replaced. After a restart it may serve again if no read replica is "
-                    + "reachable.");
+                LogFenceNotSaved(log);
             }
         }
     }
@@ -224,7 +222,7 @@ public sealed class Fencing(
     private void SetFence(string reason)
     {
         _fence = $"{reason} {WayOut}";
-        log.LogError("{Reason}", _fence);
+        LogFenced(log, _fence);
         _asked.TrySetResult();
     }
 
@@ -261,7 +259,7 @@ public sealed class Fencing(
     {
         foreach (var warning in warnings.Except(_warnings))
         {
-            log.LogWarning("{Warning}", warning);
+            LogWarning(log, warning);
         }
 
         _warnings = warnings;
@@ -331,6 +329,23 @@ public sealed class Fencing(
 
     // Only a change that the key itself has signed counts, so no read replica can stop the service without that key.
     private static SignedNote? FindNote(FollowerAnswer answer, VerifierKey key) => TrustedKeys.FindChange(key, answer.KeyChanges ?? "");
+
+    /// <summary>Another store has replaced this one.</summary>
+    /// <seealso href="docs/operate/runbooks.md#another-process-has-taken-over"/>
+    [LoggerMessage(EventId = 2620, Level = LogLevel.Error, Message = "{Reason}")]
+    private static partial void LogFenced(ILogger log, string reason);
+
+    /// <seealso href="docs/operate/runbooks.md#another-process-has-taken-over"/>
+    [LoggerMessage(
+        EventId = 2621, Level = LogLevel.Warning,
+        Message = "Not every ledger has saved that this store was replaced. After a restart it may serve again if no read replica is "
+            + "reachable.")]
+    private static partial void LogFenceNotSaved(ILogger log);
+
+    /// <summary>Another service claims to have replaced this one, or the list of read replicas has a problem.</summary>
+    /// <seealso href="docs/operate/timelines.md#fencing"/>
+    [LoggerMessage(EventId = 2622, Level = LogLevel.Warning, Message = "{Warning}")]
+    private static partial void LogWarning(ILogger log, string warning);
 }
 
 /// <summary>The present verifier key of a shard, read after leadership is confirmed.</summary>

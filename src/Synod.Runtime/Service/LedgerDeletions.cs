@@ -8,7 +8,7 @@ namespace Synod.Runtime;
 /// <see cref="OutcomeUnknownException"/>, the directory's leader completes the step if it was chosen. An answer has the newest state,
 /// which a concurrent call may have changed again.
 /// </remarks>
-public sealed class LedgerDeletions
+public sealed partial class LedgerDeletions
 {
     private readonly LedgerService _service;
     private readonly IShard _directory;
@@ -68,7 +68,7 @@ public sealed class LedgerDeletions
         var result = (await _directory.SubmitAsync([step], cancellationToken))[0];
         if (result is CommandResult.Done { IsRepeat: false })
         {
-            _ports!.Log.LogInformation("The ledger {Ledger} is {State}.", step.Name, step.State);
+            LogStateChanged(_ports!.Log, step.Name, step.State);
         }
 
         return result is not CommandResult.Refused { Why.Code: RefusalCode.Undecided } && IsDone(result);
@@ -215,6 +215,10 @@ public sealed class LedgerDeletions
             deletion, await new LedgerPurge(deletion, store, options.AcceptorTimeout, time).FindMissingAsync(cancellationToken),
             (store as StoreAcceptors)?.Unreached ?? [], followers);
     }
+
+    /// <summary>A step of a deletion, or its reversal.</summary>
+    [LoggerMessage(EventId = 2221, Level = LogLevel.Information, Message = "The ledger {Ledger} is {State}.")]
+    private static partial void LogStateChanged(ILogger log, LedgerName ledger, LedgerState state);
 }
 
 /// <summary>A ledger's deletion, and the places that may still have its blocks.</summary>

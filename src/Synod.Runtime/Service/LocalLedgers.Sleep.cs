@@ -45,7 +45,7 @@ public sealed partial class LocalLedgers
             catch (Exception e) when (e is NoQuorumException or StoreException)
             {
                 // Opening all ledgers instead may take more memory than there is.
-                log.LogWarning("The alarms cannot be read, so the start waits: {Reason}", e.Message);
+                LogAlarmsUnreadable(log, e.Message);
                 await Task.Delay(RetryPause, _ports.Time, cancellationToken);
             }
         }
@@ -94,4 +94,8 @@ public sealed partial class LocalLedgers
             }
         }
     }
+
+    /// <seealso href="docs/operate/runbooks.md#a-start-waits"/>
+    [LoggerMessage(EventId = 2610, Level = LogLevel.Warning, Message = "The alarms cannot be read, so the start waits: {Reason}")]
+    private static partial void LogAlarmsUnreadable(ILogger log, string reason);
 }

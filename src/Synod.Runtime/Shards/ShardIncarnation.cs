@@ -40,7 +40,7 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
         _identity = identity;
         _ports = ports;
         _options = options;
-        _failures = new RoundFailures(log);
+        _failures = new RoundFailures(log, key);
         _mailbox = new Mailbox(options.MaxWaitingCommands, onAnswered: () => _deadline!.ForgetAnswered());
         _acceptors = new ShardAcceptors(key, ports, options);
 

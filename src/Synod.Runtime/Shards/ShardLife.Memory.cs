@@ -54,6 +54,7 @@ internal sealed partial class ShardLife
         }
     }
 
+    /// <seealso href="docs/operate/runbooks.md#a-ledger-ran-out-of-memory"/>
     [LoggerMessage(EventId = 2200, Level = LogLevel.Error, Message = "{Shard} has dropped its state: {Reason}")]
     private static partial void LogDropped(ILogger log, Exception? cause, ShardKey shard, string reason);
 

@@ -156,11 +156,11 @@ internal sealed partial class ShardLife(
 
         if (lineage.TryNoteRecovery(recovery))
         {
-            log.LogInformation("{Shard} is at block {Height}, {Entries} entries.", key, state.Height, state.TreeSize);
+            LogOpened(log, key, state.Height, state.TreeSize);
         }
         else
         {
-            log.LogInformation("{Shard} answers again, at block {Height}.", key, state.Height);
+            LogResumed(log, key, state.Height);
         }
     }
 
@@ -179,7 +179,7 @@ internal sealed partial class ShardLife(
         // A failed retry is no news, and an outage may last for days.
         var isNews = _unavailable?.Reason != reason || _unavailable.InnerException?.GetType() != why.GetType();
         Refuse(new UnavailableException(reason, why.Message, why), readOnly);
-        log.Log(isNews ? LogLevel.Warning : LogLevel.Debug, "{Shard} does not answer: {Reason}", key, why.Message);
+        LogSuspended(log, isNews ? LogLevel.Warning : LogLevel.Debug, key, why.Message);
     }
 
     /// <summary>Suspends the shard after a failure that is <see cref="VoteDamage"/>, and waits before the next recovery.</summary>
@@ -189,7 +189,7 @@ internal sealed partial class ShardLife(
             + why.Message;
         if (Damage is null)
         {
-            log.LogError("{Reason}", message);
+            LogAwaitsRepair(log, message, key);
         }
 
         // An open turn would count as a stall of this process.
@@ -232,7 +232,7 @@ internal sealed partial class ShardLife(
     {
         End(new UnavailableException(UnavailableReason.Stopped, why.Message, why));
         _isStopped = true;
-        log.LogCritical(why, "{Shard} has stopped: {Reason}", key, why.Message);
+        LogStopped(log, why, key, why.Message);
     }
 
     /// <summary>Ends the shard, and fails all waiting callers.</summary>
@@ -298,6 +298,26 @@ internal sealed partial class ShardLife(
         ports.Entropy.Fill(random);
         return TimeSpan.FromMilliseconds(pause * (1 + (random[0] / 256.0)));
     }
+
+    [LoggerMessage(EventId = 2201, Level = LogLevel.Information, Message = "{Shard} is at block {Height}, {Entries} entries.")]
+    private static partial void LogOpened(ILogger log, ShardKey shard, ulong height, ulong entries);
+
+    [LoggerMessage(EventId = 2202, Level = LogLevel.Information, Message = "{Shard} answers again, at block {Height}.")]
+    private static partial void LogResumed(ILogger log, ShardKey shard, ulong height);
+
+    /// <summary>It is a warning for a new cause, and debug for each failed retry.</summary>
+    /// <seealso href="docs/operate/runbooks.md#a-shard-does-not-answer"/>
+    [LoggerMessage(EventId = 2203, Message = "{Shard} does not answer: {Reason}")]
+    private static partial void LogSuspended(ILogger log, LogLevel level, ShardKey shard, string reason);
+
+    /// <summary>A ledger is unavailable until a damaged vote is repaired.</summary>
+    /// <seealso href="docs/operate/runbooks.md#one-ledger-is-damaged"/>
+    [LoggerMessage(EventId = 2204, Level = LogLevel.Error, Message = "{Reason}")]
+    private static partial void LogAwaitsRepair(ILogger log, string reason, ShardKey Shard);
+
+    /// <seealso href="docs/operate/runbooks.md#a-shard-has-stopped"/>
+    [LoggerMessage(EventId = 2205, Level = LogLevel.Critical, Message = "{Shard} has stopped: {Reason}")]
+    private static partial void LogStopped(ILogger log, Exception cause, ShardKey shard, string reason);
 }
 
 /// <summary>The newest block when writing last failed, and the newest acceptor set that the chain names up to it.</summary>

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Runtime;
 
 /// <summary>A running standby.</summary>
-internal sealed class RunningStandby : IAsyncDisposable
+internal sealed partial class RunningStandby : IAsyncDisposable
 {
     // A leader's push and its vote travel apart, so the push may be some blocks ahead.
     private const int MaxAhead = 4;
@@ -111,7 +111,7 @@ internal sealed class RunningStandby : IAsyncDisposable
         }
         catch (Exception e)
         {
-            _log.LogCritical(e, "The first read of {Shard} has failed: {Reason}", Standby.Key, e.Message);
+            LogFirstReadFailed(_log, e, Standby.Key, e.Message);
             return null;
         }
         finally
@@ -119,4 +119,8 @@ internal sealed class RunningStandby : IAsyncDisposable
             replays.Release();
         }
     }
+
+    /// <seealso href="docs/operate/runbooks.md#an-unexpected-error-is-logged"/>
+    [LoggerMessage(EventId = 2111, Level = LogLevel.Critical, Message = "The first read of {Shard} has failed: {Reason}")]
+    private static partial void LogFirstReadFailed(ILogger log, Exception cause, ShardKey shard, string reason);
 }

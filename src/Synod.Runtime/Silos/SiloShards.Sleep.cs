@@ -76,7 +76,7 @@ internal sealed partial class SiloShards
             catch (Exception e) when (e is NoQuorumException or StoreException)
             {
                 _cluster.ReportStart($"The silo cannot read the alarms of sleeping ledgers: {e.Message}");
-                _log.LogWarning("The alarms cannot be read, so the start waits: {Reason}", e.Message);
+                LogAlarmsUnreadable(_log, e.Message);
                 await Task.Delay(LookPeriod, _ports.SiloTime, cancellationToken);
             }
         }
@@ -88,4 +88,8 @@ internal sealed partial class SiloShards
 
     private static IEnumerable<ShardKey> ShardsOf(LedgerInfo ledger) =>
         Enumerable.Range(0, ledger.Shards).Select(number => new ShardKey(ledger.Name, number));
+
+    /// <seealso href="docs/operate/runbooks.md#a-start-waits"/>
+    [LoggerMessage(EventId = 2110, Level = LogLevel.Warning, Message = "The alarms cannot be read, so the start waits: {Reason}")]
+    private static partial void LogAlarmsUnreadable(ILogger log, string reason);
 }

@@ -298,7 +298,7 @@ internal sealed partial class SiloShards : IDisposable
             var stall = late.Select(one => one.Stall).FirstOrDefault(why => why is not null);
             var progress = $"{string.Join(", ", heights)}. {stall}".TrimEnd();
             _cluster.ReportStart($"The silo reads {late.Length} of {all.Length} shards before it joins: {progress}");
-            _log.LogInformation("Reading {Late} of {All} shards before joining: {Progress}", late.Length, all.Length, progress);
+            LogReading(_log, late.Length, all.Length, progress);
         }
     }
 
@@ -366,9 +366,7 @@ internal sealed partial class SiloShards : IDisposable
         _failures = failed is null ? 0 : _failures + 1;
         if (_failures == maxFailures && _cluster.HasOthers)
         {
-            _log.LogCritical(
-                "The silo leaves the cluster, since {Shard} cannot keep its index here: {Reason}",
-                failed!.Key, failed.Unavailable?.Message);
+            LogLeaving(_log, failed!.Key, failed.Unavailable?.Message);
             _cluster.Leave();
         }
     }
@@ -461,6 +459,15 @@ internal sealed partial class SiloShards : IDisposable
             }
         }
     }
+
+    [LoggerMessage(EventId = 2108, Level = LogLevel.Information, Message = "Reading {Late} of {All} shards before joining: {Progress}")]
+    private static partial void LogReading(ILogger log, int late, int all, string progress);
+
+    /// <seealso href="docs/operate/runbooks.md#a-silo-has-left-the-cluster"/>
+    [LoggerMessage(
+        EventId = 2109, Level = LogLevel.Critical,
+        Message = "The silo leaves the cluster, since {Shard} cannot keep its index here: {Reason}")]
+    private static partial void LogLeaving(ILogger log, ShardKey shard, string? reason);
 
     private sealed record Led(IShardActivation Leader)
     {

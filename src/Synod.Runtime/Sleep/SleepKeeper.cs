@@ -139,7 +139,7 @@ internal sealed partial class SleepKeeper
 
                 foreach (var finding in _watch.Findings.TakeUnlogged())
                 {
-                    _host.Log.LogWarning("{Finding}", finding);
+                    LogFinding(_host.Log, finding);
                 }
 
                 await Task.Delay(FindPause(), time, stop);
@@ -497,4 +497,9 @@ internal sealed partial class SleepKeeper
 
         _failures.Report(harm, new Trouble(BackgroundWork.Sleep, $"{harm} {failure}"), cause);
     }
+
+    /// <summary>An alarm of a sleeping ledger is damaged or was lost.</summary>
+    /// <seealso href="docs/operate/tenants.md#troubleshooting"/>
+    [LoggerMessage(EventId = 2611, Level = LogLevel.Warning, Message = "{Finding}")]
+    private static partial void LogFinding(ILogger log, string finding);
 }

@@ -14,7 +14,7 @@ namespace Synod.Server.Shared;
 /// Verifies tokens with the keys that their provider publishes. It fetches them at the start, retrying until the provider answers, and
 /// later as often as ASP.NET Core does: every twelve hours, and when a token names a key that is new.
 /// </summary>
-internal sealed class TokenVerifier : BackgroundService, ITokenVerifier
+internal sealed partial class TokenVerifier : BackgroundService, ITokenVerifier
 {
     private static readonly TimeSpan UntilAskedAgain = TimeSpan.FromSeconds(10);
 
@@ -91,9 +91,7 @@ internal sealed class TokenVerifier : BackgroundService, ITokenVerifier
             {
                 _trouble =
                     $"No token is accepted, because the provider '{_options.Issuer}' does not answer: {e.GetBaseException().Message}";
-                _log.LogWarning(
-                    "Only API keys are accepted, because the signing keys of the provider '{Issuer}' cannot be loaded: {Reason}",
-                    _options.Issuer, e.GetBaseException().Message);
+                LogProviderAway(_log, _options.Issuer, e.GetBaseException().Message);
             }
 
             _asked.TrySetResult();
@@ -143,4 +141,10 @@ internal sealed class TokenVerifier : BackgroundService, ITokenVerifier
 
     private static string? TextOf(JsonWebToken token, string claim) =>
         token.TryGetPayloadValue<string>(claim, out var text) && text.Length > 0 ? text : null;
+
+    /// <seealso href="docs/operate/runbooks.md#the-identity-provider-does-not-answer"/>
+    [LoggerMessage(
+        EventId = 2805, Level = LogLevel.Warning,
+        Message = "Only API keys are accepted, because the signing keys of the provider '{Issuer}' cannot be loaded: {Reason}")]
+    private static partial void LogProviderAway(ILogger log, string? issuer, string reason);
 }

@@ -125,13 +125,18 @@ public sealed partial class MemberNetwork : IMemberNetwork, IAsyncDisposable
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "No connection to the member {Member} at {Address}: {Reason}")]
+    /// <seealso href="docs/operate/consortium.md#failures-and-recovery"/>
+    [LoggerMessage(EventId = 2703, Level = LogLevel.Warning, Message = "No connection to the member {Member} at {Address}: {Reason}")]
     private partial void LogUnreachable(string member, string? address, string reason);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "The connection to the member {Member} failed unexpectedly, and is dialled again.")]
+    /// <seealso href="docs/operate/runbooks.md#an-unexpected-error-is-logged"/>
+    [LoggerMessage(
+        EventId = 2704, Level = LogLevel.Error,
+        Message = "The connection to the member {Member} failed unexpectedly, and is dialled again.")]
     private partial void LogSendingFailed(Exception failure, string member);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "An incoming connection on the members' port failed unexpectedly.")]
+    /// <seealso href="docs/operate/runbooks.md#an-unexpected-error-is-logged"/>
+    [LoggerMessage(EventId = 2705, Level = LogLevel.Error, Message = "An incoming connection on the members' port failed unexpectedly.")]
     private partial void LogReceivingFailed(Exception failure);
 
     /// <summary>The connections of one ledger.</summary>

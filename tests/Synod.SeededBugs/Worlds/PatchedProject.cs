@@ -107,15 +107,31 @@ internal sealed class PatchedProject
     private static SyntaxTree Parse(string file, string text) =>
         CSharpSyntaxTree.ParseText(SourceText.From(WithoutGenerators(text)), ParseOptions, file);
 
-    // No source generators run here. A generated regular expression becomes an ordinary one. A generated log method logs its name at its
-    // level, which is what checkers look at. That method must be static, with the logger as its first parameter.
+    // No source generators run here. A generated regular expression becomes an ordinary one, and a generated log method a plain call.
     private static string WithoutGenerators(string text)
     {
         text = Regex.Replace(text, @"\[GeneratedRegex(\(.*\))\]\s+(.*) partial (Regex \w+\(\));", "$2 $3 => new$1;");
         return Regex.Replace(
             text,
-            @"\[LoggerMessage\([^;]*?Level = (LogLevel\.\w+)[\s\S]*?\)\]\s+(\w+ static) partial (void (\w+)\(\s*ILogger (\w+)[^;]*);",
-            "$2 $3 => $5.Log($1, nameof($4));");
+            @"\[LoggerMessage\(\s*EventId = (?<id>\d+),(?: Level = (?<level>LogLevel\.\w+),)?\s+Message = (?<message>[\s\S]*?)\)\]\s+"
+                + @"private static partial (?<signature>void \w+\([^;]*\));",
+            ToPlainLogCall);
+    }
+
+    // Keeps the level, the exception and the text, which checkers and transcripts need.
+    private static string ToPlainLogCall(Match method)
+    {
+        var signature = method.Groups["signature"].Value;
+        var message = method.Groups["message"].Value;
+        var level = method.Groups["level"].Success ? method.Groups["level"].Value : ParameterOfType("LogLevel");
+        var exception = ParameterOfType("Exception") ?? "(Exception?)null";
+        var values = Regex.Matches(message, @"\{(\w)(\w*)")
+            .Select(placeholder => placeholder.Groups[1].Value.ToLowerInvariant() + placeholder.Groups[2].Value);
+        return $"private static {signature} => {ParameterOfType("ILogger")}.Log("
+            + $"{level}, new EventId({method.Groups["id"].Value}), {exception}, {message}, [{string.Join(", ", values)}]);";
+
+        string? ParameterOfType(string type) =>
+            Regex.Match(signature, $@"\b{type}\?? (\w+)") is { Success: true } parameter ? parameter.Groups[1].Value : null;
     }
 
     // The identity must be that of the built project: the other projects ask for it by name and version.

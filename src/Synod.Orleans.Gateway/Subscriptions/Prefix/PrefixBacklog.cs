@@ -181,6 +181,8 @@ internal sealed partial class PrefixBacklog(FeedContext context, SubscriptionPac
         }
     }
 
+    /// <summary>It is a warning while the ledger is unavailable, and otherwise an error.</summary>
+    /// <seealso href="docs/operate/runbooks.md#a-subscription-or-an-event-handler-fails"/>
     [LoggerMessage(EventId = 2511, Message = "The subscription '{Subscription}' has failed for '{Ledger}', and tries again. {Problem}")]
     private static partial void LogFailure(
         ILogger log, LogLevel level, string subscription, LedgerName ledger, string problem, Exception exception);

@@ -189,6 +189,8 @@ internal abstract partial class PrefixSubscriptionGrain : Grain, IPrefixSubscrip
         _failure = failure;
     }
 
+    /// <summary>It is a warning while the ledger is unavailable, and otherwise an error.</summary>
+    /// <seealso href="docs/operate/runbooks.md#a-subscription-or-an-event-handler-fails"/>
     [LoggerMessage(EventId = 2513, Message = "The subscription '{Subscription}' cannot watch its ledgers, and tries again. {Problem}")]
     private static partial void LogFailure(ILogger log, LogLevel level, string subscription, string problem, Exception exception);
 

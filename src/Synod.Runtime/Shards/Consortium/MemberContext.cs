@@ -6,7 +6,7 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>A member's links under one list, and its knowledge of the others. It outlasts failures of the loop.</summary>
-internal sealed class MemberContext(MemberPorts ports, IMemberJournal journal, TimeProvider time, ILogger log) : IDisposable
+internal sealed partial class MemberContext(MemberPorts ports, IMemberJournal journal, TimeProvider time, ILogger log) : IDisposable
 {
     private const int InboxBytes = 32 << 20;
 
@@ -146,7 +146,7 @@ internal sealed class MemberContext(MemberPorts ports, IMemberJournal journal, T
         {
             Journal.Write(EvidenceName(member), Encoding.UTF8.GetBytes(evidence.Text));
             Note(member, view => view with { Evidence = evidence });
-            log.LogWarning("The member {Member} of {Origin} lies: {Lie}.", evidence.Member, evidence.Origin, evidence.Lie);
+            LogConvicted(log, evidence.Member, evidence.Origin, evidence.Lie);
         }
     }
 
@@ -185,4 +185,8 @@ internal sealed class MemberContext(MemberPorts ports, IMemberJournal journal, T
             _views[member] = change(_views[member]);
         }
     }
+
+    /// <seealso href="docs/operate/consortium.md#evidence-of-misbehavior"/>
+    [LoggerMessage(EventId = 2700, Level = LogLevel.Warning, Message = "The member {Member} of {Origin} lies: {Lie}.")]
+    private static partial void LogConvicted(ILogger log, string member, string origin, string lie);
 }

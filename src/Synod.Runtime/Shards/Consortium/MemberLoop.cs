@@ -11,8 +11,8 @@ namespace Synod.Runtime;
 /// <param name="newProbes">Makes the probes of a seat.</param>
 /// <param name="erase">Carries out an erasure in the stored blocks.</param>
 /// <param name="log">Gets each warning when it begins.</param>
-internal sealed class MemberLoop(
-    ListChange change, MemberChain chain, Mailbox mailbox, OwnOrders orders, Func<MemberContext, MemberProbes> newProbes,
+internal sealed partial class MemberLoop(
+    ShardKey shard, ListChange change, MemberChain chain, Mailbox mailbox, OwnOrders orders, Func<MemberContext, MemberProbes> newProbes,
     Func<MetadataErased, ValueTask> erase, ILogger log)
 {
     // The seconds that a warning lasts before it is logged. Each start and each change has some for a moment.
@@ -139,7 +139,12 @@ internal sealed class MemberLoop(
         _warnings = change.Warnings.ToDictionary(warning => warning, warning => _warnings.GetValueOrDefault(warning) + 1);
         foreach (var (warning, _) in _warnings.Where(warning => warning.Value == QuietReminders))
         {
-            log.LogWarning("{Trouble}", warning);
+            LogTrouble(log, warning, shard);
         }
     }
+
+    /// <summary>A warning of a consortium ledger's status has lasted three seconds.</summary>
+    /// <seealso href="docs/operate/consortium.md#failures-and-recovery"/>
+    [LoggerMessage(EventId = 2701, Level = LogLevel.Warning, Message = "{Trouble}")]
+    private static partial void LogTrouble(ILogger log, string trouble, ShardKey Shard);
 }

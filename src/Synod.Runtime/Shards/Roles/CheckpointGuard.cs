@@ -8,7 +8,7 @@ namespace Synod.Runtime;
 /// sign a second block of the same height, unless its index is ahead.
 /// </summary>
 /// <param name="origin">The origin under which the store signs this shard now.</param>
-internal sealed class CheckpointGuard(ShardKey shard, string origin, ShardPorts ports, ILogger log)
+internal sealed partial class CheckpointGuard(ShardKey shard, string origin, ShardPorts ports, ILogger log)
 {
     private StoredCheckpoint? _stored;
     private bool _wasRead;
@@ -71,9 +71,7 @@ internal sealed class CheckpointGuard(ShardKey shard, string origin, ShardPorts 
             return;
         }
 
-        log.LogWarning(
-            "The stored checkpoint of {Shard} for block {Height} is damaged or left from before a restore, and is replaced.",
-            shard, stored.Height);
+        LogReplaced(log, shard, stored.Height);
         await TryAsync(
             (checkpoints, token) => checkpoints.DeleteAsync(shard, stored, token).AsTask(), "cannot be deleted", cancellationToken);
     }
@@ -110,8 +108,19 @@ internal sealed class CheckpointGuard(ShardKey shard, string origin, ShardPorts 
         {
             // Each retry of the recovery comes here, and an outage may last for days.
             var level = failure == _logged ? LogLevel.Debug : LogLevel.Warning;
-            log.Log(level, "The stored checkpoint of {Shard} {Failure}: {Reason}", shard, failure, e.Message);
+            LogFailure(log, level, shard, failure, e.Message);
             _logged = failure;
         }
     }
+
+    /// <seealso href="docs/operate/runbooks.md#a-snapshot-checkpoint-or-index-was-not-saved"/>
+    [LoggerMessage(
+        EventId = 2211, Level = LogLevel.Warning,
+        Message = "The stored checkpoint of {Shard} for block {Height} is damaged or left from before a restore, and is replaced.")]
+    private static partial void LogReplaced(ILogger log, ShardKey shard, ulong height);
+
+    /// <summary>It is a warning for a new failure, and debug for each failed retry.</summary>
+    /// <seealso href="docs/operate/runbooks.md#a-snapshot-checkpoint-or-index-was-not-saved"/>
+    [LoggerMessage(EventId = 2212, Message = "The stored checkpoint of {Shard} {Failure}: {Reason}")]
+    private static partial void LogFailure(ILogger log, LogLevel level, ShardKey shard, string failure, string reason);
 }

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Runtime;
 
 /// <summary>A leader's <see cref="ShardClock"/>, which starts from the time of its process. Any thread may read it.</summary>
-internal sealed class LeaderClock(ShardKey key, ShardChain chain, ProcessClock process, ILogger log)
+internal sealed partial class LeaderClock(ShardKey key, ShardChain chain, ProcessClock process, ILogger log)
 {
     // Expiring this much earlier harms no reservation and no grant.
     private static readonly TimeSpan ShortReservation = TimeSpan.FromDays(1);
@@ -92,9 +92,14 @@ internal sealed class LeaderClock(ShardKey key, ShardChain chain, ProcessClock p
         if ((reading.State, reading.RefusesWrites) != _logged)
         {
             _logged = (reading.State, reading.RefusesWrites);
-            log.LogWarning(
-                "{Shard}: {Problem}{Writes}", key, reading.Problem ?? "The ledger's time follows this host's clock again.",
+            LogClock(
+                log, key, reading.Problem ?? "The ledger's time follows this host's clock again.",
                 reading.RefusesWrites ? " Until then nothing is written." : "");
         }
     }
+
+    /// <summary>A shard's time differs from the system clock, or follows it again.</summary>
+    /// <seealso href="docs/operate/runbooks.md#a-clock-is-wrong"/>
+    [LoggerMessage(EventId = 2210, Level = LogLevel.Warning, Message = "{Shard}: {Problem}{Writes}")]
+    private static partial void LogClock(ILogger log, ShardKey shard, string problem, string writes);
 }

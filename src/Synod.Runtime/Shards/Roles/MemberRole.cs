@@ -10,7 +10,7 @@ namespace Synod.Runtime;
 /// It runs the turns of <see cref="MemberLoop"/>, and between them the operator's requests. A non-member process only reads.
 /// </summary>
 [SuppressMessage("Reliability", "CA1001", Justification = "No wait handle of the semaphores is used.")]
-internal sealed class MemberRole : IShardRole
+internal sealed partial class MemberRole : IShardRole
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
 
@@ -125,7 +125,7 @@ internal sealed class MemberRole : IShardRole
         var orders = new OwnOrders(
             member.Given.Journal, chain, _mailbox, () => PendingBlock.NewSalt(_ports.Entropy),
             pending => _parts.Reads.AnswerAsync(pending, cancellationToken));
-        var loop = new MemberLoop(member, chain, _mailbox, orders, NewProbes, RepeatOwnAsync, _parts.Log);
+        var loop = new MemberLoop(Key, member, chain, _mailbox, orders, NewProbes, RepeatOwnAsync, _parts.Log);
         using var stop = cancellationToken.UnsafeRegister(_ => member.Given.Signal.Wake(), null);
         await _turn.WaitAsync(CancellationToken.None);
         try
@@ -182,7 +182,7 @@ internal sealed class MemberRole : IShardRole
     {
         if (!await _shard.TryRepeatErasureAsync(erased))
         {
-            _parts.Log.LogWarning("An acceptor may still have the metadata of the {Owner} in {Shard}. Erase it again.", erased.Owner, Key);
+            LogErasureIncomplete(_parts.Log, erased.Owner, Key);
         }
     }
 
@@ -334,4 +334,10 @@ internal sealed class MemberRole : IShardRole
     private ListChange? OpenMember() => _ports.Memberships?.Read(Key.Ledger) is { } saved && IsOfThisLedger(saved)
         ? new ListChange(new GivenLists(Key.Ledger, _ports.Memberships, saved, _ports.Time, _parts.Log), _chain)
         : null;
+
+    /// <seealso href="docs/operate/runbooks.md#an-acceptor-is-absent"/>
+    [LoggerMessage(
+        EventId = 2702, Level = LogLevel.Warning,
+        Message = "An acceptor may still have the metadata of the {Owner} in {Shard}. Erase it again.")]
+    private static partial void LogErasureIncomplete(ILogger log, MetadataOwner owner, ShardKey shard);
 }

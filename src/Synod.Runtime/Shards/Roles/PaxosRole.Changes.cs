@@ -47,9 +47,7 @@ internal sealed partial class PaxosRole
         draft.ChangeSigner(_identity.Origin, next, signature);
         _ahead = null;
         await CommitOwnAsync(draft, cancellationToken);
-        _log.LogInformation(
-            "{Shard} is signed with the key {Id:x8} from entry {Position} on.", Key, VerifierKeyOf(_chain.State.Signers.Newest!).KeyId,
-            draft.FirstIndex);
+        LogSignerChanged(_log, Key, VerifierKeyOf(_chain.State.Signers.Newest!).KeyId, draft.FirstIndex);
     }
 
     private static VerifierKey VerifierKeyOf(ShardSigner signer) => VerifierKey.For(signer.Origin, signer.Key);
@@ -71,8 +69,7 @@ internal sealed partial class PaxosRole
         draft.ChangeAcceptors(new AcceptorSetId(_acceptors.Store.Store, plan.Set + 1), plan.Next.Select(place => place.Number));
         _ahead = null;
         await CommitOwnAsync(draft, cancellationToken);
-        _log.LogInformation(
-            "{Shard} is decided by acceptors {Acceptors} after block {Height}.", Key, AcceptorPlan.NumbersOf(plan.Next), draft.Height);
+        LogAcceptorsChanged(_log, Key, AcceptorPlan.NumbersOf(plan.Next), draft.Height);
     }
 
     public async ValueTask AwaitMoveAsync(CancellationToken cancellationToken)
@@ -83,4 +80,14 @@ internal sealed partial class PaxosRole
             await shard.ConfirmByRoleAsync(default, cancellationToken);
         }
     }
+
+    [LoggerMessage(
+        EventId = 2207, Level = LogLevel.Information,
+        Message = "{Shard} is signed with the key {Id:x8} from entry {Position} on.")]
+    private static partial void LogSignerChanged(ILogger log, ShardKey shard, uint id, ulong position);
+
+    [LoggerMessage(
+        EventId = 2208, Level = LogLevel.Information,
+        Message = "{Shard} is decided by acceptors {Acceptors} after block {Height}.")]
+    private static partial void LogAcceptorsChanged(ILogger log, ShardKey shard, string acceptors, ulong height);
 }

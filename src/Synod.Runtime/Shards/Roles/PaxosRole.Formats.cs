@@ -50,8 +50,13 @@ internal sealed partial class PaxosRole
         }
         catch (Exception e) when (e is UpgradeIncompleteException or UnavailableException)
         {
-            _log.LogWarning("{Shard} refuses {Feature}. {Reason}", Key, feature.Name, e.Message);
+            LogFeatureRefused(_log, Key, feature.Name, e.Message);
             return new FormatLimit(feature.Format - 1, e);
         }
     }
+
+    /// <summary>A request needs a store format that cannot be raised now.</summary>
+    /// <seealso href="docs/operate/upgrades.md#keep-a-rollback-possible"/>
+    [LoggerMessage(EventId = 2209, Level = LogLevel.Warning, Message = "{Shard} refuses {Feature}. {Reason}")]
+    private static partial void LogFeatureRefused(ILogger log, ShardKey shard, string feature, string reason);
 }

@@ -439,9 +439,7 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
                 + "Stop this one, or stop the other and restart this one.",
                 why);
         _life.End(deposed, why.BlockCannotBeChosen ? deposed : null);
-        _log.Log(
-            standsBy ? LogLevel.Information : LogLevel.Error,
-            "{Shard} is led by another process now; this one has stopped answering.", Key);
+        LogDeposed(_log, standsBy ? LogLevel.Information : LogLevel.Error, Key);
     }
 
     public ValueTask<IReadOnlyList<CommandResult>> AdmitAsync(
@@ -464,4 +462,9 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
     public UnavailableException? FindClockDoubt() => _clock.FindDoubt();
 
     private Timestamp Now() => _clock.Read().Time;
+
+    /// <summary>It is information if this process stands by, and otherwise an error.</summary>
+    /// <seealso href="docs/operate/runbooks.md#another-process-has-taken-over"/>
+    [LoggerMessage(EventId = 2206, Message = "{Shard} is led by another process now; this one has stopped answering.")]
+    private static partial void LogDeposed(ILogger log, LogLevel level, ShardKey shard);
 }

@@ -7,7 +7,7 @@ namespace Synod.Runtime;
 /// Collects cosignatures for a shard that this process leads (docs/operate/witnesses.md, "Monitor witnesses"). It only reads the shard, so
 /// no write waits for it. Its loop changes the state; any thread reads the volatile fields.
 /// </summary>
-internal sealed class WitnessCollector(ShardReads shard, IWitnesses port, ILogger log)
+internal sealed partial class WitnessCollector(ShardReads shard, IWitnesses port, ILogger log)
 {
     private const long Never = long.MinValue;
 
@@ -20,7 +20,7 @@ internal sealed class WitnessCollector(ShardReads shard, IWitnesses port, ILogge
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(15);
 
     private readonly List<(WitnessLink Link, WitnessRound Round, Task<NoteSignature?> Answer)> _calls = [];
-    private readonly RoundFailures _failures = new(log);
+    private readonly RoundFailures _failures = new(log, shard.Key);
     private (WitnessPolicy Policy, ShardSigner Signer)? _adopted;
     private WitnessRound? _round;
     private Trouble? _policyTrouble;
@@ -170,7 +170,7 @@ internal sealed class WitnessCollector(ShardReads shard, IWitnesses port, ILogge
         Trouble[] troubles = [.. new[] { _policyTrouble }.OfType<Trouble>(), .. (_links ?? []).SelectMany(link => link.Troubles)];
         foreach (var trouble in troubles.ExceptBy(_troubles.Select(known => known.Cause), trouble => trouble.Cause))
         {
-            log.LogWarning("{Trouble}", trouble.Text);
+            LogTrouble(log, trouble.Text, shard.Key);
         }
 
         _troubles = troubles;
@@ -279,6 +279,11 @@ internal sealed class WitnessCollector(ShardReads shard, IWitnesses port, ILogge
     private void Wake() => Volatile.Read(ref _wake).Set();
 
     private void Announce() => Interlocked.Exchange(ref _news, new Signal()).Set();
+
+    /// <summary>A witness does not cosign, or the policy does not match the log.</summary>
+    /// <seealso href="docs/operate/witnesses.md#monitor-witnesses"/>
+    [LoggerMessage(EventId = 2710, Level = LogLevel.Warning, Message = "{Trouble}")]
+    private static partial void LogTrouble(ILogger log, string trouble, ShardKey Shard);
 
     /// <summary>Fires once. All waiters share its task, so a wait that is given up leaves nothing behind.</summary>
     private sealed class Signal
