@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Options;
 using Synod.Hosting;
-using Synod.Ledger;
 
 namespace Synod.Embedded;
 
@@ -51,12 +50,7 @@ internal sealed class LedgerOptionsFactory(
                 StoreOptions.Problem(options.Acceptors, null) is { } count ? $"Acceptors is wrong. {count}" : null,
                 StoreOptions.Problem(null, options.Origin) is { } origin ? $"Origin is wrong. {origin}" : null,
                 options.WarnAt.Fault() is { } threshold ? "WarnAt:" + threshold : null,
-                GracePeriod.IsValid(options.DeletionGrace) ? null : $"DeletionGrace must be {GracePeriod.Range}.",
-                options.SleepAfter <= TimeSpan.Zero ? $"SleepAfter must be above 0, not {options.SleepAfter}, or left out." : null,
-                options.MaxFormat < StoreFormats.MinLimit
-                    ? $"MaxFormat must be at least {StoreFormats.MinLimit}, not {options.MaxFormat}, or left out."
-                    : null,
-                options.StateLimitMib < 0 ? $"StateLimitMib must be at least 0, not {options.StateLimitMib}, or left out." : null,
+                .. options.ToShardOptions().FindFaults().Select(fault => fault.Describe(fault.Option)),
                 retry.MaxAttempts < 1 ? $"Client:Retry:MaxAttempts must be at least 1, not {retry.MaxAttempts}." : null,
                 CallLimits.FindFault(options.Client) is { } limit ? "Client:" + limit : null,
                 Negative(nameof(retry.TotalTime), retry.TotalTime),

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -6,7 +7,6 @@ using Orleans.Storage;
 using Synod.Client;
 using Synod.Grains;
 using Synod.Hosting;
-using Synod.Ledger;
 using Synod.Orleans;
 
 namespace Orleans.Hosting;
@@ -103,28 +103,8 @@ public static partial class SynodSiloBuilderExtensions
 
     private static SynodSiloOptions OptionsOf(IServiceProvider services) => services.GetRequiredService<IOptions<SynodSiloOptions>>().Value;
 
-    private static void ValidateOptions(ISiloBuilder silo) => silo.Services.AddOptions<SynodSiloOptions>()
-        .Validate(
-            options => options.Data is null || !string.IsNullOrWhiteSpace(options.Data),
-            $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.Data)} is empty: name a directory, or leave it out.")
-        .Validate(
-            options => FailoverLimit.IsValid(options.FailoverAfter.TotalSeconds),
-            $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.FailoverAfter)} must be {FailoverLimit.Range}.")
-        .Validate(
-            options => GracePeriod.IsValid(options.DeletionGrace),
-            $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.DeletionGrace)} must be {GracePeriod.Range}.")
-        .Validate(
-            options => !(options.SleepAfter <= TimeSpan.Zero),
-            $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.SleepAfter)} must be above 0. Leave it out for never.")
-        .Validate(
-            options => !(options.MaxFormat < StoreFormats.MinLimit),
-            $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.MaxFormat)} must be at least {StoreFormats.MinLimit}, or left out.")
-        .Validate(
-            options => !(options.StateLimitMib < 0),
-            $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.StateLimitMib)} must be at least 0, or left out.")
-        .Validate(
-            options => options.WarnAt.Fault() is null,
-            $"{nameof(SynodSiloOptions)}.{nameof(SynodSiloOptions.WarnAt)} takes a percentage from 0 to 100, and an age above 0.");
+    private static void ValidateOptions(ISiloBuilder silo) =>
+        silo.Services.AddOptions().TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<SynodSiloOptions>, SiloOptionsCheck>());
 
     private static ClusterPorts PortsOf(Store store, AccessControl? access, IServiceProvider services) => new(
         store.Acceptors, store.Index, store.Signer, new CryptographicEntropy(),

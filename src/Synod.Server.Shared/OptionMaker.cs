@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using Synod.Hosting;
+using Synod.Runtime;
 
 namespace Synod.Server.Shared;
 
@@ -8,6 +9,9 @@ namespace Synod.Server.Shared;
 /// <param name="variables">Reads an environment variable, which then stands in for a missing option; null to read none.</param>
 internal sealed class OptionMaker(Func<string, string?>? variables)
 {
+    private const string WantedNumber = "a whole number";
+    private const string WantedDuration = "a duration such as 30s, 90m, 12h or 2d";
+
     /// <summary>The environment variable of an option.</summary>
     public static string VariableOf(string option) => "SYNOD_" + option.TrimStart('-').Replace('-', '_').ToUpperInvariant();
 
@@ -40,11 +44,12 @@ internal sealed class OptionMaker(Func<string, string?>? variables)
         Make(name, helpName: null, description, false, (text, _) => text == "true");
 
     public Option<int?> Number(string name, string description, int? otherwise = null) =>
-        Checked<int>(name, "N", description, "a whole number", text => int.TryParse(text, out var number) ? number : null, otherwise);
+        Checked<int>(name, "N", description, WantedNumber, ParseNumber, otherwise);
 
-    public Option<int?> AtLeast(string name, string description, int min) => Checked<int>(
-        name, "N", description, $"a whole number, at least {min}",
-        text => int.TryParse(text, out var number) && number >= min ? number : null);
+    /// <summary>A number whose range <see cref="ShardOptions"/> checks.</summary>
+    /// <param name="apply">Returns options with the value.</param>
+    public Option<int?> ShardNumber(string name, string description, Func<int, ShardOptions> apply) =>
+        Checked<int>(name, "N", description, WantedNumber, ParseNumber, apply: apply);
 
     public Option<LogFormat> Format(string name, string description) => Make(
         name, "text|json", description, LogFormat.Text,
@@ -65,12 +70,14 @@ internal sealed class OptionMaker(Func<string, string?>? variables)
         name, "PERCENT", description, "a percentage from 0 to 100",
         text => int.TryParse(text.TrimEnd('%'), out var percent) && percent is >= 0 and <= 100 ? percent : null);
 
-    public Option<TimeSpan?> Duration(string name, string description) =>
-        Duration(name, description, "a duration such as 30s, 90m, 12h or 2d", duration => duration > TimeSpan.Zero);
+    public Option<TimeSpan?> Duration(string name, string description) => Checked<TimeSpan>(
+        name, "DURATION", description, WantedDuration,
+        text => ParseDuration(text) is { } duration && duration > TimeSpan.Zero ? duration : null);
 
-    public Option<TimeSpan?> Duration(string name, string description, string wanted, Func<TimeSpan, bool> isValid) =>
-        Checked<TimeSpan>(
-            name, "DURATION", description, wanted, text => ParseDuration(text) is { } duration && isValid(duration) ? duration : null);
+    /// <summary>A duration whose range <see cref="ShardOptions"/> checks.</summary>
+    /// <param name="apply">Returns options with the value.</param>
+    public Option<TimeSpan?> ShardDuration(string name, string description, Func<TimeSpan, ShardOptions> apply) =>
+        Checked<TimeSpan>(name, "DURATION", description, WantedDuration, ParseDuration, apply: apply);
 
     /// <summary>Reads a duration such as 30s or 2d; null if the text is none.</summary>
     public static TimeSpan? ParseDuration(string text) =>
@@ -85,22 +92,33 @@ internal sealed class OptionMaker(Func<string, string?>? variables)
             }
             : null;
 
+    private static int? ParseNumber(string text) => int.TryParse(text, out var number) ? number : null;
+
     private Option<T?> Checked<T>(
-        string name, string helpName, string description, string wanted, Func<string, T?> parse, T? otherwise = null)
+        string name, string helpName, string description, string wanted, Func<string, T?> parse, T? otherwise = null,
+        Func<T, ShardOptions>? apply = null)
         where T : struct
     {
-        var option = Make<T?>(name, helpName, description, otherwise, (text, result) => parse(text) ?? Refuse<T>(result, name, wanted));
-        option.CustomParser = result =>
+        var option = Make<T?>(name, helpName, description, otherwise, (text, result) => Read(VariableOf(name), text, result));
+        option.CustomParser = result => Read(name, result.Tokens[0].Value, result);
+        return option;
+
+        T? Read(string spelling, string text, ArgumentResult result)
         {
-            var value = parse(result.Tokens[0].Value);
-            if (value is null)
+            if (parse(text) is not { } value)
             {
-                result.AddError($"{name} must be {wanted}, not '{result.Tokens[0].Value}'.");
+                result.AddError($"{spelling} must be {wanted}, not '{text}'.");
+                return null;
+            }
+
+            if (apply?.Invoke(value).FindFaults().FirstOrDefault() is { } fault)
+            {
+                result.AddError(fault.Describe(spelling, text));
+                return null;
             }
 
             return value;
-        };
-        return option;
+        }
     }
 
     private Option<T> Make<T>(string name, string? helpName, string description, T otherwise, Func<string, ArgumentResult, T> parse)

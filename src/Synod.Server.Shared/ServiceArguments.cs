@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Synod.Hosting;
-using Synod.Ledger;
 using Synod.Runtime;
 
 namespace Synod.Server.Shared;
@@ -82,24 +81,25 @@ internal sealed class ServiceArguments(OptionMaker make)
     private readonly Option<TimeSpan?> _warnBackupAge = make.Duration(
         "--warn-backup-age", "Warn when there is no backup, or the last one is older than this, such as 90m or 2d. Default: never.");
 
-    private readonly Option<TimeSpan?> _deletionGrace = make.Duration(
+    private readonly Option<TimeSpan?> _deletionGrace = make.ShardDuration(
         "--deletion-grace", "How long a deleted ledger stays sealed before it can be purged. Must be the same on all silos. Default: 30d.",
-        $"a duration {GracePeriod.Range}, such as 0s, 12h or 30d", GracePeriod.IsValid);
+        grace => new ShardOptions { DeletionGrace = grace });
 
-    private readonly Option<TimeSpan?> _sleepAfter = make.Duration(
-        "--sleep-after", "Let a ledger sleep after this long without a call, such as 10m. Its next call wakes it. Default: never.");
+    private readonly Option<TimeSpan?> _sleepAfter = make.ShardDuration(
+        "--sleep-after", "Let a ledger sleep after this long without a call, such as 10m. Its next call wakes it. Default: never.",
+        idle => new ShardOptions { SleepAfter = idle });
 
-    private readonly Option<int?> _maxFormat = make.AtLeast(
+    private readonly Option<int?> _maxFormat = make.ShardNumber(
         "--max-format",
         "Refuse features that would raise the store's format above this, so that a rollback stays possible: 7 for version 1.6, 6 for 1.5. "
         + "Among silos the lowest counts. Default: no limit.",
-        StoreFormats.MinLimit);
+        format => new ShardOptions { MaxFormat = format });
 
-    private readonly Option<int?> _stateLimitMib = make.AtLeast(
+    private readonly Option<int?> _stateLimitMib = make.ShardNumber(
         "--state-limit-mib",
         "The most memory for the accounts, pending transactions and grants of all ledgers in this process, or 0 for no limit. "
         + "Default: half of the heap.",
-        0);
+        limit => new ShardOptions { StateLimitMib = limit });
 
     private readonly Option<bool> _strict = make.Flag(
         "--strict", "Refuse ambiguous requests, such as an empty object as an amount. Recommended for new services. Set it on all silos.");

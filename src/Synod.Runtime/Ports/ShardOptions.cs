@@ -107,6 +107,31 @@ public sealed record ShardOptions
 
     /// <summary>The reaction when another proposer has taken over.</summary>
     public WhenDeposed WhenDeposed { get; init; } = WhenDeposed.Retire;
+
+    /// <summary>Checks the options that every host lets its user set.</summary>
+    /// <returns>One fault for each option that is out of range.</returns>
+    public IEnumerable<OptionFault> FindFaults()
+    {
+        if (!GracePeriod.IsValid(DeletionGrace))
+        {
+            yield return new OptionFault(nameof(DeletionGrace), DeletionGrace, GracePeriod.Range, $"{GracePeriod.Default.Days} days");
+        }
+
+        if (SleepAfter is { } sleepAfter && sleepAfter <= TimeSpan.Zero)
+        {
+            yield return new OptionFault(nameof(SleepAfter), sleepAfter, "above 0", "ledgers that never sleep");
+        }
+
+        if (MaxFormat is { } maxFormat && maxFormat < StoreFormats.MinLimit)
+        {
+            yield return new OptionFault(nameof(MaxFormat), maxFormat, $"at least {StoreFormats.MinLimit}", "no limit");
+        }
+
+        if (StateLimitMib is { } stateLimit && stateLimit < 0)
+        {
+            yield return new OptionFault(nameof(StateLimitMib), stateLimit, "at least 0", "half of the heap");
+        }
+    }
 }
 
 /// <summary>A leader's reaction when an acceptor shows it a higher ballot of another proposer.</summary>
