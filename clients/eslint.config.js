@@ -38,5 +38,5 @@ export default [
 
   // The generator does not wrap lines.
   { files: ['typescript/src/{models,shapes}.ts'], rules: { '@stylistic/max-len': 'off' } },
-  { files: ['*/tests/*.js', '**/*.test.js', 'conformance/**', 'generate/*'], languageOptions: { globals: globals.node } },
+  { files: ['*/tests/*.js', '**/*.test.js', 'conformance/**', 'generate/*', 'site/*.js'], languageOptions: { globals: globals.node } },
 ];

@@ -69,6 +69,7 @@ jobs:
             !artifacts/rabbitmq
             !artifacts/tools
             !artifacts/client-tools
+            !artifacts/site
 
   # A report to read. No figure of it fails a build.
   coverage:

@@ -1,0 +1,124 @@
+// The built site in Chromium, which reaches no other host.
+
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { launch } from '../../clients/console/tests/browser.js';
+import { findPromisedTypes } from '../dotnet.js';
+import { listFiles } from '../navigation.js';
+import { html, root } from '../paths.js';
+import { serve } from './server.js';
+
+const SMALLEST_LEGIBLE_PIXELS = 11;
+
+const read = path => readFileSync(join(root, path), 'utf8');
+
+let server;
+let browser;
+let page;
+
+before(async () => {
+  server = await serve();
+  browser = await launch();
+  page = await browser.newPage({ viewport: { width: 800, height: 600 } });
+  page.setDefaultTimeout(120_000);
+});
+
+after(async () => {
+  await browser?.close();
+  server?.close();
+});
+
+/** The addresses of the results, as a reader gets them from the start page. */
+async function searchFor(query) {
+  await page.goto(`${server.address}docs/README.html`);
+  await page.locator('#search-query').fill(query);
+  await page.locator('#search-results .search-list').waitFor();
+  const links = await page.locator('.sr-item .item-title a').evaluateAll(all => all.map(link => link.href));
+  return links.map(link => link.slice(server.address.length));
+}
+
+for (const [query, expected] of [
+  ['debit limit', 'docs/reference/api/accounts.html'],
+  ['shard-full', 'docs/reference/limits.html'],
+  ['SubmitAsync', 'dotnet/Synod.Client.ISynodClient.html'],
+  ['--max-format', 'docs/operate/upgrades.html'],
+]) {
+  test(`a search for ${query} shows ${expected} among the first three`, async () => {
+    const first = (await searchFor(query)).slice(0, 3).map(link => link.split(/[#?]/)[0]);
+
+    assert.ok(first.includes(expected), `The first results are: ${first.join(', ')}`);
+  });
+}
+
+test('a search result opens at its section', async () => {
+  const result = (await searchFor('debit limit')).find(link => link.startsWith('docs/reference/api/accounts.html'));
+
+  await page.goto(server.address + result);
+
+  await page.locator('#debit-limits:target').waitFor();
+});
+
+test('a query is text, and neither a pattern nor HTML', async () => {
+  assert.deepEqual(await searchFor('(.*[ <img src=x>'), []);
+  assert.equal(await page.locator('#search-results img').count(), 0);
+});
+
+test('the start page leads to the contents, and its navigation to a client', async () => {
+  await page.goto(server.address);
+  await page.getByRole('button', { name: 'Show table of contents' }).click();
+  await page.locator('#toc').getByText('Guides').click();
+  await page.locator('#toc a[href$="clients/python/README.html"]').click();
+
+  await page.waitForURL(`${server.address}clients/python/README.html`);
+});
+
+test('the .NET reference has only the promised types and their namespaces', () => {
+  const types = findPromisedTypes(read('src/PromisedTypes.txt'));
+  const namespaces = types.map(type => type.slice(0, type.lastIndexOf('.')));
+  const pages = readdirSync(join(html, 'dotnet')).filter(file => file.endsWith('.html') && file !== 'toc.html');
+
+  const names = pages.map(file => file.replace(/(-\d+)?\.html$/, ''));
+
+  assert.deepEqual(new Set(names), new Set([...types, ...namespaces]));
+});
+
+/** Runs in the browser. Mermaid replaces a picture that it cannot parse with one that has the role "error". */
+function describePictures() {
+  function overlap(one, other) {
+    const [a, b] = [one.getBoundingClientRect(), other.getBoundingClientRect()];
+    return one !== other && a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+  }
+
+  return [...document.querySelectorAll('pre.mermaid > svg')].map(svg => {
+    const labels = [...svg.querySelectorAll('text, .nodeLabel, span.edgeLabel')].filter(label => label.textContent.trim() !== '');
+    const smallest = Math.min(...labels.map(label => parseFloat(getComputedStyle(label).fontSize)));
+    const onArrows = labels.filter(label => label.matches('.edgeLabel'));
+    return {
+      role: svg.getAttribute('aria-roledescription'),
+      labels: labels.length,
+      textSize: smallest * svg.getScreenCTM().a,
+      overlapping: onArrows.filter(label => onArrows.some(other => overlap(label, other))).map(label => label.textContent),
+    };
+  });
+}
+
+for (const file of listFiles(root).filter(path => path.endsWith('.md'))) {
+  const count = read(file).match(/^ *```mermaid/gm)?.length;
+  if (!count) {
+    continue;
+  }
+
+  test(`the pictures of ${file} render, and are legible at a width of 800 pixels`, async () => {
+    await page.goto(server.address + file.replace(/md$/, 'html'));
+    await page.locator('pre.mermaid > svg').nth(count - 1).waitFor();
+
+    for (const picture of await page.evaluate(describePictures)) {
+      assert.notEqual(picture.role, 'error');
+      assert.ok(picture.labels > 0);
+      assert.deepEqual(picture.overlapping, []);
+      assert.ok(picture.textSize >= SMALLEST_LEGIBLE_PIXELS, `A picture's text is only ${picture.textSize.toFixed(1)} pixels high.`);
+    }
+  });
+}
