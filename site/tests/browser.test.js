@@ -84,7 +84,7 @@ test('the .NET reference has only the promised types and their namespaces', () =
   assert.deepEqual(new Set(names), new Set([...types, ...namespaces]));
 });
 
-/** Runs in the browser. Mermaid replaces a picture that it cannot parse with one that has the role "error". */
+/** Runs in the browser. */
 function describePictures() {
   function overlap(one, other) {
     const [a, b] = [one.getBoundingClientRect(), other.getBoundingClientRect()];
@@ -96,7 +96,6 @@ function describePictures() {
     const smallest = Math.min(...labels.map(label => parseFloat(getComputedStyle(label).fontSize)));
     const onArrows = labels.filter(label => label.matches('.edgeLabel'));
     return {
-      role: svg.getAttribute('aria-roledescription'),
       labels: labels.length,
       textSize: smallest * svg.getScreenCTM().a,
       overlapping: onArrows.filter(label => onArrows.some(other => overlap(label, other))).map(label => label.textContent),
@@ -112,10 +111,11 @@ for (const file of listFiles(root).filter(path => path.endsWith('.md'))) {
 
   test(`the pictures of ${file} render, and are legible at a width of 800 pixels`, async () => {
     await page.goto(server.address + file.replace(/md$/, 'html'));
-    await page.locator('pre.mermaid > svg').nth(count - 1).waitFor();
+    const failed = page.locator('svg[aria-roledescription="error"]');
+    await page.locator('pre.mermaid > svg').nth(count - 1).or(failed).first().waitFor();
 
+    assert.equal(await failed.count(), 0, 'Mermaid cannot parse a picture.');
     for (const picture of await page.evaluate(describePictures)) {
-      assert.notEqual(picture.role, 'error');
       assert.ok(picture.labels > 0);
       assert.deepEqual(picture.overlapping, []);
       assert.ok(picture.textSize >= SMALLEST_LEGIBLE_PIXELS, `A picture's text is only ${picture.textSize.toFixed(1)} pixels high.`);
