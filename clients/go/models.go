@@ -25,7 +25,7 @@ type Seen struct {
 	Hash string `json:"hash"`
 }
 
-// Grant: A credit that expires, in minor units.
+// Grant: A grant, which is a credit that expires. Its amounts are in minor units.
 type Grant struct {
 	// The transaction that gave it.
 	Transaction string `json:"transaction"`
@@ -45,7 +45,7 @@ type Grant struct {
 
 // DebitLimitUsage: A debit limit of an account, and how much of it is used.
 type DebitLimitUsage struct {
-	// The period, in the ledger's time zone. Values: day, month.
+	// The period, in the ledger's time zone. Values: day, month, week.
 	Per string `json:"per"`
 
 	// The limit in minor units.
@@ -56,9 +56,21 @@ type DebitLimitUsage struct {
 
 	// The end of the present period.
 	ResetsAt time.Time `json:"resetsAt"`
+
+	// The first day of each period, as a day of the week or of the month; omitted for 1.
+	StartDay int `json:"startDay,omitzero"`
+
+	// The used share at which the ledger warns once in each period; omitted for no warning.
+	WarnAtPercent int `json:"warnAtPercent,omitzero"`
+
+	// An amount that adds to the limit until the present period ends.
+	Extra *Amount `json:"extra,omitzero"`
+
+	// The most that may still be debited in the present period.
+	Left *Amount `json:"left,omitzero"`
 }
 
-// Account: An account as it is read: settings, totals in minor units, and the block as of which they were read.
+// Account: An account with its settings, its totals in minor units, and the block as of which they were read.
 type Account struct {
 	// The account.
 	ID string `json:"id"`
@@ -69,19 +81,19 @@ type Account struct {
 	// The side on which its balance grows. Values: credit, debit.
 	NormalSide string `json:"normalSide"`
 
-	// How far it may go against that side.
+	// How far its balance may go below zero.
 	Overdraft Overdraft `json:"overdraft"`
 
 	// Whether it is open, frozen or closed. Values: open, frozen, closed.
 	Status string `json:"status"`
 
-	// How often it was changed.
+	// The number of changes since it was opened.
 	Revision int `json:"revision"`
 
 	// The client's metadata; null if erased.
 	Metadata map[string]string `json:"metadata,omitzero"`
 
-	// The salt of the leaf's commitment to the metadata, 32 bytes; null if there is none. Base64.
+	// The salt of the metadata's hash in the chain, 32 bytes; null if there is none. Base64.
 	MetadataSalt string `json:"metadataSalt,omitzero"`
 
 	// When it was opened, in block time.
@@ -108,8 +120,7 @@ type Account struct {
 	// The block as of which the totals were read.
 	Seen Seen `json:"seen"`
 
-	// The balance, less the amounts that reservations and transactions of other shards may still take. The overdraft is not
-	// included.
+	// The balance, less the amounts that pending and cross-shard transactions may still take. The overdraft is not included.
 	Available Amount `json:"available"`
 
 	// Its credits that expire, in the order in which debits draw from them; omitted for none, and in a read of the past.
@@ -118,7 +129,7 @@ type Account struct {
 	// The available amount without the amounts left of its grants; negative if the account owes. Omitted without grants.
 	Permanent *Amount `json:"permanent,omitzero"`
 
-	// Its debit limits with their use, that of the day first; omitted for none, and in a read of the past.
+	// Its debit limits with their use, the shortest period first; omitted for none, and in a read of the past.
 	DebitLimits []DebitLimitUsage `json:"debitLimits,omitzero"`
 
 	// True if this call made the change. False in a read, and for a repeat. A first call can be a repeat too, since the client and
@@ -126,7 +137,34 @@ type Account struct {
 	IsNew bool `json:"isNew"`
 }
 
-// AccountSummary: An account as a list shows it, with its totals in minor units.
+// AccountSummaryDebitLimits: A debit limit of an account, and how much of it is used.
+type AccountSummaryDebitLimits struct {
+	// The period, in the ledger's time zone. Values: day, month, week.
+	Per string `json:"per"`
+
+	// The limit in minor units.
+	Amount Amount `json:"amount"`
+
+	// The debits accepted in the present period, pending and held ones included. It may be above the limit.
+	Used Amount `json:"used"`
+
+	// The end of the present period.
+	ResetsAt time.Time `json:"resetsAt"`
+
+	// The first day of each period, as a day of the week or of the month; omitted for 1.
+	StartDay int `json:"startDay,omitzero"`
+
+	// The used share at which the ledger warns once in each period; omitted for no warning.
+	WarnAtPercent int `json:"warnAtPercent,omitzero"`
+
+	// An amount that adds to the limit until the present period ends.
+	Extra *Amount `json:"extra,omitzero"`
+
+	// The most that may still be debited in the present period.
+	Left *Amount `json:"left,omitzero"`
+}
+
+// AccountSummary: An account in a list, with its totals in minor units.
 type AccountSummary struct {
 	// The account.
 	ID string `json:"id"`
@@ -137,7 +175,7 @@ type AccountSummary struct {
 	// The side on which its balance grows. Values: credit, debit.
 	NormalSide string `json:"normalSide"`
 
-	// How far it may go against that side.
+	// How far its balance may go below zero.
 	Overdraft Overdraft `json:"overdraft"`
 
 	// Whether it is open, frozen or closed. Values: open, frozen, closed.
@@ -161,12 +199,14 @@ type AccountSummary struct {
 	// The amounts of an account that are held for transactions of other shards (docs/internals/cross-shard.md).
 	Held Held `json:"held"`
 
-	// The balance, less the amounts that reservations and transactions of other shards may still take. The overdraft is not
-	// included.
+	// The balance, less the amounts that pending and cross-shard transactions may still take. The overdraft is not included.
 	Available Amount `json:"available"`
 
 	// Its newest metadata, in a search by text or metadata; omitted in other lists, and if it was erased.
 	Metadata map[string]string `json:"metadata,omitzero"`
+
+	// Its debit limits with their use; omitted unless the list is filtered by the used percentage of limits.
+	DebitLimits []AccountSummaryDebitLimits `json:"debitLimits,omitzero"`
 }
 
 // AccountPage: A page of accounts.
@@ -178,7 +218,7 @@ type AccountPage struct {
 	Next string `json:"next,omitzero"`
 }
 
-// AccountSet: Several accounts as they were together at one moment.
+// AccountSet: Several accounts, all read as of one moment.
 type AccountSet struct {
 	// The accounts, in the order in which they were named.
 	Accounts []Account `json:"accounts"`
@@ -186,7 +226,7 @@ type AccountSet struct {
 	// The totals include only postings effective before this date; omitted for current totals.
 	EffectiveBefore time.Time `json:"effectiveBefore,omitzero"`
 
-	// Identifies the blocks that were read; omitted for current totals. Pass it with the same date to get the same answer,
+	// Identifies the blocks that were read; omitted for current totals. Pass it with the same date to get the same result,
 	// regardless of later postings.
 	Known string `json:"known,omitzero"`
 }
@@ -200,7 +240,8 @@ type Author struct {
 	Name string `json:"name,omitzero"`
 }
 
-// Balance: Opening, turnover and closing of accounts of one asset, in minor units. Balances are credits less debits.
+// Balance: The opening balance, turnover and closing balance of accounts of one asset, in minor units. Balances are credits
+// less debits.
 type Balance struct {
 	// The common prefix of their ids; empty if they are not grouped.
 	Group string `json:"group"`
@@ -217,10 +258,10 @@ type Balance struct {
 	// The credits of the period.
 	Credits Amount `json:"credits"`
 
-	// The balance of the period alone.
+	// The period's credits less its debits.
 	Balance Amount `json:"balance"`
 
-	// The balance of the time before the period.
+	// The balance at the start of the period.
 	Opening *Amount `json:"opening,omitzero"`
 
 	// The balance at the end of the period.
@@ -242,6 +283,39 @@ type InputError struct {
 	Message string `json:"message"`
 }
 
+// AccountDebitLimit: A debit limit with its use and its account, as a refusal or a warning reports it.
+type AccountDebitLimit struct {
+	// The account.
+	Account string `json:"account"`
+
+	// Its asset.
+	Asset string `json:"asset"`
+
+	// The period, in the ledger's time zone. Values: day, month, week.
+	Per string `json:"per"`
+
+	// The limit in minor units.
+	Amount Amount `json:"amount"`
+
+	// The debits accepted in the present period, pending and held ones included. It may be above the limit.
+	Used Amount `json:"used"`
+
+	// The end of the present period.
+	ResetsAt time.Time `json:"resetsAt"`
+
+	// The first day of each period, as a day of the week or of the month; omitted for 1.
+	StartDay int `json:"startDay,omitzero"`
+
+	// The used share at which the ledger warns once in each period; omitted for no warning.
+	WarnAtPercent int `json:"warnAtPercent,omitzero"`
+
+	// An amount that adds to the limit until the present period ends.
+	Extra Amount `json:"extra"`
+
+	// The most that may still be debited in the present period.
+	Left Amount `json:"left"`
+}
+
 // ItemProblem: A problem of one item of a request.
 type ItemProblem struct {
 	Type string `json:"type"`
@@ -257,6 +331,8 @@ type ItemProblem struct {
 
 	// With remaining-changed: the amounts that remain of the pending transaction now.
 	Remaining []Amount `json:"remaining,omitzero"`
+
+	DebitLimit *AccountDebitLimit `json:"debitLimit,omitzero"`
 }
 
 // AccountBalance: The balance of an account, in minor units.
@@ -353,6 +429,22 @@ type BatchResults struct {
 	Results []ItemResult `json:"results"`
 }
 
+// DebitLimit: The most that may be debited from an account in each day, week or month.
+type DebitLimit struct {
+	// The period, in the ledger's time zone. Values: day, month, week.
+	Per string `json:"per"`
+
+	// The limit in minor units. 0 refuses every debit.
+	Amount Amount `json:"amount"`
+
+	// The first day of each period: 1 (Monday) to 7 for a week, and 1 to 31 for a month; omitted for 1. A shorter month uses its
+	// last day.
+	StartDay int `json:"startDay,omitzero"`
+
+	// The used share, 1 to 100, at which the ledger warns once in each period; omitted for no warning.
+	WarnAtPercent int `json:"warnAtPercent,omitzero"`
+}
+
 // ChartRule: A rule of a chart of accounts.
 type ChartRule struct {
 	// The pattern of its accounts' ids. A `*` is one part between colons; as the last it is one or more.
@@ -369,6 +461,9 @@ type ChartRule struct {
 
 	// The patterns of the accounts that may be on the other side of a transfer; omitted for any.
 	With []string `json:"with,omitzero"`
+
+	// The debit limits that each account gets when it is opened, if the rule has an asset; omitted for none.
+	DebitLimits []DebitLimit `json:"debitLimits,omitzero"`
 }
 
 // Chart: A ledger's chart of accounts.
@@ -386,7 +481,7 @@ type Chart struct {
 	Warnings []string `json:"warnings,omitzero"`
 }
 
-// Erasure: An erasure of metadata.
+// Erasure: The result of an erasure of metadata.
 type Erasure struct {
 	// How many entries had metadata, whether it was erased now or earlier.
 	Entries int `json:"entries"`
@@ -395,7 +490,7 @@ type Erasure struct {
 	// are back.
 	MissingAcceptors []int `json:"missingAcceptors"`
 
-	// The followers seen in the last month; omitted for none. One that is away keeps the metadata until it is back.
+	// The read replicas seen in the last month; omitted for none. One that is offline keeps the metadata until it is back.
 	Followers []string `json:"followers,omitzero"`
 
 	// A sentence about each retired acceptor that the erasure did not reach; omitted for none.
@@ -413,7 +508,7 @@ type OpenedAccount struct {
 	// The side on which its balance grows. Values: credit, debit.
 	NormalSide string `json:"normalSide"`
 
-	// How far it may go against that side.
+	// How far its balance may go below zero.
 	Overdraft Overdraft `json:"overdraft"`
 
 	// The client's metadata; null if erased.
@@ -452,7 +547,7 @@ type MovedTransaction struct {
 	// The transaction that this one undoes; null for none.
 	Reverses string `json:"reverses,omitzero"`
 
-	// The pending transaction of which it is a part; null for none.
+	// For a capture, the pending transaction that it posts a part of; otherwise null.
 	PartOf string `json:"partOf,omitzero"`
 
 	// The asset of each transfer; omitted if there are none, and from an older service.
@@ -461,17 +556,18 @@ type MovedTransaction struct {
 	// For a capture or a refund, the reference of the first transaction; omitted for all other transactions.
 	OriginalReference string `json:"originalReference,omitzero"`
 
-	// For a key that may read only some accounts: their sides, in place of transfers and metadata. Otherwise omitted.
+	// For a caller who may read only some accounts, their debits and credits, in place of the transfers and metadata; otherwise
+	// omitted.
 	Sides []Side `json:"sides,omitzero"`
 
 	// The event's effects on grants; omitted for none, and for a caller who may not read the ledger.
 	GrantChanges []GrantChange `json:"grantChanges,omitzero"`
 
-	// If the event voids it by a replacement: its successor. Otherwise omitted.
+	// If the event voids it because another transaction replaces it, that successor; otherwise omitted.
 	ReplacedBy string `json:"replacedBy,omitzero"`
 
-	// If it was replaced: its accounts that the successor does not name, for which this is a cancellation. A caller sees only those
-	// that it may read. Otherwise omitted.
+	// For a replaced pending transaction, its accounts that the successor does not name; otherwise omitted. For these accounts the
+	// replacement is a cancellation. A caller sees only those that it may read.
 	DroppedAccounts []string `json:"droppedAccounts,omitzero"`
 }
 
@@ -493,14 +589,16 @@ type EventBalance struct {
 	Available Amount `json:"available"`
 }
 
-// EventData: The subject of an event: one of the two is set.
+// EventData: The subject of an event: an account, a transaction or a debit limit.
 type EventData struct {
 	Account *OpenedAccount `json:"account,omitzero"`
 
 	Transaction *MovedTransaction `json:"transaction,omitzero"`
 
-	// The accounts of the event's shard that it touched; omitted unless balances were asked for.
+	// The balances of the accounts that the event touched on its shard; omitted unless balances were requested.
 	Balances []EventBalance `json:"balances,omitzero"`
+
+	DebitLimit *AccountDebitLimit `json:"debitLimit,omitzero"`
 }
 
 // LedgerEvent: An event of a ledger, as a CloudEvent.
@@ -515,13 +613,13 @@ type LedgerEvent struct {
 	Source string `json:"source"`
 
 	// The kind of event. Values: synod.account-opened, synod.posted, synod.reserved, synod.pending-posted, synod.pending-voided,
-	// synod.pending-expired, synod.metadata-changed, synod.committed.
+	// synod.pending-expired, synod.metadata-changed, synod.committed, synod.limit-warning.
 	Type string `json:"type"`
 
 	// The account, or the transaction.
 	Subject string `json:"subject"`
 
-	// When, in block time.
+	// The time of its block.
 	Time time.Time `json:"time"`
 
 	// The media type of the data.
@@ -530,7 +628,7 @@ type LedgerEvent struct {
 	// The cursor with which to continue after this event.
 	Cursor string `json:"cursor"`
 
-	// The account or the transaction.
+	// The account, the transaction or the debit limit.
 	Data EventData `json:"data"`
 
 	// The receipt of the transaction. Set only in events sent to a webhook that asks for receipts. Omitted if there is none.
@@ -552,13 +650,13 @@ type FailedEvent struct {
 	ID string `json:"id"`
 
 	// The event's type. Values: synod.account-opened, synod.posted, synod.reserved, synod.pending-posted, synod.pending-voided,
-	// synod.pending-expired, synod.metadata-changed, synod.committed.
+	// synod.pending-expired, synod.metadata-changed, synod.committed, synod.limit-warning.
 	Type string `json:"type"`
 
 	// The account, or the transaction.
 	Subject string `json:"subject"`
 
-	// `failing`, or `dead` once it was given up. Values: failing, dead.
+	// `failing`, or `dead` once the service has given up on it. Values: failing, dead.
 	Status string `json:"status"`
 
 	// When it was first refused, or when a retry was last requested.
@@ -584,11 +682,11 @@ type GrantExpiry struct {
 	// Its position in the shard's tree.
 	Index int64 `json:"index,omitzero"`
 
-	// When, in block time.
+	// The time of its block.
 	Timestamp time.Time `json:"timestamp,omitzero"`
 }
 
-// GrantSummary: A credit that expires as a list shows it, in minor units.
+// GrantSummary: A grant in a list. A grant is a credit that expires, and its amounts are in minor units.
 type GrantSummary struct {
 	// The account that holds it.
 	Account string `json:"account"`
@@ -693,7 +791,7 @@ type JournalPage struct {
 	Next string `json:"next,omitzero"`
 }
 
-// LedgerSummary: A ledger by name.
+// LedgerSummary: A ledger's name and settings.
 type LedgerSummary struct {
 	// Its name.
 	Name string `json:"name"`
@@ -710,7 +808,7 @@ type LedgerSummary struct {
 	// 1 if accounts whose ids have the same first part are on one shard; otherwise omitted.
 	Together int `json:"together,omitzero"`
 
-	// Its deletion's progress; omitted while it is open. Values: open, sealed, ending, deleted, purged.
+	// The state of its deletion; omitted while it is open. Values: open, sealed, ending, deleted, purged.
 	State string `json:"state,omitzero"`
 
 	// True if this call made the change. False in a read, and for a repeat. A first call can be a repeat too, since the client and
@@ -756,7 +854,7 @@ type Head struct {
 	SecondsAhead int64 `json:"secondsAhead"`
 }
 
-// Timeline: The history of a ledger from a recovery with data loss on.
+// Timeline: The part of a ledger's history that begins with a recovery with data loss.
 type Timeline struct {
 	// Eight hex digits.
 	ID string `json:"id"`
@@ -791,14 +889,14 @@ type LedgerDetails struct {
 	// 1 if accounts whose ids have the same first part are on one shard; otherwise omitted.
 	Together int `json:"together,omitzero"`
 
-	// Its deletion's progress; omitted while it is open. Values: open, sealed, ending, deleted, purged.
+	// The state of its deletion; omitted while it is open. Values: open, sealed, ending, deleted, purged.
 	State string `json:"state,omitzero"`
 
 	// The timelines that it has begun after restores and promotions, oldest first; omitted if it has none.
 	Timelines []Timeline `json:"timelines,omitzero"`
 }
 
-// MetadataVersion: A version of a transaction's metadata. It stood from its timestamp to that of the next version.
+// MetadataVersion: A version of a transaction's metadata. It was current from its timestamp to that of the next version.
 type MetadataVersion struct {
 	// 0 for the metadata that the transaction was made with, then the number of the change.
 	Revision int `json:"revision"`
@@ -806,7 +904,7 @@ type MetadataVersion struct {
 	// All pairs of this version; null if erased.
 	Metadata map[string]string `json:"metadata,omitzero"`
 
-	// The salt of its entry's commitment, 32 bytes; null if there is none. Base64.
+	// The salt of its hash in the chain, 32 bytes; null if there is none. Base64.
 	MetadataSalt string `json:"metadataSalt,omitzero"`
 
 	// The block of its entry.
@@ -815,7 +913,7 @@ type MetadataVersion struct {
 	// The position of its entry in the tree of the transaction's shard.
 	Index int64 `json:"index"`
 
-	// When, in block time.
+	// The time of its block.
 	Timestamp time.Time `json:"timestamp"`
 
 	// The author of the change.
@@ -826,6 +924,39 @@ type MetadataVersion struct {
 type MetadataVersions struct {
 	// The versions, oldest first.
 	Versions []MetadataVersion `json:"versions"`
+}
+
+// ProblemDebitLimit: A debit limit with its use and its account, as a refusal or a warning reports it.
+type ProblemDebitLimit struct {
+	// The account.
+	Account string `json:"account"`
+
+	// Its asset.
+	Asset string `json:"asset"`
+
+	// The period, in the ledger's time zone. Values: day, month, week.
+	Per string `json:"per"`
+
+	// The limit in minor units.
+	Amount Amount `json:"amount"`
+
+	// The debits accepted in the present period, pending and held ones included. It may be above the limit.
+	Used Amount `json:"used"`
+
+	// The end of the present period.
+	ResetsAt time.Time `json:"resetsAt"`
+
+	// The first day of each period, as a day of the week or of the month; omitted for 1.
+	StartDay int `json:"startDay,omitzero"`
+
+	// The used share at which the ledger warns once in each period; omitted for no warning.
+	WarnAtPercent int `json:"warnAtPercent,omitzero"`
+
+	// An amount that adds to the limit until the present period ends.
+	Extra Amount `json:"extra"`
+
+	// The most that may still be debited in the present period.
+	Left Amount `json:"left"`
 }
 
 // Problem: Problem details (RFC 9457).
@@ -865,6 +996,9 @@ type Problem struct {
 
 	// With key-not-found or key-conflict for the erasure of a name: the acceptors that may still have it.
 	MissingAcceptors []int `json:"missingAcceptors,omitzero"`
+
+	// A debit limit with its use and its account, as a refusal or a warning reports it.
+	DebitLimit *ProblemDebitLimit `json:"debitLimit,omitzero"`
 }
 
 // StatementLine: One line of an account's statement. The four amounts are the entry's changes of the four totals.
@@ -908,11 +1042,11 @@ type StatementLine struct {
 	// The posted balance after the entry.
 	Balance Amount `json:"balance"`
 
-	// If the entry voids a pending transaction by a replacement: its successor. Otherwise omitted.
+	// If the entry voids a pending transaction because another replaces it, that successor; otherwise omitted.
 	ReplacedBy string `json:"replacedBy,omitzero"`
 
-	// If it was replaced: its accounts that the successor does not name, for which this is a cancellation. A caller sees only those
-	// that it may read. Otherwise omitted.
+	// For a replaced pending transaction, its accounts that the successor does not name; otherwise omitted. For these accounts the
+	// replacement is a cancellation. A caller sees only those that it may read.
 	DroppedAccounts []string `json:"droppedAccounts,omitzero"`
 }
 
@@ -960,7 +1094,7 @@ type Resolution struct {
 	// The entry that ended it.
 	Index int64 `json:"index"`
 
-	// When, in block time.
+	// The time of that block.
 	Timestamp time.Time `json:"timestamp"`
 
 	// The draws from grants that the posting used; omitted for none, and for a caller who may not read the ledger.
@@ -969,8 +1103,8 @@ type Resolution struct {
 	// The transaction that replaced it; omitted unless it was voided by a replacement.
 	ReplacedBy string `json:"replacedBy,omitzero"`
 
-	// If it was replaced: its accounts that the successor does not name, for which this is a cancellation. A caller sees only those
-	// that it may read. Otherwise omitted.
+	// For a replaced pending transaction, its accounts that the successor does not name; otherwise omitted. For these accounts the
+	// replacement is a cancellation. A caller sees only those that it may read.
 	DroppedAccounts []string `json:"droppedAccounts,omitzero"`
 }
 
@@ -986,7 +1120,7 @@ type Bound struct {
 	AtMost *Amount `json:"atMost,omitzero"`
 }
 
-// Transaction: A transaction as it is read.
+// Transaction: A transaction with its current status.
 type Transaction struct {
 	// The transaction.
 	ID string `json:"id"`
@@ -994,7 +1128,8 @@ type Transaction struct {
 	// Its current status. Values: posted, pending, voided, expired.
 	Status string `json:"status"`
 
-	// The transfers that it posted at once, or reserved. The resolution has those posted later.
+	// The transfers as they were first posted or reserved. For a pending transaction that was posted, the resolution has the posted
+	// amounts.
 	Transfers []Transfer `json:"transfers"`
 
 	// The client's own reference; empty for none.
@@ -1003,10 +1138,10 @@ type Transaction struct {
 	// The client's metadata, in its newest version; null if erased.
 	Metadata map[string]string `json:"metadata,omitzero"`
 
-	// The salt of the commitment to that version, 32 bytes; null if there is none. Base64.
+	// The salt of that version's hash in the chain, 32 bytes; null if there is none. Base64.
 	MetadataSalt string `json:"metadataSalt,omitzero"`
 
-	// How often its metadata was changed.
+	// The number of changes of its metadata.
 	Revision int `json:"revision"`
 
 	// The shard of the entry that gave the transaction its id.
@@ -1018,13 +1153,13 @@ type Transaction struct {
 	// That entry's position in the shard's tree.
 	Index int64 `json:"index"`
 
-	// When, in block time.
+	// The time of that block.
 	Timestamp time.Time `json:"timestamp"`
 
 	// When it takes effect; null if nothing is posted.
 	EffectiveAt time.Time `json:"effectiveAt,omitzero"`
 
-	// When the pending transaction expires; null for never, or for no pending transaction.
+	// For a pending transaction with a timeout, when it expires; otherwise null.
 	ExpiresAt time.Time `json:"expiresAt,omitzero"`
 
 	// The transaction that this one undoes; null for none.
@@ -1033,13 +1168,13 @@ type Transaction struct {
 	// The reversal that undid the last remaining amount; null while some amount is not reversed.
 	ReversedBy string `json:"reversedBy,omitzero"`
 
-	// All transactions that undo this one or a part of it, posted or still reserved, the oldest first.
+	// All transactions that undo this one or a part of it, posted or still pending, the oldest first.
 	Reversals []string `json:"reversals"`
 
 	// True if it was posted regardless of the overdrafts of its accounts.
 	PastOverdraft bool `json:"pastOverdraft"`
 
-	// The pending transaction of which it is a part; null for none.
+	// For a capture, the pending transaction that it posts a part of; otherwise null.
 	PartOf string `json:"partOf,omitzero"`
 
 	Resolution *Resolution `json:"resolution,omitzero"`
@@ -1050,20 +1185,20 @@ type Transaction struct {
 	// The asset of each transfer; omitted for a caller who may not read the ledger, and from an older service.
 	Assets []string `json:"assets,omitzero"`
 
-	// The new balances of its accounts, in the answer to a transfer. Absent in lists. Accounts on other shards are left out.
-	// Omitted if there is none.
+	// The balances of its accounts as of the response. Absent in lists. Accounts on other shards are left out. Omitted if there is
+	// none.
 	Balances []AccountBalance `json:"balances,omitzero"`
 
 	// For a capture or a refund, the reference of the first transaction; omitted for all other transactions.
 	OriginalReference string `json:"originalReference,omitzero"`
 
-	// The sum that its amounts were computed from. Omitted if there is none.
+	// The total that it was submitted with, from which the ledger computed its amounts. Omitted if there is none.
 	Total *Amount `json:"total,omitzero"`
 
-	// The ranges in which it left some of its accounts. Omitted if there is none.
+	// The bounds that it was submitted with: ranges that some of its accounts had to be in afterwards. Omitted if there is none.
 	Bounds []Bound `json:"bounds,omitzero"`
 
-	// When it is posted automatically. Omitted if there is none.
+	// For a scheduled transaction, when the ledger posts it. Omitted if there is none.
 	PostAt time.Time `json:"postAt,omitzero"`
 
 	// Its effects on grants; omitted for none, and for a caller who may not read the ledger.
@@ -1091,22 +1226,22 @@ type Webhook struct {
 	// Its name in the ledger.
 	ID string `json:"id"`
 
-	// The address.
+	// The URL of the receiver.
 	URL string `json:"url"`
 
 	// The prefix of the accounts' ids; empty for all.
 	Prefix string `json:"prefix"`
 
-	// The kinds of events, such as `posted`; none for all but `metadata-changed`.
+	// The kinds of events, such as `posted`; empty for all except metadata changes and limit warnings.
 	Kinds []string `json:"kinds"`
 
 	// True if the events of transactions carry their receipts.
 	Receipts bool `json:"receipts"`
 
-	// `active`, `failing`, or `dead` once it was given up. Values: active, failing, dead.
+	// `active`, `failing`, or `dead` once the service has given up on it. Values: active, failing, dead.
 	Status string `json:"status"`
 
-	// Since when it has accepted no event; null if it is not failing.
+	// The time since which its receiver has accepted no event; null if it is not failing.
 	FailingSince time.Time `json:"failingSince,omitzero"`
 
 	// The last error; null for none.
@@ -1115,17 +1250,17 @@ type Webhook struct {
 	// The last saved cursor, after which delivery continues.
 	Next string `json:"next"`
 
-	// How many events it has refused while accepting others.
+	// The number of events that its receiver has refused while accepting others.
 	Failed int `json:"failed"`
 
-	// The secret that verifies deliveries (Standard Webhooks, `whsec_`). Only the answer that made it has it. Omitted if there is
-	// none.
+	// The secret that verifies deliveries (Standard Webhooks, `whsec_`). Only the response that created the secret has it. Omitted
+	// if there is none.
 	Secret string `json:"secret,omitzero"`
 
 	// True if its events have the balances of their accounts.
 	Balances bool `json:"balances"`
 
-	// The limit in minor units that a balance must cross for an event to be sent; omitted for none.
+	// The threshold in minor units that a balance must cross for an event to be sent; omitted for none.
 	Crosses *Amount `json:"crosses,omitzero"`
 
 	// True if this call made the change. False in a read, and for a repeat. A first call can be a repeat too, since the client and
@@ -1138,13 +1273,19 @@ type WebhookList struct {
 	Webhooks []Webhook `json:"webhooks"`
 }
 
-// DebitLimit: The most that may be debited from an account in each day or month.
-type DebitLimit struct {
-	// The period, in the ledger's time zone. Values: day, month.
+// AccountChangeRequestThisPeriod: An extra amount or a reset for one limit's present period. It needs revision.
+type AccountChangeRequestThisPeriod struct {
+	// The limit's period. Values: day, week, month.
 	Per string `json:"per"`
 
-	// The limit in minor units. 0 refuses every debit.
-	Amount Amount `json:"amount"`
+	// The limit's resetsAt, as you have read it. In another period, the request is refused.
+	ResetsAt time.Time `json:"resetsAt"`
+
+	// The amount that adds to the limit until resetsAt. It replaces an earlier one.
+	Extra *Amount `json:"extra,omitzero"`
+
+	// True to set used to 0. Earlier pending transactions then give nothing back.
+	Reset bool `json:"reset,omitzero"`
 }
 
 // AccountChangeRequest: A change of an account. Each given field is replaced as a whole, and the others stay.
@@ -1161,8 +1302,12 @@ type AccountChangeRequest struct {
 	// The revision that the client has read. If it has changed since, the request is refused.
 	Revision *int `json:"revision,omitzero"`
 
-	// The most that may be debited per day and per month; [] for no limits. A changed limit keeps what is used.
+	// The most that may be debited per day, week and month; [] for no limits. A changed limit keeps what is used. The fields used,
+	// extra, left and resetsAt are ignored, so that limits can be sent back as read.
 	DebitLimits []DebitLimit `json:"debitLimits,omitzero"`
+
+	// An extra amount or a reset for one limit's present period. It needs revision.
+	ThisPeriod *AccountChangeRequestThisPeriod `json:"thisPeriod,omitzero"`
 }
 
 // AccountRequest: An account to open. Repeating the request is harmless.
@@ -1268,6 +1413,9 @@ type ReverseRequest struct {
 
 	// True if frozen accounts count as open for this transaction. They stay frozen.
 	PastFreeze bool `json:"pastFreeze,omitzero"`
+
+	// True if its debits pass debit limits and do not count, as for a correction. Funds are still checked. It needs write.
+	PastLimits bool `json:"pastLimits,omitzero"`
 }
 
 // Formula: A part of the API.
@@ -1330,6 +1478,9 @@ type TransactionRequest struct {
 
 	// With replaces: that transaction's remaining, as you have read it. If a capture has changed it, nothing happens.
 	IfRemaining []Amount `json:"ifRemaining,omitzero"`
+
+	// True if its debits pass debit limits and do not count, as for a correction. Funds are still checked. It needs write.
+	PastLimits bool `json:"pastLimits,omitzero"`
 }
 
 // WebhookRequest: A webhook to create.
@@ -1340,7 +1491,7 @@ type WebhookRequest struct {
 	// Only events about an account whose id begins with this.
 	Prefix string `json:"prefix,omitzero"`
 
-	// Only events of these kinds; all but `metadata-changed` if there are none.
+	// Only events of these kinds; all but `metadata-changed` and `limit-warning` if there are none.
 	Kinds []string `json:"kinds,omitzero"`
 
 	// True if the events of transactions carry their receipts.
@@ -1402,6 +1553,9 @@ type ReverseItem struct {
 
 	// True if frozen accounts count as open for this transaction. They stay frozen.
 	PastFreeze bool `json:"pastFreeze,omitzero"`
+
+	// True if its debits pass debit limits and do not count, as for a correction. Funds are still checked. It needs write.
+	PastLimits bool `json:"pastLimits,omitzero"`
 }
 
 // BatchItem: An item of a batch. It has exactly one of these fields.
@@ -1465,6 +1619,9 @@ type AccountFilter struct {
 
 	// Only accounts whose ids fit this pattern, as in a chart. A * is one part between colons; as the last it is one or more.
 	Match string `json:"match,omitzero"`
+
+	// Only accounts that have used at least this share of a debit limit, with their limits. 0: all that have one.
+	LimitUsedPercent *int `json:"limitUsedPercent,omitzero"`
 }
 
 // AccountQuery: The query parameters of the operation GetAccount.
@@ -1550,8 +1707,8 @@ type EventFilter struct {
 	// Only accounts whose ids begin with this; empty for all.
 	Prefix string `json:"prefix,omitzero"`
 
-	// Only events of this kind. Repeat it for several. Default: all but metadata-changed. Values: account-opened, posted, reserved,
-	// pending-posted, pending-voided, pending-expired, metadata-changed.
+	// Only events of this kind. Repeat it for several. Default: all but metadata-changed and limit-warning. Values: account-opened,
+	// posted, reserved, pending-posted, pending-voided, pending-expired, metadata-changed, limit-warning.
 	Kind []string `json:"kind,omitzero"`
 
 	// How many to ask for in one request, 1 to 1,000. A list goes on with further requests.

@@ -5,7 +5,7 @@ using System.Text.Json.Serialization.Metadata;
 namespace Synod.Client;
 
 /// <summary>
-/// A list that the API gives in pages. Enumerate it as objects, or read it as CSV. One page is in memory at a time, and the next is
+/// A list that the service returns in pages. Enumerate it as objects, or read it as CSV. One page is in memory at a time, and the next is
 /// requested only when it is needed.
 /// </summary>
 /// <typeparam name="T">The type of the items.</typeparam>
@@ -20,7 +20,8 @@ public abstract class ApiList<T> : IAsyncEnumerable<T>
         ReadAsync(cancellationToken).GetAsyncEnumerator(cancellationToken);
 
     /// <summary>
-    /// The list as CSV (docs/reference/api/README.md, "CSV"): records with their line endings. The first names the columns.
+    /// Reads the list as CSV (docs/reference/api/README.md, "CSV"). Each string is a record with its line ending, and the first is the
+    /// header.
     /// </summary>
     public abstract IAsyncEnumerable<string> ReadCsvAsync(CancellationToken cancellationToken = default);
 

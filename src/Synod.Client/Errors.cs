@@ -7,7 +7,8 @@ namespace Synod.Client;
 public abstract class SynodException(string message, Exception? inner = null) : Exception(message, inner);
 
 /// <summary>
-/// The service answered, and refused. Nothing happened, unless the status is 500: then the service itself does not know.
+/// The service has refused the request, and the <see cref="Client.Problem.Code"/> of its problem says why. The refused request had no
+/// effect, unless the status is 500: then its outcome is unknown.
 /// </summary>
 public sealed class SynodProblemException(int status, Problem problem)
     : SynodException(Describe(status, problem))
@@ -19,14 +20,14 @@ public sealed class SynodProblemException(int status, Problem problem)
     public Problem Problem { get; } = problem;
 
     /// <summary>
-    /// The problem's stable type, <c>urn:synod:problem:…</c>; empty if the answer came from something other than the service.
+    /// The problem's stable type, <c>urn:synod:problem:…</c>; empty if the response came from something other than the service.
     /// </summary>
     public string Type => Problem.Type ?? "";
 
-    /// <summary>The problem's type, in words.</summary>
+    /// <summary>A short description, which is the same for all problems of this type.</summary>
     public string Title => Problem.Title ?? "";
 
-    /// <summary>One sentence about this case.</summary>
+    /// <summary>A description of what went wrong with this request.</summary>
     public string Detail => Problem.Detail ?? "";
 
     /// <summary>For a malformed request: the errors, each with its location.</summary>
@@ -45,20 +46,20 @@ public sealed class SynodProblemException(int status, Problem problem)
 }
 
 /// <summary>
-/// The service did not answer, and nothing happened: the request was a read, or it never left this machine. Ask again later.
+/// The service did not respond, and nothing happened: the request was a read, or it was never sent. Retry later.
 /// </summary>
 public sealed class SynodUnavailableException(string message, Exception? inner = null) : SynodException(message, inner);
 
 /// <summary>
-/// A write was sent, and its outcome is unknown: it may have happened, may happen later, or never. A timeout is such a case, not a
-/// failure. Repeat the write with the same id to learn the outcome; it never happens twice.
+/// A write was sent, and its outcome is unknown: it may have happened, may happen later, or may never happen. Do not treat it as a failure.
+/// Retry the write with the same id to learn the outcome: a ledger applies each id at most once.
 /// </summary>
 public sealed class SynodOutcomeUnknownException(string message, Exception? inner = null) : SynodException(message, inner);
 
-/// <summary>The answer does not conform to this API. It may come from another service, another version or a proxy.</summary>
+/// <summary>The response does not conform to this API. It may come from another service, another version or a proxy.</summary>
 public sealed class SynodProtocolException(string message, Exception? inner = null) : SynodException(message, inner)
 {
-    /// <summary>True if it was the answer to a write, which may have happened. Repeat the write with the same id.</summary>
+    /// <summary>True if it was the response to a write, which may have happened. Retry the write with the same id.</summary>
     public bool IsOutcomeUnknown { get; internal init; }
 
     /// <summary>Creates the exception for the response to a write, with <see cref="IsOutcomeUnknown"/> set.</summary>
@@ -69,10 +70,10 @@ public sealed class SynodProtocolException(string message, Exception? inner = nu
 public sealed class WrongReceiptException(string message) : SynodException(message);
 
 /// <summary>Problem details (RFC 9457) as the API sends them.</summary>
-/// <param name="Type"><c>urn:synod:problem:…</c>, stable; docs/reference/api/README.md lists them.</param>
-/// <param name="Title">The problem's type, in words.</param>
+/// <param name="Type">The stable type, <c>urn:synod:problem:</c> followed by one of the <see cref="ProblemCodes"/>.</param>
+/// <param name="Title">A short description, which is the same for all problems of this type.</param>
 /// <param name="Status">The HTTP status; absent in an item of a batch, which has its own.</param>
-/// <param name="Detail">One sentence about this case.</param>
+/// <param name="Detail">A description of what went wrong with this request.</param>
 /// <param name="Errors">For a malformed request: the errors, each with its location.</param>
 public sealed record Problem(
     string? Type, string? Title, int? Status = null, string? Detail = null, IReadOnlyList<ProblemError>? Errors = null)
@@ -121,7 +122,7 @@ public sealed record Problem(
         Of(ProblemCodes.MalformedRequest, detail) with { Title = "The request is malformed." };
 }
 
-/// <summary>One thing that is wrong with a request.</summary>
-/// <param name="Path">Where, as a JSON path, for example <c>$.transfers[0].amount</c>.</param>
+/// <summary>One error in a malformed request.</summary>
+/// <param name="Path">Its location, as a JSON path, for example <c>$.transfers[0].amount</c>.</param>
 /// <param name="Message">The error message.</param>
 public sealed record ProblemError(string Path, string Message);

@@ -41,13 +41,15 @@ public partial interface ISynodClient
 
     /// <summary>
     /// Changes an account's overdraft, status, debit limits or metadata. Each value that is given replaces the old one as a whole.
+    /// <see cref="ChangeAccount.ThisPeriod"/> raises or resets a debit limit for its present period only.
     /// </summary>
     /// <remarks>
     /// It is safe to retry. Set <see cref="ChangeAccount.Revision"/>, so that a late retry cannot overwrite another caller's change.
     /// </remarks>
     /// <returns>The account after the change.</returns>
     /// <exception cref="SynodProblemException">
-    /// <para><see cref="ProblemCodes.AccountChanged"/>: the account is not at the given revision.</para>
+    /// <para><see cref="ProblemCodes.AccountChanged"/>: the account is not at the given revision, or the limit's period is not the given
+    /// one.</para>
     /// <para><see cref="ProblemCodes.AccountNotEmpty"/>: it cannot be closed yet.</para>
     /// <para><see cref="ProblemCodes.AccountNotFound"/>: there is no such account.</para>
     /// </exception>

@@ -16,7 +16,7 @@ public partial interface ISynodClient
     /// <returns>The transaction in its current state. A retry returns it too.</returns>
     /// <exception cref="SynodProblemException">
     /// <para><see cref="ProblemCodes.InsufficientFunds"/> or <see cref="ProblemCodes.DebitLimitExceeded"/>: an account may not pay this
-    /// much.</para>
+    /// much. For a limit, see <see cref="Problem.DebitLimit"/>.</para>
     /// <para><see cref="ProblemCodes.AccountNotFound"/>, <see cref="ProblemCodes.AccountFrozen"/> or
     /// <see cref="ProblemCodes.AccountClosed"/>: an account cannot take part.</para>
     /// <para><see cref="ProblemCodes.TransactionConflict"/>: the id exists with other content.</para>

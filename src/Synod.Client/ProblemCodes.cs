@@ -86,7 +86,7 @@ public static class ProblemCodes
     /// </summary>
     public const string UpgradeIncomplete = "upgrade-incomplete";
 
-    /// <summary>The account is not at the given revision. Read it again. HTTP 409.</summary>
+    /// <summary>The account is not at the given revision, or its debit limit is not in the given period. Read it again. HTTP 409.</summary>
     public const string AccountChanged = "account-changed";
 
     /// <summary>The transaction's metadata is not at the given revision. Read it again. HTTP 409.</summary>
@@ -122,7 +122,9 @@ public static class ProblemCodes
     /// <summary>An account would exceed its overdraft. HTTP 422.</summary>
     public const string InsufficientFunds = "insufficient-funds";
 
-    /// <summary>An account would exceed one of its debit limits. HTTP 422.</summary>
+    /// <summary>
+    /// An account would exceed one of its debit limits, which is in <see cref="Problem.DebitLimit"/> if the caller may read it. HTTP 422.
+    /// </summary>
     public const string DebitLimitExceeded = "debit-limit-exceeded";
 
     /// <summary>All formulas of the transaction came to 0. HTTP 422.</summary>

@@ -2,7 +2,7 @@ using Synod.Proofs;
 
 namespace Synod.Client;
 
-/// <summary>How a <see cref="SynodClient"/> behaves.</summary>
+/// <summary>The options of a <see cref="SynodClient"/>.</summary>
 public sealed record SynodClientOptions
 {
     /// <summary>
@@ -11,7 +11,7 @@ public sealed record SynodClientOptions
     /// </summary>
     public IReadOnlyList<Uri> Addresses { get; init; } = [];
 
-    /// <summary>When to give up.</summary>
+    /// <summary>How often and how long a call is retried.</summary>
     public RetryPolicy Retry { get; init; } = new();
 
     /// <summary>
@@ -25,7 +25,10 @@ public sealed record SynodClientOptions
     /// </remarks>
     public int? MaxCallsInFlight { get; init; }
 
-    /// <summary>The keys whose checkpoints are trusted. A key that the service itself hands out proves nothing about it.</summary>
+    /// <summary>
+    /// The public keys against which receipts are verified. Pin them in your configuration: a key that comes from the service proves
+    /// nothing about it.
+    /// </summary>
     public IReadOnlyList<VerifierKey> TrustedKeys { get; init; } = [];
 
     /// <summary>The witnesses that must have cosigned a verified receipt; null to rely on the keys alone.</summary>
@@ -37,13 +40,13 @@ public sealed record SynodClientOptions
     /// </summary>
     public bool Witnessed { get => field || Witnesses is not null; init; }
 
-    /// <summary>The access key (<c>synod key create</c>); null for a service without access control.</summary>
+    /// <summary>The API key, from <c>synod key create</c>; null for a service without access control.</summary>
     public string? ApiKey { get; init; }
 
     /// <summary>The clock for timeouts and waits.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
-    /// <summary>Numbers from 0 to 1 that spread the waits of many clients.</summary>
+    /// <summary>A source of random numbers from 0 to 1, which keep many clients from retrying at the same time.</summary>
     public Func<double> Jitter { get; init; } = Random.Shared.NextDouble;
 
     /// <summary>The keys that a receipt is verified against.</summary>

@@ -4,7 +4,7 @@ using Synod.Client;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Puts the client into an application.</summary>
+/// <summary>Registers the HTTP client and its health check with dependency injection.</summary>
 public static class SynodClientServices
 {
     // The type is matched by name, so that applications need not depend on its package.
@@ -13,8 +13,8 @@ public static class SynodClientServices
     /// <summary>Adds a client of the service at an address, to be injected as <see cref="ISynodClient"/>.</summary>
     /// <remarks>Resilience handlers of the application's defaults are left out: <see cref="RetryPolicy"/> does their work.</remarks>
     /// <param name="services">The application's services.</param>
-    /// <param name="address">The service's address, or several separated by commas; by default that of <c>synod serve</c> here.</param>
-    /// <param name="options">How the client behaves.</param>
+    /// <param name="address">The service's address, or several separated by commas; by default that of a local <c>synod serve</c>.</param>
+    /// <param name="options">The client's options; null for the defaults.</param>
     /// <returns>The builder of its HTTP client, for handlers of your own.</returns>
     /// <exception cref="ArgumentException">The address is not a URL, or the limit of calls is below 1.</exception>
     public static IHttpClientBuilder AddSynodClient(
@@ -53,7 +53,7 @@ public static class SynodClientServices
     /// <summary>Adds a health check of the application's <see cref="ISynodClient"/>, whether its ledgers are remote or embedded.</summary>
     /// <param name="checks">The application's health checks.</param>
     /// <param name="name">The check's name.</param>
-    /// <param name="failureStatus">The status that it reports if the ledgers do not answer; null for unhealthy.</param>
+    /// <param name="failureStatus">The status that it reports if the service is not ready; null for unhealthy.</param>
     /// <param name="tags">Tags to select it by.</param>
     public static IHealthChecksBuilder AddSynod(
         this IHealthChecksBuilder checks, string name = "synod", HealthStatus? failureStatus = null, IEnumerable<string>? tags = null) =>

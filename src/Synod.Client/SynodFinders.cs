@@ -1,11 +1,12 @@
 namespace Synod.Client;
 
 /// <summary>
-/// Reads that return null where the <c>Read...</c> of the same name throws "not found". Other errors are thrown as usual.
+/// Extension methods of <see cref="ISynodClient"/> that return null for a missing object, where the matching <c>Read</c> method throws.
+/// Other errors are thrown as usual.
 /// </summary>
 public static class SynodFinders
 {
-    /// <summary>A ledger; null if there is none of that name.</summary>
+    /// <summary>Reads a ledger, or returns null if it does not exist.</summary>
     public static Task<LedgerDetails?> FindLedgerAsync(
         this ISynodClient client, LedgerName name, CancellationToken cancellationToken = default)
     {
@@ -14,7 +15,8 @@ public static class SynodFinders
     }
 
     /// <summary>
-    /// A ledger as the list has it; null if there is none that the caller may see. A key for only some accounts may read this too.
+    /// Reads a ledger's settings from the list of ledgers, or returns null if the caller sees no such ledger. Unlike
+    /// <see cref="FindLedgerAsync"/>, it also works with an API key for only some accounts.
     /// </summary>
     public static async Task<LedgerSummary?> FindListedLedgerAsync(
         this ISynodClient client, LedgerName name, CancellationToken cancellationToken = default)
@@ -37,7 +39,7 @@ public static class SynodFinders
         }
     }
 
-    /// <summary>An account, now or at a past point; null if the ledger has, or had, none of that name.</summary>
+    /// <summary>Reads an account, now or at a past point, or returns null if it does not exist at that point.</summary>
     public static Task<AccountDetails?> FindAccountAsync(
         this ISynodClient client, LedgerName ledger, AccountId id, ReadPoint? at = null, bool local = false,
         CancellationToken cancellationToken = default)
@@ -46,7 +48,7 @@ public static class SynodFinders
         return OrNullAsync(client.ReadAccountAsync(ledger, id, at, local, cancellationToken), ProblemCodes.AccountNotFound);
     }
 
-    /// <summary>A transaction; null if the ledger has none of that name.</summary>
+    /// <summary>Reads a transaction, or returns null if it does not exist.</summary>
     public static Task<TransactionDetails?> FindTransactionAsync(
         this ISynodClient client, LedgerName ledger, TransactionId id, bool local = false, CancellationToken cancellationToken = default)
     {
@@ -54,7 +56,7 @@ public static class SynodFinders
         return OrNullAsync(client.ReadTransactionAsync(ledger, id, local, cancellationToken), ProblemCodes.TransactionNotFound);
     }
 
-    /// <summary>A transaction's receipt, not verified; null if the ledger has no such transaction.</summary>
+    /// <summary>Reads a transaction's receipt without verifying it, or returns null if the transaction does not exist.</summary>
     public static Task<byte[]?> FindReceiptAsync(
         this ISynodClient client, LedgerName ledger, TransactionId id, ReceiptSubject of = ReceiptSubject.Latest,
         CancellationToken cancellationToken = default)
@@ -63,7 +65,7 @@ public static class SynodFinders
         return OrNullAsync(client.ReadReceiptAsync(ledger, id, of, cancellationToken), ProblemCodes.TransactionNotFound);
     }
 
-    /// <summary>A chosen block's bytes; null if the shard has none at that height yet.</summary>
+    /// <summary>Reads a committed block's bytes, or returns null if the shard has no block at that height yet.</summary>
     public static Task<byte[]?> FindBlockAsync(
         this ISynodClient client, LedgerName ledger, int shard, ulong height, CancellationToken cancellationToken = default)
     {

@@ -6,8 +6,8 @@ using System.Text.Json.Serialization;
 namespace Synod.Client;
 
 /// <summary>
-/// The JSON of the API's answers, source-generated: no reflection, so that a trimmed or ahead-of-time compiled program
-/// reads and writes the same.
+/// The source-generated JSON serialization of the API's responses. It uses no reflection, so it also works in a trimmed or ahead-of-time
+/// compiled program.
 /// </summary>
 /// <remarks>Metadata mode only: the generated fast path would write null bytes as an empty string.</remarks>
 [JsonSourceGenerationOptions(
@@ -105,7 +105,9 @@ public sealed partial class SynodJson : JsonSerializerContext;
 [JsonSerializable(typeof(ItemResults))]
 internal sealed partial class WireJson : JsonSerializerContext;
 
-/// <summary>A sum of amounts that may be negative, as a string of digits: JSON's numbers are too short for it.</summary>
+/// <summary>
+/// Converts a signed amount to and from a JSON string of digits, since many parsers lose the precision of large JSON numbers.
+/// </summary>
 public sealed class SignedAmountConverter : JsonConverter<BigInteger>
 {
     /// <inheritdoc/>

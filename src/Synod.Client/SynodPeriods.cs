@@ -1,9 +1,9 @@
 namespace Synod.Client;
 
-/// <summary>Periods by their names, and their reports. Any <see cref="ISynodClient"/> can answer these by its other calls.</summary>
+/// <summary>Extension methods of <see cref="ISynodClient"/> for accounting periods and their financial reports.</summary>
 public static class SynodPeriods
 {
-    /// <summary>The dates of a day, month, quarter or year in a ledger's time zone.</summary>
+    /// <summary>Returns the dates of a day, month, quarter or year in a ledger's time zone.</summary>
     /// <param name="period">Such as <c>2026-11-30</c>, <c>2026-11</c>, <c>2026-Q4</c> or <c>2026</c>.</param>
     /// <exception cref="FormatException">The text is not a period, or the period begins before 1970.</exception>
     /// <exception cref="TimeZoneNotFoundException">This machine does not know the ledger's time zone.</exception>
@@ -26,10 +26,12 @@ public static class SynodPeriods
     }
 
     /// <summary>
-    /// The result of a period and the balance sheet at its end, for each asset, all as of one moment. The period's
+    /// Reads the profit or loss of a period and the balance sheet at its end, for each asset, all as of one moment. The period's
     /// <see cref="FinancialReport.YearEnd"/> entries are left out.
     /// </summary>
-    /// <param name="chart">The kinds of the accounts: up to 100 prefixes, each named once.</param>
+    /// <param name="chart">
+    /// Which accounts are income, expenses, assets, liabilities and equity: up to 100 prefixes, each named once.
+    /// </param>
     /// <exception cref="ArgumentException">The chart has a <see cref="ChartOfAccounts.Problem"/>.</exception>
     public static async Task<IReadOnlyList<FinancialReport>> ReadReportAsync(
         this ISynodClient client, LedgerName ledger, LedgerPeriod period, ChartOfAccounts chart,

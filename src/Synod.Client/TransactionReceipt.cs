@@ -17,14 +17,14 @@ public sealed record TransactionReceipt(ReadOnlyMemory<byte> File, LedgerReceipt
     public VerifiedReceipt Proof => Proven.Subject.Proof;
 
     /// <summary>Verifies a receipt's file, and checks that it is for the expected transaction.</summary>
-    /// <exception cref="ProofException">The receipt does not hold.</exception>
+    /// <exception cref="ProofException">The receipt is invalid.</exception>
     /// <exception cref="WrongReceiptException">The receipt is valid, but for something else.</exception>
     public static TransactionReceipt Verify(
         ReadOnlyMemory<byte> file, IReadOnlyList<VerifierKey> trusted, LedgerName ledger, TransactionId id,
         ReceiptSubject of) => Verify(file, trusted, null, ledger, id, of);
 
     /// <summary>Verifies a receipt's file and its witnesses, and checks that it is for the expected transaction.</summary>
-    /// <exception cref="ProofException">The receipt does not hold, or does not satisfy the policy.</exception>
+    /// <exception cref="ProofException">The receipt is invalid, or does not satisfy the policy.</exception>
     /// <exception cref="WrongReceiptException">The receipt is valid, but for something else.</exception>
     public static TransactionReceipt Verify(
         ReadOnlyMemory<byte> file, IReadOnlyList<VerifierKey> trusted, WitnessPolicy? policy, LedgerName ledger, TransactionId id,
@@ -91,7 +91,7 @@ public enum ReceiptSubject
     /// <summary>The entry that gave it its current status: the one that ended it if it was pending, or else its creation.</summary>
     Latest,
 
-    /// <summary>The entry that gave it its id.</summary>
+    /// <summary>The entry that created it.</summary>
     Creation,
 
     /// <summary>All entries that gave it its metadata: see <see cref="LedgerReceipt.MetadataVersions"/>.</summary>

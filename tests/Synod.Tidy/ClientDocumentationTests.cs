@@ -86,6 +86,15 @@ public partial class ClientDocumentationTests
         Assert.All(examples, example => Assert.Contains(example.Value, tour, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void Comments_say_pending_transaction_and_never_reservation()
+    {
+        var found = SourceFiles("src/Synod.Client/")
+            .Where(file => CommentsIn(Repository.Read(file)).Value.Contains("reservation", StringComparison.OrdinalIgnoreCase));
+
+        Assert.Empty(found);
+    }
+
     private static IEnumerable<string> SourceFiles(string prefix) =>
         Repository.Files.Where(file => file.StartsWith(prefix, StringComparison.Ordinal) && file.EndsWith(".cs", StringComparison.Ordinal));
 

@@ -102,7 +102,7 @@ export interface Seen {
   hash: string;
 }
 
-/** A credit that expires, in minor units. */
+/** A grant, which is a credit that expires. Its amounts are in minor units. */
 export interface Grant {
   /** The transaction that gave it. */
   transaction: string;
@@ -119,16 +119,24 @@ export interface Grant {
 /** A debit limit of an account, and how much of it is used. */
 export interface DebitLimitUsage {
   /** The period, in the ledger's time zone. */
-  per: 'day' | 'month';
+  per: 'day' | 'month' | 'week';
   /** The limit in minor units. */
   amount: bigint;
   /** The debits accepted in the present period, pending and held ones included. It may be above the limit. */
   used: bigint;
   /** The end of the present period. */
   resetsAt: Time;
+  /** The first day of each period, as a day of the week or of the month; omitted for 1. */
+  startDay?: number | null;
+  /** The used share at which the ledger warns once in each period; omitted for no warning. */
+  warnAtPercent?: number | null;
+  /** An amount that adds to the limit until the present period ends. */
+  extra?: bigint;
+  /** The most that may still be debited in the present period. */
+  left?: bigint;
 }
 
-/** An account as it is read: settings, totals in minor units, and the block as of which they were read. */
+/** An account with its settings, its totals in minor units, and the block as of which they were read. */
 export interface Account {
   /** The account. */
   id: string;
@@ -136,15 +144,15 @@ export interface Account {
   asset: string;
   /** The side on which its balance grows. */
   normalSide: 'credit' | 'debit';
-  /** How far it may go against that side. */
+  /** How far its balance may go below zero. */
   overdraft: bigint | 'unlimited';
   /** Whether it is open, frozen or closed. */
   status: 'open' | 'frozen' | 'closed';
-  /** How often it was changed. */
+  /** The number of changes since it was opened. */
   revision: number;
   /** The client's metadata; null if erased. */
   metadata: Record<string, string> | null;
-  /** The salt of the leaf's commitment to the metadata, 32 bytes; null if there is none. Base64. */
+  /** The salt of the metadata's hash in the chain, 32 bytes; null if there is none. Base64. */
   metadataSalt: string | null;
   /** When it was opened, in block time. */
   openedAt: Time;
@@ -162,18 +170,37 @@ export interface Account {
   held: Held;
   /** The block as of which the totals were read. */
   seen: Seen;
-  /** The balance, less the amounts that reservations and transactions of other shards may still take. The overdraft is not
-   * included. */
+  /** The balance, less the amounts that pending and cross-shard transactions may still take. The overdraft is not included. */
   available: bigint;
   /** Its credits that expire, in the order in which debits draw from them; omitted for none, and in a read of the past. */
   grants?: Grant[] | null;
   /** The available amount without the amounts left of its grants; negative if the account owes. Omitted without grants. */
   permanent?: bigint | null;
-  /** Its debit limits with their use, that of the day first; omitted for none, and in a read of the past. */
+  /** Its debit limits with their use, the shortest period first; omitted for none, and in a read of the past. */
   debitLimits?: DebitLimitUsage[] | null;
 }
 
-/** An account as a list shows it, with its totals in minor units. */
+/** A debit limit of an account, and how much of it is used. */
+export interface AccountSummaryDebitLimits {
+  /** The period, in the ledger's time zone. */
+  per: 'day' | 'month' | 'week';
+  /** The limit in minor units. */
+  amount: bigint;
+  /** The debits accepted in the present period, pending and held ones included. It may be above the limit. */
+  used: bigint;
+  /** The end of the present period. */
+  resetsAt: Time;
+  /** The first day of each period, as a day of the week or of the month; omitted for 1. */
+  startDay?: number | null;
+  /** The used share at which the ledger warns once in each period; omitted for no warning. */
+  warnAtPercent?: number | null;
+  /** An amount that adds to the limit until the present period ends. */
+  extra?: bigint;
+  /** The most that may still be debited in the present period. */
+  left?: bigint;
+}
+
+/** An account in a list, with its totals in minor units. */
 export interface AccountSummary {
   /** The account. */
   id: string;
@@ -181,7 +208,7 @@ export interface AccountSummary {
   asset: string;
   /** The side on which its balance grows. */
   normalSide: 'credit' | 'debit';
-  /** How far it may go against that side. */
+  /** How far its balance may go below zero. */
   overdraft: bigint | 'unlimited';
   /** Whether it is open, frozen or closed. */
   status: 'open' | 'frozen' | 'closed';
@@ -197,11 +224,12 @@ export interface AccountSummary {
   balance: bigint;
   /** The amounts of an account that are held for transactions of other shards (docs/internals/cross-shard.md). */
   held: Held;
-  /** The balance, less the amounts that reservations and transactions of other shards may still take. The overdraft is not
-   * included. */
+  /** The balance, less the amounts that pending and cross-shard transactions may still take. The overdraft is not included. */
   available: bigint;
   /** Its newest metadata, in a search by text or metadata; omitted in other lists, and if it was erased. */
   metadata?: Record<string, string> | null;
+  /** Its debit limits with their use; omitted unless the list is filtered by the used percentage of limits. */
+  debitLimits?: AccountSummaryDebitLimits[] | null;
 }
 
 /** A page of accounts. */
@@ -212,13 +240,13 @@ export interface AccountPage {
   next: string | null;
 }
 
-/** Several accounts as they were together at one moment. */
+/** Several accounts, all read as of one moment. */
 export interface AccountSet {
   /** The accounts, in the order in which they were named. */
   accounts: Account[];
   /** The totals include only postings effective before this date; omitted for current totals. */
   effectiveBefore?: Time | null;
-  /** Identifies the blocks that were read; omitted for current totals. Pass it with the same date to get the same answer,
+  /** Identifies the blocks that were read; omitted for current totals. Pass it with the same date to get the same result,
    * regardless of later postings. */
   known?: string | null;
 }
@@ -231,7 +259,7 @@ export interface Author {
   name: string | null;
 }
 
-/** Opening, turnover and closing of accounts of one asset, in minor units. Balances are credits less debits. */
+/** The opening balance, turnover and closing balance of accounts of one asset, in minor units. Balances are credits less debits. */
 export interface Balance {
   /** The common prefix of their ids; empty if they are not grouped. */
   group: string;
@@ -243,9 +271,9 @@ export interface Balance {
   debits: bigint;
   /** The credits of the period. */
   credits: bigint;
-  /** The balance of the period alone. */
+  /** The period's credits less its debits. */
   balance: bigint;
-  /** The balance of the time before the period. */
+  /** The balance at the start of the period. */
   opening?: bigint | null;
   /** The balance at the end of the period. */
   closing?: bigint | null;
@@ -264,6 +292,30 @@ export interface InputError {
   message: string;
 }
 
+/** A debit limit with its use and its account, as a refusal or a warning reports it. */
+export interface AccountDebitLimit {
+  /** The account. */
+  account: string;
+  /** Its asset. */
+  asset: string;
+  /** The period, in the ledger's time zone. */
+  per: 'day' | 'month' | 'week';
+  /** The limit in minor units. */
+  amount: bigint;
+  /** The debits accepted in the present period, pending and held ones included. It may be above the limit. */
+  used: bigint;
+  /** The end of the present period. */
+  resetsAt: Time;
+  /** The first day of each period, as a day of the week or of the month; omitted for 1. */
+  startDay?: number | null;
+  /** The used share at which the ledger warns once in each period; omitted for no warning. */
+  warnAtPercent?: number | null;
+  /** An amount that adds to the limit until the present period ends. */
+  extra: bigint;
+  /** The most that may still be debited in the present period. */
+  left: bigint;
+}
+
 /** A problem of one item of a request. */
 export interface ItemProblem {
   type: string;
@@ -274,6 +326,7 @@ export interface ItemProblem {
   replacedBy?: string | null;
   /** With remaining-changed: the amounts that remain of the pending transaction now. */
   remaining?: bigint[] | null;
+  debitLimit?: AccountDebitLimit | null;
 }
 
 /** An amount moved from one account to another of the same asset. */
@@ -358,6 +411,19 @@ export interface BatchResults {
   results: ItemResult[];
 }
 
+/** The most that may be debited from an account in each day, week or month. */
+export interface DebitLimit {
+  /** The period, in the ledger's time zone. */
+  per: 'day' | 'month' | 'week';
+  /** The limit in minor units. 0 refuses every debit. */
+  amount: bigint;
+  /** The first day of each period: 1 (Monday) to 7 for a week, and 1 to 31 for a month; omitted for 1. A shorter month uses its
+   * last day. */
+  startDay?: number | null;
+  /** The used share, 1 to 100, at which the ledger warns once in each period; omitted for no warning. */
+  warnAtPercent?: number | null;
+}
+
 /** A rule of a chart of accounts. */
 export interface ChartRule {
   /** The pattern of its accounts' ids. A `*` is one part between colons; as the last it is one or more. */
@@ -370,6 +436,8 @@ export interface ChartRule {
   overdraft?: bigint | 'unlimited' | null;
   /** The patterns of the accounts that may be on the other side of a transfer; omitted for any. */
   with?: string[] | null;
+  /** The debit limits that each account gets when it is opened, if the rule has an asset; omitted for none. */
+  debitLimits?: DebitLimit[] | null;
 }
 
 /** A ledger's chart of accounts. */
@@ -384,14 +452,14 @@ export interface Chart {
   warnings?: string[] | null;
 }
 
-/** An erasure of metadata. */
+/** The result of an erasure of metadata. */
 export interface Erasure {
   /** How many entries had metadata, whether it was erased now or earlier. */
   entries: number;
   /** The numbers of acceptors that may still have some of the metadata, since they did not answer. Repeat the erasure when they
    * are back. */
   missingAcceptors: number[];
-  /** The followers seen in the last month; omitted for none. One that is away keeps the metadata until it is back. */
+  /** The read replicas seen in the last month; omitted for none. One that is offline keeps the metadata until it is back. */
   followers?: string[] | null;
   /** A sentence about each retired acceptor that the erasure did not reach; omitted for none. */
   retiredAcceptors?: string[] | null;
@@ -405,7 +473,7 @@ export interface OpenedAccount {
   asset: string;
   /** The side on which its balance grows. */
   normalSide: 'credit' | 'debit';
-  /** How far it may go against that side. */
+  /** How far its balance may go below zero. */
   overdraft: bigint | 'unlimited';
   /** The client's metadata; null if erased. */
   metadata: Record<string, string> | null;
@@ -435,20 +503,21 @@ export interface MovedTransaction {
   metadata: Record<string, string> | null;
   /** The transaction that this one undoes; null for none. */
   reverses: string | null;
-  /** The pending transaction of which it is a part; null for none. */
+  /** For a capture, the pending transaction that it posts a part of; otherwise null. */
   partOf: string | null;
   /** The asset of each transfer; omitted if there are none, and from an older service. */
   assets?: string[] | null;
   /** For a capture or a refund, the reference of the first transaction; omitted for all other transactions. */
   originalReference?: string | null;
-  /** For a key that may read only some accounts: their sides, in place of transfers and metadata. Otherwise omitted. */
+  /** For a caller who may read only some accounts, their debits and credits, in place of the transfers and metadata; otherwise
+   * omitted. */
   sides?: Side[] | null;
   /** The event's effects on grants; omitted for none, and for a caller who may not read the ledger. */
   grantChanges?: GrantChange[] | null;
-  /** If the event voids it by a replacement: its successor. Otherwise omitted. */
+  /** If the event voids it because another transaction replaces it, that successor; otherwise omitted. */
   replacedBy?: string | null;
-  /** If it was replaced: its accounts that the successor does not name, for which this is a cancellation. A caller sees only those
-   * that it may read. Otherwise omitted. */
+  /** For a replaced pending transaction, its accounts that the successor does not name; otherwise omitted. For these accounts the
+   * replacement is a cancellation. A caller sees only those that it may read. */
   droppedAccounts?: string[] | null;
 }
 
@@ -466,12 +535,13 @@ export interface EventBalance {
   available: bigint;
 }
 
-/** The subject of an event: one of the two is set. */
+/** The subject of an event: an account, a transaction or a debit limit. */
 export interface EventData {
   account?: OpenedAccount | null;
   transaction?: MovedTransaction | null;
-  /** The accounts of the event's shard that it touched; omitted unless balances were asked for. */
+  /** The balances of the accounts that the event touched on its shard; omitted unless balances were requested. */
   balances?: EventBalance[] | null;
+  debitLimit?: AccountDebitLimit | null;
 }
 
 /** An event of a ledger, as a CloudEvent. */
@@ -483,16 +553,16 @@ export interface LedgerEvent {
   /** The ledger's path. */
   source: string;
   /** The kind of event. */
-  type: 'synod.account-opened' | 'synod.posted' | 'synod.reserved' | 'synod.pending-posted' | 'synod.pending-voided' | 'synod.pending-expired' | 'synod.metadata-changed' | 'synod.committed';
+  type: 'synod.account-opened' | 'synod.posted' | 'synod.reserved' | 'synod.pending-posted' | 'synod.pending-voided' | 'synod.pending-expired' | 'synod.metadata-changed' | 'synod.committed' | 'synod.limit-warning';
   /** The account, or the transaction. */
   subject: string;
-  /** When, in block time. */
+  /** The time of its block. */
   time: Time;
   /** The media type of the data. */
   datacontenttype: string;
   /** The cursor with which to continue after this event. */
   cursor: string;
-  /** The account or the transaction. */
+  /** The account, the transaction or the debit limit. */
   data: EventData;
   /** The receipt of the transaction. Set only in events sent to a webhook that asks for receipts. Omitted if there is none. */
   receipt?: string | null;
@@ -511,10 +581,10 @@ export interface FailedEvent {
   /** The event's id, such as `0.12`. */
   id: string;
   /** The event's type. */
-  type: 'synod.account-opened' | 'synod.posted' | 'synod.reserved' | 'synod.pending-posted' | 'synod.pending-voided' | 'synod.pending-expired' | 'synod.metadata-changed' | 'synod.committed';
+  type: 'synod.account-opened' | 'synod.posted' | 'synod.reserved' | 'synod.pending-posted' | 'synod.pending-voided' | 'synod.pending-expired' | 'synod.metadata-changed' | 'synod.committed' | 'synod.limit-warning';
   /** The account, or the transaction. */
   subject: string;
-  /** `failing`, or `dead` once it was given up. */
+  /** `failing`, or `dead` once the service has given up on it. */
   status: 'failing' | 'dead';
   /** When it was first refused, or when a retry was last requested. */
   failingSince: Time;
@@ -535,11 +605,11 @@ export interface GrantExpiry {
   height: number | null;
   /** Its position in the shard's tree. */
   index: number | null;
-  /** When, in block time. */
+  /** The time of its block. */
   timestamp: Time | null;
 }
 
-/** A credit that expires as a list shows it, in minor units. */
+/** A grant in a list. A grant is a credit that expires, and its amounts are in minor units. */
 export interface GrantSummary {
   /** The account that holds it. */
   account: string;
@@ -621,7 +691,7 @@ export interface JournalPage {
   next: string | null;
 }
 
-/** A ledger by name. */
+/** A ledger's name and settings. */
 export interface LedgerSummary {
   /** Its name. */
   name: string;
@@ -633,7 +703,7 @@ export interface LedgerSummary {
   timeZone: string;
   /** 1 if accounts whose ids have the same first part are on one shard; otherwise omitted. */
   together?: number | null;
-  /** Its deletion's progress; omitted while it is open. */
+  /** The state of its deletion; omitted while it is open. */
   state?: 'open' | 'sealed' | 'ending' | 'deleted' | 'purged' | null;
 }
 
@@ -666,7 +736,7 @@ export interface Head {
   secondsAhead: number;
 }
 
-/** The history of a ledger from a recovery with data loss on. */
+/** The part of a ledger's history that begins with a recovery with data loss. */
 export interface Timeline {
   /** Eight hex digits. */
   id: string;
@@ -692,25 +762,25 @@ export interface LedgerDetails {
   heads: Head[];
   /** 1 if accounts whose ids have the same first part are on one shard; otherwise omitted. */
   together?: number | null;
-  /** Its deletion's progress; omitted while it is open. */
+  /** The state of its deletion; omitted while it is open. */
   state?: 'open' | 'sealed' | 'ending' | 'deleted' | 'purged' | null;
   /** The timelines that it has begun after restores and promotions, oldest first; omitted if it has none. */
   timelines?: Timeline[] | null;
 }
 
-/** A version of a transaction's metadata. It stood from its timestamp to that of the next version. */
+/** A version of a transaction's metadata. It was current from its timestamp to that of the next version. */
 export interface MetadataVersion {
   /** 0 for the metadata that the transaction was made with, then the number of the change. */
   revision: number;
   /** All pairs of this version; null if erased. */
   metadata: Record<string, string> | null;
-  /** The salt of its entry's commitment, 32 bytes; null if there is none. Base64. */
+  /** The salt of its hash in the chain, 32 bytes; null if there is none. Base64. */
   metadataSalt: string | null;
   /** The block of its entry. */
   height: number;
   /** The position of its entry in the tree of the transaction's shard. */
   index: number;
-  /** When, in block time. */
+  /** The time of its block. */
   timestamp: Time;
   /** The author of the change. */
   by: Author;
@@ -720,6 +790,30 @@ export interface MetadataVersion {
 export interface MetadataVersions {
   /** The versions, oldest first. */
   versions: MetadataVersion[];
+}
+
+/** A debit limit with its use and its account, as a refusal or a warning reports it. */
+export interface ProblemDebitLimit {
+  /** The account. */
+  account: string;
+  /** Its asset. */
+  asset: string;
+  /** The period, in the ledger's time zone. */
+  per: 'day' | 'month' | 'week';
+  /** The limit in minor units. */
+  amount: bigint;
+  /** The debits accepted in the present period, pending and held ones included. It may be above the limit. */
+  used: bigint;
+  /** The end of the present period. */
+  resetsAt: Time;
+  /** The first day of each period, as a day of the week or of the month; omitted for 1. */
+  startDay?: number | null;
+  /** The used share at which the ledger warns once in each period; omitted for no warning. */
+  warnAtPercent?: number | null;
+  /** An amount that adds to the limit until the present period ends. */
+  extra: bigint;
+  /** The most that may still be debited in the present period. */
+  left: bigint;
 }
 
 /** Problem details (RFC 9457). */
@@ -748,6 +842,8 @@ export interface Problem {
   remaining?: bigint[] | null;
   /** With key-not-found or key-conflict for the erasure of a name: the acceptors that may still have it. */
   missingAcceptors?: number[] | null;
+  /** A debit limit with its use and its account, as a refusal or a warning reports it. */
+  debitLimit?: ProblemDebitLimit;
 }
 
 /** One line of an account's statement. The four amounts are the entry's changes of the four totals. */
@@ -778,10 +874,10 @@ export interface StatementLine {
   creditPending: bigint;
   /** The posted balance after the entry. */
   balance: bigint;
-  /** If the entry voids a pending transaction by a replacement: its successor. Otherwise omitted. */
+  /** If the entry voids a pending transaction because another replaces it, that successor; otherwise omitted. */
   replacedBy?: string | null;
-  /** If it was replaced: its accounts that the successor does not name, for which this is a cancellation. A caller sees only those
-   * that it may read. Otherwise omitted. */
+  /** For a replaced pending transaction, its accounts that the successor does not name; otherwise omitted. For these accounts the
+   * replacement is a cancellation. A caller sees only those that it may read. */
   droppedAccounts?: string[] | null;
 }
 
@@ -817,14 +913,14 @@ export interface Resolution {
   height: number;
   /** The entry that ended it. */
   index: number;
-  /** When, in block time. */
+  /** The time of that block. */
   timestamp: Time;
   /** The draws from grants that the posting used; omitted for none, and for a caller who may not read the ledger. */
   grantChanges?: GrantChange[] | null;
   /** The transaction that replaced it; omitted unless it was voided by a replacement. */
   replacedBy?: string | null;
-  /** If it was replaced: its accounts that the successor does not name, for which this is a cancellation. A caller sees only those
-   * that it may read. Otherwise omitted. */
+  /** For a replaced pending transaction, its accounts that the successor does not name; otherwise omitted. For these accounts the
+   * replacement is a cancellation. A caller sees only those that it may read. */
   droppedAccounts?: string[] | null;
 }
 
@@ -838,21 +934,22 @@ export interface Bound {
   atMost?: bigint | null;
 }
 
-/** A transaction as it is read. */
+/** A transaction with its current status. */
 export interface Transaction {
   /** The transaction. */
   id: string;
   /** Its current status. */
   status: 'posted' | 'pending' | 'voided' | 'expired';
-  /** The transfers that it posted at once, or reserved. The resolution has those posted later. */
+  /** The transfers as they were first posted or reserved. For a pending transaction that was posted, the resolution has the posted
+   * amounts. */
   transfers: Transfer[];
   /** The client's own reference; empty for none. */
   reference: string;
   /** The client's metadata, in its newest version; null if erased. */
   metadata: Record<string, string> | null;
-  /** The salt of the commitment to that version, 32 bytes; null if there is none. Base64. */
+  /** The salt of that version's hash in the chain, 32 bytes; null if there is none. Base64. */
   metadataSalt: string | null;
-  /** How often its metadata was changed. */
+  /** The number of changes of its metadata. */
   revision: number;
   /** The shard of the entry that gave the transaction its id. */
   shard: number;
@@ -860,37 +957,37 @@ export interface Transaction {
   height: number;
   /** That entry's position in the shard's tree. */
   index: number;
-  /** When, in block time. */
+  /** The time of that block. */
   timestamp: Time;
   /** When it takes effect; null if nothing is posted. */
   effectiveAt: Time | null;
-  /** When the pending transaction expires; null for never, or for no pending transaction. */
+  /** For a pending transaction with a timeout, when it expires; otherwise null. */
   expiresAt: Time | null;
   /** The transaction that this one undoes; null for none. */
   reverses: string | null;
   /** The reversal that undid the last remaining amount; null while some amount is not reversed. */
   reversedBy: string | null;
-  /** All transactions that undo this one or a part of it, posted or still reserved, the oldest first. */
+  /** All transactions that undo this one or a part of it, posted or still pending, the oldest first. */
   reversals: string[];
   /** True if it was posted regardless of the overdrafts of its accounts. */
   pastOverdraft: boolean;
-  /** The pending transaction of which it is a part; null for none. */
+  /** For a capture, the pending transaction that it posts a part of; otherwise null. */
   partOf: string | null;
   resolution: Resolution | null;
   /** The block that the read saw. */
   seen: Seen;
   /** The asset of each transfer; omitted for a caller who may not read the ledger, and from an older service. */
   assets?: string[] | null;
-  /** The new balances of its accounts, in the answer to a transfer. Absent in lists. Accounts on other shards are left out.
-   * Omitted if there is none. */
+  /** The balances of its accounts as of the response. Absent in lists. Accounts on other shards are left out. Omitted if there is
+   * none. */
   balances?: AccountBalance[] | null;
   /** For a capture or a refund, the reference of the first transaction; omitted for all other transactions. */
   originalReference?: string | null;
-  /** The sum that its amounts were computed from. Omitted if there is none. */
+  /** The total that it was submitted with, from which the ledger computed its amounts. Omitted if there is none. */
   total?: bigint | null;
-  /** The ranges in which it left some of its accounts. Omitted if there is none. */
+  /** The bounds that it was submitted with: ranges that some of its accounts had to be in afterwards. Omitted if there is none. */
   bounds?: Bound[] | null;
-  /** When it is posted automatically. Omitted if there is none. */
+  /** For a scheduled transaction, when the ledger posts it. Omitted if there is none. */
   postAt?: Time | null;
   /** Its effects on grants; omitted for none, and for a caller who may not read the ledger. */
   grantChanges?: GrantChange[] | null;
@@ -910,30 +1007,30 @@ export interface TransactionPage {
 export interface Webhook {
   /** Its name in the ledger. */
   id: string;
-  /** The address. */
+  /** The URL of the receiver. */
   url: string;
   /** The prefix of the accounts' ids; empty for all. */
   prefix: string;
-  /** The kinds of events, such as `posted`; none for all but `metadata-changed`. */
+  /** The kinds of events, such as `posted`; empty for all except metadata changes and limit warnings. */
   kinds: string[];
   /** True if the events of transactions carry their receipts. */
   receipts: boolean;
-  /** `active`, `failing`, or `dead` once it was given up. */
+  /** `active`, `failing`, or `dead` once the service has given up on it. */
   status: 'active' | 'failing' | 'dead';
-  /** Since when it has accepted no event; null if it is not failing. */
+  /** The time since which its receiver has accepted no event; null if it is not failing. */
   failingSince: Time | null;
   /** The last error; null for none. */
   problem: string | null;
   /** The last saved cursor, after which delivery continues. */
   next: string;
-  /** How many events it has refused while accepting others. */
+  /** The number of events that its receiver has refused while accepting others. */
   failed: number;
-  /** The secret that verifies deliveries (Standard Webhooks, `whsec_`). Only the answer that made it has it. Omitted if there is
-   * none. */
+  /** The secret that verifies deliveries (Standard Webhooks, `whsec_`). Only the response that created the secret has it. Omitted
+   * if there is none. */
   secret?: string | null;
   /** True if its events have the balances of their accounts. */
   balances: boolean;
-  /** The limit in minor units that a balance must cross for an event to be sent; omitted for none. */
+  /** The threshold in minor units that a balance must cross for an event to be sent; omitted for none. */
   crosses?: bigint | null;
 }
 
@@ -942,12 +1039,16 @@ export interface WebhookList {
   webhooks: Webhook[];
 }
 
-/** The most that may be debited from an account in each day or month. */
-export interface DebitLimit {
-  /** The period, in the ledger's time zone. */
-  per: 'day' | 'month';
-  /** The limit in minor units. 0 refuses every debit. */
-  amount: bigint;
+/** An extra amount or a reset for one limit's present period. It needs revision. */
+export interface AccountChangeRequestThisPeriod {
+  /** The limit's period. */
+  per: 'day' | 'week' | 'month';
+  /** The limit's resetsAt, as you have read it. In another period, the request is refused. */
+  resetsAt: Time;
+  /** The amount that adds to the limit until resetsAt. It replaces an earlier one. */
+  extra?: bigint | null;
+  /** True to set used to 0. Earlier pending transactions then give nothing back. */
+  reset?: boolean | null;
 }
 
 /** A change of an account. Each given field is replaced as a whole, and the others stay. */
@@ -960,8 +1061,11 @@ export interface AccountChangeRequest {
   metadata?: Record<string, string> | null;
   /** The revision that the client has read. If it has changed since, the request is refused. */
   revision?: number | null;
-  /** The most that may be debited per day and per month; [] for no limits. A changed limit keeps what is used. */
+  /** The most that may be debited per day, week and month; [] for no limits. A changed limit keeps what is used. The fields used,
+   * extra, left and resetsAt are ignored, so that limits can be sent back as read. */
   debitLimits?: readonly DebitLimit[] | null;
+  /** An extra amount or a reset for one limit's present period. It needs revision. */
+  thisPeriod?: AccountChangeRequestThisPeriod | null;
 }
 
 /** An account to open. Repeating the request is harmless. */
@@ -1046,6 +1150,8 @@ export interface ReverseRequest {
   pending?: PendingRefund | null;
   /** True if frozen accounts count as open for this transaction. They stay frozen. */
   pastFreeze?: boolean | null;
+  /** True if its debits pass debit limits and do not count, as for a correction. Funds are still checked. It needs write. */
+  pastLimits?: boolean | null;
 }
 
 export interface Formula {
@@ -1105,6 +1211,8 @@ export interface TransactionRequest {
   pastFreeze?: boolean | null;
   /** With replaces: that transaction's remaining, as you have read it. If a capture has changed it, nothing happens. */
   ifRemaining?: readonly bigint[] | null;
+  /** True if its debits pass debit limits and do not count, as for a correction. Funds are still checked. It needs write. */
+  pastLimits?: boolean | null;
 }
 
 /** A webhook to create. */
@@ -1113,7 +1221,7 @@ export interface WebhookRequest {
   url: string;
   /** Only events about an account whose id begins with this. */
   prefix?: string | null;
-  /** Only events of these kinds; all but `metadata-changed` if there are none. */
+  /** Only events of these kinds; all but `metadata-changed` and `limit-warning` if there are none. */
   kinds?: readonly string[] | null;
   /** True if the events of transactions carry their receipts. */
   receipts?: boolean | null;
@@ -1157,6 +1265,8 @@ export interface ReverseItem {
   pending?: PendingRefund | null;
   /** True if frozen accounts count as open for this transaction. They stay frozen. */
   pastFreeze?: boolean | null;
+  /** True if its debits pass debit limits and do not count, as for a correction. Funds are still checked. It needs write. */
+  pastLimits?: boolean | null;
 }
 
 /** An item of a batch. It has exactly one of these fields. */
@@ -1206,6 +1316,8 @@ export interface AccountFilter {
   metadata?: Record<string, string>;
   /** Only accounts whose ids fit this pattern, as in a chart. A * is one part between colons; as the last it is one or more. */
   match?: string;
+  /** Only accounts that have used at least this share of a debit limit, with their limits. 0: all that have one. */
+  limitUsedPercent?: number;
 }
 
 /** The query parameters of the operation GetAccount. */
@@ -1274,8 +1386,8 @@ export interface EventFilter {
   after?: string;
   /** Only accounts whose ids begin with this; empty for all. */
   prefix?: string;
-  /** Only events of this kind. Repeat it for several. Default: all but metadata-changed. */
-  kind?: readonly ('account-opened' | 'posted' | 'reserved' | 'pending-posted' | 'pending-voided' | 'pending-expired' | 'metadata-changed')[];
+  /** Only events of this kind. Repeat it for several. Default: all but metadata-changed and limit-warning. */
+  kind?: readonly ('account-opened' | 'posted' | 'reserved' | 'pending-posted' | 'pending-voided' | 'pending-expired' | 'metadata-changed' | 'limit-warning')[];
   /** How many to ask for in one request, 1 to 1,000. A list goes on with further requests. */
   limit?: number;
   /** true: events have the balances of their shard's accounts, and other shards report theirs as synod.committed. */

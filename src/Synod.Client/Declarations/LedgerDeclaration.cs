@@ -4,7 +4,7 @@ namespace Synod.Client;
 /// <param name="Name">Its name.</param>
 public sealed record LedgerDeclaration(LedgerName Name)
 {
-    /// <summary>A declaration without a name, for all ledgers with a prefix.</summary>
+    /// <summary>Creates a declaration without a name, for all ledgers with a prefix.</summary>
     public LedgerDeclaration()
         : this(default(LedgerName))
     {

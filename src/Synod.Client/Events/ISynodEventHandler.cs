@@ -15,7 +15,7 @@ public interface ISynodEventHandler
 
     /// <summary>
     /// Handles an event, and stores its <see cref="LedgerEvent.Cursor"/> as the position. After an exception the events after the stored
-    /// position come again: none is skipped.
+    /// position are delivered again, so none is skipped.
     /// </summary>
     /// <param name="happened">The event.</param>
     /// <param name="cancellationToken">Cancelled when the application stops.</param>
@@ -28,13 +28,16 @@ public sealed record SynodEventOptions
     /// <summary>Only events about an account whose id begins with this; empty for all.</summary>
     public string Prefix { get; init; } = "";
 
-    /// <summary>Only events of these types; none for all but changes of metadata and the warnings of limits.</summary>
+    /// <summary>
+    /// Only events of these types. If it is empty, all types except <see cref="EventType.MetadataChanged"/> and
+    /// <see cref="EventType.LimitWarning"/>.
+    /// </summary>
     public IReadOnlyList<EventType> Types { get; init; } = [];
 
     /// <summary>The longest wait after a first failure; it doubles with each further one.</summary>
     public TimeSpan FirstDelay { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The wait does not grow past this. At most an hour.</summary>
+    /// <summary>The longest wait after repeated failures, at most an hour.</summary>
     public TimeSpan MaxDelay { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>The tags of the handler's health check, to select it by.</summary>

@@ -8,8 +8,8 @@ namespace Microsoft.Extensions.DependencyInjection;
 public static class SynodEventServices
 {
     /// <summary>
-    /// Hands the events of a ledger to a handler as long as the host runs, from the application's <see cref="ISynodClient"/>. It waits for
-    /// a ledger that does not answer or does not exist yet, and repeats an event whose handler has thrown.
+    /// Adds a hosted service that reads a ledger's events from the application's <see cref="ISynodClient"/>, and passes them to a handler.
+    /// It waits for a ledger that is unavailable or does not exist yet, and retries an event whose handler has thrown.
     /// </summary>
     /// <remarks>
     /// It adds the health check <c>synod-events:LEDGER:HANDLER</c>, which is degraded while the ledger is waited for, and unhealthy while

@@ -18,13 +18,15 @@ public static class SynodWebhook
     /// <summary>How far the time of a request may be from the receiver's clock. The service signs each attempt anew.</summary>
     public static TimeSpan Tolerance { get; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>Returns the event of a request if the service has sent it, or else the fault.</summary>
+    /// <summary>Verifies a request's signature and time, and returns its event or the reason why it is invalid.</summary>
     /// <remarks>
     /// Signatures are compared in constant time. The same event may come twice: its <see cref="LedgerEvent.Source"/> and
     /// <see cref="LedgerEvent.Id"/> are then the same.
     /// </remarks>
-    /// <typeparam name="TValue">A text, or several: the headers of ASP.NET Core, of <c>HttpClient</c> and dictionaries all fit.</typeparam>
-    /// <param name="headers">The request's headers. The case of their names does not count.</param>
+    /// <typeparam name="TValue">
+    /// The type of a header's value: a string, or several. The headers of ASP.NET Core, of <c>HttpClient</c> and dictionaries all fit.
+    /// </typeparam>
+    /// <param name="headers">The request's headers. Their names are not case-sensitive.</param>
     /// <param name="body">The request's body, exactly as it came.</param>
     /// <param name="secrets">The webhook's secret (<c>whsec_…</c>); during a change the old and the new one.</param>
     /// <param name="time">The receiver's clock; null for the machine's.</param>
@@ -59,7 +61,7 @@ public static class SynodWebhook
             : Read(body);
     }
 
-    /// <summary>The same for a body that was read as UTF-8 text.</summary>
+    /// <summary>Verifies a request whose body was read as UTF-8 text.</summary>
     /// <inheritdoc cref="Verify{T}(IEnumerable{KeyValuePair{string, T}}, ReadOnlySpan{byte}, IEnumerable{string}, TimeProvider)"/>
     public static WebhookVerification Verify<TValue>(
         IEnumerable<KeyValuePair<string, TValue>> headers, string body, IEnumerable<string> secrets, TimeProvider? time = null) =>
@@ -121,19 +123,19 @@ public static class SynodWebhook
     }
 }
 
-/// <summary>The event of a webhook's request, or the request's fault.</summary>
+/// <summary>The result of verifying a webhook's request: its event, or the reason why it is invalid.</summary>
 public sealed class WebhookVerification
 {
     internal WebhookVerification(LedgerEvent happened) => Event = happened;
 
     internal WebhookVerification(WebhookFault fault, string problem) => (Fault, Problem) = (fault, problem);
 
-    /// <summary>True if the service has sent the request, and lately.</summary>
+    /// <summary>True if the request has a valid signature, a recent time and a readable event.</summary>
     [MemberNotNullWhen(true, nameof(Event))]
     [MemberNotNullWhen(false, nameof(Problem))]
     public bool IsValid => Event is not null;
 
-    /// <summary>The event; null if something is wrong.</summary>
+    /// <summary>The event; null for an invalid request.</summary>
     public LedgerEvent? Event { get; }
 
     /// <summary>The fault; null for a valid request.</summary>
@@ -143,13 +145,13 @@ public sealed class WebhookVerification
     public string? Problem { get; }
 }
 
-/// <summary>The faults of a webhook's request.</summary>
+/// <summary>The reasons why a webhook's request can be invalid.</summary>
 public enum WebhookFault
 {
     /// <summary>A header is missing, or cannot be read.</summary>
     Malformed,
 
-    /// <summary>No signature fits a secret.</summary>
+    /// <summary>No signature matches one of the secrets.</summary>
     WrongSignature,
 
     /// <summary>It was signed more than <see cref="SynodWebhook.Tolerance"/> ago.</summary>
@@ -158,6 +160,6 @@ public enum WebhookFault
     /// <summary>Its time is more than <see cref="SynodWebhook.Tolerance"/> ahead.</summary>
     TooNew,
 
-    /// <summary>It is signed, and its body is not an event of this version.</summary>
+    /// <summary>Its signature is valid, but this version cannot read its body as an event.</summary>
     UnknownEvent,
 }

@@ -7,13 +7,13 @@ using Synod.Proofs;
 
 namespace Synod.Client;
 
-/// <summary>An account as it is read: settings, totals in minor units, and the block as of which they were read.</summary>
+/// <summary>An account with its settings, its totals in minor units, and the block as of which they were read.</summary>
 /// <param name="Id">The account.</param>
 /// <param name="Asset">Its asset.</param>
 /// <param name="NormalSide">The side on which its balance grows.</param>
-/// <param name="Overdraft">How far it may go against that side.</param>
+/// <param name="Overdraft">How far its balance may go below zero.</param>
 /// <param name="Metadata">The client's metadata; null if erased.</param>
-/// <param name="MetadataSalt">The salt of the leaf's commitment to the metadata, 32 bytes; null if there is none.</param>
+/// <param name="MetadataSalt">The salt of the metadata's hash in the chain, 32 bytes; null if there is none.</param>
 /// <param name="OpenedAt">When it was opened, in block time.</param>
 /// <param name="DebitsPosted">All debits ever posted.</param>
 /// <param name="CreditsPosted">All credits ever posted.</param>
@@ -28,7 +28,7 @@ public sealed record AccountDetails(
     [property: JsonConverter(typeof(SignedAmountConverter))] BigInteger Balance, HeldAmounts Held, SeenBlock Seen)
 {
     /// <summary>
-    /// The balance, less the amounts that reservations and transactions of other shards may still take. The overdraft is not included.
+    /// The balance, less the amounts that pending and cross-shard transactions may still take. The overdraft is not included.
     /// </summary>
     [JsonConverter(typeof(SignedAmountConverter))]
     public BigInteger Available => Balance - Held.Against(NormalSide, DebitsPending, CreditsPending);
@@ -36,7 +36,7 @@ public sealed record AccountDetails(
     /// <summary>Whether it is open, frozen or closed.</summary>
     public AccountStatus Status { get; init; }
 
-    /// <summary>How often it was changed.</summary>
+    /// <summary>The number of changes since it was opened.</summary>
     public int Revision { get; init; }
 
     /// <summary>Its credits that expire, in the order in which debits draw from them; null for none, and in a read of the past.</summary>
@@ -63,7 +63,7 @@ public sealed record HeldAmounts(Amount Debits, Amount Credits)
         : (BigInteger)creditsPending.Value + Credits.Value;
 }
 
-/// <summary>Several accounts as they were together at one moment.</summary>
+/// <summary>Several accounts, all read as of one moment.</summary>
 /// <param name="Accounts">The accounts, in the order in which they were named.</param>
 public sealed record AccountList(IReadOnlyList<AccountDetails> Accounts)
 {
@@ -72,18 +72,18 @@ public sealed record AccountList(IReadOnlyList<AccountDetails> Accounts)
     public Timestamp? EffectiveBefore { get; init; }
 
     /// <summary>
-    /// Identifies the blocks that were read; null for current totals. Pass it with the same date to get the same answer, regardless of
+    /// Identifies the blocks that were read; null for current totals. Pass it with the same date to get the same result, regardless of
     /// later postings.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Known { get; init; }
 }
 
-/// <summary>An account as a list shows it, with its totals in minor units.</summary>
+/// <summary>An account in a list, with its totals in minor units.</summary>
 /// <param name="Id">The account.</param>
 /// <param name="Asset">Its asset.</param>
 /// <param name="NormalSide">The side on which its balance grows.</param>
-/// <param name="Overdraft">How far it may go against that side.</param>
+/// <param name="Overdraft">How far its balance may go below zero.</param>
 /// <param name="DebitsPosted">All debits ever posted.</param>
 /// <param name="CreditsPosted">All credits ever posted.</param>
 /// <param name="DebitsPending">Debits that pending transactions hold.</param>
@@ -99,7 +99,7 @@ public sealed record AccountSummary(
     public AccountStatus Status { get; init; }
 
     /// <summary>
-    /// The balance, less the amounts that reservations and transactions of other shards may still take. The overdraft is not included.
+    /// The balance, less the amounts that pending and cross-shard transactions may still take. The overdraft is not included.
     /// </summary>
     [JsonConverter(typeof(SignedAmountConverter))]
     public BigInteger Available => Balance - Held.Against(NormalSide, DebitsPending, CreditsPending);
@@ -108,7 +108,7 @@ public sealed record AccountSummary(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Metadata? Metadata { get; init; }
 
-    /// <summary>Its debit limits with their use, in a list by the used share of limits; null in other lists.</summary>
+    /// <summary>Its debit limits with their use; null unless the list is filtered by the used percentage of limits.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<DebitLimitUsage>? DebitLimits { get; init; }
 }
@@ -116,16 +116,18 @@ public sealed record AccountSummary(
 /// <summary>A filter for accounts. An account must match all conditions that are set.</summary>
 public sealed record AccountQuery
 {
-    /// <summary>A text that the id or a value of the newest metadata contains, in any case; null for any.</summary>
+    /// <summary>A text that the id or a value of the newest metadata contains, in upper or lower case; null for any.</summary>
     public string? Text { get; init; }
 
-    /// <summary>Pairs that the newest metadata has, maybe among others.</summary>
+    /// <summary>Pairs that the newest metadata must contain.</summary>
     public Metadata Metadata { get; init; } = Metadata.None;
 
     /// <summary>The exact beginning of the id; empty for any.</summary>
     public string Prefix { get; init; } = "";
 
-    /// <summary>A text that the id contains, in any case; null for any. Unlike <see cref="Text"/>, it reads no metadata.</summary>
+    /// <summary>
+    /// A text that the id contains, in upper or lower case; null for any. Unlike <see cref="Text"/>, it reads no metadata.
+    /// </summary>
     public string? Search { get; init; }
 
     /// <summary>The account's asset; null for any.</summary>
@@ -135,7 +137,8 @@ public sealed record AccountQuery
     public string? Match { get; init; }
 
     /// <summary>
-    /// The least share, 0 to 100, that the account has used of one of its debit limits; null for any account. With 0 it only needs a limit.
+    /// Only accounts that have used at least this percentage, 0 to 100, of one of their debit limits; null for any account. 0 selects all
+    /// accounts that have a limit.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? LimitUsedPercent { get; init; }
@@ -174,7 +177,7 @@ internal sealed record AccountPage(IReadOnlyList<AccountSummary> Accounts, strin
 /// <param name="Accounts">How many accounts there are.</param>
 /// <param name="Debits">All debits ever posted.</param>
 /// <param name="Credits">All credits ever posted.</param>
-/// <param name="Balance">Credits less debits: the balances of all accounts of a ledger come to zero.</param>
+/// <param name="Balance">Credits less debits, whatever the normal sides. Over all accounts of a ledger, it is zero.</param>
 public sealed record GroupBalance(
     string Group, Asset Asset, long Accounts,
     [property: JsonConverter(typeof(SignedAmountConverter))] BigInteger Debits,
@@ -215,19 +218,19 @@ public sealed record StatementItem(
     /// <summary>The effective date of the posting; null if the entry posted nothing.</summary>
     public Timestamp? EffectiveAt { get; init; }
 
-    /// <summary>If the entry voids a pending transaction by a replacement: its successor. Otherwise null.</summary>
+    /// <summary>If the entry voids a pending transaction because another replaces it, that successor; otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TransactionId? ReplacedBy { get; init; }
 
     /// <summary>
-    /// If it was replaced: its accounts that the successor does not name, for which this is a cancellation. A caller sees only those that
-    /// it may read. Otherwise null.
+    /// For a replaced pending transaction, its accounts that the successor does not name; otherwise null. For these accounts the
+    /// replacement is a cancellation. A caller sees only those that it may read.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<AccountId>? DroppedAccounts { get; init; }
 }
 
-/// <summary>In which order a statement is read.</summary>
+/// <summary>The order of a statement's lines.</summary>
 public enum StatementOrder
 {
     /// <summary>The newest line first.</summary>
@@ -246,23 +249,23 @@ public enum StatementOrder
 [JsonConverter(typeof(WordConverter<StatementKind>))]
 public enum StatementKind
 {
-    /// <summary>A transaction posted at once.</summary>
+    /// <summary>A transaction was posted at once.</summary>
     [JsonStringEnumMemberName("posted")]
     Posted,
 
-    /// <summary>A transaction reserved.</summary>
+    /// <summary>A pending transaction reserved its amounts.</summary>
     [JsonStringEnumMemberName("reserved")]
     Reserved,
 
-    /// <summary>A reservation was posted.</summary>
+    /// <summary>A pending transaction was posted.</summary>
     [JsonStringEnumMemberName("pending-posted")]
     PendingPosted,
 
-    /// <summary>A reservation was voided.</summary>
+    /// <summary>A pending transaction was voided.</summary>
     [JsonStringEnumMemberName("pending-voided")]
     PendingVoided,
 
-    /// <summary>A reservation expired.</summary>
+    /// <summary>A pending transaction expired.</summary>
     [JsonStringEnumMemberName("pending-expired")]
     PendingExpired,
 
@@ -299,7 +302,7 @@ public sealed record StatementSlice(
     IReadOnlyList<StatementItem> IPage<StatementItem>.Items => Entries;
 }
 
-/// <summary>An entry that states the balance of an account. A proven statement can begin with it.</summary>
+/// <summary>An entry that states the balance of an account. A balance proof with history can begin with it.</summary>
 /// <param name="Index">The entry's position in the shard's tree.</param>
 /// <param name="Height">The height of its block.</param>
 /// <param name="Timestamp">The time of its block.</param>
@@ -319,8 +322,8 @@ internal sealed record StatedBalancePage(AccountId Account, Asset Asset, IReadOn
 }
 
 /// <summary>
-/// The moment or block as of which an account is read. The answer is final: a future block or time is refused (400
-/// <c>malformed-request</c>, which names the newest block).
+/// The moment or block as of which an account is read. The result never changes, so a block or time that the ledger has not reached is
+/// refused with <see cref="ProblemCodes.MalformedRequest"/>.
 /// </summary>
 public sealed record ReadPoint
 {
@@ -332,13 +335,13 @@ public sealed record ReadPoint
 
     internal string Text => Height?.ToString(CultureInfo.InvariantCulture) ?? Time.ToString()!;
 
-    /// <summary>After the block of this height of the account's shard.</summary>
+    /// <summary>The point just after the block at this height of the account's shard.</summary>
     public static ReadPoint AtHeight(ulong height) => new(height, null);
 
-    /// <summary>After the newest block that is not later than this.</summary>
+    /// <summary>The point just after the last block up to this time.</summary>
     public static ReadPoint AtTime(Timestamp time) => new(null, time);
 
-    /// <summary>Reads the text that <see cref="ToString"/> writes; false for any other.</summary>
+    /// <summary>Parses the text that <see cref="ToString"/> returns, and returns false for any other.</summary>
     public static bool TryParse(string? text, [NotNullWhen(true)] out ReadPoint? point)
     {
         point = ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var height) ? AtHeight(height)

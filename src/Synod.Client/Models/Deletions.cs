@@ -9,10 +9,10 @@ namespace Synod.Client;
 /// <param name="ByName">The name of that caller's key; null if it is not known.</param>
 /// <param name="At">When it was sealed; null if it is open.</param>
 /// <param name="PurgeAfter">The end of its grace period; null if it is open.</param>
-/// <param name="Checkpoints">The last block of each shard; empty before the state deleted.</param>
+/// <param name="Checkpoints">The last block of each shard; empty until the state is <c>deleted</c>.</param>
 /// <param name="MissingAcceptors">The numbers of the acceptors that the purge still waits for.</param>
 /// <param name="RetiredAcceptors">A sentence about each retired acceptor that may still have the ledger.</param>
-/// <param name="Followers">The known followers. One that is away keeps its copy until it is back.</param>
+/// <param name="Followers">The known read replicas. One that is offline keeps its copy until it is back.</param>
 public sealed record DeletionDetails(
     LedgerName Name, LedgerState State, string? By, string? ByName, Timestamp? At, Timestamp? PurgeAfter,
     IReadOnlyList<FinalCheckpoint> Checkpoints, IReadOnlyList<int> MissingAcceptors, IReadOnlyList<string> RetiredAcceptors,

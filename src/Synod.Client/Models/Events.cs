@@ -10,7 +10,7 @@ namespace Synod.Client;
 /// <param name="Source">The ledger's path.</param>
 /// <param name="Type">The kind of event.</param>
 /// <param name="Subject">The account, or the transaction.</param>
-/// <param name="Time">When, in block time.</param>
+/// <param name="Time">The time of its block.</param>
 /// <param name="DataContentType">The media type of the data.</param>
 /// <param name="Cursor">The cursor with which to continue after this event.</param>
 /// <param name="Data">The account, the transaction or the debit limit.</param>
@@ -49,19 +49,19 @@ public enum EventType
     [JsonStringEnumMemberName("synod.posted")]
     Posted,
 
-    /// <summary>A transaction reserved its amounts.</summary>
+    /// <summary>A pending transaction reserved its amounts.</summary>
     [JsonStringEnumMemberName("synod.reserved")]
     Reserved,
 
-    /// <summary>A reservation was posted, maybe in part.</summary>
+    /// <summary>A pending transaction was posted, in full or in part.</summary>
     [JsonStringEnumMemberName("synod.pending-posted")]
     PendingPosted,
 
-    /// <summary>A reservation was released by a client.</summary>
+    /// <summary>A pending transaction was voided, or replaced by another.</summary>
     [JsonStringEnumMemberName("synod.pending-voided")]
     PendingVoided,
 
-    /// <summary>A reservation was released by its timeout.</summary>
+    /// <summary>A pending transaction expired.</summary>
     [JsonStringEnumMemberName("synod.pending-expired")]
     PendingExpired,
 
@@ -69,11 +69,16 @@ public enum EventType
     [JsonStringEnumMemberName("synod.metadata-changed")]
     MetadataChanged,
 
-    /// <summary>A shard posted its part of a transaction that another shard decided. It comes with balances, and never by name.</summary>
+    /// <summary>
+    /// A shard posted its part of a transaction that another shard decided. It is delivered when balances are requested, and cannot be
+    /// requested by name.
+    /// </summary>
     [JsonStringEnumMemberName("synod.committed")]
     Committed,
 
-    /// <summary>An account has used the share of a debit limit at which it warns. It is delivered only if requested by name.</summary>
+    /// <summary>
+    /// An account has reached the warning percentage of a debit limit. It is delivered only if this type is requested by name.
+    /// </summary>
     [JsonStringEnumMemberName("synod.limit-warning")]
     LimitWarning,
 }
@@ -84,15 +89,21 @@ public sealed record EventQuery
     /// <summary>Only events about an account whose id begins with this; empty for all.</summary>
     public string Prefix { get; init; } = "";
 
-    /// <summary>Only events of these types; none for all but changes of metadata and the warnings of limits.</summary>
+    /// <summary>
+    /// Only events of these types. If it is empty, all types except <see cref="EventType.MetadataChanged"/> and
+    /// <see cref="EventType.LimitWarning"/>.
+    /// </summary>
     public IReadOnlyCollection<EventType> Types { get; init; } = [];
 
-    /// <summary>True if events have <see cref="EventData.Balances"/>. Those of <see cref="EventType.Committed"/> then come too.</summary>
+    /// <summary>
+    /// True to add <see cref="EventData.Balances"/> to the events. Events of the type <see cref="EventType.Committed"/> are then delivered
+    /// too.
+    /// </summary>
     public bool Balances { get; init; }
 
     /// <summary>
-    /// Only events that take the balance of an account with the prefix below this many minor units, or back; null for any. It implies
-    /// <see cref="Balances"/>.
+    /// Only events in which the balance of an account with the prefix falls below this threshold, or rises to it again; null for any. The
+    /// threshold is in minor units, and implies <see cref="Balances"/>.
     /// </summary>
     [JsonConverter(typeof(SignedAmountConverter))]
     public BigInteger? Crosses { get; init; }
@@ -105,7 +116,7 @@ public sealed record EventData(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] OpenedAccount? Account = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] MovedTransaction? Transaction = null)
 {
-    /// <summary>The accounts of the event's shard that it touched; null unless balances were asked for.</summary>
+    /// <summary>The balances of the accounts that the event touched on its shard; null unless balances were requested.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<EventBalance>? Balances { get; init; }
 
@@ -130,7 +141,7 @@ public sealed record EventBalance(
 /// <param name="Id">The account.</param>
 /// <param name="Asset">Its asset.</param>
 /// <param name="NormalSide">The side on which its balance grows.</param>
-/// <param name="Overdraft">How far it may go against that side.</param>
+/// <param name="Overdraft">How far its balance may go below zero.</param>
 /// <param name="Metadata">The client's metadata; null if erased.</param>
 public sealed record OpenedAccount(AccountId Id, Asset Asset, NormalSide NormalSide, Overdraft Overdraft, Metadata? Metadata);
 
@@ -143,7 +154,7 @@ public sealed record OpenedAccount(AccountId Id, Asset Asset, NormalSide NormalS
 public sealed record MovedTransaction(
     TransactionId Id, IReadOnlyList<Transfer> Transfers, string Reference, Metadata? Metadata, TransactionId? Reverses)
 {
-    /// <summary>The pending transaction of which it is a part; null for none.</summary>
+    /// <summary>For a capture, the pending transaction that it posts a part of; otherwise null.</summary>
     public TransactionId? PartOf { get; init; }
 
     /// <summary>The asset of each transfer; null if there are none, and from an older service.</summary>
@@ -154,7 +165,9 @@ public sealed record MovedTransaction(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? OriginalReference { get; init; }
 
-    /// <summary>For a key that may read only some accounts: their sides, in place of transfers and metadata. Otherwise null.</summary>
+    /// <summary>
+    /// For a caller who may read only some accounts, their debits and credits, in place of the transfers and metadata; otherwise null.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<TransferSide>? Sides { get; init; }
 
@@ -162,13 +175,13 @@ public sealed record MovedTransaction(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<GrantChangeDetails>? GrantChanges { get; init; }
 
-    /// <summary>If the event voids it by a replacement: its successor. Otherwise null.</summary>
+    /// <summary>If the event voids it because another transaction replaces it, that successor; otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TransactionId? ReplacedBy { get; init; }
 
     /// <summary>
-    /// If it was replaced: its accounts that the successor does not name, for which this is a cancellation. A caller sees only those that
-    /// it may read. Otherwise null.
+    /// For a replaced pending transaction, its accounts that the successor does not name; otherwise null. For these accounts the
+    /// replacement is a cancellation. A caller sees only those that it may read.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<AccountId>? DroppedAccounts { get; init; }
@@ -186,15 +199,18 @@ public sealed record TransferSide(AccountId Account, NormalSide Side, Amount Amo
 /// <param name="Next">The cursor to continue from, even if there were no events.</param>
 internal sealed record EventSlice(IReadOnlyList<LedgerEvent> Events, string Next);
 
-/// <summary>A webhook that is to be created: an address to which a ledger's events are posted.</summary>
+/// <summary>The settings of a new webhook, which is a URL to which a ledger's events are posted.</summary>
 /// <param name="Id">Its name in the ledger: 1 to 63 of <c>a-z 0-9 -</c>.</param>
-/// <param name="Url">The address; https.</param>
+/// <param name="Url">The URL of the receiver. It must use https, unless the service allows private webhooks.</param>
 public sealed record NewWebhook(string Id, string Url)
 {
     /// <summary>Only events about an account whose id begins with this; empty for all.</summary>
     public string Prefix { get; init; } = "";
 
-    /// <summary>Only events of these types; none for all but changes of metadata and the warnings of limits.</summary>
+    /// <summary>
+    /// Only events of these types. If it is empty, all types except <see cref="EventType.MetadataChanged"/> and
+    /// <see cref="EventType.LimitWarning"/>.
+    /// </summary>
     public IReadOnlyList<EventType> Types { get; init; } = [];
 
     /// <summary>True if the events of transactions carry their receipts.</summary>
@@ -210,31 +226,33 @@ public sealed record NewWebhook(string Id, string Url)
 
 /// <summary>A webhook and its current state.</summary>
 /// <param name="Id">Its name in the ledger.</param>
-/// <param name="Url">The address.</param>
+/// <param name="Url">The URL of the receiver.</param>
 /// <param name="Prefix">The prefix of the accounts' ids; empty for all.</param>
-/// <param name="Kinds">The kinds of events, such as <c>posted</c>; none for all but changes of metadata and warnings.</param>
+/// <param name="Kinds">The kinds of events, such as <c>posted</c>; empty for all except metadata changes and limit warnings.</param>
 /// <param name="Receipts">True if the events of transactions carry their receipts.</param>
-/// <param name="Status"><c>active</c>, <c>failing</c>, or <c>dead</c> once it was given up.</param>
-/// <param name="FailingSince">Since when it has accepted no event; null if it is not failing.</param>
+/// <param name="Status"><c>active</c>, <c>failing</c>, or <c>dead</c> once the service has given up on it.</param>
+/// <param name="FailingSince">The time since which its receiver has accepted no event; null if it is not failing.</param>
 /// <param name="Problem">The last error; null for none.</param>
 /// <param name="Next">The last saved cursor, after which delivery continues.</param>
 public sealed record WebhookDetails(
     string Id, string Url, string Prefix, IReadOnlyList<string> Kinds, bool Receipts, string Status, Timestamp? FailingSince,
     string? Problem, string Next)
 {
-    /// <summary>How many events it has refused while accepting others.</summary>
-    /// <seealso cref="SynodClient.ListFailedEventsAsync"/>
+    /// <summary>The number of events that its receiver has refused while accepting others.</summary>
+    /// <seealso cref="ISynodClient.ListFailedEventsAsync"/>
     public int Failed { get; init; }
 
-    /// <summary>The secret that verifies deliveries (Standard Webhooks, <c>whsec_</c>). Only the answer that made it has it.</summary>
-    /// <remarks>If that answer was lost, call <see cref="SynodClient.ChangeWebhookSecretAsync"/>.</remarks>
+    /// <summary>
+    /// The secret that verifies deliveries (Standard Webhooks, <c>whsec_</c>). Only the response that created the secret has it.
+    /// </summary>
+    /// <remarks>If that response was lost, call <see cref="ISynodClient.ChangeWebhookSecretAsync"/>.</remarks>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Secret { get; init; }
 
     /// <summary>True if its events have the balances of their accounts.</summary>
     public bool Balances { get; init; }
 
-    /// <summary>The limit in minor units that a balance must cross for an event to be sent; null for none.</summary>
+    /// <summary>The threshold in minor units that a balance must cross for an event to be sent; null for none.</summary>
     [JsonConverter(typeof(SignedAmountConverter)), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public BigInteger? Crosses { get; init; }
 }
@@ -243,7 +261,7 @@ public sealed record WebhookDetails(
 /// <param name="Id">The event's id, such as <c>0.12</c>.</param>
 /// <param name="Type">The event's type.</param>
 /// <param name="Subject">The account, or the transaction.</param>
-/// <param name="Status"><c>failing</c>, or <c>dead</c> once it was given up.</param>
+/// <param name="Status"><c>failing</c>, or <c>dead</c> once the service has given up on it.</param>
 /// <param name="FailingSince">When it was first refused, or when a retry was last requested.</param>
 /// <param name="Problem">The error.</param>
 public sealed record FailedEvent(string Id, EventType Type, string Subject, string Status, Timestamp FailingSince, string Problem);

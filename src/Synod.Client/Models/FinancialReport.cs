@@ -26,7 +26,7 @@ public sealed record ChartOfAccounts
     /// <summary>The prefixes of all five kinds.</summary>
     public IReadOnlyList<string> Prefixes => [.. Income, .. Expenses, .. Assets, .. Liabilities, .. Equity];
 
-    /// <summary>Why it cannot be used, in a sentence; null if it can.</summary>
+    /// <summary>The reason why the chart is invalid; null if it is valid.</summary>
     public string? Problem =>
         Prefixes.Count > MaxPrefixes ? $"A report can have at most {MaxPrefixes} prefixes."
         : Prefixes.Where(prefix => !AccountId.TryParse(prefix, out _)).ToArray() is [var wrong, ..]
@@ -48,7 +48,7 @@ public sealed record ChartOfAccounts
 /// <param name="Liabilities">The liabilities at its end.</param>
 /// <param name="Equity">The equity at its end.</param>
 /// <param name="EarlierResults">Income less expenses of the time before the period.</param>
-/// <param name="UnnamedCredits">Accounts that the chart does not name with a credit balance.</param>
+/// <param name="UnnamedCredits">Accounts that the chart does not name, and that have a credit balance.</param>
 public sealed record FinancialReport(
     Asset Asset, ReportSection Income, ReportSection Expenses, ReportSection Assets, ReportSection UnnamedDebits,
     ReportSection Liabilities, ReportSection Equity, [property: JsonConverter(typeof(SignedAmountConverter))] BigInteger EarlierResults,
@@ -57,7 +57,7 @@ public sealed record FinancialReport(
     // More groups of unnamed accounts than this are shown as one line.
     private const int MaxUnnamed = 100;
 
-    /// <summary>Income less expenses: a profit, or less than 0 a loss.</summary>
+    /// <summary>Income less expenses: a profit if positive, and a loss if negative.</summary>
     [JsonConverter(typeof(SignedAmountConverter))]
     public BigInteger Result => Income.Total - Expenses.Total;
 
@@ -105,8 +105,10 @@ public sealed record ReportSection(IReadOnlyList<ReportLine> Lines)
     public BigInteger Total => Lines.Aggregate(BigInteger.Zero, (sum, line) => sum + line.Amount);
 }
 
-/// <summary>Accounts in a report.</summary>
-/// <param name="Group">The beginning of their ids; empty for unnamed accounts of too many groups.</param>
+/// <summary>A line of a report, which adds up a group of accounts.</summary>
+/// <param name="Group">
+/// The beginning of their ids. It is empty if the accounts that the chart does not name form too many groups, and so share one line.
+/// </param>
 /// <param name="Accounts">How many accounts there are.</param>
 /// <param name="Amount">Their sum.</param>
 public sealed record ReportLine(string Group, long Accounts, [property: JsonConverter(typeof(SignedAmountConverter))] BigInteger Amount);

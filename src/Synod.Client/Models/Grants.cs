@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Synod.Client;
 
-/// <summary>A credit that expires, in minor units.</summary>
+/// <summary>A grant, which is a credit that expires. Its amounts are in minor units.</summary>
 /// <param name="Transaction">The transaction that gave it.</param>
 /// <param name="ExpiresAt">When its unspent part lapses.</param>
 /// <param name="Left">The amount that payments can still draw.</param>
@@ -14,7 +14,7 @@ public sealed record GrantDetails(TransactionId Transaction, Timestamp ExpiresAt
     public Timestamp? OriginalExpiresAt { get; init; }
 }
 
-/// <summary>A credit that expires as a list shows it, in minor units.</summary>
+/// <summary>A grant in a list. A grant is a credit that expires, and its amounts are in minor units.</summary>
 /// <param name="Account">The account that holds it.</param>
 /// <param name="Asset">That account's asset.</param>
 /// <param name="Transaction">The transaction that gave it.</param>
@@ -57,7 +57,7 @@ public sealed record GrantQuery
 /// <param name="Shard">The entry's shard.</param>
 /// <param name="Height">Its block.</param>
 /// <param name="Index">Its position in the shard's tree.</param>
-/// <param name="Timestamp">When, in block time.</param>
+/// <param name="Timestamp">The time of its block.</param>
 public sealed record GrantExpiryDetails(int? Shard, ulong? Height, ulong? Index, Timestamp? Timestamp);
 
 /// <summary>A transfer's effect on a grant.</summary>

@@ -2,14 +2,14 @@ using System.Text.Json.Serialization;
 
 namespace Synod.Client;
 
-/// <summary>An access key for the service.</summary>
+/// <summary>An API key of the service.</summary>
 /// <param name="Name">Its name.</param>
 /// <param name="May">Its permissions.</param>
 /// <param name="CreatedAt">When it was made.</param>
 /// <param name="Author">The author id of the entries submitted with it: 32 hex digits.</param>
 public sealed record KeyDetails(string Name, IReadOnlyList<string> May, Timestamp CreatedAt, string Author)
 {
-    /// <summary>The secret to send with requests. Only the answer that created the key has it.</summary>
+    /// <summary>The secret to send with requests. Only the response that created the key has it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Secret { get; init; }
 
@@ -30,7 +30,7 @@ public sealed record KeyDetails(string Name, IReadOnlyList<string> May, Timestam
     public Timestamp? ExpiresAt { get; init; }
 }
 
-/// <summary>A change of an access key.</summary>
+/// <summary>A change of an API key.</summary>
 /// <param name="Change"><c>created</c>, <c>revoked</c>, or <c>forgotten</c> for the erasure of its name.</param>
 /// <param name="Author">The key's author id: 32 hex digits.</param>
 public sealed record KeyLogChange(string Change, string Author)
@@ -97,7 +97,9 @@ public sealed record KeyImportDetails(int Imported, int Known, IReadOnlyList<str
 public sealed record AuthorDetails(string? Author, string? Name);
 
 /// <summary>The caller, as the service knows it.</summary>
-/// <param name="Kind"><c>user</c> is a user of the application that hosts the silo, and <c>anyone</c> means no keys.</param>
+/// <param name="Kind">
+/// How it was identified. <c>user</c> is a user of the application that hosts the silo, and <c>anyone</c> means that access control is off.
+/// </param>
 /// <param name="Name">The name of the key, or the subject of the token or user; null for anyone.</param>
 /// <param name="May">The permissions.</param>
 public sealed record CallerDetails(string Kind, string? Name, IReadOnlyList<string> May)
@@ -107,7 +109,7 @@ public sealed record CallerDetails(string Kind, string? Name, IReadOnlyList<stri
     public string? Author { get; init; }
 }
 
-/// <summary>The OpenID Connect provider whose tokens the service takes.</summary>
+/// <summary>The OpenID Connect provider whose tokens the service accepts.</summary>
 /// <param name="Issuer">Its address.</param>
 /// <param name="Audience">The audience that tokens for the service name.</param>
 public sealed record ProviderDetails(string Issuer, string Audience);
@@ -115,7 +117,7 @@ public sealed record ProviderDetails(string Issuer, string Audience);
 internal sealed record ProtectedResource(
     [property: JsonPropertyName("authorization_servers")] IReadOnlyList<string> AuthorizationServers, string Audience);
 
-/// <summary>An API key that is to be created.</summary>
+/// <summary>The settings of a new API key.</summary>
 /// <param name="Name">Its name: 1 to 63 of <c>a-z 0-9 -</c>.</param>
 /// <param name="May">Its permissions, such as <c>read</c> or <c>shop/write</c>.</param>
 public sealed record NewKey(string Name, IReadOnlyList<string> May)

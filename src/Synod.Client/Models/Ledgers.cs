@@ -3,7 +3,7 @@ using Synod.Proofs;
 
 namespace Synod.Client;
 
-/// <summary>A ledger by name.</summary>
+/// <summary>A ledger's name and settings.</summary>
 /// <param name="Name">Its name.</param>
 /// <param name="Shards">How many shards it has.</param>
 /// <param name="CreatedAt">When it was created, in block time.</param>
@@ -18,7 +18,7 @@ public sealed record LedgerSummary(LedgerName Name, int Shards, Timestamp Create
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Together { get; init; }
 
-    /// <summary>Its deletion's progress; null while it is open.</summary>
+    /// <summary>The state of its deletion; null while it is open.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LedgerState? State { get; init; }
 }
@@ -40,7 +40,7 @@ public sealed record LedgerDetails(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Together { get; init; }
 
-    /// <summary>Its deletion's progress; null while it is open.</summary>
+    /// <summary>The state of its deletion; null while it is open.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LedgerState? State { get; init; }
 
@@ -52,7 +52,7 @@ public sealed record LedgerDetails(
     public IReadOnlyList<TimelineDetails>? Timelines { get; init; }
 }
 
-/// <summary>The history of a ledger from a recovery with data loss on.</summary>
+/// <summary>The part of a ledger's history that begins with a recovery with data loss.</summary>
 /// <param name="Id">Eight hex digits.</param>
 /// <param name="Began">The time of its first block.</param>
 /// <param name="KeptEntries">How many entries each shard had before it. Later entries of the timeline before are lost.</param>
@@ -97,27 +97,27 @@ internal sealed record LedgerList(IReadOnlyList<LedgerSummary> Ledgers) : IPage<
     IReadOnlyList<LedgerSummary> IPage<LedgerSummary>.Items => Ledgers;
 }
 
-/// <summary>Which ledgers are listed.</summary>
+/// <summary>A filter for ledgers. A ledger must match all conditions that are set.</summary>
 public sealed record LedgerQuery
 {
     /// <summary>The exact beginning of the name; null for any.</summary>
     public string? Prefix { get; init; }
 
-    /// <summary>A text that the name contains, in any case; null for any.</summary>
+    /// <summary>A text that the name contains, in upper or lower case; null for any.</summary>
     public string? Search { get; init; }
 
     /// <summary>True to list deleted ledgers too.</summary>
     public bool IncludesDeleted { get; init; }
 }
 
-/// <summary>An erasure of metadata.</summary>
+/// <summary>The result of an erasure of metadata.</summary>
 /// <param name="Entries">How many entries had metadata, whether it was erased now or earlier.</param>
 /// <param name="MissingAcceptors">
 /// The numbers of acceptors that may still have some of the metadata, since they did not answer. Repeat the erasure when they are back.
 /// </param>
 public sealed record ErasureDetails(int Entries, IReadOnlyList<int> MissingAcceptors)
 {
-    /// <summary>The followers seen in the last month; null for none. One that is away keeps the metadata until it is back.</summary>
+    /// <summary>The read replicas seen in the last month; null for none. One that is offline keeps the metadata until it is back.</summary>
     public IReadOnlyList<string>? Followers { get; init; }
 
     /// <summary>A sentence about each retired acceptor that the erasure did not reach; null for none.</summary>
@@ -135,7 +135,7 @@ public sealed record ChartDetails(int Revision, bool Complete, IReadOnlyList<Cha
     public IReadOnlyList<string>? Warnings { get; init; }
 }
 
-/// <summary>The shards that have grown.</summary>
+/// <summary>The heights of shards, which show which ledgers have new blocks.</summary>
 /// <param name="Now">The service's clock when it read the heights.</param>
 /// <param name="Heads">The shards, by ledger and number.</param>
 public sealed record HeadList(Timestamp Now, IReadOnlyList<HeadSummary> Heads)
@@ -144,7 +144,10 @@ public sealed record HeadList(Timestamp Now, IReadOnlyList<HeadSummary> Heads)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Sleeps { get; init; }
 
-    /// <summary>Only for changedSince: true if no shard that was awake is left out. Otherwise the list is that of since.</summary>
+    /// <summary>
+    /// True if a list of changed heads has every shard that was awake since its time. Otherwise the list has only the shards with a later
+    /// block.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Complete { get; init; }
 

@@ -5,7 +5,7 @@ namespace Synod.Client;
 /// <summary>A consortium as one of its members sees it.</summary>
 /// <param name="List">The member list, as text.</param>
 /// <param name="As">The member that the server is; null if it only reads the ledger.</param>
-/// <param name="Spare">How many more members could be away without halting the ledger; less than 0 if it stands still.</param>
+/// <param name="Spare">How many more members could be offline without halting the ledger; less than 0 if it has halted.</param>
 /// <param name="Members">The members, in the order of the list.</param>
 /// <seealso cref="Proofs.MemberList"/>
 public sealed record ConsortiumDetails(string List, string? As, int Spare, IReadOnlyList<MemberDetails> Members)
@@ -24,11 +24,11 @@ public sealed record NextMembersDetails(string List, IReadOnlyList<string> Agree
 /// <summary>A member of a consortium.</summary>
 /// <param name="Name">Its name.</param>
 /// <param name="Connected">True if it has answered in the last seconds.</param>
-/// <param name="TakesPart">False while a member with a new journal may not give ballots yet.</param>
-/// <param name="Height">Its newest block, by its own word; null if it has said nothing since the server started.</param>
+/// <param name="TakesPart">False while a member with a new journal may not vote yet.</param>
+/// <param name="Height">The newest block that it reports; null if it has reported none since the server started.</param>
 /// <param name="LastVote">When its last vote came; null for none since the server started.</param>
 /// <param name="AnswersInMs">How long its last response took; null for none.</param>
-/// <param name="Lie">Null unless it has lied.</param>
+/// <param name="Lie">The evidence that it has signed contradictory ballots; null if there is none.</param>
 public sealed record MemberDetails(
     string Name, bool Connected, bool TakesPart, ulong? Height, Timestamp? LastVote, long? AnswersInMs, LieDetails? Lie)
 {

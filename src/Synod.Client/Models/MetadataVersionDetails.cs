@@ -1,12 +1,12 @@
 namespace Synod.Client;
 
-/// <summary>A version of a transaction's metadata. It stood from its timestamp to that of the next version.</summary>
+/// <summary>A version of a transaction's metadata. It was current from its timestamp to that of the next version.</summary>
 /// <param name="Revision">0 for the metadata that the transaction was made with, then the number of the change.</param>
 /// <param name="Metadata">All pairs of this version; null if erased.</param>
-/// <param name="MetadataSalt">The salt of its entry's commitment, 32 bytes; null if there is none.</param>
+/// <param name="MetadataSalt">The salt of its hash in the chain, 32 bytes; null if there is none.</param>
 /// <param name="Height">The block of its entry.</param>
 /// <param name="Index">The position of its entry in the tree of the transaction's shard.</param>
-/// <param name="Timestamp">When, in block time.</param>
+/// <param name="Timestamp">The time of its block.</param>
 /// <param name="By">The author of the change.</param>
 public sealed record MetadataVersionDetails(
     int Revision, Metadata? Metadata, byte[]? MetadataSalt, ulong Height, ulong Index, Timestamp Timestamp, AuthorDetails By)

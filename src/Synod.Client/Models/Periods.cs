@@ -4,21 +4,23 @@ using System.Text.Json.Serialization;
 namespace Synod.Client;
 
 /// <summary>
-/// Effective dates of a ledger; the default is all of them. <see cref="SynodPeriods.ReadPeriodAsync"/> finds those of a month, a quarter or
-/// a year.
+/// A range of effective dates. The default value includes all dates. <see cref="SynodPeriods.ReadPeriodAsync"/> returns the range of a day,
+/// month, quarter or year.
 /// </summary>
 /// <param name="From">The first moment.</param>
 /// <param name="Before">The first moment after it, which may be in the future; null for no end.</param>
 public readonly record struct LedgerPeriod(Timestamp From, Timestamp? Before = null);
 
-/// <summary>Opening, turnover and closing of accounts of one asset, in minor units. Balances are credits less debits.</summary>
+/// <summary>
+/// The opening balance, turnover and closing balance of accounts of one asset, in minor units. Balances are credits less debits.
+/// </summary>
 /// <param name="Group">The common prefix of their ids; empty if they are not grouped.</param>
 /// <param name="Asset">The asset.</param>
 /// <param name="Accounts">How many accounts there are.</param>
-/// <param name="Opening">The balance of the time before the period.</param>
+/// <param name="Opening">The balance at the start of the period.</param>
 /// <param name="Debits">The debits of the period.</param>
 /// <param name="Credits">The credits of the period.</param>
-/// <param name="Balance">The balance of the period alone.</param>
+/// <param name="Balance">The period's credits less its debits.</param>
 /// <param name="Closing">The balance at the end of the period.</param>
 public sealed record PeriodBalance(
     string Group, Asset Asset, long Accounts,

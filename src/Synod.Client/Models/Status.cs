@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Synod.Client;
 
 /// <summary>The status of the service.</summary>
-/// <param name="Status"><c>ready</c>, or the name of the problem that requests are answered with, such as <c>no-quorum</c>.</param>
+/// <param name="Status"><c>ready</c>, or the code of the problem that requests get, such as <c>no-quorum</c>.</param>
 /// <param name="Reason">Why it is not ready; null if it is.</param>
 /// <param name="Warnings">Health warnings for operators.</param>
 /// <param name="Processes">The server, or the silos of the cluster.</param>
@@ -18,18 +18,23 @@ public sealed record ServiceDetails(
     /// <summary>Whether the ledgers would survive the loss of one more copy; null if the service does not say.</summary>
     public CopiesDetails? Copies { get; init; }
 
-    /// <summary>A line for each acceptor in which faulty votes were found, and if they are mended; older services omit it.</summary>
+    /// <summary>
+    /// A line for each acceptor in which damaged votes were found, with the state of their repair; older services omit it.
+    /// </summary>
     public IReadOnlyList<string>? Mending { get; init; }
 
-    /// <summary>How far the witnesses are: a line a shard, for each process's ten that are furthest behind; omitted without any.</summary>
+    /// <summary>
+    /// The progress of the witnesses: a line for each of the ten shards of each process that are furthest behind; omitted without
+    /// witnesses.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Witnessed { get; init; }
 
-    /// <summary>The followers that keep a copy of the service, as it has last asked them; null if it has noted none.</summary>
+    /// <summary>The read replicas of the service, as of its last probe of them; null if it knows of none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<NotedFollower>? Followers { get; init; }
 
-    /// <summary>Only of a follower: false while it has no source to copy some ledger from.</summary>
+    /// <summary>Only on a read replica: false while it has no source for one of its ledgers.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Following { get; init; }
 
@@ -55,11 +60,11 @@ public sealed record SleepDetails(int Awake, int Asleep, int Overdue, string? Sw
 
 /// <summary>A read replica that keeps a copy of the service.</summary>
 /// <param name="Address">Where it listens.</param>
-/// <param name="Answers">True if it answers there.</param>
-/// <param name="NewestBlock">The time of its newest block, as it says; null if it does not say.</param>
+/// <param name="Answers">True if it responds at that address.</param>
+/// <param name="NewestBlock">The time of the newest block that it reports; null if it reports none.</param>
 public sealed record NotedFollower(string Address, bool Answers, Timestamp? NewestBlock);
 
-/// <summary>The copies of a service's ledgers.</summary>
+/// <summary>The redundancy of a service's ledgers.</summary>
 /// <param name="SurviveALoss">True if a majority would remain after one more acceptor is lost.</param>
 /// <param name="Verdict">A summary in one sentence, with the command to run.</param>
 public sealed record CopiesDetails(bool SurviveALoss, string Verdict);
@@ -69,7 +74,7 @@ public sealed record CopiesDetails(bool SurviveALoss, string Verdict);
 /// <param name="Status">Its status, with the same values as the service's.</param>
 /// <param name="Reason">Why it is not ready; null if it is.</param>
 /// <param name="Version">The version of its program; null if it does not answer.</param>
-/// <param name="Acceptors">The acceptors as it reaches them.</param>
+/// <param name="Acceptors">The acceptors, and whether this process can reach them.</param>
 /// <param name="Disk">The disk of its index, and of its ledgers if the store is a directory; null if unknown.</param>
 public sealed record ProcessDetails(
     string Name, string Status, string? Reason, string? Version, IReadOnlyList<AcceptorDetails> Acceptors, DiskDetails? Disk)
@@ -79,7 +84,7 @@ public sealed record ProcessDetails(
     public string? Label { get; init; }
 }
 
-/// <summary>An acceptor, as a process reaches it.</summary>
+/// <summary>An acceptor, and whether a process can reach it.</summary>
 /// <param name="Number">Its number, from 1.</param>
 /// <param name="Answers">True if it answers.</param>
 /// <param name="Reason">Why it does not; null if it does.</param>
@@ -99,8 +104,8 @@ public sealed record DiskDetails(string Path, long FreeBytes);
 /// <param name="Height">Its newest block.</param>
 /// <param name="Timestamp">The time of its newest block; null without a leader.</param>
 /// <param name="SecondsAhead">How far its time is ahead of its node's clock; less than 0 if it is behind.</param>
-/// <param name="Waiting">How many commands wait for their answer.</param>
-/// <param name="Followers">The processes that follow its chain, ready to take over.</param>
+/// <param name="Waiting">How many commands wait for their response.</param>
+/// <param name="Followers">The standby silos, which follow its chain and are ready to take over.</param>
 public sealed record ShardDetails(
     LedgerName Ledger, int Shard, string Status, string? Reason, string? Leader, ulong Height, Timestamp? Timestamp, long SecondsAhead,
     int Waiting, IReadOnlyList<FollowerDetails> Followers)
@@ -114,7 +119,7 @@ public sealed record ShardDetails(
     public ulong? LedFrom { get; init; }
 }
 
-/// <summary>A process that follows a shard's chain.</summary>
+/// <summary>A standby silo, which follows a shard's chain.</summary>
 /// <param name="Process">Its name.</param>
 /// <param name="Height">The newest block that it has read.</param>
 /// <param name="Behind">How many blocks it has not read yet.</param>

@@ -4,18 +4,20 @@ using Synod.Proofs;
 
 namespace Synod.Client;
 
-/// <summary>A transaction as it is read.</summary>
+/// <summary>A transaction with its current status.</summary>
 /// <param name="Id">The transaction.</param>
 /// <param name="Status">Its current status.</param>
-/// <param name="Transfers">The transfers that it posted at once, or reserved. The resolution has those posted later.</param>
+/// <param name="Transfers">
+/// The transfers as they were first posted or reserved. For a pending transaction that was posted, the resolution has the posted amounts.
+/// </param>
 /// <param name="Reference">The client's own reference; empty for none.</param>
 /// <param name="Metadata">The client's metadata, in its newest version; null if erased.</param>
-/// <param name="MetadataSalt">The salt of the commitment to that version, 32 bytes; null if there is none.</param>
+/// <param name="MetadataSalt">The salt of that version's hash in the chain, 32 bytes; null if there is none.</param>
 /// <param name="Shard">The shard of the entry that gave the transaction its id.</param>
 /// <param name="Height">That entry's block.</param>
 /// <param name="Index">That entry's position in the shard's tree.</param>
-/// <param name="Timestamp">When, in block time.</param>
-/// <param name="ExpiresAt">When the pending transaction expires; null for never, or for no pending transaction.</param>
+/// <param name="Timestamp">The time of that block.</param>
+/// <param name="ExpiresAt">For a pending transaction with a timeout, when it expires; otherwise null.</param>
 /// <param name="Reverses">The transaction that this one undoes; null for none.</param>
 /// <param name="ReversedBy">The reversal that undid the last remaining amount; null while some amount is not reversed.</param>
 /// <param name="Resolution">How it ended; null if it is still pending, or never was.</param>
@@ -28,16 +30,16 @@ public sealed record TransactionDetails(
     /// <summary>When it takes effect; null if nothing is posted.</summary>
     public Timestamp? EffectiveAt { get; init; }
 
-    /// <summary>How often its metadata was changed.</summary>
+    /// <summary>The number of changes of its metadata.</summary>
     public int Revision { get; init; }
 
-    /// <summary>All transactions that undo this one or a part of it, posted or still reserved, the oldest first.</summary>
+    /// <summary>All transactions that undo this one or a part of it, posted or still pending, the oldest first.</summary>
     public IReadOnlyList<TransactionId> Reversals { get; init => field = value ?? []; } = [];
 
     /// <summary>True if it was posted regardless of the overdrafts of its accounts.</summary>
     public bool PastOverdraft { get; init; }
 
-    /// <summary>The pending transaction of which it is a part; null for none.</summary>
+    /// <summary>For a capture, the pending transaction that it posts a part of; otherwise null.</summary>
     public TransactionId? PartOf { get; init; }
 
     /// <summary>The asset of each transfer; null for a caller who may not read the ledger, and from an older service.</summary>
@@ -49,20 +51,20 @@ public sealed record TransactionDetails(
     public string? OriginalReference { get; init; }
 
     /// <summary>
-    /// The new balances of its accounts, in the answer to a transfer. Absent in lists. Accounts on other shards are left out.
+    /// The balances of its accounts as of the response. Absent in lists. Accounts on other shards are left out.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<AccountBalance>? Balances { get; init; }
 
-    /// <summary>The sum that its amounts were computed from.</summary>
+    /// <summary>The total that it was submitted with, from which the ledger computed its amounts.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Amount? Total { get; init; }
 
-    /// <summary>The ranges in which it left some of its accounts.</summary>
+    /// <summary>The bounds that it was submitted with: ranges that some of its accounts had to be in afterwards.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<Bound>? Bounds { get; init; }
 
-    /// <summary>When it is posted automatically.</summary>
+    /// <summary>For a scheduled transaction, when the ledger posts it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Timestamp? PostAt { get; init; }
 
@@ -98,7 +100,7 @@ public sealed record AccountBalance(
 /// <param name="Transfers">The posted transfers; empty if nothing was posted.</param>
 /// <param name="Height">The block that ended it.</param>
 /// <param name="Index">The entry that ended it.</param>
-/// <param name="Timestamp">When, in block time.</param>
+/// <param name="Timestamp">The time of that block.</param>
 public sealed record ResolutionDetails(
     TransactionStatus Kind, IReadOnlyList<Transfer>? Transfers, ulong Height, ulong Index, Timestamp Timestamp)
 {
@@ -111,8 +113,8 @@ public sealed record ResolutionDetails(
     public TransactionId? ReplacedBy { get; init; }
 
     /// <summary>
-    /// If it was replaced: its accounts that the successor does not name, for which this is a cancellation. A caller sees only those that
-    /// it may read. Otherwise null.
+    /// For a replaced pending transaction, its accounts that the successor does not name; otherwise null. For these accounts the
+    /// replacement is a cancellation. A caller sees only those that it may read.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<AccountId>? DroppedAccounts { get; init; }
@@ -122,39 +124,39 @@ public sealed record ResolutionDetails(
 [JsonConverter(typeof(WordConverter<TransactionStatus>))]
 public enum TransactionStatus
 {
-    /// <summary>It moved its amounts.</summary>
+    /// <summary>It has moved its amounts.</summary>
     [JsonStringEnumMemberName("posted")]
     Posted,
 
-    /// <summary>It reserves its amounts.</summary>
+    /// <summary>It reserves its amounts until it is posted, voided or expires.</summary>
     [JsonStringEnumMemberName("pending")]
     Pending,
 
-    /// <summary>Its reservation was released by a client.</summary>
+    /// <summary>It was pending, and a client has voided or replaced it.</summary>
     [JsonStringEnumMemberName("voided")]
     Voided,
 
-    /// <summary>Its reservation was released by its timeout.</summary>
+    /// <summary>It was pending, and its timeout has passed.</summary>
     [JsonStringEnumMemberName("expired")]
     Expired,
 }
 
-/// <summary>An answer to a write.</summary>
+/// <summary>The result of a write.</summary>
 /// <typeparam name="T">The type of the written item.</typeparam>
 /// <param name="IsNew">
-/// True for 201, and false for a repeat (200). A first call can be a repeat too, since the client and the service resend it after a lost
-/// answer. So do not tie side effects to this value.
+/// True if this request had the effect (201), and false if it was recognized as a retry (200). Even your first call can count as a retry,
+/// since the client and the service resend it after a lost response. So do not tie side effects to this value.
 /// </param>
 /// <param name="Value">The item in its current state.</param>
 public sealed record Written<T>(bool IsNew, T Value);
 
 /// <summary>The outcome of one item of a batch.</summary>
 /// <param name="Id">The account or the transaction; null if the item was too malformed to have one.</param>
-/// <param name="Status">201 new, 200 the same again, else the status of <paramref name="Problem"/>.</param>
+/// <param name="Status">201 for a new item, 200 for a retry, and otherwise the status of <paramref name="Problem"/>.</param>
 /// <param name="Shard">The shard of its entry.</param>
 /// <param name="Height">The block of its entry.</param>
 /// <param name="Index">The position of its entry in the shard's tree.</param>
-/// <param name="Problem">Why it was not done; null if it was.</param>
+/// <param name="Problem">Why the item failed; null if it succeeded.</param>
 public sealed record ItemResult(
     string? Id, int Status, int? Shard = null, ulong? Height = null, ulong? Index = null, Problem? Problem = null)
 {
@@ -188,7 +190,9 @@ public sealed record TransactionQuery
     /// <summary>Only the transactions with these ids, 1 to 100; null for any. An unknown id finds nothing.</summary>
     public IReadOnlyList<TransactionId>? Ids { get; init; }
 
-    /// <summary>A text that the id, the reference or a value of the newest metadata contains, in any case; null for any.</summary>
+    /// <summary>
+    /// A text that the id, the reference or a value of the newest metadata contains, in upper or lower case; null for any.
+    /// </summary>
     public string? Search { get; init; }
 
     /// <summary>The client's own reference; empty for any.</summary>
@@ -200,7 +204,7 @@ public sealed record TransactionQuery
     /// <summary>Only the captures of this pending transaction; null for any transaction.</summary>
     public TransactionId? PartOf { get; init; }
 
-    /// <summary>Pairs that the newest metadata has, maybe among others.</summary>
+    /// <summary>Pairs that the newest metadata must contain.</summary>
     public Metadata Metadata { get; init; } = Metadata.None;
 
     /// <summary>
@@ -209,7 +213,7 @@ public sealed record TransactionQuery
     /// </summary>
     public string? Author { get; init; }
 
-    /// <summary>Keys that the newest metadata lacks. Erased metadata lacks all.</summary>
+    /// <summary>Keys that the newest metadata must lack. Erased metadata lacks every key.</summary>
     public IReadOnlyList<string> Without { get; init; } = [];
 
     /// <summary>Its current status; null for any.</summary>
@@ -232,7 +236,10 @@ public sealed record TransactionQuery
     /// <summary>The maximum amount that the transfer moves, or originally reserved; null for any.</summary>
     public Amount? MaxAmount { get; init; }
 
-    /// <summary>Its total in the <see cref="Asset"/>, which must be set: its accounts' net debits above zero. Null for any.</summary>
+    /// <summary>
+    /// The transaction's total in the <see cref="Asset"/>, which must be set; null for any. The total is the sum of its accounts' positive
+    /// net debits.
+    /// </summary>
     public Amount? Sum { get; init; }
 
     /// <summary>True to match a pending transaction that was posted by the amounts that it posted, and not those it reserved.</summary>

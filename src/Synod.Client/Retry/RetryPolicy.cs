@@ -1,8 +1,8 @@
 namespace Synod.Client;
 
 /// <summary>
-/// When to give up. A request is repeated, always with the same id, after a timeout, a lost connection, 408, 429, 502, 504, a 503 with
-/// <c>Retry-After</c> and any 5xx of a proxy. Any other answer is final.
+/// How often and how long a call is retried. A request is retried, always with the same id, after a timeout, a lost connection, 408, 429,
+/// 502, 504, a 503 with <c>Retry-After</c> and any 5xx of a proxy. Any other response is final.
 /// </summary>
 public sealed record RetryPolicy
 {
@@ -15,7 +15,7 @@ public sealed record RetryPolicy
     /// <summary>The longest time for one attempt.</summary>
     public TimeSpan AttemptTime { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>The longest wait after the first attempt; it doubles with each.</summary>
+    /// <summary>The longest wait after the first attempt; it doubles with each further attempt.</summary>
     public TimeSpan FirstDelay { get; init; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The longest wait between two attempts.</summary>
@@ -27,7 +27,7 @@ public sealed record RetryPolicy
     /// </summary>
     /// <param name="attempt">The attempt that failed, from 1.</param>
     /// <param name="retryAfter">The wait that the server asked for; zero for none.</param>
-    /// <param name="random">From 0 to 1.</param>
+    /// <param name="random">A random number from 0 to 1.</param>
     public TimeSpan DelayAfter(int attempt, TimeSpan retryAfter, double random)
     {
         var doubled = FirstDelay * Math.Pow(2, Math.Min(attempt - 1, 30));

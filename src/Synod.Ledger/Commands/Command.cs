@@ -49,8 +49,8 @@ public sealed record ChangeAccount(AccountId Id, int? Revision) : Command
     public PeriodChange? ThisPeriod { get; init; }
 }
 
-/// <summary>Posts a reservation, in full or in part. The rest is released.</summary>
-/// <param name="Id">The reservation.</param>
+/// <summary>Posts a pending transaction, in full or in part. The rest is released.</summary>
+/// <param name="Id">The pending transaction.</param>
 /// <param name="Amounts">
 /// One amount for each transfer, each at most the reserved amount and not all zero; null for the full amounts.
 /// </param>
@@ -59,14 +59,18 @@ public sealed record PostPending(TransactionId Id, IReadOnlyList<Amount>? Amount
     /// <summary>The effective date of the posting, not after its block's time; null for the block's time.</summary>
     public Timestamp? EffectiveAt { get; init; }
 
-    /// <summary>Instead of amounts, if the reservation was made with a total: the sum to post, taken from its transfers in order.</summary>
+    /// <summary>
+    /// Instead of amounts, if the pending transaction was made with a total: the sum to post, taken from its transfers in order.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Amount? Total { get; init; }
 }
 
-/// <summary>Posts a part of a reservation as a transaction of its own, which can be refunded by itself. The rest stays reserved.</summary>
+/// <summary>
+/// Posts a part of a pending transaction as a transaction of its own, which can be refunded by itself. The rest stays reserved.
+/// </summary>
 /// <param name="Id">The new transaction's name.</param>
-/// <param name="Reservation">The reservation.</param>
+/// <param name="Reservation">The pending transaction.</param>
 /// <param name="Amounts">
 /// One amount for each transfer, each at most its remaining amount and not all zero; null for all remaining amounts.
 /// </param>
@@ -80,8 +84,8 @@ public sealed record CapturePending(TransactionId Id, TransactionId Reservation,
     public Amount? Total { get; init; }
 }
 
-/// <summary>Releases a reservation.</summary>
-/// <param name="Id">The reservation.</param>
+/// <summary>Releases a pending transaction.</summary>
+/// <param name="Id">The pending transaction.</param>
 public sealed record VoidPending(TransactionId Id) : Command;
 
 /// <summary>Undoes a posted transaction, or a part of it, by a new one with debits and credits exchanged. Nothing is ever edited.</summary>
@@ -121,7 +125,7 @@ public sealed record ReverseTransaction(
 
     /// <summary>
     /// The terms on which the refund is only reserved, to be posted or voided later; null to post it at once. The original counts as
-    /// refunded, except for the amounts that the reservation releases in the end.
+    /// refunded, except for the amounts that the pending transaction releases in the end.
     /// </summary>
     public PendingTerms? Pending { get; init; }
 

@@ -7,7 +7,7 @@ namespace Synod.Ledger;
 /// The transaction's name. A second command with it is a repeat if the content is the same, and otherwise a conflict.
 /// </param>
 /// <param name="Transfers">1 to 1,000 transfers of at least 1, between different accounts, that happen all or not at all.</param>
-/// <param name="Pending">The terms of a reservation; null to post at once.</param>
+/// <param name="Pending">The terms of a pending transaction; null to post at once.</param>
 /// <param name="Metadata">The client's metadata for it.</param>
 /// <param name="Reference">The client's own reference.</param>
 public sealed record SubmitTransaction(
@@ -29,7 +29,7 @@ public sealed record SubmitTransaction(
     }
 
     /// <summary>
-    /// The effective date, not after its block's time; null for the block's time. A reservation gets its date when it is posted.
+    /// The effective date, not after its block's time; null for the block's time. A pending transaction gets its date when it is posted.
     /// </summary>
     public Timestamp? EffectiveAt { get; init; }
 
@@ -40,7 +40,7 @@ public sealed record SubmitTransaction(
 
     /// <summary>
     /// The formulas of its computed amounts, in the order of their transfers, whose amounts are 0; null if all amounts are given. A
-    /// reservation has only the formulas that follow from a <see cref="Total"/>.
+    /// pending transaction has only the formulas that follow from a <see cref="Total"/>.
     /// </summary>
     public ValueList<Formula>? Formulas { get => field ?? (Total is null ? null : Formula.OfTotal(Transfers)); init; }
 
@@ -67,14 +67,14 @@ public sealed record SubmitTransaction(
     }
 
     /// <summary>
-    /// The open reservation that it replaces; null for none. The ledger releases that one and accepts this one, or does neither.
+    /// The open pending transaction that it replaces; null for none. The ledger releases that one and accepts this one, or does neither.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TransactionId? Replaces { get; init; }
 
     /// <summary>
-    /// With <see cref="Replaces"/>: that reservation's remaining amounts as the caller has read them; null for any. If a capture has
-    /// changed them, the refusal is <see cref="RefusalCode.RemainingChanged"/>. It is not stored, and a retry does not compare it.
+    /// With <see cref="Replaces"/>: that pending transaction's remaining amounts as the caller has read them; null for any. If a capture
+    /// has changed them, the refusal is <see cref="RefusalCode.RemainingChanged"/>. It is not stored, and a retry does not compare it.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<Amount>? IfRemaining
@@ -111,7 +111,7 @@ public sealed record SubmitTransaction(
     internal bool ReadsBalances => Total is not null || Bounds is not null || Formulas is not null;
 
     /// <summary>
-    /// The positions of those holds on the accounts that it reads which belong to reservations. The ledger sets this for its
+    /// The positions of those holds on the accounts that it reads which belong to pending transactions. The ledger sets this for its
     /// shards; clients do not.
     /// </summary>
     public ValueList<ulong>? Reserved { get; init; }
@@ -141,7 +141,7 @@ public sealed record SubmitTransaction(
 }
 
 /// <summary>The options of a transaction: all but its id, transfers, reference and date. Few transactions have any.</summary>
-/// <param name="Pending">The terms of a reservation; null to post at once.</param>
+/// <param name="Pending">The terms of a pending transaction; null to post at once.</param>
 /// <param name="Metadata">The client's metadata for it.</param>
 public sealed record TransactionOptions(PendingTerms? Pending, Metadata Metadata)
 {

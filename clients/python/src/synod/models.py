@@ -14,6 +14,8 @@ __all__ = [
     "AccountBalance",
     "AccountChangeOptions",
     "AccountChangeRequest",
+    "AccountChangeRequestThisPeriod",
+    "AccountDebitLimit",
     "AccountFilter",
     "AccountOptions",
     "AccountPage",
@@ -22,6 +24,7 @@ __all__ = [
     "AccountSet",
     "AccountSetQuery",
     "AccountSummary",
+    "AccountSummaryDebitLimits",
     "Amount",
     "Author",
     "Balance",
@@ -86,6 +89,7 @@ __all__ = [
     "PostOptions",
     "PostRequest",
     "Problem",
+    "ProblemDebitLimit",
     "ProofQuery",
     "ReceiptQuery",
     "Resolution",
@@ -138,7 +142,7 @@ class Seen:
 
 @dataclass(kw_only=True, slots=True)
 class Grant:
-    """A credit that expires, in minor units."""
+    """A grant, which is a credit that expires. Its amounts are in minor units."""
 
     transaction: str
     """The transaction that gave it."""
@@ -156,7 +160,7 @@ class Grant:
 class DebitLimitUsage:
     """A debit limit of an account, and how much of it is used."""
 
-    per: Literal["day", "month"]
+    per: Literal["day", "month", "week"]
     """The period, in the ledger's time zone."""
     amount: Amount
     """The limit in minor units."""
@@ -164,11 +168,19 @@ class DebitLimitUsage:
     """The debits accepted in the present period, pending and held ones included. It may be above the limit."""
     resets_at: datetime
     """The end of the present period."""
+    start_day: int | None = None
+    """The first day of each period, as a day of the week or of the month; omitted for 1."""
+    warn_at_percent: int | None = None
+    """The used share at which the ledger warns once in each period; omitted for no warning."""
+    extra: Amount | None = None
+    """An amount that adds to the limit until the present period ends."""
+    left: Amount | None = None
+    """The most that may still be debited in the present period."""
 
 
 @dataclass(kw_only=True, slots=True)
 class Account:
-    """An account as it is read: settings, totals in minor units, and the block as of which they were read."""
+    """An account with its settings, its totals in minor units, and the block as of which they were read."""
 
     id: str
     """The account."""
@@ -177,15 +189,15 @@ class Account:
     normal_side: Literal["credit", "debit"]
     """The side on which its balance grows."""
     overdraft: Amount | Literal["unlimited"]
-    """How far it may go against that side."""
+    """How far its balance may go below zero."""
     status: Literal["open", "frozen", "closed"]
     """Whether it is open, frozen or closed."""
     revision: int
-    """How often it was changed."""
+    """The number of changes since it was opened."""
     metadata: dict[str, str] | None
     """The client's metadata; null if erased."""
     metadata_salt: str | None
-    """The salt of the leaf's commitment to the metadata, 32 bytes; null if there is none. Base64."""
+    """The salt of the metadata's hash in the chain, 32 bytes; null if there is none. Base64."""
     opened_at: datetime
     """When it was opened, in block time."""
     debits_posted: Amount
@@ -203,22 +215,43 @@ class Account:
     seen: Seen
     """The block as of which the totals were read."""
     available: Amount
-    """The balance, less the amounts that reservations and transactions of other shards may still take. The overdraft is not
-    included."""
+    """The balance, less the amounts that pending and cross-shard transactions may still take. The overdraft is not included."""
     grants: list[Grant] | None = None
     """Its credits that expire, in the order in which debits draw from them; omitted for none, and in a read of the past."""
     permanent: Amount | None = None
     """The available amount without the amounts left of its grants; negative if the account owes. Omitted without grants."""
     debit_limits: list[DebitLimitUsage] | None = None
-    """Its debit limits with their use, that of the day first; omitted for none, and in a read of the past."""
+    """Its debit limits with their use, the shortest period first; omitted for none, and in a read of the past."""
     is_new: bool = False
     """True if this call made the change. False in a read, and for a repeat. A first call can be a repeat too, since the client and
     the service resend it after a lost answer. So do not tie side effects to this value."""
 
 
 @dataclass(kw_only=True, slots=True)
+class AccountSummaryDebitLimits:
+    """A debit limit of an account, and how much of it is used."""
+
+    per: Literal["day", "month", "week"]
+    """The period, in the ledger's time zone."""
+    amount: Amount
+    """The limit in minor units."""
+    used: Amount
+    """The debits accepted in the present period, pending and held ones included. It may be above the limit."""
+    resets_at: datetime
+    """The end of the present period."""
+    start_day: int | None = None
+    """The first day of each period, as a day of the week or of the month; omitted for 1."""
+    warn_at_percent: int | None = None
+    """The used share at which the ledger warns once in each period; omitted for no warning."""
+    extra: Amount | None = None
+    """An amount that adds to the limit until the present period ends."""
+    left: Amount | None = None
+    """The most that may still be debited in the present period."""
+
+
+@dataclass(kw_only=True, slots=True)
 class AccountSummary:
-    """An account as a list shows it, with its totals in minor units."""
+    """An account in a list, with its totals in minor units."""
 
     id: str
     """The account."""
@@ -227,7 +260,7 @@ class AccountSummary:
     normal_side: Literal["credit", "debit"]
     """The side on which its balance grows."""
     overdraft: Amount | Literal["unlimited"]
-    """How far it may go against that side."""
+    """How far its balance may go below zero."""
     status: Literal["open", "frozen", "closed"]
     """Whether it is open, frozen or closed."""
     debits_posted: Amount
@@ -243,10 +276,11 @@ class AccountSummary:
     held: Held
     """The amounts of an account that are held for transactions of other shards (docs/internals/cross-shard.md)."""
     available: Amount
-    """The balance, less the amounts that reservations and transactions of other shards may still take. The overdraft is not
-    included."""
+    """The balance, less the amounts that pending and cross-shard transactions may still take. The overdraft is not included."""
     metadata: dict[str, str] | None = None
     """Its newest metadata, in a search by text or metadata; omitted in other lists, and if it was erased."""
+    debit_limits: list[AccountSummaryDebitLimits] | None = None
+    """Its debit limits with their use; omitted unless the list is filtered by the used percentage of limits."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -261,14 +295,14 @@ class AccountPage:
 
 @dataclass(kw_only=True, slots=True)
 class AccountSet:
-    """Several accounts as they were together at one moment."""
+    """Several accounts, all read as of one moment."""
 
     accounts: list[Account]
     """The accounts, in the order in which they were named."""
     effective_before: datetime | None = None
     """The totals include only postings effective before this date; omitted for current totals."""
     known: str | None = None
-    """Identifies the blocks that were read; omitted for current totals. Pass it with the same date to get the same answer,
+    """Identifies the blocks that were read; omitted for current totals. Pass it with the same date to get the same result,
     regardless of later postings."""
 
 
@@ -284,7 +318,7 @@ class Author:
 
 @dataclass(kw_only=True, slots=True)
 class Balance:
-    """Opening, turnover and closing of accounts of one asset, in minor units. Balances are credits less debits."""
+    """The opening balance, turnover and closing balance of accounts of one asset, in minor units. Balances are credits less debits."""
 
     group: str
     """The common prefix of their ids; empty if they are not grouped."""
@@ -297,9 +331,9 @@ class Balance:
     credits: Amount
     """The credits of the period."""
     balance: Amount
-    """The balance of the period alone."""
+    """The period's credits less its debits."""
     opening: Amount | None = None
-    """The balance of the time before the period."""
+    """The balance at the start of the period."""
     closing: Amount | None = None
     """The balance at the end of the period."""
 
@@ -322,6 +356,32 @@ class InputError:
 
 
 @dataclass(kw_only=True, slots=True)
+class AccountDebitLimit:
+    """A debit limit with its use and its account, as a refusal or a warning reports it."""
+
+    account: str
+    """The account."""
+    asset: str
+    """Its asset."""
+    per: Literal["day", "month", "week"]
+    """The period, in the ledger's time zone."""
+    amount: Amount
+    """The limit in minor units."""
+    used: Amount
+    """The debits accepted in the present period, pending and held ones included. It may be above the limit."""
+    resets_at: datetime
+    """The end of the present period."""
+    start_day: int | None = None
+    """The first day of each period, as a day of the week or of the month; omitted for 1."""
+    warn_at_percent: int | None = None
+    """The used share at which the ledger warns once in each period; omitted for no warning."""
+    extra: Amount
+    """An amount that adds to the limit until the present period ends."""
+    left: Amount
+    """The most that may still be debited in the present period."""
+
+
+@dataclass(kw_only=True, slots=True)
 class ItemProblem:
     """A problem of one item of a request."""
 
@@ -333,6 +393,7 @@ class ItemProblem:
     """With already-replaced: the transaction that replaced the pending one."""
     remaining: list[Amount] | None = None
     """With remaining-changed: the amounts that remain of the pending transaction now."""
+    debit_limit: AccountDebitLimit | None = None
 
 
 @dataclass(kw_only=True, slots=True)
@@ -430,6 +491,21 @@ class BatchResults:
 
 
 @dataclass(kw_only=True, slots=True)
+class DebitLimit:
+    """The most that may be debited from an account in each day, week or month."""
+
+    per: Literal["day", "month", "week"]
+    """The period, in the ledger's time zone."""
+    amount: Amount
+    """The limit in minor units. 0 refuses every debit."""
+    start_day: int | None = None
+    """The first day of each period: 1 (Monday) to 7 for a week, and 1 to 31 for a month; omitted for 1. A shorter month uses its
+    last day."""
+    warn_at_percent: int | None = None
+    """The used share, 1 to 100, at which the ledger warns once in each period; omitted for no warning."""
+
+
+@dataclass(kw_only=True, slots=True)
 class ChartRule:
     """A rule of a chart of accounts."""
 
@@ -443,6 +519,8 @@ class ChartRule:
     """The overdraft of an account that a posting opens; 0 by default. Omitted if there is none."""
     with_: list[str] | None = None
     """The patterns of the accounts that may be on the other side of a transfer; omitted for any."""
+    debit_limits: list[DebitLimit] | None = None
+    """The debit limits that each account gets when it is opened, if the rule has an asset; omitted for none."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -461,7 +539,7 @@ class Chart:
 
 @dataclass(kw_only=True, slots=True)
 class Erasure:
-    """An erasure of metadata."""
+    """The result of an erasure of metadata."""
 
     entries: int
     """How many entries had metadata, whether it was erased now or earlier."""
@@ -469,7 +547,7 @@ class Erasure:
     """The numbers of acceptors that may still have some of the metadata, since they did not answer. Repeat the erasure when they
     are back."""
     followers: list[str] | None = None
-    """The followers seen in the last month; omitted for none. One that is away keeps the metadata until it is back."""
+    """The read replicas seen in the last month; omitted for none. One that is offline keeps the metadata until it is back."""
     retired_acceptors: list[str] | None = None
     """A sentence about each retired acceptor that the erasure did not reach; omitted for none."""
 
@@ -485,7 +563,7 @@ class OpenedAccount:
     normal_side: Literal["credit", "debit"]
     """The side on which its balance grows."""
     overdraft: Amount | Literal["unlimited"]
-    """How far it may go against that side."""
+    """How far its balance may go below zero."""
     metadata: dict[str, str] | None
     """The client's metadata; null if erased."""
 
@@ -519,20 +597,21 @@ class MovedTransaction:
     reverses: str | None
     """The transaction that this one undoes; null for none."""
     part_of: str | None
-    """The pending transaction of which it is a part; null for none."""
+    """For a capture, the pending transaction that it posts a part of; otherwise null."""
     assets: list[str] | None = None
     """The asset of each transfer; omitted if there are none, and from an older service."""
     original_reference: str | None = None
     """For a capture or a refund, the reference of the first transaction; omitted for all other transactions."""
     sides: list[Side] | None = None
-    """For a key that may read only some accounts: their sides, in place of transfers and metadata. Otherwise omitted."""
+    """For a caller who may read only some accounts, their debits and credits, in place of the transfers and metadata; otherwise
+    omitted."""
     grant_changes: list[GrantChange] | None = None
     """The event's effects on grants; omitted for none, and for a caller who may not read the ledger."""
     replaced_by: str | None = None
-    """If the event voids it by a replacement: its successor. Otherwise omitted."""
+    """If the event voids it because another transaction replaces it, that successor; otherwise omitted."""
     dropped_accounts: list[str] | None = None
-    """If it was replaced: its accounts that the successor does not name, for which this is a cancellation. A caller sees only those
-    that it may read. Otherwise omitted."""
+    """For a replaced pending transaction, its accounts that the successor does not name; otherwise omitted. For these accounts the
+    replacement is a cancellation. A caller sees only those that it may read."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -553,12 +632,13 @@ class EventBalance:
 
 @dataclass(kw_only=True, slots=True)
 class EventData:
-    """The subject of an event: one of the two is set."""
+    """The subject of an event: an account, a transaction or a debit limit."""
 
     account: OpenedAccount | None = None
     transaction: MovedTransaction | None = None
     balances: list[EventBalance] | None = None
-    """The accounts of the event's shard that it touched; omitted unless balances were asked for."""
+    """The balances of the accounts that the event touched on its shard; omitted unless balances were requested."""
+    debit_limit: AccountDebitLimit | None = None
 
 
 @dataclass(kw_only=True, slots=True)
@@ -571,18 +651,18 @@ class LedgerEvent:
     """The shard, and the entry's position in its tree. It never changes, and is unique only with the source."""
     source: str
     """The ledger's path."""
-    type: Literal["synod.account-opened", "synod.posted", "synod.reserved", "synod.pending-posted", "synod.pending-voided", "synod.pending-expired", "synod.metadata-changed", "synod.committed"]
+    type: Literal["synod.account-opened", "synod.posted", "synod.reserved", "synod.pending-posted", "synod.pending-voided", "synod.pending-expired", "synod.metadata-changed", "synod.committed", "synod.limit-warning"]
     """The kind of event."""
     subject: str
     """The account, or the transaction."""
     time: datetime
-    """When, in block time."""
+    """The time of its block."""
     datacontenttype: str
     """The media type of the data."""
     cursor: str
     """The cursor with which to continue after this event."""
     data: EventData
-    """The account or the transaction."""
+    """The account, the transaction or the debit limit."""
     receipt: str | None = None
     """The receipt of the transaction. Set only in events sent to a webhook that asks for receipts. Omitted if there is none."""
 
@@ -603,12 +683,12 @@ class FailedEvent:
 
     id: str
     """The event's id, such as `0.12`."""
-    type: Literal["synod.account-opened", "synod.posted", "synod.reserved", "synod.pending-posted", "synod.pending-voided", "synod.pending-expired", "synod.metadata-changed", "synod.committed"]
+    type: Literal["synod.account-opened", "synod.posted", "synod.reserved", "synod.pending-posted", "synod.pending-voided", "synod.pending-expired", "synod.metadata-changed", "synod.committed", "synod.limit-warning"]
     """The event's type."""
     subject: str
     """The account, or the transaction."""
     status: Literal["failing", "dead"]
-    """`failing`, or `dead` once it was given up."""
+    """`failing`, or `dead` once the service has given up on it."""
     failing_since: datetime
     """When it was first refused, or when a retry was last requested."""
     problem: str
@@ -633,12 +713,12 @@ class GrantExpiry:
     index: int | None
     """Its position in the shard's tree."""
     timestamp: datetime | None
-    """When, in block time."""
+    """The time of its block."""
 
 
 @dataclass(kw_only=True, slots=True)
 class GrantSummary:
-    """A credit that expires as a list shows it, in minor units."""
+    """A grant in a list. A grant is a credit that expires, and its amounts are in minor units."""
 
     account: str
     """The account that holds it."""
@@ -732,7 +812,7 @@ class JournalPage:
 
 @dataclass(kw_only=True, slots=True)
 class LedgerSummary:
-    """A ledger by name."""
+    """A ledger's name and settings."""
 
     name: str
     """Its name."""
@@ -745,7 +825,7 @@ class LedgerSummary:
     together: int | None = None
     """1 if accounts whose ids have the same first part are on one shard; otherwise omitted."""
     state: Literal["open", "sealed", "ending", "deleted", "purged"] | None = None
-    """Its deletion's progress; omitted while it is open."""
+    """The state of its deletion; omitted while it is open."""
     is_new: bool = False
     """True if this call made the change. False in a read, and for a repeat. A first call can be a repeat too, since the client and
     the service resend it after a lost answer. So do not tie side effects to this value."""
@@ -786,7 +866,7 @@ class Head:
 
 @dataclass(kw_only=True, slots=True)
 class Timeline:
-    """The history of a ledger from a recovery with data loss on."""
+    """The part of a ledger's history that begins with a recovery with data loss."""
 
     id: str
     """Eight hex digits."""
@@ -815,27 +895,27 @@ class LedgerDetails:
     together: int | None = None
     """1 if accounts whose ids have the same first part are on one shard; otherwise omitted."""
     state: Literal["open", "sealed", "ending", "deleted", "purged"] | None = None
-    """Its deletion's progress; omitted while it is open."""
+    """The state of its deletion; omitted while it is open."""
     timelines: list[Timeline] | None = None
     """The timelines that it has begun after restores and promotions, oldest first; omitted if it has none."""
 
 
 @dataclass(kw_only=True, slots=True)
 class MetadataVersion:
-    """A version of a transaction's metadata. It stood from its timestamp to that of the next version."""
+    """A version of a transaction's metadata. It was current from its timestamp to that of the next version."""
 
     revision: int
     """0 for the metadata that the transaction was made with, then the number of the change."""
     metadata: dict[str, str] | None
     """All pairs of this version; null if erased."""
     metadata_salt: str | None
-    """The salt of its entry's commitment, 32 bytes; null if there is none. Base64."""
+    """The salt of its hash in the chain, 32 bytes; null if there is none. Base64."""
     height: int
     """The block of its entry."""
     index: int
     """The position of its entry in the tree of the transaction's shard."""
     timestamp: datetime
-    """When, in block time."""
+    """The time of its block."""
     by: Author
     """The author of the change."""
 
@@ -846,6 +926,32 @@ class MetadataVersions:
 
     versions: list[MetadataVersion]
     """The versions, oldest first."""
+
+
+@dataclass(kw_only=True, slots=True)
+class ProblemDebitLimit:
+    """A debit limit with its use and its account, as a refusal or a warning reports it."""
+
+    account: str
+    """The account."""
+    asset: str
+    """Its asset."""
+    per: Literal["day", "month", "week"]
+    """The period, in the ledger's time zone."""
+    amount: Amount
+    """The limit in minor units."""
+    used: Amount
+    """The debits accepted in the present period, pending and held ones included. It may be above the limit."""
+    resets_at: datetime
+    """The end of the present period."""
+    start_day: int | None = None
+    """The first day of each period, as a day of the week or of the month; omitted for 1."""
+    warn_at_percent: int | None = None
+    """The used share at which the ledger warns once in each period; omitted for no warning."""
+    extra: Amount
+    """An amount that adds to the limit until the present period ends."""
+    left: Amount
+    """The most that may still be debited in the present period."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -876,6 +982,8 @@ class Problem:
     """With remaining-changed: the amounts that remain of the pending transaction now."""
     missing_acceptors: list[int] | None = None
     """With key-not-found or key-conflict for the erasure of a name: the acceptors that may still have it."""
+    debit_limit: ProblemDebitLimit | None = None
+    """A debit limit with its use and its account, as a refusal or a warning reports it."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -909,10 +1017,10 @@ class StatementLine:
     balance: Amount
     """The posted balance after the entry."""
     replaced_by: str | None = None
-    """If the entry voids a pending transaction by a replacement: its successor. Otherwise omitted."""
+    """If the entry voids a pending transaction because another replaces it, that successor; otherwise omitted."""
     dropped_accounts: list[str] | None = None
-    """If it was replaced: its accounts that the successor does not name, for which this is a cancellation. A caller sees only those
-    that it may read. Otherwise omitted."""
+    """For a replaced pending transaction, its accounts that the successor does not name; otherwise omitted. For these accounts the
+    replacement is a cancellation. A caller sees only those that it may read."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -952,14 +1060,14 @@ class Resolution:
     index: int
     """The entry that ended it."""
     timestamp: datetime
-    """When, in block time."""
+    """The time of that block."""
     grant_changes: list[GrantChange] | None = None
     """The draws from grants that the posting used; omitted for none, and for a caller who may not read the ledger."""
     replaced_by: str | None = None
     """The transaction that replaced it; omitted unless it was voided by a replacement."""
     dropped_accounts: list[str] | None = None
-    """If it was replaced: its accounts that the successor does not name, for which this is a cancellation. A caller sees only those
-    that it may read. Otherwise omitted."""
+    """For a replaced pending transaction, its accounts that the successor does not name; otherwise omitted. For these accounts the
+    replacement is a cancellation. A caller sees only those that it may read."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -976,22 +1084,23 @@ class Bound:
 
 @dataclass(kw_only=True, slots=True)
 class Transaction:
-    """A transaction as it is read."""
+    """A transaction with its current status."""
 
     id: str
     """The transaction."""
     status: Literal["posted", "pending", "voided", "expired"]
     """Its current status."""
     transfers: list[Transfer]
-    """The transfers that it posted at once, or reserved. The resolution has those posted later."""
+    """The transfers as they were first posted or reserved. For a pending transaction that was posted, the resolution has the posted
+    amounts."""
     reference: str
     """The client's own reference; empty for none."""
     metadata: dict[str, str] | None
     """The client's metadata, in its newest version; null if erased."""
     metadata_salt: str | None
-    """The salt of the commitment to that version, 32 bytes; null if there is none. Base64."""
+    """The salt of that version's hash in the chain, 32 bytes; null if there is none. Base64."""
     revision: int
-    """How often its metadata was changed."""
+    """The number of changes of its metadata."""
     shard: int
     """The shard of the entry that gave the transaction its id."""
     height: int
@@ -999,37 +1108,37 @@ class Transaction:
     index: int
     """That entry's position in the shard's tree."""
     timestamp: datetime
-    """When, in block time."""
+    """The time of that block."""
     effective_at: datetime | None
     """When it takes effect; null if nothing is posted."""
     expires_at: datetime | None
-    """When the pending transaction expires; null for never, or for no pending transaction."""
+    """For a pending transaction with a timeout, when it expires; otherwise null."""
     reverses: str | None
     """The transaction that this one undoes; null for none."""
     reversed_by: str | None
     """The reversal that undid the last remaining amount; null while some amount is not reversed."""
     reversals: list[str]
-    """All transactions that undo this one or a part of it, posted or still reserved, the oldest first."""
+    """All transactions that undo this one or a part of it, posted or still pending, the oldest first."""
     past_overdraft: bool
     """True if it was posted regardless of the overdrafts of its accounts."""
     part_of: str | None
-    """The pending transaction of which it is a part; null for none."""
+    """For a capture, the pending transaction that it posts a part of; otherwise null."""
     resolution: Resolution | None
     seen: Seen
     """The block that the read saw."""
     assets: list[str] | None = None
     """The asset of each transfer; omitted for a caller who may not read the ledger, and from an older service."""
     balances: list[AccountBalance] | None = None
-    """The new balances of its accounts, in the answer to a transfer. Absent in lists. Accounts on other shards are left out.
-    Omitted if there is none."""
+    """The balances of its accounts as of the response. Absent in lists. Accounts on other shards are left out. Omitted if there is
+    none."""
     original_reference: str | None = None
     """For a capture or a refund, the reference of the first transaction; omitted for all other transactions."""
     total: Amount | None = None
-    """The sum that its amounts were computed from. Omitted if there is none."""
+    """The total that it was submitted with, from which the ledger computed its amounts. Omitted if there is none."""
     bounds: list[Bound] | None = None
-    """The ranges in which it left some of its accounts. Omitted if there is none."""
+    """The bounds that it was submitted with: ranges that some of its accounts had to be in afterwards. Omitted if there is none."""
     post_at: datetime | None = None
-    """When it is posted automatically. Omitted if there is none."""
+    """For a scheduled transaction, when the ledger posts it. Omitted if there is none."""
     grant_changes: list[GrantChange] | None = None
     """Its effects on grants; omitted for none, and for a caller who may not read the ledger."""
     remaining: list[Amount] | None = None
@@ -1056,30 +1165,30 @@ class Webhook:
     id: str
     """Its name in the ledger."""
     url: str
-    """The address."""
+    """The URL of the receiver."""
     prefix: str
     """The prefix of the accounts' ids; empty for all."""
     kinds: list[str]
-    """The kinds of events, such as `posted`; none for all but `metadata-changed`."""
+    """The kinds of events, such as `posted`; empty for all except metadata changes and limit warnings."""
     receipts: bool
     """True if the events of transactions carry their receipts."""
     status: Literal["active", "failing", "dead"]
-    """`active`, `failing`, or `dead` once it was given up."""
+    """`active`, `failing`, or `dead` once the service has given up on it."""
     failing_since: datetime | None
-    """Since when it has accepted no event; null if it is not failing."""
+    """The time since which its receiver has accepted no event; null if it is not failing."""
     problem: str | None
     """The last error; null for none."""
     next: str
     """The last saved cursor, after which delivery continues."""
     failed: int
-    """How many events it has refused while accepting others."""
+    """The number of events that its receiver has refused while accepting others."""
     secret: str | None = None
-    """The secret that verifies deliveries (Standard Webhooks, `whsec_`). Only the answer that made it has it. Omitted if there is
-    none."""
+    """The secret that verifies deliveries (Standard Webhooks, `whsec_`). Only the response that created the secret has it. Omitted
+    if there is none."""
     balances: bool
     """True if its events have the balances of their accounts."""
     crosses: Amount | None = None
-    """The limit in minor units that a balance must cross for an event to be sent; omitted for none."""
+    """The threshold in minor units that a balance must cross for an event to be sent; omitted for none."""
     is_new: bool = False
     """True if this call made the change. False in a read, and for a repeat. A first call can be a repeat too, since the client and
     the service resend it after a lost answer. So do not tie side effects to this value."""
@@ -1093,13 +1202,17 @@ class WebhookList:
 
 
 @dataclass(kw_only=True, slots=True)
-class DebitLimit:
-    """The most that may be debited from an account in each day or month."""
+class AccountChangeRequestThisPeriod:
+    """An extra amount or a reset for one limit's present period. It needs revision."""
 
-    per: Literal["day", "month"]
-    """The period, in the ledger's time zone."""
-    amount: Amount
-    """The limit in minor units. 0 refuses every debit."""
+    per: Literal["day", "week", "month"]
+    """The limit's period."""
+    resets_at: datetime
+    """The limit's resetsAt, as you have read it. In another period, the request is refused."""
+    extra: Amount | None = None
+    """The amount that adds to the limit until resetsAt. It replaces an earlier one."""
+    reset: bool | None = None
+    """True to set used to 0. Earlier pending transactions then give nothing back."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -1115,7 +1228,10 @@ class AccountChangeRequest:
     revision: int | None = None
     """The revision that the client has read. If it has changed since, the request is refused."""
     debit_limits: Sequence[DebitLimit] | None = None
-    """The most that may be debited per day and per month; [] for no limits. A changed limit keeps what is used."""
+    """The most that may be debited per day, week and month; [] for no limits. A changed limit keeps what is used. The fields used,
+    extra, left and resetsAt are ignored, so that limits can be sent back as read."""
+    this_period: AccountChangeRequestThisPeriod | None = None
+    """An extra amount or a reset for one limit's present period. It needs revision."""
 
 
 class AccountChangeOptions(TypedDict, total=False):
@@ -1130,7 +1246,10 @@ class AccountChangeOptions(TypedDict, total=False):
     revision: int | None
     """The revision that the client has read. If it has changed since, the request is refused."""
     debit_limits: Sequence[DebitLimit] | None
-    """The most that may be debited per day and per month; [] for no limits. A changed limit keeps what is used."""
+    """The most that may be debited per day, week and month; [] for no limits. A changed limit keeps what is used. The fields used,
+    extra, left and resetsAt are ignored, so that limits can be sent back as read."""
+    this_period: AccountChangeRequestThisPeriod | None
+    """An extra amount or a reset for one limit's present period. It needs revision."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -1284,6 +1403,8 @@ class ReverseRequest:
     """Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires."""
     past_freeze: bool | None = None
     """True if frozen accounts count as open for this transaction. They stay frozen."""
+    past_limits: bool | None = None
+    """True if its debits pass debit limits and do not count, as for a correction. Funds are still checked. It needs write."""
 
 
 class ReverseOptions(TypedDict, total=False):
@@ -1303,6 +1424,8 @@ class ReverseOptions(TypedDict, total=False):
     """Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires."""
     past_freeze: bool | None
     """True if frozen accounts count as open for this transaction. They stay frozen."""
+    past_limits: bool | None
+    """True if its debits pass debit limits and do not count, as for a correction. Funds are still checked. It needs write."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -1369,6 +1492,8 @@ class TransactionRequest:
     """True if frozen accounts count as open for this transaction. They stay frozen."""
     if_remaining: Sequence[Amount] | None = None
     """With replaces: that transaction's remaining, as you have read it. If a capture has changed it, nothing happens."""
+    past_limits: bool | None = None
+    """True if its debits pass debit limits and do not count, as for a correction. Funds are still checked. It needs write."""
 
 
 class TransactionOptions(TypedDict, total=False):
@@ -1394,6 +1519,8 @@ class TransactionOptions(TypedDict, total=False):
     """True if frozen accounts count as open for this transaction. They stay frozen."""
     if_remaining: Sequence[Amount] | None
     """With replaces: that transaction's remaining, as you have read it. If a capture has changed it, nothing happens."""
+    past_limits: bool | None
+    """True if its debits pass debit limits and do not count, as for a correction. Funds are still checked. It needs write."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -1405,7 +1532,7 @@ class WebhookRequest:
     prefix: str | None = None
     """Only events about an account whose id begins with this."""
     kinds: list[str] | None = None
-    """Only events of these kinds; all but `metadata-changed` if there are none."""
+    """Only events of these kinds; all but `metadata-changed` and `limit-warning` if there are none."""
     receipts: bool | None = None
     """True if the events of transactions carry their receipts."""
     balances: bool | None = None
@@ -1420,7 +1547,7 @@ class WebhookOptions(TypedDict, total=False):
     prefix: str | None
     """Only events about an account whose id begins with this."""
     kinds: list[str] | None
-    """Only events of these kinds; all but `metadata-changed` if there are none."""
+    """Only events of these kinds; all but `metadata-changed` and `limit-warning` if there are none."""
     receipts: bool | None
     """True if the events of transactions carry their receipts."""
     balances: bool | None
@@ -1466,6 +1593,8 @@ class ReverseItem:
     """Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires."""
     past_freeze: bool | None = None
     """True if frozen accounts count as open for this transaction. They stay frozen."""
+    past_limits: bool | None = None
+    """True if its debits pass debit limits and do not count, as for a correction. Funds are still checked. It needs write."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -1538,6 +1667,8 @@ class AccountFilter(TypedDict, total=False):
     """Pairs that the metadata must have."""
     match: str | None
     """Only accounts whose ids fit this pattern, as in a chart. A * is one part between colons; as the last it is one or more."""
+    limit_used_percent: int | None
+    """Only accounts that have used at least this share of a debit limit, with their limits. 0: all that have one."""
 
 
 class AccountQuery(TypedDict, total=False):
@@ -1611,8 +1742,8 @@ class EventFilter(TypedDict, total=False):
     it when a stream reconnects."""
     prefix: str | None
     """Only accounts whose ids begin with this; empty for all."""
-    kind: Sequence[Literal["account-opened", "posted", "reserved", "pending-posted", "pending-voided", "pending-expired", "metadata-changed"]] | None
-    """Only events of this kind. Repeat it for several. Default: all but metadata-changed."""
+    kind: Sequence[Literal["account-opened", "posted", "reserved", "pending-posted", "pending-voided", "pending-expired", "metadata-changed", "limit-warning"]] | None
+    """Only events of this kind. Repeat it for several. Default: all but metadata-changed and limit-warning."""
     limit: int | None
     """How many to ask for in one request, 1 to 1,000. A list goes on with further requests."""
     balances: bool | None
