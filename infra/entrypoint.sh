@@ -12,6 +12,11 @@ case ${1-} in
     ;;
 esac
 
+# A server or a silo needs this setting of .NET to warm up soon. Without it, synod would start itself a second time.
+case $1 in
+  serve | silo) export DOTNET_TC_CallCountingDelayMs="${DOTNET_TC_CallCountingDelayMs:-0}" ;;
+esac
+
 # The image of an application has a silo of its own.
 if [ "$1" = silo ] && [ -n "${SILO_PROGRAM-}" ]; then
   shift

@@ -7,7 +7,8 @@ namespace Synod.Server.Shared;
 /// <summary>Records the methods that a start compiles, so that another core can compile them ahead of the next start.</summary>
 /// <remarks>
 /// .NET overwrites its profile in place and parses it in native code, so a torn file could crash every later start. It therefore gets a
-/// private copy, and the stored profile has a checksum. .NET itself skips the methods of assemblies that have changed.
+/// private copy, and the stored profile has a checksum. .NET itself skips the methods of assemblies that have changed. It records
+/// nothing on one CPU, or for the assemblies in a single file, so the image and the standalone executable gain nothing.
 /// </remarks>
 internal sealed class StartupProfile : IDisposable
 {

@@ -61,6 +61,23 @@ public class ImageTests
     }
 
     [TheoryIf(Has.Linux)]
+    [InlineData("silo", "", "0")]
+    [InlineData("serve", "", "0")]
+    [InlineData("serve", "64", "64")]
+    [InlineData("health", "", "")]
+    public async Task Only_servers_and_silos_of_the_image_count_calls_from_their_start(string command, string given, string expected)
+    {
+        using var scratch = new Scratch();
+        await Tool.RunAsync("chmod", "+x", scratch.Write("synod", "#!/bin/sh\nprintf %s \"$DOTNET_TC_CallCountingDelayMs\""));
+        var start = new ProcessStartInfo("bash", [Path.Combine(Checkout.Root, "infra", "entrypoint.sh"), command])
+        {
+            Environment = { ["PATH"] = scratch.Root, ["DOTNET_TC_CallCountingDelayMs"] = given },
+        };
+
+        Assert.Equal(expected, await Tool.RunAsync(start));
+    }
+
+    [TheoryIf(Has.Linux)]
     [InlineData("", "application ")]
     [InlineData("silo --store x", "application --store x")]
     [InlineData("backup --store x", "synod backup --store x")]

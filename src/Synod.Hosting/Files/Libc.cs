@@ -34,6 +34,9 @@ internal static class Libc
     [DllImport("libc", EntryPoint = "fchown")]
     public static extern int ChangeOwner(int descriptor, uint user, uint group);
 
+    [DllImport("libc", EntryPoint = "execve")]
+    public static extern int Execute([MarshalAs(UnmanagedType.LPUTF8Str)] string path, nint[] arguments, nint[] environment);
+
     [DllImport("libc", EntryPoint = "getpgrp")]
     public static extern int ProcessGroup();
 
