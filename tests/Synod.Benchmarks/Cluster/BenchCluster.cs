@@ -1,4 +1,5 @@
 using Synod.Azurite;
+using Synod.Benchmarks.StandIn;
 
 namespace Synod.Benchmarks;
 
@@ -14,6 +15,7 @@ internal sealed class BenchCluster : IAsyncDisposable
     private readonly List<ClusterMachine> _silos = [];
     private BenchStorage? _tables;
     private PostgresServer? _postgres;
+    private StorageStandIn? _standIn;
 
     private BenchCluster(BenchDirectory directory, ClusterPlan plan) =>
         (_directory, _plan, _processes) = (directory, plan, ProcessCluster.OfSilos(directory.Root, size: 0));
@@ -22,16 +24,18 @@ internal sealed class BenchCluster : IAsyncDisposable
     public IReadOnlyList<ClusterMachine> Silos => _silos;
 
     /// <summary>The tables of the votes.</summary>
-    public BenchStorage Tables => _tables ?? throw new InvalidOperationException("A cluster on PostgreSQL has no emulator.");
+    public BenchStorage Tables => _tables ?? throw new InvalidOperationException("This cluster has no emulator.");
 
     /// <summary>The blobs of the index; null for a local index.</summary>
     public BenchStorage? Blobs { get; private set; }
 
     /// <summary>The connection to the tables.</summary>
-    public string Store => _postgres?.ConnectionTo("postgres") ?? Tables.Connection;
+    public string Store => _postgres?.ConnectionTo("postgres") ?? _standIn?.Tables(account: 1) ?? Tables.Connection;
 
     /// <summary>The CPU time that PostgreSQL has used; zero on an emulator.</summary>
     public TimeSpan DatabaseTime => _postgres is null ? TimeSpan.Zero : Benchmarks.Usage.WithChildren(_postgres.ProcessId);
+
+    private string Certificate => Path.Combine(_directory.Root, "stand-in.pem");
 
     public static async Task<BenchCluster> StartAsync(ClusterPlan plan, int silos, CancellationToken cancellationToken)
     {
@@ -41,6 +45,11 @@ internal sealed class BenchCluster : IAsyncDisposable
             if (plan.IsOnPostgres)
             {
                 cluster._postgres = await BenchPostgres.StartAsync(plan.Directory);
+            }
+            else if (plan.IsOnStandIn)
+            {
+                cluster._standIn = await StorageStandIn.StartLikeAzureAsync(cluster.Certificate);
+                cluster._standIn.IsLate = true;
             }
             else
             {
@@ -72,8 +81,7 @@ internal sealed class BenchCluster : IAsyncDisposable
     /// <summary>Starts a silo with other options than the first.</summary>
     public async Task AddAsync(ClusterPlan plan, CancellationToken cancellationToken)
     {
-        // A silo limits its connections to a loopback address, and not those to Azure.
-        string[] launcher = plan.IsLate ? [.. plan.Launcher, "env", $"SYNOD_EMULATOR_CONNECTIONS={int.MaxValue}"] : plan.Launcher;
+        var launcher = LauncherOf(plan);
         (_processes.Program, _processes.Stores, _processes.Launcher) = (Path.GetFullPath(plan.Silo), [Store], _ => launcher);
         _processes.Options =
         [
@@ -148,7 +156,19 @@ internal sealed class BenchCluster : IAsyncDisposable
         await (Blobs?.DisposeAsync() ?? default);
         await (_tables?.DisposeAsync() ?? default);
         await (_postgres?.DisposeAsync() ?? default);
+        await (_standIn?.DisposeAsync() ?? default);
         _directory.Dispose();
+    }
+
+    private string[] LauncherOf(ClusterPlan plan)
+    {
+        if (plan.IsOnStandIn)
+        {
+            return [.. plan.Launcher, "env", $"SSL_CERT_FILE={Certificate}"];
+        }
+
+        // A silo limits its connections to a loopback address, and not those to Azure.
+        return plan.IsLate ? [.. plan.Launcher, "env", $"SYNOD_EMULATOR_CONNECTIONS={int.MaxValue}"] : plan.Launcher;
     }
 }
 
@@ -164,7 +184,10 @@ internal sealed record ClusterPlan(string? Directory, int Acceptors, string Silo
     /// <summary>True if PostgreSQL takes the place of the emulator.</summary>
     public bool IsOnPostgres { get; init; }
 
-    /// <summary>True if the storage answers as late as Azure's.</summary>
+    /// <summary>True if the stand-in for Azure's tables takes the place of the emulator.</summary>
+    public bool IsOnStandIn { get; init; }
+
+    /// <summary>True if the emulator answers as late as Azure.</summary>
     public bool IsLate { get; init; }
 
     /// <summary>The value of <c>--sleep-after</c>; null if no ledger sleeps.</summary>

@@ -15,7 +15,7 @@ internal enum DeploymentKind
     /// <summary>Silos with slot grains, and one acceptor on Azurite.</summary>
     Silos,
 
-    /// <summary>The same behind the proxy that answers as late as Azure.</summary>
+    /// <summary>The same on the stand-in for Azure's tables, with Azure's latency.</summary>
     LateSilos,
 
     /// <summary>Silos with slot grains, and one acceptor and the index on PostgreSQL.</summary>
@@ -55,7 +55,11 @@ internal sealed class BenchDeployment : IAsyncDisposable
 
         if (kind != DeploymentKind.Server)
         {
-            var plan = new ClusterPlan(parent, Acceptors: 1, build.Silo) { IsLate = kind == DeploymentKind.LateSilos, Launcher = launcher };
+            var plan = new ClusterPlan(parent, Acceptors: 1, build.Silo)
+            {
+                IsOnStandIn = kind == DeploymentKind.LateSilos,
+                Launcher = launcher,
+            };
             return await StartSilosAsync(plan, silos: 3, stop);
         }
 
@@ -111,11 +115,14 @@ internal sealed class BenchDeployment : IAsyncDisposable
 
     /// <summary>Reads the time that a process has spent in the JIT compiler from its metrics.</summary>
     /// <exception cref="BenchmarkException">The metric is missing.</exception>
-    public static TimeSpan CompilerTimeIn(string metrics) =>
-        metrics.Split('\n').FirstOrDefault(line => line.StartsWith(CompilerMetric, StringComparison.Ordinal)) is { } sample
-            ? TimeSpan.FromSeconds(double.Parse(
-                sample[Math.Max(sample.LastIndexOf('}'), 0)..].Split(' ')[1], CultureInfo.InvariantCulture))
-            : throw new BenchmarkException($"A process does not report {CompilerMetric}, so its warm-up has no end.");
+    public static TimeSpan CompilerTimeIn(string metrics) => TimeSpan.FromSeconds(MetricIn(metrics, CompilerMetric));
+
+    /// <summary>Reads the first sample whose name begins like this from a process's metrics.</summary>
+    /// <exception cref="BenchmarkException">The metric is missing.</exception>
+    public static double MetricIn(string metrics, string name) =>
+        metrics.Split('\n').FirstOrDefault(line => line.StartsWith(name, StringComparison.Ordinal)) is { } sample
+            ? double.Parse(sample[Math.Max(sample.LastIndexOf('}'), 0)..].Split(' ')[1], CultureInfo.InvariantCulture)
+            : throw new BenchmarkException($"A process does not report the metric {name}.");
 
     /// <summary>The resources that its processes have used, with the CPU time of PostgreSQL, but not that of an emulator.</summary>
     public ResourceUsage Usage()

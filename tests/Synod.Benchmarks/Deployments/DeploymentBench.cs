@@ -131,7 +131,7 @@ internal sealed class DeploymentBench(DeploymentKind kind, DeploymentPlan plan, 
         // Gateways forget unused ledgers only where ledgers may sleep.
         var cluster = new ClusterPlan(plan.Directory, Acceptors: 1, build.Silo)
         {
-            IsLate = kind == DeploymentKind.LateSilos,
+            IsOnStandIn = kind == DeploymentKind.LateSilos,
             IsOnPostgres = kind == DeploymentKind.Postgres,
             SleepAfter = HasQuietTenants ? "1h" : null,
         };

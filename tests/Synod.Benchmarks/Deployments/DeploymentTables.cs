@@ -52,7 +52,7 @@ internal sealed class DeploymentTables(IReadOnlyList<DeploymentResult> results, 
         DeploymentKind.Nodes => "Three nodes",
         DeploymentKind.Silos => result.Silos == 3 ? "Three silos on Azurite" : $"{result.Silos} silos on Azurite",
         DeploymentKind.Postgres => result.Silos == 3 ? "Three silos on PostgreSQL" : $"{result.Silos} silos on PostgreSQL",
-        _ => "The same with Azure's latency",
+        _ => result.Silos == 3 ? "Three silos on the stand-in for Azure" : $"{result.Silos} silos on the stand-in for Azure",
     };
 
     private void Write(string title, Func<IReadOnlyList<IReadOnlyList<LoadMeasurement>>, string> cell)

@@ -5,7 +5,7 @@ using System.Text;
 namespace Synod.Benchmarks;
 
 /// <summary>
-/// A connection that posts to one path over a plain socket (RFC 9112). A general HTTP client needs as much processor time for a
+/// A connection that posts over a plain socket (RFC 9112). A general HTTP client needs as much processor time for a
 /// request as the measured server. This one understands only Synod's answers, and fails at any other. The socket is blocking: the
 /// server reads what is sent, and the connection receives only when there is data.
 /// </summary>
@@ -13,7 +13,7 @@ internal sealed class HttpConnection : IDisposable
 {
     private const int FirstBuffer = 16 * 1024;
     private readonly ServerAddress _address;
-    private readonly byte[] _head;
+    private readonly byte[] _afterPath;
     private readonly Socket _socket;
     private readonly AnswerSignal _answers;
     private byte[] _answer = new byte[FirstBuffer];
@@ -36,11 +36,15 @@ internal sealed class HttpConnection : IDisposable
         }
 
         _answers = loop.On(_socket);
-        _head = Encoding.ASCII.GetBytes(
-            $"POST {path} HTTP/1.1\r\nHost: {address.Url.Authority}\r\n"
+        Path = path;
+        _afterPath = Encoding.ASCII.GetBytes(
+            $" HTTP/1.1\r\nHost: {address.Url.Authority}\r\n"
             + (address.ApiKey is { } key ? $"Authorization: Bearer {key}\r\n" : "")
             + $"Content-Type: {contentType}\r\nAccept: {accept}\r\nContent-Length: ");
     }
+
+    /// <summary>The path of the next request.</summary>
+    public string Path { get; set; }
 
     /// <summary>The status of the last answer.</summary>
     public int Status { get; private set; }
@@ -99,11 +103,14 @@ internal sealed class HttpConnection : IDisposable
     {
         Span<byte> length = stackalloc byte[16];
         Utf8Formatter.TryFormat(request.Length - headRoom, length, out var digits);
-        var size = _head.Length + digits + 4;
+        var start = "POST "u8.Length + Path.Length;
+        var size = start + _afterPath.Length + digits + 4;
         var head = request[(headRoom - size)..headRoom];
-        _head.CopyTo(head);
-        length[..digits].CopyTo(head[_head.Length..]);
-        "\r\n\r\n"u8.CopyTo(head[(_head.Length + digits)..]);
+        "POST "u8.CopyTo(head);
+        Encoding.ASCII.GetBytes(Path, head["POST "u8.Length..]);
+        _afterPath.CopyTo(head[start..]);
+        length[..digits].CopyTo(head[(start + _afterPath.Length)..]);
+        "\r\n\r\n"u8.CopyTo(head[^4..]);
         return size;
     }
 }

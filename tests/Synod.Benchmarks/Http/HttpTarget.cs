@@ -61,6 +61,9 @@ internal sealed class HttpTarget : ISumsTarget
     /// <summary>The gateways of a connection, by its number. Each request goes to a random one. Null for the target's address.</summary>
     public Func<int, IEnumerable<ServerAddress>>? GatewaysOf { get; set; }
 
+    /// <summary>True if the ledgers get the requests in turn. Otherwise each connection has one ledger.</summary>
+    public bool RotatesLedgers { get; set; }
+
     /// <summary>The client that sends the load; null for plain sockets.</summary>
     public ISynodClient? Client { get; set; }
 
@@ -254,6 +257,7 @@ internal sealed class HttpTarget : ISumsTarget
         private readonly bool _isBinary;
         private readonly TransactionBodies _bodies;
         private readonly HttpConnection[] _gateways;
+        private readonly string[]? _rotatedLedgers;
         private int _chosen;
 
         public Connection(HttpTarget target, string ledger, IEnumerable<ServerAddress> gateways)
@@ -261,7 +265,8 @@ internal sealed class HttpTarget : ISumsTarget
             _isJson = target._kind == BodyKind.Json;
             _isBinary = target._kind == BodyKind.Binary;
             _bodies = new TransactionBodies(target._parts);
-            var path = ledger + "/transactions";
+            _rotatedLedgers = target.RotatesLedgers ? target._ledgers : null;
+            var path = PathOf(ledger);
             _gateways = [.. gateways.Select(one => new HttpConnection(target._answers, one, path, _bodies.ContentType, _bodies.Accept))];
         }
 
@@ -270,6 +275,11 @@ internal sealed class HttpTarget : ISumsTarget
         public void Make(long first, int count)
         {
             _chosen = (int)new SplitMix(0, first).Below((ulong)_gateways.Length);
+            if (_rotatedLedgers is not null)
+            {
+                Http.Path = PathOf(_rotatedLedgers[first / count % _rotatedLedgers.Length]);
+            }
+
             _bodies.Write(first, count);
         }
 
@@ -284,5 +294,7 @@ internal sealed class HttpTarget : ISumsTarget
             _bodies.Amounts);
 
         public void Dispose() => Array.ForEach(_gateways, gateway => gateway.Dispose());
+
+        private static string PathOf(string ledger) => ledger + "/transactions";
     }
 }

@@ -13,6 +13,9 @@ internal sealed class LoadSession(ILoadTarget target, LoadPlan plan) : IDisposab
     /// <summary>One past the last transaction that was sent.</summary>
     public long Next { get; set; }
 
+    /// <summary>How many of the connections send the next part.</summary>
+    public int Callers { get; set; } = plan.Connections;
+
     /// <summary>The outcomes of all parts.</summary>
     public Tally Tally { get; private set; }
 
@@ -22,7 +25,7 @@ internal sealed class LoadSession(ILoadTarget target, LoadPlan plan) : IDisposab
     /// <param name="cancellationToken">Ends the part.</param>
     public async Task<LoadMeasurement> SendAsync(long end, TimeSpan? duration, CancellationToken cancellationToken)
     {
-        var (first, phase) = (Next, new LoadPhase(plan, _connections, Next, end, duration));
+        var (first, phase) = (Next, new LoadPhase(plan, _connections[..Callers], Next, end, duration));
         var (usage, own) = (target.Usage(), Usage.Own());
         var started = Stopwatch.GetTimestamp();
         var sending = phase.RunAsync(cancellationToken);

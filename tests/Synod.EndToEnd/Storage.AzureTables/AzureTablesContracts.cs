@@ -34,7 +34,7 @@ public sealed class AzureTablesAlarmStoreContract(AzuriteTables azurite) : Alarm
 [Trait("Tier", "Thorough")]
 public sealed class AzureTablesSlotStoreContract(AzuriteTables azurite) : SlotStoreContract
 {
-    private const int Acceptor = 2;
+    internal const int Acceptor = 2;
 
     private readonly string _name = AzuriteTables.NewName();
 
@@ -45,9 +45,10 @@ public sealed class AzureTablesSlotStoreContract(AzuriteTables azurite) : SlotSt
     protected override ValueTask<ISlotStore> OpenInstanceAsync() =>
         ValueTask.FromResult<ISlotStore>(new AzureTablesSlotStore(azurite.Table(_name), "synod", Acceptor));
 
-    protected override async ValueTask FlipBitAsync(ShardKey shard, Slot slot, int at)
+    protected override ValueTask FlipBitAsync(ShardKey shard, Slot slot, int at) => FlipBitAsync(azurite.Table(_name), shard, slot, at);
+
+    internal static async ValueTask FlipBitAsync(AzureTable table, ShardKey shard, Slot slot, int at)
     {
-        var table = azurite.Table(_name);
         var key = new AzureTablesSlotStore(table, "synod", Acceptor).PartitionKey(shard, slot);
         var row = (await table.GetAsync(key, AzureTablesSlotStore.RowKey, default))!;
         var record = BinaryParts.Read(row);
