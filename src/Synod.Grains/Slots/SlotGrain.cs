@@ -92,12 +92,21 @@ internal readonly record struct SlotGrainKey(ShardKey Shard, int Acceptor, Slot 
         string.Create(CultureInfo.InvariantCulture, $"{Shard}/{Acceptor}/{Slot.Number:D20}");
 
     /// <exception cref="FormatException">It is not a key.</exception>
-    public static SlotGrainKey Parse(string text) => text.Split('/') is [var ledger, var shard, var acceptor, var slot]
-        ? new(
-            new ShardKey(LedgerName.Parse(ledger), int.Parse(shard, NumberStyles.None, CultureInfo.InvariantCulture)),
-            int.Parse(acceptor, NumberStyles.None, CultureInfo.InvariantCulture),
-            new Slot(ulong.Parse(slot, NumberStyles.None, CultureInfo.InvariantCulture)))
-        : throw new FormatException($"'{text}' is not ledger/shard/acceptor/slot.");
+    public static SlotGrainKey Parse(string text)
+    {
+        // The fifth range would get any excess.
+        Span<Range> parts = stackalloc Range[5];
+        var key = text.AsSpan();
+        if (key.Split(parts, '/') != 4)
+        {
+            throw new FormatException($"'{text}' is not ledger/shard/acceptor/slot.");
+        }
+
+        return new(
+            new ShardKey(LedgerName.Parse(text[parts[0]]), int.Parse(key[parts[1]], NumberStyles.None, CultureInfo.InvariantCulture)),
+            int.Parse(key[parts[2]], NumberStyles.None, CultureInfo.InvariantCulture),
+            new Slot(ulong.Parse(key[parts[3]], NumberStyles.None, CultureInfo.InvariantCulture)));
+    }
 }
 
 /// <summary>
