@@ -21,6 +21,10 @@ internal sealed class LateGrainStorage : IGrainStorage, ILifecycleParticipant<IS
         _start = new CachedCall<Exception?>(TryStartAsync, clock);
     }
 
+    // The provider, unless it must be started first. A retired acceptor has no address, and keeps its provider for late votes.
+    private AzureTableGrainStorage? Current =>
+        _started is { } started && (_address() ?? started.Address) == started.Address ? started.Provider : null;
+
     // Begins with the silo, so that the first vote after a failover need not wait.
     public void Participate(ISiloLifecycle observer) => observer.Subscribe(
         nameof(LateGrainStorage), ServiceLifecycleStage.ApplicationServices,
@@ -36,20 +40,23 @@ internal sealed class LateGrainStorage : IGrainStorage, ILifecycleParticipant<IS
         await provider.ReadStateAsync(stateName, grainId, grainState);
     }
 
-    public async Task WriteStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)
+    // Not async: each continuation of a vote is one more turn of its grain's scheduler.
+    public Task WriteStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) => Current is { } provider
+        ? provider.WriteStateAsync(stateName, grainId, grainState)
+        : StartAndWriteAsync(stateName, grainId, grainState);
+
+    public Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
+        throw new NotSupportedException("Votes are never cleared.");
+
+    private async Task StartAndWriteAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)
     {
         var provider = await RequireStartedAsync();
         await provider.WriteStateAsync(stateName, grainId, grainState);
     }
 
-    public Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
-        throw new NotSupportedException("Votes are never cleared.");
-
     private async ValueTask<AzureTableGrainStorage> RequireStartedAsync()
     {
-        // A retired acceptor has no address, and keeps its provider for late votes.
-        var isCurrent = _started is { } started && (_address() ?? started.Address) == started.Address;
-        if (!isCurrent && await _start.Ask().Answer is { } failure)
+        if (Current is null && await _start.Ask().Answer is { } failure)
         {
             throw new StoreException(failure.Message, failure);
         }

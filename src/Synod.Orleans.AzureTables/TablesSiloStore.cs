@@ -93,7 +93,7 @@ public sealed class TablesSiloStore : ForwardingSiloStore
     {
         var storage = new AzureTableStorageOptions
         {
-            TableServiceClient = TableServices.Connect(connection),
+            TableServiceClient = TableServices.ConnectWithShortcut(connection, AzureBackend.VotesTable),
             TableName = AzureBackend.VotesTable,
             GrainStorageSerializer = new SlotVotesSerializer(),
         };

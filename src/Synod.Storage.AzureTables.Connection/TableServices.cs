@@ -21,6 +21,10 @@ public static partial class TableServices
     // An address may move to another machine while a connection stays open.
     private static readonly TimeSpan SocketLifetime = TimeSpan.FromMinutes(5);
 
+    // For each client, so that an account that hangs does not delay the others. A handshake takes milliseconds.
+    private const int MaxHandshakes = 2;
+    private static readonly TimeSpan LongestHandshakeTurn = TimeSpan.FromSeconds(1);
+
     // An emulator accepts a new connection only between two rounds of requests, which are slow once it has many rows. Connections that time
     // out stay in its queue. Without a limit, a silo that joins under load would not get through for a minute. The benchmark
     // raises it for its proxy, which stands for Azure.
@@ -67,6 +71,24 @@ public static partial class TableServices
         }
     }
 
+    /// <summary>Connects as <see cref="Connect(string)"/> does, with an <see cref="InsertShortcut"/> for one table.</summary>
+    internal static TableServiceClient ConnectWithShortcut(string connection, string table)
+    {
+        var address = Connect(connection).Uri;
+#pragma warning disable CA2000 // The client owns it, and lives as long as the process.
+        var shortcut = new InsertShortcut(HandlerOf(address, keepsConnections: address.IsLoopback), TryTimeout, TimeProvider.System);
+#pragma warning restore CA2000
+        var options = Options(address, policy: null, TransportOver(shortcut));
+        var (text, isAddress) = Normalize(connection);
+        if (!isAddress)
+        {
+            return new ShortcutServiceClient(text, options, new ShortcutTableClient(text, table, options, shortcut));
+        }
+
+        var tokens = Credential.Value;
+        return new ShortcutServiceClient(address, tokens, options, new ShortcutTableClient(address, table, tokens, options, shortcut));
+    }
+
     /// <summary>A connection as the SDK reads it, and whether it is only an address.</summary>
     internal static (string Text, bool IsAddress) Normalize(string connection)
     {
@@ -81,7 +103,7 @@ public static partial class TableServices
         : address.Scheme == "https" || (address.IsLoopback && !usesToken) ? null
         : $"'{address}' is not encrypted; http is for an emulator on this machine, with its key";
 
-    private static TableClientOptions Options(Uri address, HttpPipelinePolicy? policy, HttpPipelineTransport transport)
+    internal static TableClientOptions Options(Uri address, HttpPipelinePolicy? policy, HttpPipelineTransport transport)
     {
         var options = new TableClientOptions { Transport = transport, Audience = AudienceOf(address.Host) };
         options.Retry.Mode = RetryMode.Exponential;
@@ -106,9 +128,15 @@ public static partial class TableServices
         : host.EndsWith(".usgovcloudapi.net", StringComparison.OrdinalIgnoreCase) ? TableAudience.AzureGovernment
         : TableAudience.AzurePublicCloud;
 
-    internal static HttpClientTransport Network(Uri address, bool keepsConnections = false)
+#pragma warning disable CA2000 // The transport owns its handlers, and lives as long as the process.
+    internal static HttpClientTransport Network(Uri address, bool keepsConnections = false) =>
+        TransportOver(HandlerOf(address, keepsConnections));
+
+    internal static HttpClientTransport TransportOver(HttpMessageHandler handler) =>
+        new(new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan });
+
+    private static HttpMessageHandler HandlerOf(Uri address, bool keepsConnections)
     {
-#pragma warning disable CA2000 // The transport owns it, and lives as long as the process.
         var sockets = new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
@@ -116,10 +144,14 @@ public static partial class TableServices
             PooledConnectionLifetime = SocketLifetime,
             MaxConnectionsPerServer = address.IsLoopback ? ConnectionsToEmulator : int.MaxValue,
         };
-        HttpMessageHandler handler = keepsConnections ? new EmulatorHandler(sockets, ConnectionsToEmulator, EmulatorGrace) : sockets;
-        return new HttpClientTransport(new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan });
-#pragma warning restore CA2000
+        if (address.Scheme == Uri.UriSchemeHttps)
+        {
+            new HandshakeLimit(MaxHandshakes, LongestHandshakeTurn, TimeProvider.System).ApplyTo(sockets);
+        }
+
+        return keepsConnections ? new EmulatorHandler(sockets, ConnectionsToEmulator, EmulatorGrace) : sockets;
     }
+#pragma warning restore CA2000
 
     private static void Require(bool holds, string message)
     {
