@@ -51,7 +51,7 @@ internal sealed class AccountAssets(CommandSession session)
     /// <exception cref="CliException">The answer is not yes.</exception>
     public async Task ConfirmIfMinorAsync(TypedAmount[] typed, Func<Task<IReadOnlyList<Transfer>>> readTransfers)
     {
-        if (session.Host is not { IsScript: false, In: { } answers } || session.Output.IsJson || typed.All(amount => amount.Minor is null))
+        if (!session.CanAsk() || typed.All(amount => amount.Minor is null))
         {
             return;
         }
@@ -72,11 +72,7 @@ internal sealed class AccountAssets(CommandSession session)
         var ambiguities = typed.Zip(assets, (amount, asset) => amount.AmbiguityIn(asset)).OfType<string>().Distinct().ToArray();
         if (ambiguities.Length > 0)
         {
-            await session.Host.Error.WriteAsync($"{string.Join('\n', ambiguities)}\nContinue with minor units? [y/N] ");
-
-            // The console's own ReadLineAsync blocks, and would ignore Ctrl+C.
-            var answer = await Task.Run(answers.ReadLine, session.Cancel).WaitAsync(session.Cancel);
-            if (answer?.Trim().ToUpperInvariant() is not ("Y" or "YES"))
+            if (!await session.ConfirmAsync($"{string.Join('\n', ambiguities)}\nContinue with minor units?"))
             {
                 throw new CliException(ExitCode.Refused, "Nothing was submitted.");
             }

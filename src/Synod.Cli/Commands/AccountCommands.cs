@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 using System.Numerics;
 using Synod.Client;
 
@@ -58,8 +59,13 @@ internal static class AccountCommands
         var limits = new DebitLimitOptions();
         var command = new Command("change", "Change an account's overdraft, status, debit limits or metadata.")
         {
-            id, options.Ledger, overdraft, status, limits.Limits, limits.None, metadata, without, revision,
+            id, options.Ledger, overdraft, status, metadata, without, revision,
         };
+        foreach (var option in limits.Options)
+        {
+            command.Options.Add(option);
+        }
+
         return options.Online(command).Does(options, async session =>
         {
             if (session.Get(without) && session.Has(metadata))
@@ -74,16 +80,15 @@ internal static class AccountCommands
                     ? limit(await new AccountAssets(session).OfAsync(account, session.Cancel), session.Output)
                     : null,
                 Status = session.Get(status),
-                DebitLimits = await limits.ReadAsync(session, account),
                 Metadata = session.Get(without) ? Metadata.None : session.Get(metadata),
             };
-            if (CommandSyntax.Problem(change) is { } problem)
+            var changed = await new AccountChanger(session, limits).ChangeAsync(change);
+            await ShowAsync(session, changed);
+            if (changed.NormalSide == NormalSide.Debit && limits.SetLimit(session))
             {
-                throw CliException.Usage(problem);
+                session.Output.Note(LimitTexts.OnDebitNormal(account.Value));
             }
 
-            var changed = await session.Client.ChangeAccountAsync(session.Ledger, change, session.Cancel);
-            await ShowAsync(session, changed);
             if (change.Status == AccountStatus.Frozen)
             {
                 await new ScheduledPayments(session, changed).WarnAsync(session.Get(options.Timeout));
@@ -144,9 +149,12 @@ internal static class AccountCommands
         var lines = new ListOptions("accounts");
         var part = Parsed.Option("--text", "TEXT", "Only accounts whose id or metadata contains this text, ignoring case.", text => text);
         var metadata = MetadataOption.Create("Only accounts whose metadata has these pairs.");
+        var used = Parsed.Option<int?>(
+            "--limit-used-percent", "N",
+            "Only accounts that have used at least this share of a debit limit. With 0: all that have one.", text => ParsePercent(text));
         var command = new Command("list", "List accounts by id.")
         {
-            prefix, options.Ledger, match, search, part, metadata, asset, lines.Limit, lines.Csv.Flag, lines.Csv.Output,
+            prefix, options.Ledger, match, search, part, metadata, asset, used, lines.Limit, lines.Csv.Flag, lines.Csv.Output,
         };
         return options.Online(command).Does(options, session =>
         {
@@ -158,6 +166,7 @@ internal static class AccountCommands
                 Text = session.Get(part),
                 Metadata = session.MetadataOf(metadata),
                 Asset = session.Get(asset),
+                LimitUsedPercent = session.Get(used),
             };
             return lines.PrintAsync(
                 session,
@@ -168,15 +177,27 @@ internal static class AccountCommands
 
     private static void Show(CommandSession session, AccountSummary[] accounts)
     {
-        string[] columns = ["account", "asset", ">balance", ">debits pending", ">credits pending", "metadata"];
-        var shown = accounts.Any(a => a.Metadata is { IsEmpty: false }) ? Range.All : ..^1;
+        List<(string Title, Func<AccountSummary, string> Cell)> columns =
+        [
+            ("account", account => account.Id.Value),
+            ("asset", account => account.Asset.Value),
+            (">balance", account => account.Asset.ToMajor(account.Balance)),
+            (">debits pending", account => Pending(account.DebitsPending, account.Asset)),
+            (">credits pending", account => Pending(account.CreditsPending, account.Asset)),
+        ];
+        if (accounts.Any(account => account.DebitLimits is not null))
+        {
+            columns.Add(("limits used", account => LimitTexts.InShort(account.DebitLimits ?? [], account.Asset)));
+        }
+
+        if (accounts.Any(account => account.Metadata is { IsEmpty: false }))
+        {
+            columns.Add(("metadata", account => Texts.Pairs(account.Metadata) ?? ""));
+        }
+
         session.Output.Result(accounts, SynodJson.Default.IReadOnlyListAccountSummary, console => console.WriteTable(
-            columns[shown],
-            accounts.Select(a => new[]
-            {
-                a.Id.Value, a.Asset.Value, a.Asset.ToMajor(a.Balance), Pending(a.DebitsPending, a.Asset),
-                Pending(a.CreditsPending, a.Asset), Texts.Pairs(a.Metadata) ?? "",
-            }[shown])));
+            [.. columns.Select(column => column.Title)],
+            accounts.Select(account => columns.Select(column => column.Cell(account)).ToArray())));
     }
 
     private static Command BuildEntries(CommonOptions options)
@@ -280,7 +301,8 @@ internal static class AccountCommands
             ("asset", account.Asset.Value),
             ("normal side", Texts.Side(account.NormalSide)),
             ("overdraft", account.Overdraft.Limit is { } limit ? Texts.Money(limit, account.Asset) : "unlimited"),
-            .. (account.DebitLimits ?? []).Select(usage => (Texts.Period(usage.Per) + " limit", (string?)UseOf(usage))),
+            .. (account.DebitLimits ?? []).Select(
+                usage => (LimitPeriods.NameOf(usage.Per) + " limit", (string?)LimitTexts.Describe(usage, account.Asset, calendar))),
             ("status", account.Status == AccountStatus.Open ? null : Texts.Status(account.Status)),
             ("revision", account.Revision == 0 ? null : Texts.Number(account.Revision)),
             ("balance", Texts.Money(account.Balance, account.Asset)),
@@ -297,9 +319,6 @@ internal static class AccountCommands
             ("opened", calendar.Show(account.OpenedAt)),
             ("seen", $"shard {account.Seen.Shard}, block {account.Seen.Height} {account.Seen.Hash}"),
         ]));
-
-        string UseOf(DebitLimitUsage usage) => $"{Texts.Money(usage.Amount, account.Asset)}, "
-            + $"{Texts.Money(usage.Used, account.Asset)} used, resets {calendar.Show(usage.ResetsAt)}";
 
         string TextOf(GrantDetails grant) =>
             $"{grant.Transaction}, expiry {calendar.Show(grant.ExpiresAt)}: {Texts.Money(grant.Left, account.Asset)} left"
@@ -327,6 +346,11 @@ internal static class AccountCommands
         StatementKind.Committed => "committed",
         _ => "pending expired",
     };
+
+    private static int ParsePercent(string text) =>
+        int.TryParse(text.TrimEnd('%'), NumberStyles.None, CultureInfo.InvariantCulture, out var percent) && percent <= 100
+            ? percent
+            : throw new FormatException("Use a whole percentage from 0 to 100.");
 
     // The amount in minor units depends on the account's asset.
     private static Func<Asset, CommandOutput, Overdraft> ParseOverdraft(string text)

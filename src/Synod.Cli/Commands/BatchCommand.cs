@@ -13,14 +13,25 @@ internal static class BatchCommand
     {
         var file = Parsed.Argument("FILE", "A JSON file with the batch: {\"items\": [{\"submit\": {…}}, …]}.", Parsed.FileName);
         var (atomic, preview) = (new Option<bool>("--atomic") { Description = "Apply all items or none." }, PreviewOption());
-        var command = new Command(
-            "batch", "Send several account and transaction operations in one request.") { file, options.Ledger, atomic, preview };
+        var pastLimits = new Option<bool>("--past-limits")
+        {
+            Description = "Let every 'submit' and 'reverse' item pass debit limits without counting, as for a correction.",
+        };
+        var command = new Command("batch", "Send several account and transaction operations in one request.")
+        {
+            file, options.Ledger, atomic, preview, pastLimits,
+        };
         return options.Online(command).Does(options, async session =>
         {
             var request = Read(session.Get(file));
             foreach (var given in new[] { atomic, preview }.Where(session.Get))
             {
                 request[given.Name.TrimStart('-')] = true;
+            }
+
+            if (session.Get(pastLimits))
+            {
+                PassLimits(request);
             }
 
             return await ShowAsync(session, await session.Client.SubmitBatchJsonAsync(session.Ledger, request, session.Cancel));
@@ -51,6 +62,19 @@ internal static class BatchCommand
         catch (Exception exception) when (exception is JsonException or InvalidOperationException)
         {
             throw CliException.Usage($"{path} is not a valid batch: {exception.Message}", exception);
+        }
+    }
+
+    // Malformed items are left as they are, for the service to name.
+    private static void PassLimits(JsonObject request)
+    {
+        var items = request["items"] as JsonArray ?? [];
+        foreach (var item in items.OfType<JsonObject>())
+        {
+            if ((item["submit"] ?? item["reverse"]) is JsonObject transaction)
+            {
+                transaction["pastLimits"] = true;
+            }
         }
     }
 

@@ -20,6 +20,10 @@ internal static class ChartCommands
             {
                 var chart = Read(session.Get(file));
                 Show(session, await session.Client.SetChartAsync(session.Ledger, chart.Rules, chart.Revision, session.Cancel));
+                foreach (var rule in chart.Rules.Where(rule => rule is { NormalSide: NormalSide.Debit, DebitLimits: [_, ..] }))
+                {
+                    session.Output.Note(LimitTexts.OnDebitNormal(rule.Accounts));
+                }
             }),
             options.Online(new Command("show", "Show the chart of accounts.") { options.Ledger })
                 .Does(options, async session => Show(session, await session.Client.ReadChartAsync(session.Ledger, session.Cancel))),
@@ -29,15 +33,24 @@ internal static class ChartCommands
     private static ChartFile Read(string path)
     {
         var text = InputFile.ReadAllText(path);
+        var mistakes = MistakesIn(text).ToArray();
+
+        // The serializer would give a limit without an amount or a period a default, and accept a period that it does not know.
+        if (mistakes.Any(mistake => mistake.Contains(".debitLimits", StringComparison.Ordinal)))
+        {
+            throw CliException.Usage(Describe(mistakes));
+        }
+
         try
         {
             return JsonSerializer.Deserialize(text, ChartJson.Default.ChartFile) ?? throw new JsonException("It is null.");
         }
         catch (JsonException exception)
         {
-            var mistakes = MistakesIn(text).DefaultIfEmpty($"{exception.Path}: Leave this field out.");
-            throw CliException.Usage($"{path} is not a valid chart of accounts:\n  {string.Join("\n  ", mistakes)}", exception);
+            throw CliException.Usage(Describe(mistakes.DefaultIfEmpty($"{exception.Path}: Leave this field out.")), exception);
         }
+
+        string Describe(IEnumerable<string> lines) => $"{path} is not a valid chart of accounts:\n  {string.Join("\n  ", lines)}";
     }
 
     // In the words of the API. Unlike a request, a file may have all fields of an answer.
@@ -58,11 +71,13 @@ internal static class ChartCommands
                 ("rules", chart.Rules.Count == 0 ? "none: everything is allowed" : null));
             if (chart.Rules.Count > 0)
             {
-                console.WriteTable(["accounts", "asset", "side", ">overdraft", "with"], chart.Rules.Select(rule => new[]
+                string[] columns = ["accounts", "asset", "side", ">overdraft", "with", "debit limits"];
+                var shown = chart.Rules.Any(rule => rule.DebitLimits is not null) ? Range.All : ..^1;
+                console.WriteTable(columns[shown], chart.Rules.Select(rule => new[]
                 {
                     rule.Accounts, rule.Asset?.Value ?? "any", rule.NormalSide is { } side ? Texts.Side(side) : "", $"{rule.Overdraft}",
-                    string.Join(' ', rule.With ?? ["any"]),
-                }));
+                    string.Join(' ', rule.With ?? ["any"]), LimitsOf(rule),
+                }[shown]));
             }
         });
         foreach (var warning in chart.Warnings ?? [])
@@ -70,6 +85,10 @@ internal static class ChartCommands
             session.Output.Note("Warning: " + warning);
         }
     }
+
+    private static string LimitsOf(ChartRule rule) => rule is { Asset: { } asset, DebitLimits: { } limits }
+        ? string.Join(' ', limits.Select(limit => TypedLimit.TextOf(limit, asset)))
+        : "";
 }
 
 internal sealed record ChartFile(IReadOnlyList<ChartRule> Rules, int? Revision = null, bool? Complete = null, string[]? Warnings = null);

@@ -1,45 +1,164 @@
 using System.CommandLine;
+using Synod.Client;
 
 namespace Synod.Cli;
 
-/// <summary>The options that set or remove an account's debit limits.</summary>
+/// <summary>The options that change an account's debit limits, and the changes that they mean for an account as it was read.</summary>
 internal sealed class DebitLimitOptions
 {
-    public Option<(LimitPeriod Per, TypedAmount Amount)[]> Limits { get; } = Parsed.Options(
-        "--debit-limit", "day|month=N",
-        "The most that may be debited in a period, such as day=100.00. Repeatable. The given limits replace all earlier ones.", Parse);
+    private readonly Option<TypedLimit[]> _set = Parsed.Options(
+        "--set-limit", "LIMIT",
+        "Set or change one debit limit, and keep the rest: day=100.00, week=100.00,start=7,warn=80, or month=none. Repeatable.",
+        TypedLimit.Parse);
 
-    public Option<bool> None { get; } = new("--no-debit-limits") { Description = "Remove the account's debit limits." };
+    private readonly Option<TypedExtra[]> _extra = Parsed.Options(
+        "--extra", "PERIOD=N",
+        "Allow this much beyond a limit until it resets, such as week=50.00. It replaces an earlier extra. Repeatable.", ParseExtra);
 
-    /// <summary>The new limits; null if neither option is given.</summary>
-    public async Task<DebitLimit[]?> ReadAsync(CommandSession session, AccountId account)
+    private readonly Option<LimitPeriod[]> _reset = Parsed.Options(
+        "--reset-used", "day|week|month", "Set the used amount of this limit to 0. Repeatable.", TypedLimit.ParsePeriod);
+
+    private readonly Option<TypedLimit[]> _replace = Parsed.Options(
+        "--debit-limit", "LIMIT", "Replace all debit limits with the given ones, such as day=100.00. Repeatable.", ParseWholeLimit);
+
+    private readonly Option<bool> _none = new("--no-debit-limits") { Description = "Remove the account's debit limits." };
+
+    public IEnumerable<Option> Options => [_set, _extra, _reset, _replace, _none];
+
+    /// <summary>True if the change depends on the account's present limits or its asset.</summary>
+    public bool NeedAccount(CommandSession session) => session.Has(_replace) || KeepOtherLimits(session) || ChangePeriods(session);
+
+    /// <summary>True with <c>--set-limit</c>, which sends back the limits that it does not name.</summary>
+    public bool KeepOtherLimits(CommandSession session) => session.Has(_set);
+
+    public bool RemoveAll(CommandSession session) => session.Get(_none);
+
+    /// <summary>True if a limit is set or changed, and not only removed.</summary>
+    public bool SetLimit(CommandSession session) => Given(session, _set).Concat(Given(session, _replace)).Any(typed => !typed.IsRemoval);
+
+    /// <exception cref="CliException">The options contradict each other.</exception>
+    public void Check(CommandSession session)
     {
-        if (!session.Has(Limits))
+        string?[] ways =
+        [
+            session.Has(_set) ? _set.Name : null,
+            session.Has(_replace) ? _replace.Name : null,
+            session.Get(_none) ? _none.Name : null,
+        ];
+        if (ways.OfType<string>().ToArray() is [var first, var second, ..])
         {
-            return session.Get(None) ? [] : null;
+            throw CliException.Usage($"Give {first} or {second}, but not both.");
         }
 
-        if (session.Get(None))
-        {
-            throw CliException.Usage("Give --debit-limit or --no-debit-limits, but not both.");
-        }
-
-        var given = session.Get(Limits);
-        var present = await session.Client.ReadAccountAsync(session.Ledger, account, at: null, local: false, session.Cancel);
-        if (present.DebitLimits?.FirstOrDefault(limit => given.All(typed => typed.Per != limit.Per)) is { } omitted)
-        {
-            session.Output.Note(
-                $"Warning: this removes the limit of {Texts.Money(omitted.Amount, present.Asset)} a {Texts.Period(omitted.Per)}, "
-                + $"of which {Texts.Money(omitted.Used, present.Asset)} is used. To keep a limit, give it again in the same command.");
-        }
-
-        return [.. given.Select(typed => new DebitLimit(typed.Per, typed.Amount.Of(present.Asset, session.Output)))];
+        RequireDistinct(_set, Given(session, _set).Select(typed => typed.Per));
+        RequireDistinct(_replace, Given(session, _replace).Select(typed => typed.Per));
+        RequireDistinct(_extra, Given(session, _extra).Select(typed => typed.Per));
     }
 
-    private static (LimitPeriod Per, TypedAmount Amount) Parse(string text) => text.Split('=') switch
+    /// <summary>All limits that the account is to have; null to leave them as they are.</summary>
+    public DebitLimit[]? LimitsOf(CommandSession session, AccountDetails account)
     {
-        ["day", var amount] => (LimitPeriod.Day, TypedAmount.Parse(amount)),
-        ["month", var amount] => (LimitPeriod.Month, TypedAmount.Parse(amount)),
-        _ => throw new FormatException("Write a limit as day=100.00 or month=500.00."),
+        if (session.Get(_none))
+        {
+            return [];
+        }
+
+        if (session.Has(_replace))
+        {
+            return [.. session.Get(_replace).Select(typed => typed.ApplyTo(EmptyLimit(typed.Per), account.Asset, session.Output))];
+        }
+
+        if (!session.Has(_set))
+        {
+            return null;
+        }
+
+        var limits = (account.DebitLimits ?? []).ToDictionary(limit => limit.Per, limit => limit.ToLimit());
+        foreach (var typed in session.Get(_set))
+        {
+            if (typed.IsRemoval)
+            {
+                limits.Remove(typed.Per);
+                continue;
+            }
+
+            var present = typed.Amount is null
+                ? RequireLimit(account, typed.Per).ToLimit()
+                : limits.GetValueOrDefault(typed.Per, EmptyLimit(typed.Per));
+            limits[typed.Per] = typed.ApplyTo(present, account.Asset, session.Output);
+        }
+
+        return [.. limits.Values];
+    }
+
+    /// <summary>One change for each limit whose present period is changed.</summary>
+    public PeriodChange[] PeriodChangesOf(CommandSession session, AccountDetails account)
+    {
+        var extras = Given(session, _extra).ToDictionary(typed => typed.Per, typed => typed.Amount);
+        var resets = Given(session, _reset);
+        return
+        [
+            .. extras.Keys.Union(resets).Order().Select(period => new PeriodChange(period, RequireLimit(account, period).ResetsAt)
+            {
+                Extra = extras.GetValueOrDefault(period)?.Of(account.Asset, session.Output),
+                Reset = resets.Contains(period),
+            }),
+        ];
+    }
+
+    /// <summary>A phrase for each limit, start day and warning that <c>--debit-limit</c> removes by not naming it.</summary>
+    public IEnumerable<string> LossesOf(CommandSession session, AccountDetails account)
+    {
+        if (!session.Has(_replace))
+        {
+            yield break;
+        }
+
+        foreach (var limit in account.DebitLimits ?? [])
+        {
+            var name = $"the limit of {Texts.Money(limit.Amount, account.Asset)} a {LimitPeriods.NameOf(limit.Per)}";
+            if (Array.Find(session.Get(_replace), typed => typed.Per == limit.Per) is not { } given)
+            {
+                yield return $"{name}, of which {Texts.Money(limit.Used, account.Asset)} is used";
+            }
+            else if (given.OmittedSettingsOf(limit).ToArray() is [_, ..] settings)
+            {
+                yield return $"{string.Join(" and ", settings)} from {name}";
+            }
+        }
+    }
+
+    private bool ChangePeriods(CommandSession session) => session.Has(_extra) || session.Has(_reset);
+
+    private static T[] Given<T>(CommandSession session, Option<T[]> option) => session.Get(option) ?? [];
+
+    private static DebitLimit EmptyLimit(LimitPeriod period) => new(period, Amount.Zero);
+
+    private static DebitLimitUsage RequireLimit(AccountDetails account, LimitPeriod period)
+    {
+        var name = LimitPeriods.NameOf(period);
+        return account.DebitLimits?.FirstOrDefault(limit => limit.Per == period)
+            ?? throw CliException.Usage($"Account '{account.Id}' has no limit per {name}. Set one first, with --set-limit {name}=AMOUNT.");
+    }
+
+    private static void RequireDistinct(Option option, IEnumerable<LimitPeriod> periods)
+    {
+        if (periods.GroupBy(period => period).FirstOrDefault(same => same.Count() > 1) is { } repeated)
+        {
+            throw CliException.Usage($"Give at most one {option.Name} per {LimitPeriods.NameOf(repeated.Key)}.");
+        }
+    }
+
+    private static TypedLimit ParseWholeLimit(string text) => TypedLimit.Parse(text) is { Amount: not null } limit
+        ? limit
+        : throw new FormatException("--debit-limit needs an amount, as in day=100.00. To change or remove one limit, use --set-limit.");
+
+    private static TypedExtra ParseExtra(string text) => text.Split('=') switch
+    {
+        [var period, "none"] => new(TypedLimit.ParsePeriod(period), TypedAmount.Parse("0")),
+        [var period, var amount] => new(TypedLimit.ParsePeriod(period), TypedAmount.Parse(amount)),
+        _ => throw new FormatException("Write the limit's period and the extra amount, as in week=50.00."),
     };
+
+    private sealed record TypedExtra(LimitPeriod Per, TypedAmount Amount);
 }

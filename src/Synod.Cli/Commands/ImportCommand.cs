@@ -25,6 +25,7 @@ internal sealed class ImportCommand
         Description = "Import lines even if the ledger has other transactions with the same account, date and amount.",
     };
 
+    private readonly Option<bool> _countLimits = StatementSender.CountLimitsOption();
     private readonly Option<int> _batch =
         Parsed.Count("--batch", "The number of transactions per request.", DefaultBatch, SynodClient.MaxBatch);
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Preview the import without submitting anything." };
@@ -51,6 +52,7 @@ internal sealed class ImportCommand
             import._report,
             import._effective,
             import._allowSimilar,
+            import._countLimits,
             ImportUndoCommand.Build(options),
         };
         import._figures.AddTo(command);
@@ -222,7 +224,8 @@ internal sealed class ImportCommand
         file.Calendar = books.Calendar;
         var source = new LedgerLines(session.Client, ledger, session.Cancel);
         var guard = new ImportGuard(map, file, source, books, scratch, session.Get(_allowSimilar));
-        return new LedgerTarget(session.Client, books, isMissing: found is null, map, guard, session.Cancel);
+        var sender = new StatementSender(session.Client, ledger, session.Get(_countLimits), session.Cancel);
+        return new LedgerTarget(session.Client, books, isMissing: found is null, map, guard, sender, session.Cancel);
     }
 
     private static ExitCode Stopped(CommandSession session, ImportTally tally, Exception exception)
@@ -273,6 +276,7 @@ internal static class ImportUndoCommand
         var ledger = await ImportDates.OfAsync(session, await session.Client.ReadLedgerAsync(session.Ledger, session.Cancel), effective);
         var undo = new ImportUndo(session.Client, ledger, input, session.Cancel);
         await undo.RunAsync(map);
+        ImportCommand.Warn(session, undo.Warning);
         var report = undo.ReportOf(path);
         session.Output.Result(report, CliJson.Default.UndoReport, _ =>
         {

@@ -259,8 +259,11 @@ internal static class ReceiptText
         TimePassed passed => $"nothing else happened up to {passed.Timestamp}",
         AccountChanged changed => $"account {changed.Id} was changed: {Texts.Status(changed.Status)}, overdraft "
             + $"{changed.Overdraft}, revision {changed.Revision}"
-            + string.Concat(changed.DebitLimits?.Select(limit => $", at most {limit.Amount} a {Texts.Period(limit.Per)}") ?? []),
+            + string.Concat(changed.DebitLimits?.Select(limit => $", at most {limit.Amount} a {LimitPeriods.NameOf(limit.Per)}") ?? []),
         DayBegun day => $"a day for debit limits begins, and ends at {day.DayEndsAt}",
+        LimitPeriodSet set => $"the {LimitPeriods.NameOf(set.Per)} of the debit limit of account {set.Id} ends at {set.EndsAt}",
+        LimitsPassed passed => $"transaction {passed.Id} passes debit limits, and does not count",
+        LimitWarned warned => $"account {warned.Limit.Account} is near its debit limit for the {LimitPeriods.NameOf(warned.Limit.Per)}",
         BooksClosed closed => $"the books were closed before {closed.Before}",
         SettingChanged changed => $"the setting {changed.Name} was changed",
         ChartSet set => $"the chart of accounts was set: revision {set.Chart.Revision}",

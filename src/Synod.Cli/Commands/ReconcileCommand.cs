@@ -19,6 +19,7 @@ internal sealed class ReconcileCommand
 
     private readonly Option<bool> _save = new("--save") { Description = "Save the certain matches and your choices to the ledger." };
     private readonly Option<TypedDate?> _effective = ImportDates.EffectiveOption();
+    private readonly Option<bool> _countLimits = StatementSender.CountLimitsOption();
     private readonly SharedOptions _choices = new(ReconcileOption.All, "");
 
     public static Command Build(CommonOptions options)
@@ -27,7 +28,7 @@ internal sealed class ReconcileCommand
         var command = new Command(
             "reconcile", "Match a bank statement against the ledger, and explain the difference between their balances.")
         {
-            reconcile._file, reconcile._map, options.Ledger, reconcile._save, reconcile._effective,
+            reconcile._file, reconcile._map, options.Ledger, reconcile._save, reconcile._effective, reconcile._countLimits,
         };
         reconcile._choices.AddTo(command);
         return options.Online(command).Does(options, reconcile.RunAsync);
@@ -54,20 +55,33 @@ internal sealed class ReconcileCommand
         return isOpen || statement.Unexplained != "0" ? ExitCode.LinesRefused : ExitCode.Ok;
     }
 
+    private static async Task BookAsync(CommandSession session, StatementSender sender, Ledger.Command write)
+    {
+        switch (write)
+        {
+            case OpenAccount open:
+                await session.Client.OpenAccountAsync(session.Ledger, open, session.Cancel);
+                break;
+            case ReverseTransaction undo:
+                var original = await session.Client.ReadTransactionAsync(session.Ledger, undo.Reverses, local: false, session.Cancel);
+                await sender.ReverseAsync(undo, original);
+                break;
+            default:
+                await sender.SubmitAsync((SubmitTransaction)write);
+                break;
+        }
+    }
+
     // A refused mark does not stop the others: in a consortium, a member marks only its own transactions.
-    private static async Task<int> SaveAsync(CommandSession session, IEnumerable<Ledger.Command> writes)
+    private async Task<int> SaveAsync(CommandSession session, IEnumerable<Ledger.Command> writes)
     {
         var (client, ledger, count, refused) = (session.Client, session.Ledger, 0, new ConcurrentQueue<string>());
+        var sender = new StatementSender(client, ledger, session.Get(_countLimits), session.Cancel);
         try
         {
             foreach (var write in writes.TakeWhile(write => write is not ChangeMetadata))
             {
-                await (write switch
-                {
-                    OpenAccount open => client.OpenAccountAsync(ledger, open, session.Cancel),
-                    ReverseTransaction undo => client.ReverseAsync(ledger, undo, session.Cancel),
-                    _ => (Task)client.SubmitAsync(ledger, (SubmitTransaction)write, session.Cancel),
-                });
+                await BookAsync(session, sender, write);
                 count++;
             }
 
@@ -78,6 +92,10 @@ internal sealed class ReconcileCommand
         {
             session.Output.Note(Interrupted);
             throw;
+        }
+        finally
+        {
+            ImportCommand.Warn(session, sender.Warning);
         }
 
         return refused.IsEmpty ? count : throw new CliException(

@@ -231,10 +231,11 @@ internal static class TransactionCommands
             "Refund in part: one amount per transfer, which may be 0. Default: all that remains, but nothing of an expired grant.");
         var pastOverdraft = PastOverdraftOption();
         var pastFreeze = PastFreezeOption();
+        var pastLimits = PastLimitsOption();
         var pending = TransferCommand.PendingOption();
         var command = new Command("reverse", "Reverse (refund) a posted transaction, in full or in part, with a new transaction.")
         {
-            reverses, options.Ledger, id, amounts, pending, pastOverdraft, pastFreeze, effective, reference, metadata,
+            reverses, options.Ledger, id, amounts, pending, pastOverdraft, pastFreeze, pastLimits, effective, reference, metadata,
         };
         return options.Online(command).Does(options, async session =>
         {
@@ -253,6 +254,7 @@ internal static class TransactionCommands
                 Pending = session.Get(pending),
                 PastOverdraft = session.Get(pastOverdraft),
                 PastFreeze = session.Get(pastFreeze),
+                PastLimits = session.Get(pastLimits),
             };
             await assets.ConfirmIfMinorAsync(session.Get(amounts) ?? [], () => TransfersOfAsync(session, reversal.Reverses));
             try
@@ -282,6 +284,12 @@ internal static class TransactionCommands
     public static Option<bool> PastFreezeOption() => new("--past-freeze")
     {
         Description = "Treat frozen accounts as open for this transaction. They stay frozen.",
+    };
+
+    /// <summary><c>--past-limits</c></summary>
+    public static Option<bool> PastLimitsOption() => new("--past-limits")
+    {
+        Description = "Pass debit limits, and do not count against them, as for a correction. Funds are still checked.",
     };
 
     /// <summary>A transaction's status for a person, who must not take a replacement for a cancellation.</summary>

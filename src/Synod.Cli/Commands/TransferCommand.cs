@@ -20,11 +20,13 @@ internal static class TransferCommand
         var metadata = MetadataOption.Create();
         var pastOverdraft = TransactionCommands.PastOverdraftOption();
         var pastFreeze = TransactionCommands.PastFreezeOption();
+        var pastLimits = TransactionCommands.PastLimitsOption();
         var (replaces, ifRemaining) = (ReplacesOption(), IfRemainingOption());
         var (terms, preview) = (new TransferTerms(), BatchCommand.PreviewOption());
         var command = new Command("transfer", "Transfer an amount between two accounts, at once or as a pending transaction.")
         {
-            options.Ledger, debit, credit, id, pending, replaces, ifRemaining, effective, pastOverdraft, pastFreeze, reference, metadata,
+            options.Ledger, debit, credit, id, pending, replaces, ifRemaining, effective, pastOverdraft, pastFreeze, pastLimits,
+            reference, metadata,
         };
         foreach (var option in amount.Options.Concat(terms.Options).Append(preview))
         {
@@ -55,24 +57,17 @@ internal static class TransferCommand
                 EffectiveAt = await TypedDate.InAsync(session, session.Get(effective)),
                 PastOverdraft = session.Get(pastOverdraft),
                 PastFreeze = session.Get(pastFreeze),
+                PastLimits = session.Get(pastLimits),
                 Replaces = session.Get(replaces),
                 IfRemaining = await ReadRemainingAsync(session, assets, session.Get(replaces), ifRemaining),
                 Formulas = formulas,
             };
             transaction = await terms.AddToAsync(transaction, session, assets);
-            if (session.Get(preview))
-            {
-                var code = await BatchCommand.ShowAsync(session, await session.Client.SubmitBatchAsync(
-                    session.Ledger, [transaction], atomic: false, preview: true, session.Cancel));
-                await assets.WarnIfMinorAsync(amount.TypedIn(session), transaction.Transfers);
-                return code;
-            }
-
-            await assets.ConfirmIfMinorAsync(amount.TypedIn(session), () => Task.FromResult(transaction.Transfers));
-            var written = await session.Client.SubmitAsync(session.Ledger, transaction, session.Cancel);
-            await TransactionCommands.ShowAsync(session, assets, written.Value, written.IsNew);
+            var code = session.Get(preview)
+                ? await PreviewAsync(session, transaction)
+                : await SubmitAsync(session, assets, transaction, amount.TypedIn(session));
             await assets.WarnIfMinorAsync(amount.TypedIn(session), transaction.Transfers);
-            return ExitCode.Ok;
+            return code;
         });
     }
 
@@ -80,6 +75,21 @@ internal static class TransferCommand
     public static Option<PendingTerms?> PendingOption() => Parsed.Option(
         "--pending", "DURATION|never",
         "Create a pending transaction that expires after this long, such as 600 (seconds), 10m or 7d.", ParsePending);
+
+    private static async Task<ExitCode> PreviewAsync(CommandSession session, SubmitTransaction transaction)
+    {
+        var results = await session.Client.SubmitBatchAsync(session.Ledger, [transaction], atomic: false, preview: true, session.Cancel);
+        return await BatchCommand.ShowAsync(session, results);
+    }
+
+    private static async Task<ExitCode> SubmitAsync(
+        CommandSession session, AccountAssets assets, SubmitTransaction transaction, TypedAmount[] typed)
+    {
+        await assets.ConfirmIfMinorAsync(typed, () => Task.FromResult(transaction.Transfers));
+        var written = await session.Client.SubmitAsync(session.Ledger, transaction, session.Cancel);
+        await TransactionCommands.ShowAsync(session, assets, written.Value, written.IsNew);
+        return ExitCode.Ok;
+    }
 
     private static Option<TransactionId?> ReplacesOption() => Parsed.Option<TransactionId?>(
         "--replaces", "ID", "Replace this pending transaction: raise, lower or prolong it with --pending, or else post the final bill.",

@@ -52,6 +52,11 @@ internal static class WatchCommand
     private static async Task<string> DescribeAsync(LedgerEvent happened, AccountAssets assets, LedgerCalendar calendar)
     {
         var what = $"{calendar.Show(happened.Time)}  {EventKindOption.WordOf(happened.Type),-15}  {happened.Subject}";
+        if (happened.Data.DebitLimit is { } limit)
+        {
+            return $"{what}  {LimitTexts.DescribeWarning(limit, calendar)}";
+        }
+
         if (happened.Data.Transaction is not { } transaction)
         {
             return $"{what}  {happened.Data.Account?.Asset}";

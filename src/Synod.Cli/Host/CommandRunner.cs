@@ -90,7 +90,7 @@ internal static class CommandRunner
         }
     }
 
-    // A refusal is shown in the CLI's terms: with the variable for the key, and with times in the ledger's time zone.
+    // A refusal is shown in the CLI's terms: with the variable for the key, commands, and times in the ledger's time zone.
     private static async Task<ExitCode> RunAsync(CommandSession session, Func<CommandSession, Task<ExitCode>> action)
     {
         try
@@ -103,6 +103,12 @@ internal static class CommandRunner
                 ? $"This service requires an API key. Set {CommonOptions.ApiKeyVariable} to the key's secret."
                 : $"The service rejected the API key. Set {CommonOptions.ApiKeyVariable} to the secret of a valid key, not to its name.\n"
                     + exception.Message;
+            return session.Output.Fail(ExitCode.Refused, message, exception.Problem);
+        }
+        catch (SynodProblemException exception) when (exception.Problem.DebitLimit is { } limit)
+        {
+            var calendar = await session.ShownCalendarAsync();
+            var message = $"{calendar.ShowIn(exception.Message)}\n{LimitTexts.AdviceOn(limit, session)}";
             return session.Output.Fail(ExitCode.Refused, message, exception.Problem);
         }
         catch (SynodProblemException exception) when (LedgerTimes.HasTime(exception.Message))

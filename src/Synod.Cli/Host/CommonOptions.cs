@@ -156,13 +156,14 @@ internal static class EventKindOption
         ("pending-voided", EventType.PendingVoided),
         ("pending-expired", EventType.PendingExpired),
         ("metadata-changed", EventType.MetadataChanged),
+        ("limit-warning", EventType.LimitWarning),
     ];
 
     public static Option<string[]> Create()
     {
         var kinds = new Option<string[]>("--kind")
         {
-            Description = "Only events of these kinds. Default: all but metadata-changed.",
+            Description = "Only events of these kinds. Default: all but metadata-changed and limit-warning.",
             HelpName = "KIND",
             Arity = ArgumentArity.OneOrMore,
             AllowMultipleArgumentsPerToken = true,

@@ -34,9 +34,6 @@ internal static class Texts
     /// <summary>The word for a ledger's state.</summary>
     public static string Of(LedgerState state) => state.ToString().ToLowerInvariant();
 
-    /// <summary>The period of a debit limit, as the API spells it.</summary>
-    public static string Period(LimitPeriod period) => period == LimitPeriod.Day ? "day" : "month";
-
     /// <summary>An account's status, as the API spells it.</summary>
     public static string Status(AccountStatus status) => status switch
     {

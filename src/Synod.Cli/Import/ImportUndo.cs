@@ -29,6 +29,7 @@ internal sealed class ImportUndo(SynodClient client, ImportLedger ledger, Import
 
     // The file's transactions that were already found through its lines.
     private readonly LineIds _seen = new(input.Scratch);
+    private readonly StatementSender _sender = new(client, ledger.Name, countsLimits: false, cancellationToken);
     private bool _isMarked;
 
     private enum Outcome
@@ -39,6 +40,9 @@ internal sealed class ImportUndo(SynodClient client, ImportLedger ledger, Import
         OfOtherFile,
         Refused,
     }
+
+    /// <summary>A warning about the reversals; null for none.</summary>
+    public string? Warning => _sender.Warning;
 
     /// <summary>Undoes the file.</summary>
     /// <param name="map">The mapping of the import, which gives the lines of transactions; null to go by the file's id alone.</param>
@@ -163,7 +167,7 @@ internal sealed class ImportUndo(SynodClient client, ImportLedger ledger, Import
         };
         try
         {
-            await client.ReverseAsync(ledger.Name, reversal, cancellationToken);
+            await _sender.ReverseAsync(reversal, known);
             return new Result(Outcome.Undone);
         }
         catch (SynodProblemException problem) when (problem.Status is 409 or 422)

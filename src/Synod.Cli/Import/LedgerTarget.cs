@@ -9,10 +9,11 @@ namespace Synod.Cli;
 /// <param name="isMissing">True if it is still to be created.</param>
 /// <param name="map">The mapping.</param>
 /// <param name="guard">Finds the lines that the ledger has under other ids.</param>
+/// <param name="sender">Sends the lines.</param>
 /// <param name="cancellationToken">Stops requests.</param>
 internal sealed class LedgerTarget(
-    SynodClient client, ImportLedger ledger, bool isMissing, ImportMap map, ImportGuard guard, CancellationToken cancellationToken)
-    : IImportTarget
+    SynodClient client, ImportLedger ledger, bool isMissing, ImportMap map, ImportGuard guard, StatementSender sender,
+    CancellationToken cancellationToken) : IImportTarget
 {
     private bool _isMissing = isMissing;
 
@@ -20,7 +21,7 @@ internal sealed class LedgerTarget(
     private string? _earlierFile;
 
     /// <summary>A warning about the lines that went in; null for none.</summary>
-    public string? Warning => guard.Warning;
+    public string? Warning => Warnings.Join(guard.Warning, sender.Warning);
 
     public async Task CreateAsync()
     {
@@ -60,7 +61,7 @@ internal sealed class LedgerTarget(
         for (var undos = 0; rows.Count > 0; undos++)
         {
             var sent = rows.Select(row => TransactionOf(row, undos)).ToArray();
-            var results = (await client.SubmitBulkAsync(ledger.Name, sent, cancellationToken)).ToArray();
+            var results = await sender.SubmitAllAsync(sent);
             await RepeatAsEarlierFileAsync(sent, results);
             var isUndone = await LookUpAsync(rows, sent, results);
             Tell([.. rows.Zip(results).Where((_, i) => !isUndone[i])], tally);

@@ -39,10 +39,10 @@ public sealed class DebitLimitTests : IDisposable
         await RunAsync(app.Url, $"{Pay} --id third --amount 120.00");
 
         await RunAsync(app.Url, "transfer --debit shop --credit ada --id sale --amount 10.00");
-        Assert.Matches("--past-overdraft", await RefusalAsync(app.Url, "transaction reverse sale --id chargeback"));
-        await RunAsync(app.Url, "transaction reverse sale --id chargeback --past-overdraft");
+        Assert.Matches("--past-limits", await RefusalAsync(app.Url, "transaction reverse sale --id chargeback"));
+        await RunAsync(app.Url, "transaction reverse sale --id chargeback --past-limits");
         var shown = (await RunAsync(app.Url, "account show ada")).Out;
-        Assert.Matches(@"day limit +150.00 EUR, 160.00 EUR used, resets 2027-03-29\D00:00", shown);
+        Assert.Matches(@"day limit +150.00 EUR, 150.00 EUR used, resets 2027-03-29\D00:00", shown);
         Assert.DoesNotMatch("month limit", shown);
     }
 
@@ -52,7 +52,7 @@ public sealed class DebitLimitTests : IDisposable
         await using var app = await StartAsync();
         foreach (var (options, says) in new[]
         {
-            ("--debit-limit week=1.00", "day=100.00 or month=500.00"), ("--debit-limit 1.00", "day=100.00"),
+            ("--debit-limit year=1.00", "day, week or month"), ("--debit-limit 1.00", "day=100.00"),
             ("--debit-limit day=1.001", "decimal places"), ("--debit-limit day=1.00 --debit-limit day=2.00", "at most one"),
             ("--debit-limit day=1.00 --no-debit-limits", "not both"),
         })
@@ -112,7 +112,7 @@ public sealed class DebitLimitTests : IDisposable
     }
 
     [Fact]
-    public async Task An_import_counts_on_the_day_of_its_run_and_a_later_run_books_only_the_refused_lines()
+    public async Task A_counted_import_counts_on_the_day_of_its_run_and_a_later_run_books_only_the_refused_lines()
     {
         await using var app = await StartAsync();
         await File.WriteAllTextAsync(_scratch["lines.csv"], "Date,Amount\n2027-01-05,-60.00\n2027-02-05,-70.00\n");
@@ -123,7 +123,7 @@ public sealed class DebitLimitTests : IDisposable
             """);
         await RunAsync(app.Url, "account open card --asset EUR/2 --overdraft unlimited");
         await RunAsync(app.Url, "account change card --debit-limit day=100.00");
-        var import = $"import {_scratch["lines.csv"]} --map {_scratch["map.json"]}";
+        var import = $"import {_scratch["lines.csv"]} --map {_scratch["map.json"]} --count-limits";
 
         await RefusalAsync(app.Url, import, ExitCode.LinesRefused);
         _clock.SetUtcNow(new DateTimeOffset(2027, 3, 27, 23, 0, 0, TimeSpan.Zero));

@@ -5,9 +5,13 @@ internal sealed class BeforeRequest(string path, Func<Task> work) : DelegatingHa
 {
     private Func<Task>? _work = work;
 
+    /// <summary>The method that the request must have; null for any.</summary>
+    public HttpMethod? Method { get; init; }
+
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        if (request.RequestUri!.AbsolutePath.Contains(path, StringComparison.Ordinal) && _work is { } now)
+        var hasMethod = Method is null || request.Method == Method;
+        if (hasMethod && request.RequestUri!.AbsolutePath.Contains(path, StringComparison.Ordinal) && _work is { } now)
         {
             _work = null;
             await now();

@@ -35,7 +35,8 @@ public sealed class ControlTotalTests(Bookkeeper books) : IClassFixture<Bookkeep
         await books.SuggestAsync("bank", file);
         await books.RunAsync($"{command} --dry-run", "bank", file, 0, "checked against");
 
-        var run = await books.RunAsync(command, "bank", file, 5, "not checked: 1 of the file's lines did not enter the ledger");
+        var run = await books.RunAsync(
+            $"{command} --count-limits", "bank", file, 5, "not checked: 1 of the file's lines did not enter the ledger");
 
         Assert.DoesNotContain("checked against", run.Out, StringComparison.Ordinal);
     }

@@ -1,0 +1,176 @@
+using System.Collections.Concurrent;
+using System.CommandLine;
+using Synod.Client;
+
+namespace Synod.Cli;
+
+/// <summary>
+/// Sends the transactions of a bank's statement, and their reversals. They record money that has already moved, so they pass debit limits.
+/// It sets <c>pastLimits</c> only once it has met a limited account, because the binary format and older services lack that field.
+/// </summary>
+/// <param name="countsLimits">True to send nothing past limits.</param>
+internal sealed class StatementSender(SynodClient client, LedgerName ledger, bool countsLimits, CancellationToken cancellationToken)
+{
+    private const string Field = "pastLimits";
+
+    // A transaction with all its metadata has about 5 KiB in JSON, and a request at most 16 MiB.
+    private const int MaxJsonBatch = 1_000;
+
+    // An undo sends its reversals concurrently.
+    private readonly ConcurrentDictionary<AccountId, bool> _unlimited = new();
+    private volatile bool _hasMetLimit;
+    private volatile bool _wasRefusedByLimit;
+    private volatile Problem? _refusalOfField;
+
+    /// <summary>A warning about lines that were counted against limits; null for none.</summary>
+    public string? Warning
+    {
+        get
+        {
+            if (_refusalOfField is { } refusal)
+            {
+                var reason = refusal.Errors is null or [] ? refusal.Detail?.TrimEnd('.') : "It is older than version 1.10";
+                return $"the service refused {Field}, so these transactions count against debit limits. {reason}";
+            }
+
+            return countsLimits && _wasRefusedByLimit ? "a debit limit has refused lines. Leave out --count-limits to book them" : null;
+        }
+    }
+
+    /// <summary><c>--count-limits</c></summary>
+    public static Option<bool> CountLimitsOption() => new("--count-limits")
+    {
+        Description = "Count the booked lines against debit limits, as today's spending. Default: they pass limits.",
+    };
+
+    /// <summary>Submits independent transactions in order, each with its own result.</summary>
+    public async Task<ItemResult[]> SubmitAllAsync(SubmitTransaction[] transactions)
+    {
+        var results = new List<ItemResult>(transactions.Length);
+        if (await PassesLimitsAsync(transactions.SelectMany(DebitedBy)))
+        {
+            foreach (var some in transactions.Chunk(MaxJsonBatch))
+            {
+                results.AddRange(await SubmitPastLimitsAsync(some));
+            }
+        }
+        else
+        {
+            results.AddRange(await client.SubmitBulkAsync(ledger, transactions, cancellationToken));
+        }
+
+        _wasRefusedByLimit |= results.Exists(result => result.Problem?.Code == ProblemCodes.DebitLimitExceeded);
+        return [.. results];
+    }
+
+    /// <exception cref="SynodProblemException">The ledger refuses it.</exception>
+    public Task SubmitAsync(SubmitTransaction transaction) => SendAsync(
+        DebitedBy(transaction), pastLimits => client.SubmitAsync(ledger, transaction with { PastLimits = pastLimits }, cancellationToken));
+
+    /// <param name="reversal">The reversal.</param>
+    /// <param name="original">The transaction that it reverses.</param>
+    /// <exception cref="SynodProblemException">The ledger refuses it.</exception>
+    public Task ReverseAsync(ReverseTransaction reversal, TransactionDetails original) => SendAsync(
+        original.Transfers.Select(transfer => transfer.Credit),
+        pastLimits => client.ReverseAsync(ledger, reversal with { PastLimits = pastLimits }, cancellationToken));
+
+    private static IEnumerable<AccountId> DebitedBy(SubmitTransaction transaction) =>
+        transaction.Transfers.Select(transfer => transfer.Debit);
+
+    // An older service does not know the field, a newer one may have to keep an older format, and a key may lack the permission.
+    private static bool RefusesField(Problem? problem) => problem?.Code switch
+    {
+        ProblemCodes.MalformedRequest => problem.Errors?.Any(error => error.Path.EndsWith(Field, StringComparison.Ordinal)) == true,
+        ProblemCodes.UpgradeIncomplete or ProblemCodes.LedgerConflict =>
+            problem.Detail?.Contains(Field, StringComparison.Ordinal) == true,
+        ProblemCodes.Forbidden => true,
+        _ => false,
+    };
+
+    private async Task SendAsync(IEnumerable<AccountId> debited, Func<bool, Task> send)
+    {
+        var pastLimits = await PassesLimitsAsync(debited);
+        try
+        {
+            await send(pastLimits);
+        }
+        catch (SynodProblemException refusal) when (pastLimits && RefusesField(refusal.Problem))
+        {
+            _refusalOfField = refusal.Problem;
+            await send(false);
+        }
+        catch (SynodProblemException refusal) when (refusal.Problem.Code == ProblemCodes.DebitLimitExceeded)
+        {
+            _wasRefusedByLimit = true;
+            throw;
+        }
+    }
+
+    private async Task<IReadOnlyList<ItemResult>> SubmitPastLimitsAsync(SubmitTransaction[] transactions)
+    {
+        ItemResult[] results;
+        try
+        {
+            var flagged = Array.ConvertAll(transactions, transaction => transaction with { PastLimits = true });
+            results = [.. await client.SubmitManyAsync(ledger, flagged, cancellationToken)];
+        }
+        catch (SynodProblemException refusal) when (RefusesField(refusal.Problem))
+        {
+            _refusalOfField = refusal.Problem;
+            return await client.SubmitBulkAsync(ledger, transactions, cancellationToken);
+        }
+
+        // An older service refuses each item, and not the request.
+        var refused = Enumerable.Range(0, results.Length).Where(i => RefusesField(results[i].Problem)).ToArray();
+        if (refused.Length > 0)
+        {
+            _refusalOfField = results[refused[0]].Problem;
+            var again = await client.SubmitBulkAsync(ledger, [.. refused.Select(i => transactions[i])], cancellationToken);
+            foreach (var (i, result) in refused.Zip(again))
+            {
+                results[i] = result;
+            }
+        }
+
+        return results;
+    }
+
+    private async Task<bool> PassesLimitsAsync(IEnumerable<AccountId> debited)
+    {
+        if (countsLimits || _refusalOfField is not null)
+        {
+            return false;
+        }
+
+        if (!_hasMetLimit && await MayHaveLimitAsync(debited))
+        {
+            _hasMetLimit = true;
+        }
+
+        return _hasMetLimit;
+    }
+
+    private async Task<bool> MayHaveLimitAsync(IEnumerable<AccountId> accounts)
+    {
+        try
+        {
+            foreach (var some in accounts.Where(id => !_unlimited.ContainsKey(id)).Distinct().Chunk(SynodClient.MaxAccounts))
+            {
+                var read = await client.ReadAccountsAsync(ledger, some, cancellationToken);
+                if (read.Any(account => account.DebitLimits is [_, ..]))
+                {
+                    return true;
+                }
+
+                Array.ForEach(some, id => _unlimited.TryAdd(id, true));
+            }
+
+            return false;
+        }
+        catch (SynodProblemException problem) when (problem.Problem.Code is ProblemCodes.AccountNotFound or ProblemCodes.Forbidden)
+        {
+            // The chart may open a missing account with limits, and an account that the key may not read may have some.
+            return true;
+        }
+    }
+}

@@ -1,0 +1,184 @@
+using System.Net;
+using System.Text;
+using System.Text.Json.Nodes;
+using Synod.Server;
+
+namespace Synod.Cli.Tests;
+
+/// <summary>An old statement of a card that may spend 100.00 a day: three purchases of 40.00, and a repayment of 110.00.</summary>
+public sealed class ImportLimitTests : IAsyncLifetime, IDisposable
+{
+    private const string Lines = "Date,Amount\n2025-11-13,-40.00\n2025-11-14,-40.00\n2025-11-15,-40.00\n2025-11-25,110.00\n";
+    private const string Map = """
+        { "version": 2, "assets": ["EUR/2"], "dates": { "Date": { "format": "yyyy-MM-dd" } },
+          "transaction": { "id": "{Date}", "account": "card", "amount": { "column": "Amount" }, "effectiveAt": "Date" },
+          "accounts": [{ "match": "*", "overdraft": "unlimited" }], "rules": [{ "from": "bank", "to": "shops" }] }
+        """;
+
+    private const string Counted = "the service refused pastLimits, so these transactions count against debit limits";
+    private const StringComparison Ordinal = StringComparison.Ordinal;
+
+    private readonly Scratch _scratch = new();
+    private RunningServer? _server;
+
+    private string Files => $"{_scratch["card.csv"]} --map {_scratch["map.json"]}";
+
+    public async Task InitializeAsync()
+    {
+        await File.WriteAllTextAsync(_scratch["card.csv"], Lines);
+        await File.WriteAllTextAsync(_scratch["map.json"], Map);
+    }
+
+    public async Task DisposeAsync()
+    {
+        if (_server is not null)
+        {
+            await _server.DisposeAsync();
+        }
+    }
+
+    public void Dispose() => _scratch.Dispose();
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(4)]
+    public async Task An_import_and_its_undo_pass_the_limit_and_use_none_of_it(int shards)
+    {
+        await StartAsync(shards);
+        await LimitCardAsync();
+
+        var imported = await RunAsync($"import {Files} --batch 2");
+        Assert.Equal("balance -1000, used 0", await CardAsync());
+        var undone = await RunAsync($"import undo {Files}");
+
+        Assert.Equal("balance 0, used 0", await CardAsync());
+        Assert.Equal("", imported.Error + undone.Error);
+    }
+
+    [Fact]
+    public async Task An_import_passes_the_limit_that_the_chart_gives_to_an_account_that_it_opens()
+    {
+        await StartAsync();
+        await File.WriteAllTextAsync(_scratch["chart.json"], """
+            {"rules": [{"accounts": "card", "asset": "EUR/2", "debitLimits": [{"per": "day", "amount": "10000"}]}, {"accounts": "*"}]}
+            """);
+        await RunAsync($"chart set {_scratch["chart.json"]}");
+
+        await RunAsync($"import {Files}");
+
+        Assert.Equal("balance -1000, used 0", await CardAsync());
+    }
+
+    [Fact]
+    public async Task An_import_that_counts_says_how_to_book_the_refused_lines()
+    {
+        await StartAsync();
+        await LimitCardAsync();
+
+        var counted = await RunAsync($"import {Files} --count-limits", ExitCode.LinesRefused);
+        Assert.Contains("Leave out --count-limits", counted.Error, Ordinal);
+        Assert.Equal("balance 3000, used 8000", await CardAsync());
+
+        Assert.StartsWith("1 new, 3 already there", (await RunAsync($"import {Files}")).Out, Ordinal);
+        Assert.Equal("balance -1000, used 8000", await CardAsync());
+    }
+
+    [Fact]
+    public async Task A_reconciliation_books_and_undoes_lines_past_the_limit()
+    {
+        await StartAsync();
+        await LimitCardAsync();
+
+        await RunAsync($"reconcile {Files} --book 2 --book 3 --book 4 --book 5 --closing-balance -10 --save");
+        Assert.Equal("balance -1000, used 0", await CardAsync());
+        await RunAsync($"reconcile {Files} --unmatch 5 --save", ExitCode.LinesRefused);
+
+        Assert.Equal("balance -12000, used 0", await CardAsync());
+    }
+
+    [Fact]
+    public async Task With_format_10_an_import_and_its_undo_count_and_say_why()
+    {
+        await StartAsync(maxFormat: 10);
+        await LimitCardAsync();
+
+        var imported = await RunAsync($"import {Files} --json", ExitCode.LinesRefused);
+        Assert.Matches($"{Counted}.*--max-format 10", imported.Json.GetProperty("warning").GetString());
+        Assert.Equal("balance 3000, used 8000", await CardAsync());
+
+        Assert.Contains(Counted, (await RunAsync($"import undo {Files}", ExitCode.LinesRefused)).Error, Ordinal);
+        Assert.Equal("balance 11000, used 8000", await CardAsync());
+    }
+
+    [Fact]
+    public async Task With_format_10_an_import_into_accounts_without_limits_has_nothing_to_say()
+    {
+        await StartAsync(maxFormat: 10);
+
+        var imported = await RunAsync($"import {Files}");
+        var undone = await RunAsync($"import undo {Files}");
+
+        Assert.Equal("", imported.Error + undone.Error);
+    }
+
+    [Fact]
+    public async Task With_an_older_service_an_import_counts_and_says_why()
+    {
+        await StartAsync();
+        await LimitCardAsync();
+
+        var run = await CliRun.Of(CliRun.Split($"import {Files} --ledger bank --server {_server!.Url}"), () => new OlderService());
+
+        Assert.Contains($"{Counted}. It is older than version 1.10.", run.Error, Ordinal);
+        Assert.StartsWith("3 new, 0 already there, 1 refused", run.Out, Ordinal);
+        Assert.Equal("balance 3000, used 8000", await CardAsync());
+    }
+
+    private async Task StartAsync(int shards = 1, int? maxFormat = null)
+    {
+        _server = await RunningServer.StartAsync(new ServerOptions(_scratch.Data, "http://127.0.0.1:0") { MaxFormat = maxFormat });
+        await RunAsync($"ledger create bank --shards {shards} --time-zone {Daytime.Zone}");
+    }
+
+    private async Task LimitCardAsync()
+    {
+        await RunAsync("account open card --asset EUR/2 --overdraft unlimited");
+        await RunAsync("account change card --set-limit day=100.00");
+    }
+
+    private async Task<CliRun> RunAsync(string line, ExitCode code = ExitCode.Ok)
+    {
+        var run = await _server!.RunAsync(line);
+        Assert.True(run.Code == code, $"{line}\n{run}");
+        return run;
+    }
+
+    private async Task<string> CardAsync()
+    {
+        var card = (await RunAsync("account show card --json")).Json;
+        return $"balance {card.GetProperty("balance")}, used {card.GetProperty("debitLimits")[0].GetProperty("used")}";
+    }
+
+    /// <summary>Responds to a JSON array of transactions as version 1.9 does if each has <c>pastLimits</c>.</summary>
+    private sealed class OlderService() : DelegatingHandler(new SocketsHttpHandler())
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var body = request.Content is null ? "" : await request.Content.ReadAsStringAsync(cancellationToken);
+            if (!body.Contains("pastLimits", Ordinal))
+            {
+                return await base.SendAsync(request, cancellationToken);
+            }
+
+            var results = JsonNode.Parse(body)!.AsArray().Select((item, i) => $$$"""
+                {"id": "{{{item!["id"]}}}", "status": 400, "problem": {"type": "urn:synod:problem:malformed-request", "status": 400,
+                 "title": "The request is malformed.", "errors": [{"path": "$[{{{i}}}].pastLimits", "message": "Unknown field."}]}}
+                """);
+            var json = $$"""{"failed": {{results.Count()}}, "results": [{{string.Join(',', results)}}]}""";
+            return new HttpResponseMessage(HttpStatusCode.MultiStatus)
+            {
+                Content = new StringContent(json, Encoding.UTF8, "application/json"),
+            };
+        }
+    }
+}
