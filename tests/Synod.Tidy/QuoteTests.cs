@@ -12,6 +12,7 @@ public partial class QuoteTests
     [Theory]
     [InlineData("README.md")]
     [InlineData("docs/quickstart.md")]
+    [InlineData("docs/guides/credits.md")]
     [InlineData("docs/guides/dotnet.md")]
     [InlineData("docs/guides/host.md")]
     [InlineData("docs/guides/orleans-tutorial.md")]

@@ -94,7 +94,9 @@ public sealed partial class CreditGuideTests : IAsyncLifetime
         server.Key = secret;
         await RunAsync(Call + "6.01", ExitCode.Refused, "debit-limit-exceeded");
         await RunAsync(Call + "6.01 --past-overdraft", ExitCode.Refused, "forbidden");
+        await RunAsync(Call + "6.01 --past-limits", ExitCode.Refused, "forbidden");
         await RunAsync("account change agents:7 --no-debit-limits", ExitCode.Refused, "forbidden");
+        await RunAsync("account change agents:7 --reset-used day", ExitCode.Refused, "forbidden");
         await RunAsync(Call + "6.00 --pending 600", ExitCode.Ok);
         await RunAsync("transaction void call", ExitCode.Refused, "forbidden");
         await RunAsync("account show agents:7 --json", ExitCode.Ok, "\"used\":\"1000\"");
