@@ -1,8 +1,9 @@
 // @ts-check
 // Reads the bodies of the entries that run a ledger: its creation and deletion, settings, chart, keys, authors and acceptors.
 
-import { areRising, Input, isAsset, isId, isOrigin, require, within } from './input.js';
+import { areRising, Input, isAsset, isId, isNumberBelow, isOrigin, require, within } from './input.js';
 import { Kind } from './kinds.js';
+import { areLimitsOfChart } from './limits.js';
 
 /** @import { Bytes } from './types.js' */
 
@@ -85,13 +86,15 @@ function chartSet(input) {
 
 /** @param {string} line */
 function isRule(line) {
-  const [accounts, asset = '', side, overdraft = '', ...partners] = line.split(' ');
-  if (![accounts, ...partners].every(isPattern)) {
+  const [accounts, asset = '', side, overdraft = '', ...rest] = line.split(' ');
+  const limits = rest.filter(word => word.includes('='));
+  const partners = rest.slice(limits.length);
+  if (![accounts, ...partners].every(isPattern) || !areLimitsOfChart(limits)) {
     return false;
   }
 
   if (asset === '-') {
-    return side === 'credit' && overdraft === '0';
+    return side === 'credit' && overdraft === '0' && limits.length === 0;
   }
 
   return isAsset(asset) && ['credit', 'debit'].includes(side) && (overdraft === 'unlimited' || isNumberBelow(overdraft, 2n ** 128n));
@@ -99,9 +102,6 @@ function isRule(line) {
 
 /** @param {string} text An id in which whole parts may be `*`. */
 const isPattern = text => isId(text.split(':').map(part => part === '*' ? 'x' : part).join(':'));
-
-/** @type {(text: string, limit: bigint) => boolean} */
-const isNumberBelow = (text, limit) => /^(0|[1-9][0-9]*)$/.test(text) && BigInt(text) < limit;
 
 /** @type {(input: Input, timestamp: bigint) => object} */
 function ledgerStateChanged(input, timestamp) {

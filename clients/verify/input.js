@@ -17,6 +17,9 @@ export const isAsset = text => /^[A-Z][A-Z0-9]{0,11}\/([12]?[0-9]|3[0-8])$/.test
 /** @param {string} text */
 export const isOrigin = text => /^[^\p{White_Space}\p{Cc}+]+$/u.test(text) && new TextEncoder().encode(text).length <= 255;
 
+/** @type {(text: string, limit: bigint) => boolean} */
+export const isNumberBelow = (text, limit) => /^(0|[1-9][0-9]*)$/.test(text) && BigInt(text) < limit;
+
 /** @type {(condition: boolean, otherwise: string) => void} */
 export function require(condition, otherwise) {
   if (!condition) {

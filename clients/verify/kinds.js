@@ -5,7 +5,8 @@ const kinds = {
   postedAcrossShards: 9, reservedAcrossShards: 10, prepared: 11, holdCommitted: 12, holdReleased: 13, aborted: 14, timePassed: 15,
   accountChanged: 16, booksClosed: 17, settingChanged: 18, balanceStated: 19, signerChanged: 20,
   authorsNamed: 21, metadataChanged: 22, orderTaken: 23, acceptorsChanged: 24, chartSet: 30, closedBalanceStated: 31,
-  ledgerStateChanged: 32, shardStateChanged: 33, grantExpiryChanged: 34, pendingReplaced: 35,
+  ledgerStateChanged: 32, shardStateChanged: 33, grantExpiryChanged: 34, pendingReplaced: 35, accountLimited: 36, dayBegun: 37,
+  accountLimitedWithTerms: 38, limitPeriodSet: 39, limitsPassed: 40, limitWarned: 41,
 };
 
 /** The kinds of entries (docs/reference/formats.md, "Entry"). */

@@ -181,6 +181,15 @@ const deleted = (...ends) => ledgerState({ state: 3, ends: ends.map(shardEnd) })
 const expiryChanged = (time, count) =>
   entry(34, [str8('gift'), number(8, time), list(2, repeat(count, () => join(str8('ada'), number(8, NOW), str8('promo'))))]);
 
+const [DAY, MONTH, WEEK] = [0, 1, 2];
+const changed = ({ kind = 16, revision = 1, status = 0 }, ...more) =>
+  entry(kind, [str8('ada'), number(4, revision), number(8, 0), [0, 0, status, 0], ...more]);
+const plainLimits = (...periods) => changed({ kind: 36 }, list(1, periods.map(per => join([per], amount(100)))));
+const limit = ({ per = WEEK, start = 1, warn = 0 }) => join([per], amount(100), [start, warn]);
+const limits = (...all) => changed({ kind: 38 }, list(1, all.map(limit)));
+const periodSet = ({ per = WEEK, reset = 0 }) => entry(39, [str8('ada'), [per], number(8, NOW + 1n), amount(5), [reset]]);
+const warned = terms => entry(41, [str8('ada'), str8('EUR/2'), limit(terms), number(8, NOW + 1n), amount(0), amount(80)]);
+
 /** Kinds for which the service gives no receipt. Only the verifiers in .NET and JavaScript read them. */
 export const OF_CHAINS = {
   wellFormed: {
@@ -197,6 +206,14 @@ export const OF_CHAINS = {
     'a deletion': deleted({}, { prefix: [1], shard: 1 }),
     'the end of a shard': entry(33, [[2], number(4, 1)]),
     'a new expiry': expiryChanged(NOW, 1),
+    'a closed account': changed({ status: 2 }),
+    'limits of a day and a month': plainLimits(DAY, MONTH),
+    'a day begun': entry(37, [number(8, NOW + 1n), number(8, NOW + 2n)]),
+    'limits with all terms': limits({ per: DAY, warn: 100 }, { start: 7 }, { per: MONTH, start: 31, warn: 1 }),
+    'a reset period': periodSet({ reset: 1 }),
+    'limits passed': entry(40, [str8('pay')]),
+    'a warning': warned({ warn: 80 }),
+    'a chart with limits': chart('1\nagents:* EUR/2 credit 0 day=0 week=5,start=7 month=9,start=31,warn=100 bank\n'),
   },
   malformed: {
     'a shard beyond the last': shardOpened({ shard: 1 }),
@@ -224,6 +241,9 @@ export const OF_CHAINS = {
     ...Object.fromEntries([
       '1', '01\n', '2147483648\n', '1\n\n', '1\na* - credit 0\n', '1\na - debit 0\n', '1\na - credit 5\n', '1\na EUR credit 0\n',
       '1\na EUR/2 left 0\n', '1\na EUR/2 credit 05\n', '1\na EUR/2 credit\n', '1\na EUR/2 credit 0 \n',
+      '1\na - credit 0 day=1\n',
+      ...['day=01', 'day=1,start=2', 'week=1,start=1', 'week=1,start=8', 'day=1,warn=0', 'day=1,warn=101', 'week=1,warn=5,start=2',
+        'year=1', 'month=1 week=1', 'day=1 day=2', 'bank day=1'].map(words => `1\na EUR/2 credit 0 ${words}\n`),
     ].map(text => [`the chart ${encodeURI(text)}`, chart(text)])),
     'a ledger in the state 5': ledgerState({ state: 5 }),
     'a purge before the seal': ledgerState({ state: 1, purgeAfter: NOW - 1n }),
@@ -239,5 +259,24 @@ export const OF_CHAINS = {
     'a deleted shard': entry(33, [[3], number(4, 1)]),
     'a new expiry in the past': expiryChanged(NOW - 1n, 1),
     'a new expiry of no grants': expiryChanged(NOW, 0),
+    'an account of the revision 0': changed({ revision: 0 }),
+    'an account of the status 3': changed({ status: 3 }),
+    'no limits in kind 36': plainLimits(),
+    'a week in kind 36': plainLimits(WEEK),
+    'a month before a day': plainLimits(MONTH, DAY),
+    'no limits in kind 38': limits(),
+    'limits in kind 38 that fit kind 36': limits({ per: DAY }, { per: MONTH }),
+    'a month before a week': limits({ per: MONTH }, {}),
+    'two limits of a week': limits({}, {}),
+    'a limit of the period 3': limits({ per: 3, warn: 1 }),
+    'a day with a start day': limits({ per: DAY, start: 2 }),
+    'the start day 0': limits({ start: 0 }),
+    'a week from day 8': limits({ start: 8 }),
+    'a month from day 32': limits({ per: MONTH, start: 32 }),
+    'a warning at 101%': limits({ warn: 101 }),
+    'a period of the kind 3': periodSet({ per: 3 }),
+    'a reset with the flag 2': periodSet({ reset: 2 }),
+    'limits passed by no id': entry(40, [str8('')]),
+    'a warning of a limit without one': warned({}),
   },
 };
