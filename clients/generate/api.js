@@ -39,7 +39,8 @@ const NAMES = {
   'TransactionRequest.pending': 'Pending', 'TransactionRequest.bounds': 'Bound', 'ReverseRequest.pending': 'PendingRefund',
   'BatchRequest.items': 'BatchItem', 'BatchItem.open': 'AccountRequest', 'BatchItem.submit': 'TransactionRequest',
   'BatchItem.post': 'PostItem', 'BatchItem.void': 'VoidItem', 'BatchItem.reverse': 'ReverseItem', 'ReverseItem.pending': 'PendingRefund',
-  'AccountChangeRequest.debitLimits': 'DebitLimit',
+  'AccountChangeRequest.debitLimits': 'DebitLimit', 'AccountChangeRequest.thisPeriod': 'PeriodChange',
+  'AccountSummary.debitLimits': 'DebitLimitUsage', 'Problem.debitLimit': 'AccountDebitLimit',
 };
 
 // Parameters that a client's user sees differently.

@@ -5,6 +5,9 @@ const SCALARS = {
   string: 'str',
 };
 
+// A request also takes these models as a response has them.
+const IN_REQUESTS = { TransferRequest: 'Transfer | TransferRequest', DebitLimit: 'DebitLimit | DebitLimitUsage' };
+
 // These problems are raised as Unavailable or OutcomeUnknown.
 const NO_REFUSALS = [
   'request-timeout', 'overloaded', 'internal-error', 'no-quorum', 'fenced', 'standby', 'starting', 'draining', 'stopped', 'clock',
@@ -69,7 +72,7 @@ function classOf({ name, doc, role, fields, isWritten }) {
 
 function typeOf(type, role) {
   const text = SCALARS[type.kind] ?? {
-    model: () => type.name === 'TransferRequest' ? 'Transfer | TransferRequest' : type.name,
+    model: () => role === 'answer' ? type.name : IN_REQUESTS[type.name] ?? type.name,
     enum: () => `Literal[${type.values.map(value => `"${value}"`).join(', ')}]`,
     union: () => type.of.map(one => typeOf(one, role)).join(' | '),
 

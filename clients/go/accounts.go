@@ -46,9 +46,14 @@ func (l *Ledger) Accounts(ctx context.Context, filter AccountFilter) iter.Seq2[A
 }
 
 // ChangeAccount replaces the overdraft, the status, the metadata or the debit limits.
-// A nil DebitLimits keeps the limits, and an empty slice removes them.
+// A nil DebitLimits keeps the limits, and an empty slice removes them. ThisPeriod gives a limit an extra amount, or resets its use.
 func (l *Ledger) ChangeAccount(ctx context.Context, id string, change AccountChangeRequest) (Account, error) {
 	return call[Account](ctx, http.MethodPatch, l.at("accounts", id), change)
+}
+
+// Limit returns the limit's terms without its use, so that a change of one limit can send the others back.
+func (u DebitLimitUsage) Limit() DebitLimit {
+	return DebitLimit{Per: u.Per, Amount: u.Amount, StartDay: u.StartDay, WarnAtPercent: u.WarnAtPercent}
 }
 
 // Entries yields all lines of an account's statement, newest first by default.

@@ -4,10 +4,12 @@ package synod_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"math"
 	"net/http"
 	"net/http/httptest"
+	"reflect"
 	"testing"
 	"time"
 
@@ -80,5 +82,32 @@ func TestARedirectIsNotFollowed(t *testing.T) {
 	servers := serve(t, func(w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, "/", http.StatusFound) })
 	if _, err := synod.New(synod.Config{Servers: servers}).Ledger("x").Void(t.Context(), "a"); !errors.Is(err, synod.ErrOutcomeUnknown) {
 		t.Error(err)
+	}
+}
+
+func TestTheErrorOfAnItemHasEveryFieldOfItsProblem(t *testing.T) {
+	var item synod.ItemResult
+	err := json.Unmarshal([]byte(`{"status": 422, "problem": {
+		"type": "urn:synod:problem:debit-limit-exceeded", "title": "t", "detail": "d", "errors": [{"path": "p", "message": "m"}],
+		"replacedBy": "next", "remaining": ["5"], "debitLimit": {"account": "ada", "per": "week", "amount": "9"}}}`), &item)
+	var refusal *synod.Error
+	if err != nil || !errors.As(item.Err(), &refusal) {
+		t.Fatal(err, item.Err())
+	}
+	for _, field := range reflect.VisibleFields(reflect.TypeFor[synod.ItemProblem]()) {
+		sent := reflect.ValueOf(*item.Problem).FieldByName(field.Name)
+		if sent.IsZero() {
+			t.Errorf("this test must set %s", field.Name)
+		}
+		if kept := reflect.ValueOf(refusal.Problem).FieldByName(field.Name); !reflect.DeepEqual(kept.Interface(), sent.Interface()) {
+			t.Errorf("%s is %v, want %v", field.Name, kept, sent)
+		}
+	}
+}
+
+func TestALimitAsReadKeepsItsTerms(t *testing.T) {
+	read := synod.DebitLimitUsage{Per: "month", Amount: synod.Units(500), Used: synod.Units(7), StartDay: 15, WarnAtPercent: 80}
+	if want := (synod.DebitLimit{Per: "month", Amount: synod.Units(500), StartDay: 15, WarnAtPercent: 80}); read.Limit() != want {
+		t.Errorf("got %v, want %v", read.Limit(), want)
 	}
 }

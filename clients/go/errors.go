@@ -80,7 +80,10 @@ func (r ItemResult) Err() error {
 	outcome := attempt{status: r.Status}
 	err := &Error{Kind: outcome.kind(outcome.mayHaveHappened()), Status: r.Status}
 	if p := r.Problem; p != nil {
-		err.Problem = Problem{Type: p.Type, Title: p.Title, Status: r.Status, Detail: p.Detail, Errors: p.Errors}
+		err.Problem = Problem{
+			Type: p.Type, Title: p.Title, Status: r.Status, Detail: p.Detail, Errors: p.Errors,
+			ReplacedBy: p.ReplacedBy, Remaining: p.Remaining, DebitLimit: p.DebitLimit,
+		}
 	}
 	return err
 }

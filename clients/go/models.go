@@ -137,33 +137,6 @@ type Account struct {
 	IsNew bool `json:"isNew"`
 }
 
-// AccountSummaryDebitLimits: A debit limit of an account, and how much of it is used.
-type AccountSummaryDebitLimits struct {
-	// The period, in the ledger's time zone. Values: day, month, week.
-	Per string `json:"per"`
-
-	// The limit in minor units.
-	Amount Amount `json:"amount"`
-
-	// The debits accepted in the present period, pending and held ones included. It may be above the limit.
-	Used Amount `json:"used"`
-
-	// The end of the present period.
-	ResetsAt time.Time `json:"resetsAt"`
-
-	// The first day of each period, as a day of the week or of the month; omitted for 1.
-	StartDay int `json:"startDay,omitzero"`
-
-	// The used share at which the ledger warns once in each period; omitted for no warning.
-	WarnAtPercent int `json:"warnAtPercent,omitzero"`
-
-	// An amount that adds to the limit until the present period ends.
-	Extra *Amount `json:"extra,omitzero"`
-
-	// The most that may still be debited in the present period.
-	Left *Amount `json:"left,omitzero"`
-}
-
 // AccountSummary: An account in a list, with its totals in minor units.
 type AccountSummary struct {
 	// The account.
@@ -206,7 +179,7 @@ type AccountSummary struct {
 	Metadata map[string]string `json:"metadata,omitzero"`
 
 	// Its debit limits with their use; omitted unless the list is filtered by the used percentage of limits.
-	DebitLimits []AccountSummaryDebitLimits `json:"debitLimits,omitzero"`
+	DebitLimits []DebitLimitUsage `json:"debitLimits,omitzero"`
 }
 
 // AccountPage: A page of accounts.
@@ -926,39 +899,6 @@ type MetadataVersions struct {
 	Versions []MetadataVersion `json:"versions"`
 }
 
-// ProblemDebitLimit: A debit limit with its use and its account, as a refusal or a warning reports it.
-type ProblemDebitLimit struct {
-	// The account.
-	Account string `json:"account"`
-
-	// Its asset.
-	Asset string `json:"asset"`
-
-	// The period, in the ledger's time zone. Values: day, month, week.
-	Per string `json:"per"`
-
-	// The limit in minor units.
-	Amount Amount `json:"amount"`
-
-	// The debits accepted in the present period, pending and held ones included. It may be above the limit.
-	Used Amount `json:"used"`
-
-	// The end of the present period.
-	ResetsAt time.Time `json:"resetsAt"`
-
-	// The first day of each period, as a day of the week or of the month; omitted for 1.
-	StartDay int `json:"startDay,omitzero"`
-
-	// The used share at which the ledger warns once in each period; omitted for no warning.
-	WarnAtPercent int `json:"warnAtPercent,omitzero"`
-
-	// An amount that adds to the limit until the present period ends.
-	Extra Amount `json:"extra"`
-
-	// The most that may still be debited in the present period.
-	Left Amount `json:"left"`
-}
-
 // Problem: Problem details (RFC 9457).
 type Problem struct {
 	// urn:synod:problem: and the problem's name.
@@ -998,7 +938,7 @@ type Problem struct {
 	MissingAcceptors []int `json:"missingAcceptors,omitzero"`
 
 	// A debit limit with its use and its account, as a refusal or a warning reports it.
-	DebitLimit *ProblemDebitLimit `json:"debitLimit,omitzero"`
+	DebitLimit *AccountDebitLimit `json:"debitLimit,omitzero"`
 }
 
 // StatementLine: One line of an account's statement. The four amounts are the entry's changes of the four totals.
@@ -1273,8 +1213,8 @@ type WebhookList struct {
 	Webhooks []Webhook `json:"webhooks"`
 }
 
-// AccountChangeRequestThisPeriod: An extra amount or a reset for one limit's present period. It needs revision.
-type AccountChangeRequestThisPeriod struct {
+// PeriodChange: An extra amount or a reset for one limit's present period. It needs revision.
+type PeriodChange struct {
 	// The limit's period. Values: day, week, month.
 	Per string `json:"per"`
 
@@ -1307,7 +1247,7 @@ type AccountChangeRequest struct {
 	DebitLimits []DebitLimit `json:"debitLimits,omitzero"`
 
 	// An extra amount or a reset for one limit's present period. It needs revision.
-	ThisPeriod *AccountChangeRequestThisPeriod `json:"thisPeriod,omitzero"`
+	ThisPeriod *PeriodChange `json:"thisPeriod,omitzero"`
 }
 
 // AccountRequest: An account to open. Repeating the request is harmless.

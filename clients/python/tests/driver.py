@@ -33,6 +33,7 @@ MODELS: dict[str, type] = {
     "transfers": synod.TransferRequest,
     "amount": synod.Formula,
     "debitLimits": synod.DebitLimit,
+    "thisPeriod": synod.PeriodChange,
     "bounds": synod.Bound,
     "pending": synod.Pending,
     "rules": synod.ChartRule,

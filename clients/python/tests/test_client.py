@@ -3,7 +3,7 @@
 import asyncio
 import json
 import pickle
-from datetime import date, datetime
+from datetime import UTC, date, datetime
 from decimal import Decimal
 from pathlib import Path
 from typing import Any
@@ -33,6 +33,12 @@ def books() -> synod.Ledger:
 def test_wrong_options_are_refused_at_once(wrong: dict[str, Any]) -> None:
     with pytest.raises(ValueError, match="servers|key"):
         synod.Synod(**{"servers": SERVERS, **wrong})
+
+
+def test_a_limit_is_sent_back_as_it_was_read(books: synod.Ledger) -> None:
+    read = synod.DebitLimitUsage(per="week", amount=500, used=7, resets_at=datetime(2026, 3, 1, tzinfo=UTC), start_day=7)
+    with pytest.raises(synod.Refused, match="'per': 'week', 'amount': '500', .*'startDay': 7"):
+        books.accounts.change("ada", debit_limits=[read])
 
 
 @pytest.mark.parametrize("amount", [25.0, Decimal(25), True, "25"])

@@ -35,7 +35,10 @@ export class Accounts {
     return this.route.list('AccountPage', filter, page => page.accounts);
   }
 
-  /** Replaces the overdraft, the status, the metadata or the debit limits. `debitLimits: []` removes the limits. */
+  /**
+   * Replaces the overdraft, the status, the metadata or the debit limits. `debitLimits: []` removes the limits.
+   * `thisPeriod` gives a limit an extra amount, or resets its use.
+   */
   async change(id: string, change: api.AccountChangeRequest): Promise<api.Account> {
     return this.route.at(id).change('PATCH', 'Account', change);
   }

@@ -180,26 +180,6 @@ export interface Account {
   debitLimits?: DebitLimitUsage[] | null;
 }
 
-/** A debit limit of an account, and how much of it is used. */
-export interface AccountSummaryDebitLimits {
-  /** The period, in the ledger's time zone. */
-  per: 'day' | 'month' | 'week';
-  /** The limit in minor units. */
-  amount: bigint;
-  /** The debits accepted in the present period, pending and held ones included. It may be above the limit. */
-  used: bigint;
-  /** The end of the present period. */
-  resetsAt: Time;
-  /** The first day of each period, as a day of the week or of the month; omitted for 1. */
-  startDay?: number | null;
-  /** The used share at which the ledger warns once in each period; omitted for no warning. */
-  warnAtPercent?: number | null;
-  /** An amount that adds to the limit until the present period ends. */
-  extra?: bigint;
-  /** The most that may still be debited in the present period. */
-  left?: bigint;
-}
-
 /** An account in a list, with its totals in minor units. */
 export interface AccountSummary {
   /** The account. */
@@ -229,7 +209,7 @@ export interface AccountSummary {
   /** Its newest metadata, in a search by text or metadata; omitted in other lists, and if it was erased. */
   metadata?: Record<string, string> | null;
   /** Its debit limits with their use; omitted unless the list is filtered by the used percentage of limits. */
-  debitLimits?: AccountSummaryDebitLimits[] | null;
+  debitLimits?: DebitLimitUsage[] | null;
 }
 
 /** A page of accounts. */
@@ -792,30 +772,6 @@ export interface MetadataVersions {
   versions: MetadataVersion[];
 }
 
-/** A debit limit with its use and its account, as a refusal or a warning reports it. */
-export interface ProblemDebitLimit {
-  /** The account. */
-  account: string;
-  /** Its asset. */
-  asset: string;
-  /** The period, in the ledger's time zone. */
-  per: 'day' | 'month' | 'week';
-  /** The limit in minor units. */
-  amount: bigint;
-  /** The debits accepted in the present period, pending and held ones included. It may be above the limit. */
-  used: bigint;
-  /** The end of the present period. */
-  resetsAt: Time;
-  /** The first day of each period, as a day of the week or of the month; omitted for 1. */
-  startDay?: number | null;
-  /** The used share at which the ledger warns once in each period; omitted for no warning. */
-  warnAtPercent?: number | null;
-  /** An amount that adds to the limit until the present period ends. */
-  extra: bigint;
-  /** The most that may still be debited in the present period. */
-  left: bigint;
-}
-
 /** Problem details (RFC 9457). */
 export interface Problem {
   /** urn:synod:problem: and the problem's name. */
@@ -843,7 +799,7 @@ export interface Problem {
   /** With key-not-found or key-conflict for the erasure of a name: the acceptors that may still have it. */
   missingAcceptors?: number[] | null;
   /** A debit limit with its use and its account, as a refusal or a warning reports it. */
-  debitLimit?: ProblemDebitLimit;
+  debitLimit?: AccountDebitLimit;
 }
 
 /** One line of an account's statement. The four amounts are the entry's changes of the four totals. */
@@ -1040,7 +996,7 @@ export interface WebhookList {
 }
 
 /** An extra amount or a reset for one limit's present period. It needs revision. */
-export interface AccountChangeRequestThisPeriod {
+export interface PeriodChange {
   /** The limit's period. */
   per: 'day' | 'week' | 'month';
   /** The limit's resetsAt, as you have read it. In another period, the request is refused. */
@@ -1065,7 +1021,7 @@ export interface AccountChangeRequest {
    * extra, left and resetsAt are ignored, so that limits can be sent back as read. */
   debitLimits?: readonly DebitLimit[] | null;
   /** An extra amount or a reset for one limit's present period. It needs revision. */
-  thisPeriod?: AccountChangeRequestThisPeriod | null;
+  thisPeriod?: PeriodChange | null;
 }
 
 /** An account to open. Repeating the request is harmless. */

@@ -150,7 +150,10 @@ class AsyncAccounts:
         return self._route.items(api.AccountPage, query, lambda page: page.accounts)
 
     async def change(self, id: str, **changes: Unpack[api.AccountChangeOptions]) -> api.Account:
-        """Replaces the overdraft, the status, the metadata or the debit limits. `debit_limits=[]` removes the limits."""
+        """Replaces the overdraft, the status, the metadata or the debit limits. `debit_limits=[]` removes the limits.
+
+        `this_period` gives a limit an extra amount, or resets its use.
+        """
         return await self._route.at(id).change("PATCH", api.Account, api.AccountChangeRequest(**changes))
 
     def entries(self, id: str, **query: Unpack[api.EntryFilter]) -> AsyncIterator[api.StatementLine]:

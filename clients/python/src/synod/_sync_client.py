@@ -152,7 +152,10 @@ class Accounts:
         return self._route.items(api.AccountPage, query, lambda page: page.accounts)
 
     def change(self, id: str, **changes: Unpack[api.AccountChangeOptions]) -> api.Account:
-        """Replaces the overdraft, the status, the metadata or the debit limits. `debit_limits=[]` removes the limits."""
+        """Replaces the overdraft, the status, the metadata or the debit limits. `debit_limits=[]` removes the limits.
+
+        `this_period` gives a limit an extra amount, or resets its use.
+        """
         return self._route.at(id).change("PATCH", api.Account, api.AccountChangeRequest(**changes))
 
     def entries(self, id: str, **query: Unpack[api.EntryFilter]) -> Iterator[api.StatementLine]:

@@ -14,7 +14,6 @@ __all__ = [
     "AccountBalance",
     "AccountChangeOptions",
     "AccountChangeRequest",
-    "AccountChangeRequestThisPeriod",
     "AccountDebitLimit",
     "AccountFilter",
     "AccountOptions",
@@ -24,7 +23,6 @@ __all__ = [
     "AccountSet",
     "AccountSetQuery",
     "AccountSummary",
-    "AccountSummaryDebitLimits",
     "Amount",
     "Author",
     "Balance",
@@ -85,11 +83,11 @@ __all__ = [
     "OpenedAccount",
     "Pending",
     "PendingRefund",
+    "PeriodChange",
     "PostItem",
     "PostOptions",
     "PostRequest",
     "Problem",
-    "ProblemDebitLimit",
     "ProofQuery",
     "ReceiptQuery",
     "Resolution",
@@ -228,28 +226,6 @@ class Account:
 
 
 @dataclass(kw_only=True, slots=True)
-class AccountSummaryDebitLimits:
-    """A debit limit of an account, and how much of it is used."""
-
-    per: Literal["day", "month", "week"]
-    """The period, in the ledger's time zone."""
-    amount: Amount
-    """The limit in minor units."""
-    used: Amount
-    """The debits accepted in the present period, pending and held ones included. It may be above the limit."""
-    resets_at: datetime
-    """The end of the present period."""
-    start_day: int | None = None
-    """The first day of each period, as a day of the week or of the month; omitted for 1."""
-    warn_at_percent: int | None = None
-    """The used share at which the ledger warns once in each period; omitted for no warning."""
-    extra: Amount | None = None
-    """An amount that adds to the limit until the present period ends."""
-    left: Amount | None = None
-    """The most that may still be debited in the present period."""
-
-
-@dataclass(kw_only=True, slots=True)
 class AccountSummary:
     """An account in a list, with its totals in minor units."""
 
@@ -279,7 +255,7 @@ class AccountSummary:
     """The balance, less the amounts that pending and cross-shard transactions may still take. The overdraft is not included."""
     metadata: dict[str, str] | None = None
     """Its newest metadata, in a search by text or metadata; omitted in other lists, and if it was erased."""
-    debit_limits: list[AccountSummaryDebitLimits] | None = None
+    debit_limits: list[DebitLimitUsage] | None = None
     """Its debit limits with their use; omitted unless the list is filtered by the used percentage of limits."""
 
 
@@ -929,32 +905,6 @@ class MetadataVersions:
 
 
 @dataclass(kw_only=True, slots=True)
-class ProblemDebitLimit:
-    """A debit limit with its use and its account, as a refusal or a warning reports it."""
-
-    account: str
-    """The account."""
-    asset: str
-    """Its asset."""
-    per: Literal["day", "month", "week"]
-    """The period, in the ledger's time zone."""
-    amount: Amount
-    """The limit in minor units."""
-    used: Amount
-    """The debits accepted in the present period, pending and held ones included. It may be above the limit."""
-    resets_at: datetime
-    """The end of the present period."""
-    start_day: int | None = None
-    """The first day of each period, as a day of the week or of the month; omitted for 1."""
-    warn_at_percent: int | None = None
-    """The used share at which the ledger warns once in each period; omitted for no warning."""
-    extra: Amount
-    """An amount that adds to the limit until the present period ends."""
-    left: Amount
-    """The most that may still be debited in the present period."""
-
-
-@dataclass(kw_only=True, slots=True)
 class Problem:
     """Problem details (RFC 9457)."""
 
@@ -982,7 +932,7 @@ class Problem:
     """With remaining-changed: the amounts that remain of the pending transaction now."""
     missing_acceptors: list[int] | None = None
     """With key-not-found or key-conflict for the erasure of a name: the acceptors that may still have it."""
-    debit_limit: ProblemDebitLimit | None = None
+    debit_limit: AccountDebitLimit | None = None
     """A debit limit with its use and its account, as a refusal or a warning reports it."""
 
 
@@ -1202,7 +1152,7 @@ class WebhookList:
 
 
 @dataclass(kw_only=True, slots=True)
-class AccountChangeRequestThisPeriod:
+class PeriodChange:
     """An extra amount or a reset for one limit's present period. It needs revision."""
 
     per: Literal["day", "week", "month"]
@@ -1227,10 +1177,10 @@ class AccountChangeRequest:
     """At most 64 pairs and 4,096 bytes; {} for none."""
     revision: int | None = None
     """The revision that the client has read. If it has changed since, the request is refused."""
-    debit_limits: Sequence[DebitLimit] | None = None
+    debit_limits: Sequence[DebitLimit | DebitLimitUsage] | None = None
     """The most that may be debited per day, week and month; [] for no limits. A changed limit keeps what is used. The fields used,
     extra, left and resetsAt are ignored, so that limits can be sent back as read."""
-    this_period: AccountChangeRequestThisPeriod | None = None
+    this_period: PeriodChange | None = None
     """An extra amount or a reset for one limit's present period. It needs revision."""
 
 
@@ -1245,10 +1195,10 @@ class AccountChangeOptions(TypedDict, total=False):
     """At most 64 pairs and 4,096 bytes; {} for none."""
     revision: int | None
     """The revision that the client has read. If it has changed since, the request is refused."""
-    debit_limits: Sequence[DebitLimit] | None
+    debit_limits: Sequence[DebitLimit | DebitLimitUsage] | None
     """The most that may be debited per day, week and month; [] for no limits. A changed limit keeps what is used. The fields used,
     extra, left and resetsAt are ignored, so that limits can be sent back as read."""
-    this_period: AccountChangeRequestThisPeriod | None
+    this_period: PeriodChange | None
     """An extra amount or a reset for one limit's present period. It needs revision."""
 
 
