@@ -19,7 +19,9 @@ internal sealed class Calls(SynodClient client, LedgerName ledger)
             "accounts.openMany" => await client.SubmitBatchAsync(ledger, [.. first!.AsArray().Select(Commands.Open)]),
             "accounts.get" => await client.ReadAccountAsync(ledger, first.As<AccountId>()),
             "accounts.change" => await client.ChangeAccountAsync(ledger, Commands.AccountChange(first, second)),
-            "accounts.list" => await client.ListAccountsAsync(ledger, pageSize: first.Get<int>("limit")).ToListAsync(),
+            "accounts.list" => await client.FindAccountsAsync(ledger, AccountQueryOf(first), first.Get<int?>("limit") ?? 1000).ToListAsync(),
+            "chart" => await client.ReadChartAsync(ledger),
+            "setChart" => await client.SetChartAsync(ledger, first.Get<ChartRule[]>("rules"), first.Get<int?>("revision")),
             "grants.list" => await client.ListGrantsAsync(ledger, GrantQueryOf(first), first.Get<int>("limit")).ToListAsync(),
             "grants.change" => await client.ChangeGrantAsync(ledger, Commands.Change(first, second)),
             "transactions.submit" or "transactions.reserve" => Flat(await client.SubmitAsync(ledger, Commands.Submit(first))),
@@ -33,7 +35,7 @@ internal sealed class Calls(SynodClient client, LedgerName ledger)
             "transactions.receipt" => Encoding.UTF8.GetString(await client.ReadReceiptAsync(ledger, first.As<TransactionId>())),
             "batch" => await client.SubmitBatchAsync(
                 ledger, [.. first!["items"]!.AsArray().Select(Commands.Item)], first.Get<bool>("atomic"), first.Get<bool>("preview")),
-            "events" => await client.WatchAsync(ledger, second.Get<string?>("after")).Take(first.As<int>()).ToListAsync(),
+            "events" => await Watch(second).Take(first.As<int>()).ToListAsync(),
             "keys" => await client.ReadKeyHistoryAsync(ledger),
             "keyChanges" => await client.ReadKeyChangesAsync(ledger),
             "verifyWebhook" => SynodWebhook.Verify(second.As<Dictionary<string, string>>(), first.As<string>(), third.As<string[]>()),
@@ -64,6 +66,8 @@ internal sealed class Calls(SynodClient client, LedgerName ledger)
         MaxAmount = json.Get<Amount?>("maxAmount"),
         PostedAmounts = json.Get<bool?>("postedAmounts") ?? false,
     };
+
+    private static AccountQuery AccountQueryOf(JsonNode? json) => new() { LimitUsedPercent = json.Get<int?>("limitUsedPercent") };
 
     private static GrantQuery GrantQueryOf(JsonNode? json) => new()
     {
@@ -102,6 +106,12 @@ internal sealed class Calls(SynodClient client, LedgerName ledger)
     {
         CheckpointProof.Parse(Encoding.UTF8.GetBytes("old 0\n\n" + note)).Verify(keys);
         return true;
+    }
+
+    private IAsyncEnumerable<LedgerEvent> Watch(JsonNode? filter)
+    {
+        var types = filter.Get<string[]?>("kind")?.Select(kind => JsonValue.Create($"synod.{kind}").As<EventType>()).ToList();
+        return client.WatchAsync(ledger, filter.Get<string?>("after"), types: types);
     }
 
     private async Task<bool> PayAsync(string prefix, int requests, int size)

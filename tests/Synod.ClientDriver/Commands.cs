@@ -21,6 +21,7 @@ internal static class Commands
     {
         Metadata = json.Get<Metadata?>("metadata"),
         DebitLimits = json.Get<DebitLimit[]?>("debitLimits"),
+        ThisPeriod = json.Get<PeriodChange?>("thisPeriod"),
     };
 
     public static SubmitTransaction Submit(JsonNode? json) => new(json.Get<TransactionId>("id"), json.Get<Transfer[]>("transfers"))
@@ -33,13 +34,18 @@ internal static class Commands
         Replaces = json.Get<TransactionId?>("replaces"),
         IfRemaining = json.Get<Amount[]?>("ifRemaining"),
         PastFreeze = json.Get<bool>("pastFreeze"),
+        PastLimits = json.Get<bool>("pastLimits"),
     };
 
     public static CapturePending Capture(JsonNode? reservation, JsonNode? json) =>
         new(json.Get<TransactionId>("id"), reservation.As<TransactionId>(), json.Get<Amount[]?>("amounts"));
 
     public static ReverseTransaction Reverse(JsonNode? original, JsonNode? json) =>
-        new(json.Get<TransactionId>("id"), original.As<TransactionId>()) { Amounts = json.Get<Amount[]?>("amounts") };
+        new(json.Get<TransactionId>("id"), original.As<TransactionId>())
+        {
+            Amounts = json.Get<Amount[]?>("amounts"),
+            PastLimits = json.Get<bool>("pastLimits"),
+        };
 
     public static ChangeGrant Change(JsonNode? transaction, JsonNode? json)
     {
