@@ -3,27 +3,14 @@
 
 import { ask, path, withQuery } from './api.js';
 import { fact, field, form, h, put } from './dom.js';
-import { amount, moment, momentAt, readMoney, time } from './format.js';
+import { amount, momentAt, readMoney, time } from './format.js';
+import { limitName, roomOf } from './limits.js';
 
 /** @param {Api.Account} account */
 export const reservedOf = ({ balance, available }) => BigInt(balance) - BigInt(available);
 
 /** @param {Pick<Api.Account, 'overdraft' | 'asset'>} account */
 export const overdraftOf = ({ overdraft, asset }) => overdraft === 'unlimited' ? overdraft : amount(overdraft, asset);
-
-export const LIMIT_NAMES = { day: 'Daily limit', month: 'Monthly limit' };
-
-/** @param {Pick<Api.DebitLimit, 'amount' | 'used'>} limit A lowered limit or a forced debit can leave more used than is allowed. */
-export const roomOf = ({ amount: most, used }) => BigInt(most) > BigInt(used) ? BigInt(most) - BigInt(used) : 0n;
-
-/**
- * A refusal with the reset of its debit limit in the ledger's time zone. The service writes it in UTC.
- * @template {Partial<Pick<Api.Problem, 'type' | 'detail'>>} T
- * @param {T} problem
- */
-export const inLocalTime = problem => problem.type?.endsWith(':debit-limit-exceeded')
-  ? { ...problem, detail: problem.detail?.replace(/(?<=resets at )[\d-]+T[\d:.]+Z/, moment) }
-  : problem;
 
 /**
  * @param {Page} page
@@ -42,13 +29,14 @@ export function decline({ ledger, id, signal }, now) {
     const then = await ask(withQuery(path(ledger.name, 'accounts', id), { at }), signal);
     const lacking = overdraft === 'unlimited' ? 0n : wanted - BigInt(then.available) - BigInt(overdraft);
 
-    // A read of the past has no limits.
-    const exceeded = (then.debitLimits ?? []).filter(limit => wanted > roomOf(limit));
+    // A read of the past has no limits. A payment out of a debit-normal account is a credit, which no limit counts.
+    const limits = now.normalSide === 'credit' ? then.debitLimits ?? [] : [];
+    const exceeded = limits.filter(limit => wanted > roomOf(limit));
     put(result, h('div.note',
       h('strong', lacking > 0n ? ['With today’s overdraft, the account was short by ', amount(lacking, asset)]
         : exceeded.length > 0 ? 'This debit would exceed a limit' : 'The account had enough money'),
       exceeded.map(limit =>
-        h('p', `The ${LIMIT_NAMES[limit.per].toLowerCase()} leaves `, amount(roomOf(limit), asset), ' until ', time(limit.resetsAt), '.')),
+        h('p', `The ${limitName(limit.per).toLowerCase()} leaves `, amount(roomOf(limit), asset), ' until ', time(limit.resetsAt), '.')),
       h('p', lacking > 0n && lacking <= reservedOf(then) && 'Pending transactions had reserved the missing money. ',
         status !== 'open' ? `The account is ${status} today. A ${status} account cannot pay.`
         : lacking <= 0n && 'Other possible causes: a freeze, a lower overdraft, a debit limit, a balance bound, or the other account.'),

@@ -2,10 +2,10 @@
 // The one dialog of all actions: a form, its review, and a button that names the deed.
 
 import { currentAddress } from './address.js';
-import { inLocalTime } from './decline.js';
 import { carryOut, keep, unanswered } from './deed.js';
 import { button, failure, form, h, put } from './dom.js';
 import { count } from './format.js';
+import { detailOf } from './limits.js';
 import { table } from './table.js';
 
 const MOST_REFUSALS = 5;
@@ -58,7 +58,7 @@ export const beforeAndAfter = changes => table('table', [
 
 /** @param {Partial<Pick<Api.Problem, 'type' | 'title' | 'detail'>>[]} refusals */
 export const refused = refusals => [
-  refusals.slice(0, MOST_REFUSALS).map(inLocalTime).map(({ title, detail }) => failure(new Error(detail), title)),
+  refusals.slice(0, MOST_REFUSALS).map(refusal => failure(new Error(detailOf(refusal)), refusal.title)),
   refusals.length > MOST_REFUSALS && h('p', `And ${count(refusals.length - MOST_REFUSALS)} more.`),
 ];
 

@@ -1,15 +1,19 @@
 // @ts-check
 // The newest events of a ledger, as they happen. It is a glimpse and not a log: of a busy ledger it shows a few each second.
 
-import { path, pause, poll, withQuery } from './api.js';
+import { path, pause, poll, Problem, withQuery } from './api.js';
 import { failure, h, isAbort, put } from './dom.js';
 import { amount, recent } from './format.js';
+import { allowanceOf, limitName } from './limits.js';
 import { kindTag, toAccount } from './links.js';
 import { foldSteps, toOrder } from './orders.js';
 import { total, totals } from './payment.js';
 
 const LINES = 10;
 const PAGE = 100;
+
+// The service sends warnings only to a reader that names their kind, and then the usual kinds must be named too.
+const KINDS = ['account-opened', 'posted', 'reserved', 'pending-posted', 'pending-voided', 'pending-expired', 'limit-warning'];
 
 /** @type {Record<string, string>} */
 const WORDS = {
@@ -55,8 +59,7 @@ export function live(page, prefix) {
  * @param {AbortSignal} signal
  */
 async function listen({ ledger: { name: ledger }, rights }, prefix, lines, problem, signal) {
-  /** @type {(after: string, wait: number, until: AbortSignal) => Promise<Api.Events>} */
-  const read = (after, wait, until) => poll(withQuery(path(ledger, 'events'), { after, prefix, wait, limit: PAGE }), until);
+  const read = reader(ledger, prefix);
   /** @type {string | null} */
   let after = null;
   for (let delay = 0; ; await pause(delay, signal)) {
@@ -89,6 +92,29 @@ async function listen({ ledger: { name: ledger }, rights }, prefix, lines, probl
 }
 
 /**
+ * Reads events with the warnings of debit limits, and without them once the service has refused that kind, as one of 1.9 does.
+ * @param {string} ledger
+ * @param {string} prefix
+ * @returns {(after: string, wait: number, until: AbortSignal) => Promise<Api.Events>}
+ */
+function reader(ledger, prefix) {
+  let kind = KINDS;
+  return async function read(after, wait, until) {
+    try {
+      return await poll(withQuery(path(ledger, 'events'), { after, prefix, kind, wait, limit: PAGE }), until);
+    } catch (error) {
+      const isKindRefused = error instanceof Problem && (error.is('malformed-request') || error.is('upgrade-incomplete'));
+      if (!isKindRefused || kind.length === 0) {
+        throw error;
+      }
+
+      kind = [];
+      return read(after, wait, until);
+    }
+  };
+}
+
+/**
  * @param {string} ledger
  * @param {AbortSignal} signal
  */
@@ -104,7 +130,11 @@ async function newest(ledger, signal) {
  * @param {Api.Events['events'][number]} event
  * @param {HTMLElement} lines
  */
-function lineOf(ledger, { type, time, subject, data: { transaction } }, lines) {
+function lineOf(ledger, { type, time, subject, data: { transaction, debitLimit } }, lines) {
+  if (debitLimit) {
+    return warningLine(ledger, time, debitLimit);
+  }
+
   const isOrder = type === 'synod.reserved' || type.startsWith('synod.pending-')
     || [...lines.children].some(one => one.getAttribute('data-successor') === subject);
   const title = h('bdi', (isOrder && !transaction?.reverses && transaction?.reference) || subject);
@@ -112,6 +142,16 @@ function lineOf(ledger, { type, time, subject, data: { transaction } }, lines) {
     : transaction.sides ? title : h('a', { href: path(ledger, 'transactions', subject) }, title);
   const word = transaction?.replacedBy ? 'replaced' : WORDS[type];
   return line(transaction ? subject : `account ${subject}`, time, name, word, transaction ?? { transfers: [] });
+}
+
+/** @type {(ledger: string, time: string, limit: Api.Schemas['AccountDebitLimit']) => HTMLElement} */
+function warningLine(ledger, time, limit) {
+  const { account, asset, per, used } = limit;
+  return h('li', { 'data-id': `warning ${account} ${per}` },
+    h('span.name', toAccount(ledger, account)),
+    h('span.number', amount(used, asset), ' used'),
+    h('span.quiet.small.name', `${limitName(per)} of `, amount(allowanceOf(limit), asset), h('span.tag.doubt', 'warning')),
+    h('span.quiet.small.number', recent(time)));
 }
 
 /**

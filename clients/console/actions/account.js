@@ -1,12 +1,13 @@
 // @ts-check
-// Actions on accounts: open, name and limit.
+// Actions on accounts: open and name.
 
 import { ask, path } from '../api.js';
 import { assetsOf } from '../assets.js';
-import { LIMIT_NAMES, overdraftOf } from '../decline.js';
+import { overdraftOf } from '../decline.js';
 import { beforeAndAfter } from '../dialog.js';
 import { choice, fact, field, h, put } from '../dom.js';
-import { amount, readMoney, time, typed, unit } from '../format.js';
+import { readMoney } from '../format.js';
+import { debitNormalNotice, limitName, limitText } from '../limits.js';
 import { accountsOf } from '../lookup.js';
 import { batch, preview } from './preview.js';
 
@@ -43,51 +44,6 @@ export const editName = (ledger, { id, metadata, revision }) => ({
 
 /**
  * @param {string} ledger
- * @param {Api.Account} account
- * @returns {Action}
- */
-export function editLimits(ledger, { id, asset, debitLimits, revision }) {
-  const periods = Object.entries(LIMIT_NAMES).map(([per, name]) => ({ per, name, old: debitLimits?.find(limit => limit.per === per) }));
-  const shown = (/** @type {string | undefined} */ minor) => minor === undefined ? 'none' : amount(minor, asset);
-  return {
-    title: `Edit the debit limits of ${id}`,
-    fields: [
-      periods.map(({ per, name, old }) =>
-        field(`${name} in ${unit(asset)}`, { name: per, value: old && typed(old.amount, asset), inputmode: 'decimal' })),
-      h('p.quiet', 'Leave a field empty for no limit. 0 refuses every debit.'),
-    ],
-    review(values) {
-      const changes = periods.map(one =>
-        ({ ...one, most: values.has(one.per) ? String(readMoney(values.get(one.per) ?? '', asset)) : undefined }));
-      if (changes.every(({ old, most }) => most === old?.amount)) {
-        throw new Error('No limit has changed. Edit one, or cancel.');
-      }
-
-      // The request replaces all limits, so the revision protects the changes of others.
-      const body = { debitLimits: changes.flatMap(({ per, most }) => most === undefined ? [] : { per, amount: most }), revision };
-      return {
-        label: 'Save the limits', writes: [{ method: 'PATCH', address: path(ledger, 'accounts', id), body }],
-        shown: [
-          changes.map(({ per, old, most }) => most !== undefined && effectOf(per, most, asset, old)),
-          beforeAndAfter(changes.map(({ name, old, most }) => [name, shown(old?.amount), shown(most)])),
-        ],
-      };
-    },
-  };
-}
-
-/** @type {(per: string, most: string, asset: string, old?: Api.DebitLimit) => Child} */
-function effectOf(per, most, asset, old) {
-  if (old === undefined) {
-    return h('p', `Earlier debits of this ${per} do not count toward the new limit.`);
-  }
-
-  return BigInt(old.used) > 0n && BigInt(old.used) >= BigInt(most)
-    && h('p', amount(old.used, asset), ` of this ${per} is already used, so debits are refused until `, time(old.resetsAt), '.');
-}
-
-/**
- * @param {string} ledger
  * @returns {Promise<Action>}
  */
 export async function newAccount(ledger) {
@@ -103,10 +59,12 @@ export async function newAccount(ledger) {
     const { asset, normalSide, overdraft } = ruleOf(chart, id) ?? {};
     return asset ? { asset, normalSide: normalSide ?? 'credit', overdraft: overdraft ?? '0' } : null;
   };
+  const limitsOf = (/** @type {string} */ id) => ruleOf(chart, id)?.debitLimits ?? [];
   /** @param {{target: HTMLInputElement}} event */
   const oninput = ({ target }) => {
-    const given = fromChart(target.value.trim());
-    put(terms, given ? [h('p.quiet', 'The chart of accounts sets these values.'), h('dl.facts', factsOf(given))] : own);
+    const id = target.value.trim();
+    const given = fromChart(id);
+    put(terms, given ? [h('p.quiet', 'The chart of accounts sets these values.'), h('dl.facts', factsOf(given, limitsOf(id)))] : own);
   };
   return {
     title: 'New account',
@@ -128,12 +86,19 @@ export async function newAccount(ledger) {
         label: `Open ${id}`, writes: [write], to: path(ledger, 'accounts', id),
         shown: [
           h('p', 'You cannot change the id, currency or normal side later.'),
-          h('dl.facts', fact('Id', id), name && fact('Name', name), factsOf(given)),
+          h('dl.facts', fact('Id', id), name && fact('Name', name), factsOf(given, limitsOf(id))),
+          limitsOf(id).length > 0 && debitNormalNotice(given),
         ],
       };
     },
   };
 }
 
-/** @param {{asset: string, normalSide: string, overdraft: string}} terms */
-const factsOf = terms => [fact('Currency', terms.asset), fact('Normal side', terms.normalSide), fact('Overdraft', overdraftOf(terms))];
+/**
+ * @param {{asset: string, normalSide: string, overdraft: string}} terms
+ * @param {Api.LimitTerms[]} limits
+ */
+const factsOf = (terms, limits) => [
+  fact('Currency', terms.asset), fact('Normal side', terms.normalSide), fact('Overdraft', overdraftOf(terms)),
+  limits.map(limit => fact(limitName(limit.per), limitText(limit, terms.asset))),
+];

@@ -8,26 +8,29 @@ import { date, dayAfter, readMoney, today, typed, unit } from '../format.js';
 import { accountsOf } from '../lookup.js';
 import { movesOf, ownPairs, reversed, sidesOf, totalText, USUAL_GIVERS } from '../payment.js';
 import { ruleOf } from './account.js';
+import { passedNote, passing, pastLimitsBox } from './past-limits.js';
 import { balances, batch, preview, reviewOf, summary, unlessApart } from './preview.js';
 
 /**
  * @param {string} ledger
- * @param {string} account
+ * @param {Api.Account} account
  * @param {string} id
  * @returns {Action}
  */
 export const newTransaction = (ledger, account, id) => ({
   title: 'New transaction',
   fields: [
-    transferFields(ledger, [[account]], row => expiryField(`expires${row}`)),
+    transferFields(ledger, [[account.id]], row => expiryField(`expires${row}`)),
     h('p.quiet.small', 'With an expiry, the unspent part of the credit returns to the debited account when that day begins.'),
     field('Reference (permanent, so no personal data)', { name: 'reference' }),
-    field('Memo', { name: 'memo' }), dateField(),
+    field('Memo', { name: 'memo' }), dateField(), Boolean(account.debitLimits?.length) && pastLimitsBox(),
   ],
   async review(values) {
     const [moves, memo] = [await typedMoves(ledger, values), values.get('memo')];
     const expected = { id, moves, day: values.get('date'), reference: values.get('reference') ?? '', ...memo && { metadata: { memo } } };
-    return reviewOf(ledger, `Post ${totalText(moves)}`, submission(expected), expected);
+    const flag = values.has('pastLimits') ? { pastLimits: true } : {};
+    const review = await reviewOf(ledger, `Post ${totalText(moves)}`, submission(expected, flag), expected);
+    return { ...review, shown: [flag.pastLimits && passedNote(), review.shown] };
   },
 });
 
@@ -83,14 +86,16 @@ export const correct = (ledger, original, id) => ({
     const undone = { id: `${id}/reversal`, moves: reversed(old), day, reference, reverses: original.id };
 
     // With the amounts, the ledger refuses the reversal if a refund came first.
-    const reverse = { transaction: original.id, id: undone.id, amounts: old.map(one => one.amount), reference, effectiveAt: day };
-    const items = [{ reverse }, submission(made)];
+    const reversal = { transaction: original.id, id: undone.id, amounts: old.map(one => one.amount), reference, effectiveAt: day };
+    const { flag, note } = await passing(ledger, [...undone.moves, ...moves].map(one => one.debit), { reverse: reversal });
+    const reverse = { ...reversal, ...flag };
+    const items = [{ reverse }, submission(made, flag)];
     const [{ status }] = await preview(batch(ledger, [{ reverse }]));
     const toMove = status === 200 ? moves : [...undone.moves, ...moves];
     const atomic = await preview(batch(ledger, items)).catch(unlessApart);
 
     // Across shards only one item has a preview. A transaction with the transfers of both has the same effect.
-    const results = atomic ?? await preview(batch(ledger, [submission({ ...made, moves: toMove })]));
+    const results = atomic ?? await preview(batch(ledger, [submission({ ...made, moves: toMove }, flag)]));
     return {
       label: `Correct to ${totalText(moves)}`, to: path(ledger, 'transactions', id), expected: [made, undone],
       writes: atomic ? [batch(ledger, items)] : items.map(item => batch(ledger, [item])),
@@ -98,7 +103,7 @@ export const correct = (ledger, original, id) => ({
       shown: [
         h('p', `The ledger reverses the original of ${totalText(old)}, and posts this replacement`,
           atomic ? ' in the same step.' : ' in a second step, since the accounts are on several shards.'),
-        summary(made), await balances(ledger, toMove, results),
+        note, summary(made), await balances(ledger, toMove, results),
       ],
     };
   },
@@ -107,9 +112,12 @@ export const correct = (ledger, original, id) => ({
 /** @param {string} name */
 const expiryField = name => field('Expires (optional)', { name, type: 'date', min: dayAfter(today(), 1) });
 
-/** @param {Expected} transaction */
-const submission = ({ id, moves, day, reference, metadata }) =>
-  ({ submit: { id, transfers: moves.map(one => ({ ...one, asset: undefined })), effectiveAt: day, reference, metadata } });
+/**
+ * @param {Expected} transaction
+ * @param {{pastLimits?: boolean}} flag
+ */
+const submission = ({ id, moves, day, reference, metadata }, flag = {}) =>
+  ({ submit: { id, transfers: moves.map(one => ({ ...one, asset: undefined })), effectiveAt: day, reference, metadata, ...flag } });
 
 /**
  * @param {string} ledger

@@ -2,9 +2,9 @@
 // The review of an action that moves money: the ledger executes it as a preview, and the dialog shows the balances that would result.
 
 import { path, Problem, send } from '../api.js';
-import { inLocalTime } from '../decline.js';
 import { fact, h } from '../dom.js';
 import { amount, figure, moneyText, period } from '../format.js';
+import { detailOf } from '../limits.js';
 import { named } from '../links.js';
 import { accountsOf } from '../lookup.js';
 import { lapsesOf, netDebits, paidBy, sidesOf } from '../payment.js';
@@ -29,10 +29,13 @@ export const resultsOf = async ({ method, address, body }) => (await send(method
  * @param {ReturnType<typeof batch>} write
  */
 export async function preview(write) {
-  const results = await resultsOf(write);
+  const results = await resultsOf(write).catch(error => Promise.reject(error instanceof Problem ? reworded(error) : error));
   const { status = 0, problem } = results.find(one => one.problem) ?? {};
-  return problem ? Promise.reject(new Problem(status, inLocalTime(problem))) : results;
+  return problem ? Promise.reject(reworded(new Problem(status, problem))) : results;
 }
+
+/** @param {Problem} problem */
+const reworded = problem => Object.assign(problem, { message: detailOf({ type: problem.type, detail: problem.message }) });
 
 /** @param {unknown} error Null if it says that the items are on several shards; any other is thrown. */
 export const unlessApart = error => error instanceof Problem && error.is('batch-apart') ? null : Promise.reject(error);

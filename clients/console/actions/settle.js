@@ -7,6 +7,7 @@ import { checkbox, dateField } from '../fields.js';
 import { moneyText } from '../format.js';
 import { transactionsOf } from '../lookup.js';
 import { lapsesOf, movesOf, paidBy, payersOf, refundedText, reversed, totalText } from '../payment.js';
+import { areLimited, passedNote, pastLimitsBox } from './past-limits.js';
 import { balances, batch, preview, reviewOf, summary, unlessApart } from './preview.js';
 import { shares } from './shares.js';
 
@@ -23,22 +24,24 @@ export async function reverse({ ledger: { name: ledger }, id: payment, rights },
   const left = (await Promise.all(originals.map(original => unrefunded(ledger, original)))).flat();
   const amounts = shares(paid, left, loses ? 'Return to' : 'Refund to',
     one => `${isWhole ? 'From' : `${owners[left.indexOf(one)]}: from`} ${one.credit} back to ${one.debit}`);
+  const isLimited = await areLimited(ledger, paid.map(one => one.credit));
   return {
     title: `${verb} ${payment}`,
     fields: [
       amounts.fields, field('Reason', { name: 'reason', required: true, pattern: '.*\\S.*' }), dateField(),
       rights.passesOverdrafts && checkbox('Go past overdrafts, as for a chargeback', 'pastOverdraft'),
-      checkbox('Go past a freeze', 'pastFreeze'),
+      checkbox('Go past a freeze', 'pastFreeze'), isLimited && pastLimitsBox(),
     ],
     async review(values) {
       const [parts, day, metadata] = [amounts.read(values), values.get('date'), { reason: values.get('reason') ?? '' }];
       const [pastOverdraft, moves] = [values.has('pastOverdraft'), reversed(parts)];
       const freeze = values.has('pastFreeze') ? { pastFreeze: true } : {};
+      const limits = values.has('pastLimits') ? { pastLimits: true } : {};
       const refunds = [...Map.groupBy(parts, (_, i) => owners[i])].map(([transaction, own], i) => {
         // Lists tell other reversals from refunds by the ending.
         const common = { id: (isWhole ? id : `${id}/${i + 1}`) + (loses ? '/undo' : ''), metadata, pastOverdraft };
         return {
-          item: { reverse: { ...common, ...freeze, transaction, amounts: own.map(one => one.amount), effectiveAt: day } },
+          item: { reverse: { ...common, ...freeze, ...limits, transaction, amounts: own.map(one => one.amount), effectiveAt: day } },
           expected: { ...common, moves: reversed(own), day, reverses: transaction },
         };
       }).filter(one => one.expected.moves.length > 0);
@@ -53,6 +56,7 @@ export async function reverse({ ledger: { name: ledger }, id: payment, rights },
             : returned.map(one => lead(one, 'gets', one.net - paidBy([one], lapses), ' back.')),
           pastOverdraft && h('p', 'No overdraft or debit limit is checked, so an account may go into debt.'),
           freeze.pastFreeze && h('p', 'A frozen account pays too, and stays frozen.'),
+          limits.pastLimits && passedNote(),
           writes.length > 1 && h('p', 'The captures are refunded one by one, since they span several shards.'),
           summary({ id, moves, day, metadata }), await balances(ledger, moves, results, lapses),
         ],

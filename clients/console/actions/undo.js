@@ -10,6 +10,7 @@ import { dateField } from '../fields.js';
 import { count, counted, period } from '../format.js';
 import { allTransactions, chunks } from '../lookup.js';
 import { reversed } from '../payment.js';
+import { passing } from './past-limits.js';
 import { balances, batch, resultsOf, unlessApart } from './preview.js';
 import { unrefunded } from './settle.js';
 
@@ -42,7 +43,9 @@ export async function undoImport(ledger, shown) {
         id: await undoOf(one.id), reverses: one.id, moves: reversed(await unrefunded(ledger, one)),
         effectiveAt: isClosed(one) ? values.get('date') : one.effectiveAt === one.timestamp ? null : one.effectiveAt,
       })));
-      const items = undos.map(({ id, reverses, effectiveAt }) => ({ reverse: { transaction: reverses, id, effectiveAt } }));
+      const reversals = undos.map(({ id, reverses, effectiveAt }) => ({ transaction: reverses, id, effectiveAt }));
+      const { flag, note } = await passing(ledger, undos.flatMap(one => one.moves).map(one => one.debit), { reverse: reversals[0] });
+      const items = reversals.map(reversal => ({ reverse: { ...reversal, ...flag } }));
       const writes = chunks(items, AT_ONCE).map(some => batch(ledger, some, false));
       const results = await resultsOf(writes[0]).catch(unlessApart) ?? [];
       const marker = batch(ledger, [{ open: UNDO_MARKER }]);
@@ -54,6 +57,7 @@ export async function undoImport(ledger, shown) {
         shown: [
           h('p', 'This reverses each transaction of the file, on its own date if that month is open. You can then import again.'),
           values.has('date') && h('p', `Those in closed months are reversed on ${period(values.get('date') ?? '')}.`),
+          note,
           refused(results.flatMap(one => one.problem ?? [])),
           await balances(ledger, undos.flatMap((one, i) => results[i]?.problem ? [] : one.moves), writes.length === 1 ? results : []),
         ],

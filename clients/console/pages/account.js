@@ -2,20 +2,22 @@
 // One account: its balance, how it got there, and the proof.
 
 import { verifyStatement } from '../../verify/verify.js';
-import { editLimits, editName } from '../actions/account.js';
+import { editName } from '../actions/account.js';
 import { giveCredit, newTransaction } from '../actions/book.js';
 import { freeze, stillPaying, unfreeze } from '../actions/freeze.js';
 import { grantActions } from '../actions/grant.js';
+import { adjustPeriod, editLimits } from '../actions/limits.js';
 import { ask, askText, path, withQuery } from '../api.js';
 import { chart } from '../chart.js';
 import { balanceOf, compareBalance } from '../claims.js';
 import { closingProof, isClosed, monthOf } from '../closed.js';
 import { downloading } from '../csv.js';
-import { decline, LIMIT_NAMES, overdraftOf, reservedOf, roomOf } from '../decline.js';
+import { decline, overdraftOf, reservedOf } from '../decline.js';
 import { action } from '../dialog.js';
 import { button, fact, folded, form, h, later, put, saving } from '../dom.js';
 import { amount, count, dateAndTime, figure, time, timeOf, unit } from '../format.js';
 import { grants } from '../grants.js';
+import { debitNormalNotice, extraOf, limitName, limitTag, roomOf, termsText } from '../limits.js';
 import { datesOf, datesText, kindTag, named, toAccount, toAccounts, toTransaction } from '../links.js';
 import { namesOf, transactionsOf } from '../lookup.js';
 import { textOf } from '../payment.js';
@@ -41,7 +43,7 @@ export function account(page) {
   return [heading, later(read.then(shown => [
     head(page, shown),
     stillPaying(page, shown),
-    limits(shown),
+    limits(page, shown),
     grants(page, shown, grant => grantActions(page, grant)),
     decline(page, shown),
     later(history(here, dates, signal), 'Loading the chart …'),
@@ -73,7 +75,7 @@ function head(page, shown) {
     h('p.actions',
       rights.writes && status !== 'closed' && [
         normalSide === 'credit' && action(page, 'Give credit', made => giveCredit(ledger, shown, made), 'button.primary'),
-        action(page, 'New transaction', made => newTransaction(ledger, id, made), normalSide === 'credit' ? 'button' : 'button.primary'),
+        action(page, 'New transaction', made => newTransaction(ledger, shown, made), normalSide === 'credit' ? 'button' : 'button.primary'),
         action(page, 'Edit name', () => editName(ledger, shown)),
         action(page, 'Edit limits', () => editLimits(ledger, shown)),
         status === 'frozen' ? action(page, 'Unfreeze', () => unfreeze(ledger, shown))
@@ -85,16 +87,34 @@ function head(page, shown) {
   ];
 }
 
-/** @param {Api.Account} shown */
-const limits = ({ debitLimits, asset }) => debitLimits && debitLimits.length > 0 && h('section', h('h2', 'Debit limits'),
-  table('table.stacked', [
-    ['Limit', 'name', one => [LIMIT_NAMES[one.per], roomOf(one) === 0n && h('span.tag.doubt', 'reached')]],
+/**
+ * @param {Page} page
+ * @param {Api.Account} shown
+ */
+function limits(page, shown) {
+  const { debitLimits, asset, status } = shown;
+  if (!debitLimits?.length) {
+    return null;
+  }
+
+  /** @type {import('../table.js').Column<Api.DebitLimit>[]} */
+  const columns = [
+    ['Limit', 'name', one => [limitName(one.per), limitTag(one), termsText(one) && h('div.quiet.small', termsText(one))]],
     ['Resets', 'date', one => time(one.resetsAt)],
-    ['Amount', 'number', one => amount(one.amount, asset)],
+    ['Amount', 'number', one => [
+      amount(one.amount, asset), extraOf(one) > 0n && h('div.quiet.small', '+ ', amount(extraOf(one), asset), ' extra'),
+    ]],
     ['Used', 'number', one => amount(one.used, asset)],
     ['Left', 'number', one => h('strong', amount(roomOf(one), asset))],
-  ], debitLimits),
-  h('p.quiet.small', 'A debit counts when it is accepted, also while it is pending. Refunds give nothing back.'));
+  ];
+  if (page.rights.writes && status !== 'closed') {
+    columns.push(['This period', 'number controls',
+      one => action(page, 'Adjust', () => adjustPeriod(page.ledger.name, shown, one), 'button.small')]);
+  }
+
+  return h('section', h('h2', 'Debit limits'), debitNormalNotice(shown), table('table.stacked', columns, debitLimits),
+    h('p.quiet.small', 'A debit counts when it is accepted, also while it is pending. Refunds give nothing back.'));
+}
 
 /**
  * @param {Page} page

@@ -1,11 +1,13 @@
 // @ts-check
 // A bank's file: first what an import would do, then the import, by the requests that any program sends.
 
+import { areLimited, askToPass, COUNTING } from '../actions/past-limits.js';
 import { ask, path, Problem, send } from '../api.js';
 import { bankFileZone, previewOf, questions, refusals, settings, warning } from '../bank-file.js';
 import { choice, fact, failure, field, form, h, later, put, valuesOf } from '../dom.js';
 import { dateField } from '../fields.js';
 import { amount, count, counted, date, today } from '../format.js';
+import { detailOf } from '../limits.js';
 import { toAccount } from '../links.js';
 import { textOf } from '../payment.js';
 import { list, slices } from '../table.js';
@@ -22,7 +24,8 @@ const FIGURES = ['net-change', 'closing-balance', 'money-in', 'money-out'];
 
 /**
  * The input of a preview: the answers so far or a mapping, the options that let refused lines in, and the control totals.
- * @typedef {{answers: URLSearchParams, allowed: Record<string, string>, control?: Control}} Input
+ * `countsLimits` changes no preview, but the user's choice has to outlast one.
+ * @typedef {{answers: URLSearchParams, allowed: Record<string, string>, control?: Control, countsLimits?: boolean}} Input
  */
 
 /** @param {Page} page */
@@ -54,8 +57,9 @@ function preview(page, result, file, input, notice) {
   /** @type {(changed?: URLSearchParams | null, more?: Record<string, string>) => Input} */
   const shown = (changed = typed.edited(), more = {}) => {
     const effective = /** @type {HTMLInputElement | null} */ (result.querySelector('[name=date]'))?.value;
+    const counting = /** @type {HTMLInputElement | null} */ (result.querySelector('[name=countLimits]'));
     return {
-      answers: changed ?? answers, control: typed.control(),
+      answers: changed ?? answers, control: typed.control(), countsLimits: counting?.checked ?? input.countsLimits,
       allowed: { ...changed ? {} : allowed, ...effective ? { effective } : {}, ...more },
     };
   };
@@ -89,14 +93,15 @@ function preview(page, result, file, input, notice) {
   }
 
   /** @param {Api.ImportPreview} plan */
-  function content(plan) {
+  async function content(plan) {
     if (plan.questions.length > 0) {
       return questions(plan, answers, retry, () => typed.edited());
     }
 
     const verdicts = h('div', checks(plan, page.signal, () => checking(plan)));
     const revoke = (/** @type {number} */ refused) => put(verdicts, checks(withoutChecks(plan, refused), page.signal, () => null));
-    return [obstacles(plan, reconcile, allow), verdicts, planned(page, plan, { refresh, revoke }, notice)];
+    const counting = await countingBox(page, plan, input.countsLimits);
+    return [obstacles(plan, reconcile, allow), verdicts, planned(page, plan, { refresh, revoke }, notice, counting)];
   }
 
   put(result,
@@ -105,6 +110,19 @@ function preview(page, result, file, input, notice) {
     // A figure that differs refuses the preview. The figure and the mapping stay, to be corrected.
     control && later(asked.then(() => null, () => checking(control.plan)), ''),
     later(asked.catch(() => control && { ...control.plan, mapping: answers.get('mapping') ?? control.plan.mapping }).then(setting), ''));
+}
+
+/**
+ * The choice of `--count-limits`; null if the lines meet no debit limit.
+ * @param {Page} page
+ * @param {Api.ImportPreview} plan
+ * @param {boolean | undefined} checked
+ */
+async function countingBox({ ledger }, { transactions }, checked) {
+  const debited = transactions.flatMap(one => one.transfers).map(one => one.debit);
+  return await areLimited(ledger.name, debited)
+    ? h('label.option', h('input', { type: 'checkbox', name: 'countLimits', checked }), 'Count these lines against debit limits')
+    : null;
 }
 
 /** @param {Error} error */
@@ -195,20 +213,24 @@ function obstacles({ refusedLines, proposed, warning: text }, reconcile, allow) 
  * @param {object} actions
  * @param {() => boolean} actions.refresh Starts a new preview if a field was changed, and then returns true.
  * @param {(refused: number) => void} actions.revoke Takes the checks back.
- * @param {string} [notice]
+ * @param {string | undefined} notice
+ * @param {HTMLElement | null} counting
  */
-function planned(page, plan, { refresh, revoke }, notice) {
+function planned(page, plan, { refresh, revoke }, notice, counting) {
   const { signal } = page;
   const progress = h('div', { role: 'status' }, notice && plan.new > 0 && h('div.note', h('p', notice)));
   /** @type {(transfers: Api.Transfer[], cell: (transfer: Api.Transfer) => Child) => Child} */
   const each = (transfers, cell) => transfers.map(transfer => h('div', cell(transfer)));
+  /** @param {URLSearchParams} values */
+  const submit = values => refresh() || write(page, plan, progress, revoke, counting !== null && !values.has('countLimits'));
   return [
     h('dl.facts.large', fact('Transactions', count(plan.new)), fact('Refused lines', count(plan.refused)),
       fact('Already there', count(plan.alreadyThere ?? 0)),
       plan.ignoredLines.map(({ reason, lines }) => fact(`Left out: ${reason}`, count(lines)))),
-    plan.new > 0 && form('form.stack', () => refresh() || write(page, plan, progress, revoke),
+    plan.new > 0 && form('form.stack', submit,
       plan.proposed ? h('label.option', h('input', { type: 'checkbox', required: true }),
         `Also import the ${counted(plan.proposed, 'line')} that the books may have already`) : null,
+      counting,
       h('button.primary', `Import ${counted(plan.new, 'transaction')}`)),
     progress,
     Object.values(plan.remarks).map(remark => h('p.quiet.small', remark)),
@@ -233,8 +255,9 @@ function planned(page, plan, { refresh, revoke }, notice) {
  * @param {Api.ImportPreview} plan
  * @param {HTMLElement} progress
  * @param {(refused: number) => void} revoke Is called if the ledger refuses lines.
+ * @param {boolean} passesLimits True if the lines would meet debit limits, and should not count.
  */
-async function write({ ledger: { name: ledger }, signal }, { accounts, transactions, balances }, progress, revoke) {
+async function write({ ledger: { name: ledger }, signal }, { accounts, transactions, balances }, progress, revoke, passesLimits) {
   /** @type {(kind: string, items: object[]) => Promise<Api.Results['results']>} */
   async function post(kind, items) {
     const results = [];
@@ -265,8 +288,10 @@ async function write({ ledger: { name: ledger }, signal }, { accounts, transacti
     }
   }
 
-  const results = await post('transactions', transactions.map(one => ({ ...one, line: undefined, asset: undefined })));
-  const refused = results.flatMap(({ problem }, i) => problem ? [{ line: transactions[i].line, detail: problem.detail }] : []);
+  const requests = transactions.map(one => ({ ...one, line: undefined, asset: undefined }));
+  const { flag, note } = passesLimits ? await askToPass(ledger, { submit: requests[0] }) : COUNTING;
+  const results = await post('transactions', requests.map(one => ({ ...one, ...flag })));
+  const refused = results.flatMap(({ problem }, i) => problem ? [{ line: transactions[i].line, detail: detailOf(problem) }] : []);
   const done = (/** @type {number} */ status) => count(results.filter(one => one.status === status).length);
   if (refused.length > 0) {
     revoke(refused.length);
@@ -276,5 +301,6 @@ async function write({ ledger: { name: ledger }, signal }, { accounts, transacti
     h(refused.length > 0 ? 'div.note.warning' : 'div.note', h('strong', refused.length > 0 ? 'Imported in part' : 'Imported'),
       h('p', `${done(201)} new, ${done(200)} already there, ${count(refused.length)} refused by the ledger. `,
         balances.slice(0, 5).map(({ account }, i) => [i > 0 ? ', ' : 'See ', toAccount(ledger, account)]), '.')),
+    !flag.pastLimits && note,
     refused.length > 0 && refusals(refused, signal));
 }

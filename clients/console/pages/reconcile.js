@@ -1,6 +1,7 @@
 // @ts-check
 // A bank's file beside the books. Each choice asks for a new preview, which shows the state as if it were saved.
 
+import { COUNTING, passing } from '../actions/past-limits.js';
 import { batch, preview, transfers, unlessApart } from '../actions/preview.js';
 import { path } from '../api.js';
 import { bankFileZone, previewOf, questions, refusals, settings, warning } from '../bank-file.js';
@@ -8,6 +9,7 @@ import { downloadingItems } from '../csv.js';
 import { action } from '../dialog.js';
 import { button, fact, field, form, h, later, put, valuesOf } from '../dom.js';
 import { amount, count, counted, figure, period, readMoney, typed } from '../format.js';
+import { transactionsOf } from '../lookup.js';
 import { groupsOf, matching, merged } from '../matching.js';
 import { table } from '../table.js';
 
@@ -16,6 +18,7 @@ const MOST_PREVIEWED = 1_000;
 /** @import { Choice, Tab } from '../matching.js' */
 /** @typedef {{file: File, answers: URLSearchParams, options: Record<string, string>, choices: Choice[], tab?: Tab}} Work */
 /** @typedef {NonNullable<Api.Reconciliation['statement']>} Statement */
+/** @typedef {Omit<Write, 'body'> & {body: any}} Proposed A request that the service proposes. */
 /** @typedef {(changed: Partial<Work>) => Promise<void>} Change */
 
 /**
@@ -284,22 +287,23 @@ function saving(ledger, result, ticked) {
     'Metadata updates': writes.filter(one => one.method === 'PATCH'), 'Lines and fees to book': booked, 'Bookings to reverse': reversed,
     'Accounts to open': opened,
   };
-  const items = [
-    ...opened.map(one => ({ open: one.body })),
-    ...reversed.map(one => ({ reverse: { ...one.body, transaction: decodeURIComponent(one.address.split('/').at(-2) ?? '') } })),
-    ...booked.map(one => ({ submit: one.body })),
-  ];
   return {
     title: `Save the reconciliation of ${statement.account}`,
     async review() {
+      const { flag, note } = await passingOf(ledger, booked, reversed);
+      /** @type {(write: Proposed) => Proposed} */
+      const flagged = write => booked.includes(write) || reversed.includes(write) ? { ...write, body: { ...write.body, ...flag } } : write;
+      const items = [...opened.map(one => ({ open: one.body })), ...itemsOf(booked.map(flagged), reversed.map(flagged))];
       if (items.length > 0) {
         await preview(batch(ledger, items.slice(0, MOST_PREVIEWED))).catch(unlessApart);
       }
 
       return {
-        label: `Save ${counted(writes.length, 'change')}`, writes, inPart: 'Only some changes were saved. Save again to finish.',
+        label: `Save ${counted(writes.length, 'change')}`, writes: writes.map(flagged),
+        inPart: 'Only some changes were saved. Save again to finish.',
         shown: [
           ticked > 0 && warning(`This does not save your selection of ${counted(ticked, 'item')}. Cancel, and press its button first.`),
+          note,
           bridge(statement),
           h('dl.facts.large', Object.entries(counts).map(([name, { length }]) => length > 0 && fact(name, count(length)))),
           booked.length > 0 && transfers(booked.flatMap(one => one.body.transfers).map(one => ({ ...one, asset: statement.asset }))),
@@ -307,4 +311,33 @@ function saving(ledger, result, ticked) {
       };
     },
   };
+}
+
+/** @param {Proposed} reversal */
+const originalOf = ({ address }) => decodeURIComponent(address.split('/').at(-2) ?? '');
+
+/** @type {(booked: Proposed[], reversed: Proposed[]) => Record<string, object>[]} */
+const itemsOf = (booked, reversed) => [
+  ...reversed.map(one => ({ reverse: { ...one.body, transaction: originalOf(one) } })),
+  ...booked.map(one => ({ submit: one.body })),
+];
+
+/**
+ * The bank's lines pass debit limits, as those of an import do.
+ * @param {string} ledger
+ * @param {Proposed[]} booked
+ * @param {Proposed[]} reversed
+ */
+async function passingOf(ledger, booked, reversed) {
+  const [sample] = itemsOf(booked, reversed);
+  if (sample === undefined) {
+    return COUNTING;
+  }
+
+  const originals = await transactionsOf(ledger, reversed.map(originalOf));
+  const debited = [
+    ...booked.flatMap(one => one.body.transfers).map(one => one.debit),
+    ...[...originals.values()].flatMap(one => one.transfers).map(one => one.credit),
+  ];
+  return passing(ledger, debited, sample);
 }

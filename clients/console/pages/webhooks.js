@@ -10,7 +10,10 @@ import { counted, time } from '../format.js';
 import { toAccount, toTransaction } from '../links.js';
 import { table } from '../table.js';
 
-const KINDS = ['posted', 'reserved', 'pending-posted', 'pending-voided', 'pending-expired', 'account-opened', 'metadata-changed'];
+const KINDS = [
+  'posted', 'reserved', 'pending-posted', 'pending-voided', 'pending-expired', 'account-opened', 'metadata-changed', 'limit-warning',
+];
+const OF_ACCOUNTS = ['synod.account-opened', 'synod.limit-warning'];
 
 /** @param {Page} page */
 export const webhooks = page => [
@@ -44,7 +47,8 @@ function webhook(page, shown) {
 /** @param {Pick<Api.Webhook, 'url' | 'prefix' | 'receipts' | 'balances'> & {kinds: string[]}} webhook */
 const settings = ({ url, prefix, kinds, receipts, balances }) => [
   fact('URL', url), fact('Accounts', prefix ? `${prefix}*` : 'all'),
-  fact('Events', kinds.join(', ') || 'all but metadata updates', receipts && ', with receipts', balances && ', with balances'),
+  fact('Events', kinds.join(', ') || 'all but metadata updates and limit warnings',
+    receipts && ', with receipts', balances && ', with balances'),
 ];
 
 /**
@@ -61,7 +65,7 @@ function failures(page, address, events) {
   return [
     h('div.heading', h('h3', counted(events.length, 'failed event')), resend('Resend all', counted(events.length, 'event'), address)),
     table('table.stacked', [
-      ['Event', 'name', one => [(one.type === 'synod.account-opened' ? toAccount : toTransaction)(page.ledger.name, one.subject),
+      ['Event', 'name', one => [(OF_ACCOUNTS.includes(one.type) ? toAccount : toTransaction)(page.ledger.name, one.subject),
         h('span.tag', one.type.replace('synod.', ''))]],
       ['Status', '', one => one.status],
       ['Failing since', '', one => time(one.failingSince)],

@@ -70,12 +70,38 @@ promise('an import that a limit cuts short is no longer called checked', async (
   await choose();
   await user.fill('Figure for bank', '-684');
   await user.fill('Date for these lines', '2025-03-02');
+  await user.tick('Count these lines against debit limits');
   has(await user.press(IMPORT), 'checked against your net change');
 
   const text = await user.press(IMPORT);
 
   has(text, 'Imported in part', 'not checked: 1 of the file’s lines did not enter the ledger');
   assert.doesNotMatch(text, /checked against/);
+});
+
+promise('an import, its undo and a reconciliation pass debit limits', async ({ visit }) => {
+  const { page, user, at, choose } = await begin(visit, 'past-limits', 'import');
+  const limits = [{ per: 'month', amount: '1000' }];
+  await Promise.all(['bank', 'expenses'].map(id => open.send('PATCH', `${at}/accounts/${id}`, { debitLimits: limits })));
+  const usedBy = async id => (await open.send('GET', `${at}/accounts/${id}`)).debitLimits[0].used;
+  const used = () => Promise.all(['bank', 'expenses'].map(usedBy));
+  await choose();
+  has(await user.press(IMPORT), '2 new, 0 already there, 0 refused');
+  assert.deepEqual(await used(), ['0', '0']);
+
+  const [{ id }] = (await open.send('GET', `${at}/transactions`)).transactions;
+  await read(page, `${at}/transactions/${encodeURIComponent(id)}`);
+  has(await user.press('Undo this import'), 'Debit limits neither refuse nor count this.');
+  has(await user.confirm('Reverse 2 transactions'), 'as you confirmed them');
+  assert.deepEqual(await used(), ['0', '0']);
+
+  await read(page, `${at}/reconcile`);
+  await user.choose('april.csv', 'Date,Text,Amount,Currency\n2025-04-15,Printer,-300.00,EUR\n');
+  await user.tick('Printer');
+  await user.press('Book');
+  has(await user.press('Save'), 'Debit limits neither refuse nor count this.', 'expenses bank 300.00 EUR');
+  has(await user.confirm(/^Save \d/), 'Done');
+  assert.deepEqual(await used(), ['0', '0']);
 });
 
 promise('Import uses an edited mapping, and asks if the categories were edited too', async ({ visit }) => {

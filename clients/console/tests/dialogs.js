@@ -17,6 +17,7 @@ const submit = (id, more, ...transfers) => shop => shop.send('POST', '/transacti
 const giveGrant = submit('gift', {}, { ...move('costs:fees', ADA, 5_00), expiresAt: '2098-01-01' });
 const schedule = submit('payout', { pending: { postAt: '2099-01-01' } }, move(ADA, 'bank', 3_00));
 const freeze = id => shop => shop.send('PATCH', `/accounts/${id}`, { status: 'frozen' });
+const limit = shop => shop.send('PATCH', `/accounts/${ADA}`, { debitLimits: [{ per: 'month', amount: '1000' }] });
 const addWebhook = (shop, front) => shop.send('PUT', '/webhooks/orders', { url: `${front.url}/events` });
 const breakWebhook = (shop, front) => addWebhook(shop, front).then(() => front.lie = failingWebhook);
 
@@ -62,8 +63,22 @@ const DIALOGS = [
     read: get(`/accounts/${ADA}`), has: { metadata: { name: 'Ada King' } },
   },
   {
-    press: 'Edit limits', at: `accounts/${ADA}`, fields: { Daily: '40', Monthly: '300' }, shows: ['none 40.00 EUR', 'none 300.00 EUR'],
-    read: get(`/accounts/${ADA}`), has: { debitLimits: [{ per: 'day', amount: '4000' }, { per: 'month', amount: '30000' }] },
+    press: 'Edit limits', at: `accounts/${ADA}`,
+    fields: { Daily: '40', Weekly: '90', Monthly: '300', 'Warn at': ['50', '60', '70'], 'Week begins': 'Sunday', 'Month begins': '31' },
+    shows: ['none 40.00 EUR, warns at 50%', 'none 90.00 EUR, from Sunday, warns at 60%', 'none 300.00 EUR, from day 31, warns at 70%'],
+    read: get(`/accounts/${ADA}`),
+    has: {
+      debitLimits: [
+        { per: 'day', amount: '4000', warnAtPercent: 50 },
+        { per: 'week', amount: '9000', startDay: 7, warnAtPercent: 60 },
+        { per: 'month', amount: '30000', startDay: 31, warnAtPercent: 70 },
+      ],
+    },
+  },
+  {
+    press: 'Adjust', at: `accounts/${ADA}`, given: [limit, submit('map', {}, move(ADA, BOOKS, 5_00))],
+    fields: { 'Extra amount': '2.50', 'Reset the used': true }, shows: ['Used 5.00 EUR 0.00 EUR', 'Left 5.00 EUR 12.50 EUR'],
+    read: get(`/accounts/${ADA}`), has: { debitLimits: [{ amount: '1000', extra: '250', used: '0' }] },
   },
   {
     press: 'Freeze', at: `accounts/${ADA}`, given: [schedule], fields: { 'Also void': true }, shows: ['voids 1 scheduled payment of 3.00'],
@@ -164,14 +179,14 @@ const DIALOGS = [
     press: 'New webhook', at: 'webhooks',
     fields: {
       Name: 'orders', URL: front => `${front.url}/events`, 'Only accounts': 'sales:', posted: [true, true], reserved: true, voided: true,
-      expired: true, opened: true, changed: true, receipts: true, balances: true,
+      expired: true, opened: true, changed: true, warning: true, receipts: true, balances: true,
     },
-    shows: ['/events', 'sales:*', 'posted, reserved,', 'metadata-changed, with receipts, with balances'],
+    shows: ['/events', 'sales:*', 'posted, reserved,', 'limit-warning, with receipts, with balances'],
     read: async (shop, front) => {
       const [one] = (await shop.send('GET', '/webhooks')).webhooks;
       return { ...one, url: one.url.replace(front.url, ''), kinds: one.kinds.length };
     },
-    has: { id: 'orders', url: '/events', prefix: 'sales:', kinds: 7, receipts: true, balances: true },
+    has: { id: 'orders', url: '/events', prefix: 'sales:', kinds: 8, receipts: true, balances: true },
   },
   { press: 'Resume', at: 'webhooks', given: [breakWebhook], read: asked('/orders/replay'), has: { isSent: true } },
   { press: 'Resend', source: 'label', at: 'webhooks', given: [breakWebhook], read: asked('/0.12/retry'), has: { isSent: true } },

@@ -3,19 +3,20 @@
 import assert from 'node:assert/strict';
 import { has, promise } from './harness.js';
 import { move } from './shop.js';
-import { daytimeZone } from './synod.js';
+import { daytimeZone, serve } from './synod.js';
 import { plain, unlucky } from './users.js';
 import { newLedger, open, read } from './world.js';
 
 const MIDNIGHT = '[^,]+, 0?0:00:00 GMT.[59]';
 
 /** A ledger in which `ada` has 500.00 EUR. */
-async function newWallet(name, debitLimits) {
-  const [pay, ada] = [await newLedger(name, { timeZone: daytimeZone() }), `/ledgers/${name}/accounts/ada`];
+async function newWallet(name, debitLimits, options) {
+  const [pay, ada] = [await newLedger(name, { timeZone: daytimeZone(), ...options }), `/ledgers/${name}/accounts/ada`];
   await pay('top-up', '50000');
   await open.send('PATCH', ada, { debitLimits });
   return {
     ada,
+    pay,
     spend: (id, amount, more) => pay(id, '', { transfers: [move('ada', 'cash', amount)], ...more }),
     limits: async () => ((await open.send('GET', ada)).debitLimits ?? []).map(one => `${one.per} ${one.amount} ${one.used}`),
   };
@@ -44,7 +45,7 @@ promise('an account shows its limits in the ledger’s zone, and they are set, c
   await user.press('Edit limits');
   await user.fill('Daily limit', '25');
   has(await user.press('Review'), '30.00 EUR of this day is already used, so debits are refused until');
-  assert.match(await plain(page).confirm('Save the limits'), /Daily limit ?reached .* 25\.00 EUR 30\.00 EUR 0\.00 EUR Monthly/);
+  assert.match(await plain(page).confirm('Save the limits'), /Daily limit ?reached .* 25\.00 EUR 30\.00 EUR 0\.00 EUR Adjust Monthly/);
   assert.deepEqual(await limits(), ['day 2500 3000', 'month 100000 3000']);
 
   for (const [day, month, expected] of [['0', '', ['day 0 3000']], ['', '', []]]) {
@@ -104,4 +105,161 @@ promise('no change of an account overwrites the limits that someone else has set
     has(await user.confirm(label), 'Done:');
     assert.deepEqual(await limits(), [`day ${5000 + i} ${i + 1}`, ...action === 'Edit limits' ? ['month 90000 0'] : []]);
   }
+});
+
+promise('editing one limit keeps the terms of the others, also of a period that the console does not know', async ({ visit, frontOf }) => {
+  const terms = [{ per: 'week', amount: '5000', startDay: 7, warnAtPercent: 80 }, { per: 'month', amount: '9000', startDay: 31 }];
+  const [{ ada }, front] = [await newWallet('kept-terms', terms), await frontOf(open)];
+  const page = await visit(front);
+  const user = plain(page);
+  has(await read(page, ada), 'Weekly limit from Sunday, warns at 80%', 'Monthly limit from day 31');
+  await user.press('Edit limits');
+  await page.getByRole('group', { name: 'Each day' }).getByLabel('Warn at').fill('90');
+  has(await user.press('Review'), 'Enter the amount of the daily limit');
+  await user.fill('Daily limit', '10');
+  await user.press('Review');
+  await user.confirm('Save the limits');
+  const saved = (await open.send('GET', ada)).debitLimits.map(one => [one.per, one.amount, one.startDay, one.warnAtPercent].join(' '));
+  assert.deepEqual(saved, ['day 1000  90', 'week 5000 7 80', 'month 9000 31 ']);
+
+  front.lie = (_, body) => body.replace('"per":"month"', '"per":"quarter"');
+  has(await read(page, ada), 'Limit per quarter from day 31');
+  await user.press('Edit limits');
+  await user.fill('Daily limit', '20');
+  await user.press('Review');
+  const [request] = await Promise.all([page.waitForRequest(one => one.method() === 'PATCH'), user.confirm('Save the limits')]);
+  assert.deepEqual(request.postDataJSON().debitLimits.at(-1), { ...terms[1], per: 'quarter' });
+});
+
+promise('a period gets an extra amount, and two people reset it once', async ({ visit, frontOf }) => {
+  const [{ ada, spend, limits }, front] = [await newWallet('this-period', [{ per: 'day', amount: '10000' }]), await frontOf(open)];
+  const [page, other] = [await visit(front), await visit(open)];
+  const [user, colleague] = [unlucky(page, front), plain(other)];
+  await spend('hotel', 100_00);
+  await read(page, ada);
+  await user.press('Adjust');
+  has(await user.press('Review'), 'Nothing has changed');
+  await user.fill('Extra amount', '25');
+  has(await user.press('Review'), 'Extra 0.00 EUR 25.00 EUR', 'Left 0.00 EUR 25.00 EUR');
+  has(await user.confirm('Adjust this day'), 'Done:', '100.00 EUR + 25.00 EUR extra 100.00 EUR 25.00 EUR');
+
+  await read(other, ada);
+  for (const one of [user, colleague]) {
+    await one.press('Adjust');
+    await one.tick('Reset the used amount');
+    has(await one.press('Review'), 'Used 100.00 EUR 0.00 EUR', 'Left 25.00 EUR 125.00 EUR');
+  }
+
+  await user.confirm('Adjust this day');
+  await spend('taxi', 30_00);
+  has(await colleague.confirm('Adjust this day'), '+ 25.00 EUR extra 30.00 EUR 95.00 EUR');
+  assert.deepEqual(await limits(), ['day 10000 3000']);
+});
+
+for (const shards of [1, 7]) {
+  promise(`a correction neither meets a limit nor uses it up: ${shards} shards`, async ({ visit }) => {
+    const name = `corrected-${shards}`;
+    const [{ spend, limits }, page] = [await newWallet(name, [{ per: 'day', amount: '10000' }], { shards }), await visit(open)];
+    const user = plain(page);
+    await spend('hotel', 80_00);
+    await read(page, `/ledgers/${name}/transactions/hotel`);
+    await user.press('Correct');
+    await user.fill('Amount', '70');
+    has(await user.press('Review'), 'Debit limits neither refuse nor count this.');
+    has(await user.confirm('Correct to 70.00 EUR'), 'as you confirmed them');
+    assert.deepEqual(await limits(), ['day 10000 8000']);
+  });
+}
+
+promise('a correction counts, and says so, where the service refuses pastLimits', async ({ visit }) => {
+  const server = await serve('format-10', '--max-format', '10');
+  const send = (method, address, body) => server.send(method, `/ledgers/old${address}`, body);
+  await send('PUT', '', { timeZone: daytimeZone() });
+  await send('POST', '/accounts', ['ada', 'shop'].map(id => ({ id, asset: 'EUR/2', overdraft: 'unlimited' })));
+  await send('PATCH', '/accounts/ada', { debitLimits: [{ per: 'day', amount: '10000' }] });
+  await send('POST', '/transactions', { id: 'hotel', transfers: [move('ada', 'shop', 80_00)] });
+  const page = await visit(server);
+  const user = plain(page);
+  await read(page, '/ledgers/old/transactions/hotel');
+  await user.press('Correct');
+  await user.fill('Amount', '70');
+  assert.match(await user.press('Review'), new RegExp(`has 20.00 EUR left of its limit.* resets at ${MIDNIGHT}`));
+  await user.fill('Amount', '15');
+  has(await user.press('Review'), 'This counts against debit limits', 'The service refused pastLimits.');
+  has(await user.confirm('Correct to 15.00 EUR'), 'as you confirmed them');
+  assert.equal((await send('GET', '/accounts/ada')).debitLimits[0].used, '9500');
+  await page.close();
+  await server.stop();
+});
+
+promise('a reversal or a new transaction counts against a limit, unless the user says otherwise', async ({ visit }) => {
+  const [{ ada, pay, limits }, page] = [await newWallet('mistakes', [{ per: 'day', amount: '10000' }]), await visit(open)];
+  const user = plain(page);
+  await pay('mistake', '20000');
+  await read(page, '/ledgers/mistakes/transactions/mistake');
+  await user.press('Refund');
+  await user.fill('Reason', 'Wrong customer');
+  const refusal = await user.press('Review');
+  has(refusal, 'has 100.00 EUR left of its limit', 'press ‘Adjust’');
+  assert.doesNotMatch(refusal, /pastLimits|pastOverdraft|--past/);
+  await user.tick('Do not count against debit limits');
+  has(await user.press('Review'), 'Debit limits neither refuse nor count this.');
+  has(await user.confirm('Refund 200.00 EUR'), 'as you confirmed them');
+
+  await read(page, ada);
+  await user.press('New transaction');
+  await user.fill('Credit', 'cash');
+  await user.fill('Amount', '150');
+  await user.tick('Do not count against debit limits');
+  await user.press('Review');
+  has(await user.confirm('Post 150.00 EUR'), 'as you confirmed them');
+  assert.deepEqual(await limits(), ['day 10000 0']);
+});
+
+promise('a warning shows in the live activity, on its account, and in the list of accounts near their limits', async ({ visit }) => {
+  const [{ ada, spend }, page] = [await newWallet('warned', [{ per: 'day', amount: '10000', warnAtPercent: 80 }]), await visit(open)];
+  const user = plain(page);
+  await spend('lunch', 79_99);
+  assert.doesNotMatch(await read(page, ada), /warning/);
+  await read(page, '/ledgers/warned');
+  await spend('gum', 1);
+  await page.locator('.live li', { hasText: /ada.*80\.00.*used.*Daily limit of 100\.00.*warning/ }).waitFor();
+  assert.match(await read(page, ada), /Daily limit ?warning/);
+
+  await read(page, '/ledgers/warned/accounts');
+  await user.fill('Limit used', '80');
+  const listed = await user.press('Show');
+  assert.match(listed, /ada Daily limit: 80\.00 of 100\.00 ?warning/);
+  assert.doesNotMatch(listed, /cash/);
+  await user.fill('Limit used', '81');
+  has(await user.press('Show'), 'No account matches.');
+});
+
+promise('a debit-normal account says that its limits cap what comes in', async ({ visit }) => {
+  const [, page] = [await newWallet('till', []), await visit(open)];
+  const user = plain(page);
+  await read(page, '/ledgers/till/accounts/cash');
+  has(await user.press('Edit limits'), 'These limits cap what comes in');
+  await user.fill('Daily limit', '10');
+  has(await user.press('Review'), 'These limits cap what comes in');
+  has(await user.confirm('Save the limits'), 'Done:', 'These limits cap what comes in');
+  await user.unfold('Explain a decline');
+  await user.fill('Declined amount', '50');
+  has(await user.press('Explain'), 'The account had enough money');
+
+  await read(page, '/ledgers/till/accounts/ada');
+  assert.doesNotMatch(await user.press('Edit limits'), /comes in/);
+});
+
+promise('a new account shows the limits that the chart gives it', async ({ visit }) => {
+  const [, page] = [await newLedger('agents'), await visit(open)];
+  const user = plain(page);
+  const debitLimits = [{ per: 'week', amount: '2000', warnAtPercent: 75 }];
+  await open.send('PUT', '/ledgers/agents/chart', { rules: [{ accounts: 'agents:*', asset: 'EUR/2', debitLimits }, { accounts: '*' }] });
+  await read(page, '/ledgers/agents/accounts');
+  await user.press('New account');
+  await user.fill('Id,', 'agents:7');
+  has(await user.sees(), 'Weekly limit 20.00 EUR, from Monday, warns at 75%');
+  has(await user.press('Review'), 'Weekly limit 20.00 EUR, from Monday, warns at 75%');
+  has(await user.confirm('Open agents:7'), 'Debit limits', 'Weekly limit from Monday, warns at 75%');
 });

@@ -227,11 +227,25 @@ async function* orders(page, user, at) {
 }
 
 async function* limits(page, user, at) {
-  const debitLimits = [{ per: 'day', amount: '500' }, { per: 'month', amount: '50000' }];
+  const debitLimits = [
+    { per: 'day', amount: '500' }, { per: 'week', amount: '600', warnAtPercent: 80 }, { per: 'month', amount: '50000', startDay: 15 },
+  ];
   await locked.send('PATCH', `${at}/accounts/customers:17`, { debitLimits }, keys.admin);
   await locked.send('POST', `${at}/transactions`, { id: 'map', transfers: [move('customers:17', 'sales:books', 5_00)] }, keys.admin);
   await read(page, `${at}/accounts/customers:17`);
   yield 'limits';
   await user.press('Edit limits');
   yield 'edit-limits';
+  await user.press('Cancel');
+  await user.button('Adjust').first().click();
+  await user.fill('Extra amount', '20');
+  yield 'adjust-limit';
+  await user.press('Review');
+  await user.confirm('Adjust this day');
+  yield 'adjusted-limit';
+  await read(page, `${at}/accounts?limitUsedPercent=50`);
+  yield 'accounts-near-limits';
+  await read(page, `${at}/accounts/bank`);
+  await user.press('Edit limits');
+  yield 'edit-limits-debit-normal';
 }
