@@ -19,7 +19,8 @@ internal sealed class Calls(SynodClient client, LedgerName ledger)
             "accounts.openMany" => await client.SubmitBatchAsync(ledger, [.. first!.AsArray().Select(Commands.Open)]),
             "accounts.get" => await client.ReadAccountAsync(ledger, first.As<AccountId>()),
             "accounts.change" => await client.ChangeAccountAsync(ledger, Commands.AccountChange(first, second)),
-            "accounts.list" => await client.FindAccountsAsync(ledger, AccountQueryOf(first), first.Get<int?>("limit") ?? 1000).ToListAsync(),
+            "accounts.list" =>
+                await client.FindAccountsAsync(ledger, AccountQueryOf(first), first.Get<int?>("limit") ?? 1000).ToListAsync(),
             "chart" => await client.ReadChartAsync(ledger),
             "setChart" => await client.SetChartAsync(ledger, first.Get<ChartRule[]>("rules"), first.Get<int?>("revision")),
             "grants.list" => await client.ListGrantsAsync(ledger, GrantQueryOf(first), first.Get<int>("limit")).ToListAsync(),
