@@ -47,7 +47,7 @@ internal sealed class OlderSilos : IOutgoingGrainCallFilter
     {
         if (IsValidBatch(context, _ => true))
         {
-            return ExtendedOptions.FindLimitFeature((IReadOnlyList<Command>)context.Request.GetArgument(0)!);
+            return StoreFeature.FindLimitFeature((IReadOnlyList<Command>)context.Request.GetArgument(0)!);
         }
 
         var isLimitingChart = context.InterfaceMethod.DeclaringType == typeof(ILedgerGrain)

@@ -88,22 +88,22 @@ public sealed class LedgerCalendar
         return (BeginOf(date), BeginOf(date.Day == 1 ? date : date.AddDays(1 - date.Day).AddMonths(1)));
     }
 
-    /// <summary>The first midnight after a moment that begins the start day of a limit per week or month.</summary>
-    internal Timestamp NextStartOf(DebitLimit limit, Timestamp moment)
+    /// <summary>The first midnight after a moment that begins a day of the week: 1 is Monday, and 7 Sunday.</summary>
+    internal Timestamp NextWeekdayAfter(Timestamp moment, int weekday) => NextAfter(moment, day => (int)day.DayOfWeek == weekday % 7);
+
+    /// <summary>The first midnight after a moment that begins a day of the month, or the last day of a month that is shorter.</summary>
+    internal Timestamp NextDayOfMonthAfter(Timestamp moment, int number) =>
+        NextAfter(moment, day => day.Day == Math.Min(number, DateTime.DaysInMonth(day.Year, day.Month)));
+
+    private Timestamp NextAfter(Timestamp moment, Func<DateOnly, bool> isWanted)
     {
-        var start = limit.StartDay ?? 1;
         var date = NextDayAfter(moment);
-        while (!IsStart(date))
+        while (!isWanted(date))
         {
             date = date.AddDays(1);
         }
 
         return BeginOf(date);
-
-        // DayOfWeek has 0 for Sunday, which is day 7.
-        bool IsStart(DateOnly day) => limit.Per == LimitPeriod.Week
-            ? (int)day.DayOfWeek == start % 7
-            : day.Day == Math.Min(start, DateTime.DaysInMonth(day.Year, day.Month));
     }
 
     private DateOnly NextDayAfter(Timestamp moment)

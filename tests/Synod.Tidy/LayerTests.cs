@@ -41,6 +41,7 @@ public class LayerTests
     // The allowed upward references, each with its reason.
     private static readonly Dictionary<string, string> Upward = new()
     {
+        ["./Refusal -> Accounts/AccountDebitLimit"] = "a refusal shows the limit that a debit would exceed",
         ["Accounts/Account -> Transactions/Held"] = "an account shows what is held of it, and a hold has transfers between accounts",
         ["Entries/AuthorsNamed -> Blocks/Block"] = "the entry names authors by runs of a block's entries, of which a block has a limit",
         ["Failover/StandbyGrain -> Shards/ShardGrain"] = "a standby has the key of its shard's grain",

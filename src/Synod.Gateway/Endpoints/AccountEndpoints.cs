@@ -44,7 +44,10 @@ internal static class AccountEndpoints
                 QueryDoc.Accounts, QueryDoc.EffectiveBefore, QueryDoc.Known, QueryDoc.Prefix, QueryDoc.Search, QueryDoc.Asset,
                 QueryDoc.Limit, QueryDoc.Cursor, QueryDoc.Text, QueryDoc.AccountPair, QueryDoc.Match, QueryDoc.LimitUsedPercent,
             ],
-            Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound, ProblemType.EffectiveInFuture, ProblemType.UpgradeIncomplete],
+            Problems =
+            [
+                ProblemType.LedgerNotFound, ProblemType.AccountNotFound, ProblemType.EffectiveInFuture, ProblemType.UpgradeIncomplete,
+            ],
         });
         // The first sum is written just after it has filled the heap with a copy of all totals.
         GatewayJson.Load<BalanceList>();

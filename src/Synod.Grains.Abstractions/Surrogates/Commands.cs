@@ -106,7 +106,7 @@ internal sealed class CommandConverters :
         }
 
         var limiting = new LimitingChange(value.Overdraft, value.Status, value.Metadata, value.DebitLimits?.ToArray(), value.ThisPeriod);
-        return ExtendedOptions.FindLimitFeature([value]) is null ? empty with { Limiting = limiting } : empty with { Extended = limiting };
+        return StoreFeature.FindLimitFeature([value]) is null ? empty with { Limiting = limiting } : empty with { Extended = limiting };
     }
 
     public SubmitTransaction ConvertFromSurrogate(in SubmitTransactionSurrogate surrogate) =>

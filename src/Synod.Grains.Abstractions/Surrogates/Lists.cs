@@ -14,7 +14,8 @@ internal record struct SumFilterSurrogate(
 internal record struct AccountListSurrogate(ListedAccount[] Accounts, AccountId? Next, ulong[]? Heights);
 
 [GenerateSerializer, Immutable, Alias("synod.ListedAccount")]
-internal record struct ListedAccountSurrogate(int Shard, Account Account, Hold[]? Holds, Metadata? Metadata, DebitLimitUsage[]? DebitLimits);
+internal record struct ListedAccountSurrogate(
+    int Shard, Account Account, Hold[]? Holds, Metadata? Metadata, DebitLimitUsage[]? DebitLimits);
 
 [GenerateSerializer, Immutable, Alias("synod.AccountSum")]
 internal record struct AccountSumSurrogate(string Group, Asset Asset, long Accounts, byte[] Debits, byte[] Credits, byte[]? Opening);
@@ -88,7 +89,11 @@ internal sealed class ListConverters :
         new([.. value.Accounts], value.Next, value.Heights?.ToArray());
 
     public ListedAccount ConvertFromSurrogate(in ListedAccountSurrogate surrogate) =>
-        new(surrogate.Shard, surrogate.Account, surrogate.Holds ?? []) { Metadata = surrogate.Metadata, DebitLimits = surrogate.DebitLimits };
+        new(surrogate.Shard, surrogate.Account, surrogate.Holds ?? [])
+        {
+            Metadata = surrogate.Metadata,
+            DebitLimits = surrogate.DebitLimits,
+        };
 
     public ListedAccountSurrogate ConvertToSurrogate(in ListedAccount value) =>
         new(value.Shard, value.Account, HoldConverters.Sent(value.Holds), value.Metadata, value.DebitLimits?.ToArray());

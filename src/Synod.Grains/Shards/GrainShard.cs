@@ -144,7 +144,7 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
             Times?.Forget(_name);
             return null;
         }
-        catch (ArgumentException) when (ExtendedOptions.FindLimitFeature(sent) is { } feature && AreWellFormed(sent))
+        catch (ArgumentException) when (StoreFeature.FindLimitFeature(sent) is { } feature && AreWellFormed(sent))
         {
             // A leader of 1.9 has joined since the format's gate was passed. It finds such a command malformed, and executes none.
             var older = UpgradeIncompleteException.Of(feature, NameOfLeader());

@@ -97,6 +97,17 @@ public sealed record StoreFeature(int Format, string Name)
     /// <summary>The feature with the higher format, or the first if both have the same.</summary>
     public static StoreFeature? Newer(StoreFeature? one, StoreFeature? other) => one is null || other?.Format > one.Format ? other : one;
 
+    /// <summary>The first feature of debit limits in the commands that a silo of 1.9 does not know; null for none.</summary>
+    public static StoreFeature? FindLimitFeature(IReadOnlyList<Command> commands)
+    {
+        if (commands is TransactionBatch batch)
+        {
+            return !batch.ArePostings && HavePastLimits(batch) ? PastLimits : null;
+        }
+
+        return commands.Select(LimitFeatureOf).FirstOrDefault(feature => feature is not null);
+    }
+
     /// <summary>The feature of the first of these limits that version 1.9 does not know; null if it knows all.</summary>
     internal static StoreFeature? OfExtended(IEnumerable<DebitLimit> limits)
     {
@@ -114,4 +125,14 @@ public sealed record StoreFeature(int Format, string Name)
     public string DescribeRaiseFrom(int before) =>
         $"The store's format rises from {before} to {Format}, because of {Name}. "
         + $"Versions that do not read format {Format} can no longer open the store.";
+
+    private static StoreFeature? LimitFeatureOf(Command command) => command switch
+    {
+        ChangeAccount { ThisPeriod: not null } => ThisPeriod,
+        ChangeAccount { DebitLimits: { } limits } => OfExtended(limits),
+        _ => ExtendedOptions.IsPastLimits(command) ? PastLimits : null,
+    };
+
+    private static bool HavePastLimits(TransactionBatch batch) =>
+        Enumerable.Range(0, batch.Count).Any(number => batch.OptionsOf(number) is { PastLimits: true });
 }

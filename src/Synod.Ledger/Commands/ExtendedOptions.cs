@@ -29,17 +29,6 @@ public static class ExtendedOptions
     public static bool HaveDebitLimits(IReadOnlyList<Command> commands) =>
         commands is not TransactionBatch && commands.Any(one => one is ChangeAccount { DebitLimits: not null });
 
-    /// <summary>The first feature of debit limits in the commands that a silo of 1.9 does not know; null for none.</summary>
-    public static StoreFeature? FindLimitFeature(IReadOnlyList<Command> commands)
-    {
-        if (commands is TransactionBatch batch)
-        {
-            return !batch.ArePostings && HavePastLimits(batch) ? StoreFeature.PastLimits : null;
-        }
-
-        return commands.Select(LimitFeatureOf).FirstOrDefault(feature => feature is not null);
-    }
-
     internal static bool IsPastLimits(Command command) => ((command as DecideTransaction)?.Transaction ?? command)
         is SubmitTransaction { PastLimits: true } or ReverseTransaction { PastLimits: true } or PrepareTransaction { PastLimits: true };
 
@@ -58,16 +47,6 @@ public static class ExtendedOptions
     /// <summary>True if a transaction has one of those options that its own entry records.</summary>
     internal static bool AreInEntryOf(SubmitTransaction submit) =>
         submit is { Total: not null } or { Bounds: not null } or { Pending.PostAt: not null } or { Expiries: not null };
-
-    private static StoreFeature? LimitFeatureOf(Command command) => command switch
-    {
-        ChangeAccount { ThisPeriod: not null } => StoreFeature.ThisPeriod,
-        ChangeAccount { DebitLimits: { } limits } => StoreFeature.OfExtended(limits),
-        _ => IsPastLimits(command) ? StoreFeature.PastLimits : null,
-    };
-
-    private static bool HavePastLimits(TransactionBatch batch) =>
-        Enumerable.Range(0, batch.Count).Any(number => batch.OptionsOf(number) is { PastLimits: true });
 
     // A method of its own, so that postings do not allocate its closure.
     private static bool HaveReplacements(TransactionBatch batch) =>

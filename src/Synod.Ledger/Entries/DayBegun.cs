@@ -39,8 +39,12 @@ internal readonly record struct PeriodEnds(Timestamp Day, Timestamp Month)
     }
 
     /// <summary>The end of a limit's period that would begin at a time; null if that needs a calendar, and there is none.</summary>
-    public Timestamp? EndOf(DebitLimit limit, Timestamp time, LedgerCalendar? calendar) =>
-        limit.HasOwnPeriods ? calendar?.NextStartOf(limit, time) : At(time, calendar)?.Of(limit.Per);
+    public Timestamp? EndOf(DebitLimit limit, Timestamp time, LedgerCalendar? calendar) => limit switch
+    {
+        { HasOwnPeriods: false } => At(time, calendar)?.Of(limit.Per),
+        { Per: LimitPeriod.Week } => calendar?.NextWeekdayAfter(time, limit.StartDay ?? 1),
+        _ => calendar?.NextDayOfMonthAfter(time, limit.StartDay ?? 1),
+    };
 
     /// <summary>True if these ends may follow earlier ones at a time, in any time zone.</summary>
     public bool MayFollow(PeriodEnds before, Timestamp time) => before.Day <= time && Day <= Month

@@ -321,7 +321,7 @@ public abstract partial class LedgerService : ILedgerService
     /// <summary>The newest feature for which an older leader could not read one of the commands; null for none.</summary>
     private static StoreFeature? FeatureOf(IReadOnlyList<Command> commands)
     {
-        if (ExtendedOptions.FindLimitFeature(commands) is { } feature)
+        if (StoreFeature.FindLimitFeature(commands) is { } feature)
         {
             return feature;
         }
