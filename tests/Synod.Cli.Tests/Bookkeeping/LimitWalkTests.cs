@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 using Microsoft.Extensions.Time.Testing;
 using Synod.Client;
 using Synod.Ledger;
@@ -7,14 +8,15 @@ using Xunit.Abstractions;
 namespace Synod.Cli.Tests;
 
 /// <summary>
-/// A random life of debit limits against <see cref="LimitModel"/>, from 26 March to 2 April 2027 in Prague: through midnights, the
-/// beginning of summer time, a month's end and restarts. PROPERTY_SEED selects other walks.
+/// A random life of debit limits against <see cref="LimitModel"/>, around three ends of months in Prague: through midnights, weeks,
+/// anniversaries on the 31st, the beginning of summer time, and restarts. PROPERTY_SEED selects other walks.
 /// </summary>
 [Trait("Tier", "Long")]
 public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
 {
     private static readonly LedgerName Bank = LedgerName.Parse("bank");
-    private static readonly LimitPeriod[] Periods = [LimitPeriod.Day, LimitPeriod.Month];
+    private static readonly LimitPeriod[] Periods = [LimitPeriod.Day, LimitPeriod.Week, LimitPeriod.Month];
+    private static readonly Asset Euro = Asset.Parse("EUR/2");
     private static readonly ShardLayout Four = new(4, 1);
 
     // With four shards, Ada's wallet, her card and the giver of her grants share one. Bob is on another.
@@ -26,6 +28,17 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
     private static readonly AccountId[] Payers = [Ada, AccountId.Parse("ada:card"), Bob];
     private static readonly AccountId[] Accounts = [.. Payers, Promo];
 
+    // The first day and the length of each run of the application.
+    private static readonly (int Month, int Day, int Days)[] Runs = [(2, 26, 4), (3, 26, 3), (3, 29, 4), (4, 29, 3)];
+
+    private static readonly ChartRule Agents = new("ada:agents:*")
+    {
+        Asset = Euro,
+        Overdraft = Overdraft.Unlimited,
+        DebitLimits = [new(LimitPeriod.Week, new(25)) { WarnAtPercent = 50 }, new(LimitPeriod.Month, new(60)) { StartDay = 31 }],
+    };
+
+    private readonly List<AccountId> _accounts = [.. Accounts];
     private readonly Scratch _directory = new();
     private readonly LimitModel _model = new();
     private readonly List<(SubmitTransaction Transaction, DateTime Expiry)> _open = [];
@@ -47,29 +60,39 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
     [Theory]
     [InlineData(1)]
     [InlineData(4)]
-    public async Task API_mirror_and_audit_agree_with_the_model(int shards)
+    public async Task API_events_mirror_and_audit_agree_with_the_model(int shards)
     {
         _layout = shards == 1 ? new(1) : Four;
         var clock = new FakeTimeProvider(_model.Now);
         var ledger = new LedgerDeclaration(Bank) { Shards = shards, Together = _layout.Together, TimeZone = "Europe/Prague" };
-        foreach (var until in (int[])[2, 5, 7])
+        foreach (var (month, day, days) in Runs)
         {
+            var start = new DateTime(2027, month, day, 9, 0, 0, DateTimeKind.Utc);
+            _model.MoveTo(start > _model.Now ? start : _model.Now);
+            clock.SetUtcNow(_model.Now);
             await using var app = _app = await ClockedApplication.StartAsync(_directory.Data, clock, ledger);
-            await Client.OpenAccountsAsync(
-                Bank, [.. Accounts.Select(id => new OpenAccount(id, Asset.Parse("EUR/2")) { Overdraft = Overdraft.Unlimited })]);
-            while (_model.Now < clock.Start.AddDays(until))
+            await Client.AcceptClockAsync();
+            await Client.SetChartAsync(Bank, [Agents, new("*")]);
+            await Client.OpenAccountsAsync(Bank, [.. Accounts.Select(id => new OpenAccount(id, Euro) { Overdraft = Overdraft.Unlimited })]);
+            await ExpireAsync();
+            while (_model.Now < start.AddDays(days))
             {
                 _model.Step++;
                 await (_random.Next(Effort.Of(16, 60)) == 0 ? PassTimeAsync(clock) : StepAsync());
                 await CompareAccountsAsync();
             }
 
+            await CompareWarningsAsync();
             await CompareMirrorAsync();
         }
 
         output.WriteLine($"{_model.Step} steps: {string.Join(", ", _seen.Select(kind => $"{kind.Value} {kind.Key}"))}");
         Assert.Superset(
-            new HashSet<string> { "payment", "payment refused", "successor", "refund", "grant", "capture", "void", "expiry" },
+            new HashSet<string>
+            {
+                "payment", "payment refused", "successor", "refund", "grant", "capture", "void", "expiry", "payment past limits",
+                "successor past limits", "extra", "reset", "agent", "agent refused", "list", "Day warning", "Week warning", "Month warning",
+            },
             _seen.Keys.ToHashSet());
         await CliRun.AssertAuditAsync(_directory.Data);
         await Following.RunAsync("", $"backup --data {_directory.Data} -o {_directory["backup"]}");
@@ -77,7 +100,7 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
         await CliRun.AssertAuditAsync(_directory["copy"]);
     }
 
-    private Task StepAsync() => _random.Next(20) switch
+    private Task StepAsync() => _random.Next(24) switch
     {
         _ when _model.Step <= Accounts.Length => ChangeLimitsAsync(Accounts[_model.Step - 1]),
         0 => ChangeLimitsAsync(Pick(Accounts)),
@@ -86,16 +109,24 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
         4 when _sent.Count > 0 => RetryAsync(_sent[_random.Next(Math.Max(0, _sent.Count - 20), _sent.Count)]),
         >= 5 and < 9 when _open.Count > 3 => EndAsync(Pick(_open).Transaction),
         >= 9 and < 13 when _open.Count > 0 => SubmitAsync("successor", NextPayment(Pick(_open).Transaction)),
+        13 => ChangePeriodAsync(Pick(_accounts)),
+        14 => PayAsAgentAsync(AccountId.Parse($"ada:agents:{_random.Next(8)}")),
+        15 => CompareListAsync(_random.Next(4) == 0 ? 0 : _random.Next(101)),
         _ => SubmitAsync("payment", NextPayment(replaced: null)),
     };
 
     // All times are whole minutes, and expiries half a minute later, so the microseconds between blocks decide nothing.
     private async Task PassTimeAsync(FakeTimeProvider clock)
     {
-        var midnight = _model.EndOf(LimitPeriod.Day);
+        var midnight = _model.Midnight;
         var later = _model.Now.AddMinutes(_random.Next(1, 12 * 60));
-        _model.Now = later < midnight ? later : midnight.AddMinutes(_model.Now < midnight.AddMinutes(-1) ? _random.Next(-1, 1) : 0);
+        _model.MoveTo(later < midnight ? later : midnight.AddMinutes(_model.Now < midnight.AddMinutes(-1) ? _random.Next(-1, 1) : 0));
         clock.SetUtcNow(_model.Now);
+        await ExpireAsync();
+    }
+
+    private async Task ExpireAsync()
+    {
         foreach (var (expired, _) in _open.FindAll(open => open.Expiry < _model.Now))
         {
             await Eventually.ReadAsync(() => Client.ReadTransactionAsync(Bank, expired.Id), read => read.Resolution is not null);
@@ -105,11 +136,72 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
 
     private async Task ChangeLimitsAsync(AccountId account)
     {
-        _model.SetLimit(account, LimitPeriod.Day, _random.Next(5) == 0 ? null : _random.Next(0, 300));
-        _model.SetLimit(account, LimitPeriod.Month, _random.Next(4) == 0 ? null : _random.Next(200, 1_500));
-        var limits = LimitedPeriods(account).Select(per => new DebitLimit(per, new Amount((uint)_model.LimitOf(account, per)!)));
-        await Client.ChangeAccountAsync(Bank, new(account, null) { DebitLimits = [.. limits] });
+        // Half of the limits keep their terms, apart from the start day.
+        var present = _model.Read(account);
+        DebitLimit[] limits = [.. Periods.Where(_ => _random.Next(5) > 0).Select(NextLimit)];
+        _model.SetLimits(account, limits);
+        await Client.ChangeAccountAsync(Bank, new(account, null) { DebitLimits = [.. Enumerable.Reverse(limits)] });
         Note("change");
+
+        DebitLimit NextLimit(LimitPeriod per)
+        {
+            var most = per switch { LimitPeriod.Day => 250, LimitPeriod.Week => 600, _ => 900 };
+            var limit = Array.Find(present, one => one.Per == per) is { } kept && _random.Next(2) == 0
+                ? new DebitLimit(per, kept.Amount) { WarnAtPercent = kept.WarnAtPercent }
+                : new DebitLimit(per, new((uint)_random.Next(most))) { WarnAtPercent = _random.Next(4) == 0 ? null : _random.Next(1, 101) };
+            int?[] days = per switch
+            {
+                LimitPeriod.Day => [null],
+                LimitPeriod.Week => [null, 2, 4, 6, 7],
+                _ => [null, 28, 30, 31, 31],
+            };
+            return limit with { StartDay = Pick(days) };
+        }
+    }
+
+    // The change is sent twice, and must be applied once.
+    private async Task ChangePeriodAsync(AccountId account)
+    {
+        var read = await Client.ReadAccountAsync(Bank, account);
+        if (read.DebitLimits is not { } limits)
+        {
+            return;
+        }
+
+        var limit = Pick(limits);
+        var isReset = _random.Next(2) == 0;
+        var period = new PeriodChange(limit.Per, limit.ResetsAt)
+        {
+            Reset = isReset,
+            Extra = isReset && _random.Next(2) == 0 ? null : new Amount(20 * (uint)_random.Next(4)),
+        };
+        _model.ChangePeriod(account, period);
+        var change = new ChangeAccount(account, read.Revision) { ThisPeriod = period };
+        var first = await Client.ChangeAccountAsync(Bank, change);
+        Assert.Equal(first.Revision, (await Client.ChangeAccountAsync(Bank, change)).Revision);
+        Note(isReset ? "reset" : "extra");
+    }
+
+    // An agent's first accepted payment opens its account, with the chart's limits.
+    private async Task PayAsAgentAsync(AccountId agent)
+    {
+        var isNew = !_accounts.Contains(agent);
+        if (isNew)
+        {
+            _model.SetLimits(agent, Agents.DebitLimits!);
+        }
+
+        var payment = new SubmitTransaction(NewId, new Transfer(agent, Pick(Payers), NextAmount()));
+        var refusing = _model.Submit(payment, _ => false);
+        await ExpectAsync("agent", refusing, () => Client.SubmitAsync(Bank, payment));
+        if (isNew && refusing is null)
+        {
+            _accounts.Add(agent);
+        }
+        else if (isNew)
+        {
+            _model.SetLimits(agent, []);
+        }
     }
 
     private SubmitTransaction NextPayment(SubmitTransaction? replaced)
@@ -120,6 +212,7 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
         {
             Pending = _random.Next(5) < 2 ? null : new PendingTerms((long)(NextExpiry() - _model.Now).TotalSeconds),
             PastOverdraft = _random.Next(15) == 0,
+            PastLimits = _random.Next(6) == 0,
             Replaces = replaced?.Id,
         };
     }
@@ -127,8 +220,9 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
     private async Task SubmitAsync(string kind, SubmitTransaction transaction)
     {
         var home = _layout.ShardOf(transaction.Transfers[0].Debit);
-        var isDone = _model.TrySubmit(transaction, payer => _layout.ShardOf(payer) != home);
-        await ExpectAsync(kind, isDone, () => Client.SubmitAsync(Bank, transaction));
+        var refusing = _model.Submit(transaction, payer => _layout.ShardOf(payer) != home);
+        var isDone = refusing is null;
+        await ExpectAsync(transaction.PastLimits ? kind + " past limits" : kind, refusing, () => Client.SubmitAsync(Bank, transaction));
         _sent.Add((transaction, isDone));
         if (!isDone)
         {
@@ -150,7 +244,7 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
     {
         if (sent.IsDone)
         {
-            Assert.False((await Client.SubmitAsync(Bank, sent.Transaction)).IsNew);
+            Assert.False((await Client.SubmitAsync(Bank, sent.Transaction with { PastLimits = _random.Next(2) == 0 })).IsNew);
             Note("repeat");
         }
         else if (sent.Transaction is { Replaces: null, Expiries: null })
@@ -163,11 +257,19 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
     private async Task RefundAsync(SubmitTransaction original)
     {
         var (payer, payee, amount) = original.Transfers[0];
-        var refund = new SubmitTransaction(NewId, new Transfer(payee, payer, amount)) { PastOverdraft = _random.Next(4) == 0 };
-        var isDone = _model.TrySubmit(refund, _ => false);
-        var reversal = new ReverseTransaction(refund.Id, original.Id) { PastOverdraft = refund.PastOverdraft };
-        await ExpectAsync("refund", isDone, () => Client.ReverseAsync(Bank, reversal));
-        _refundable.RemoveAll(one => isDone && one.Id == original.Id);
+        var refund = new SubmitTransaction(NewId, new Transfer(payee, payer, amount))
+        {
+            PastOverdraft = _random.Next(4) == 0,
+            PastLimits = _random.Next(4) == 0,
+        };
+        var refusing = _model.Submit(refund, _ => false);
+        var reversal = new ReverseTransaction(refund.Id, original.Id)
+        {
+            PastOverdraft = refund.PastOverdraft,
+            PastLimits = refund.PastLimits,
+        };
+        await ExpectAsync("refund", refusing, () => Client.ReverseAsync(Bank, reversal));
+        _refundable.RemoveAll(one => refusing is null && one.Id == original.Id);
     }
 
     private async Task EndAsync(SubmitTransaction open)
@@ -205,41 +307,89 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
         Note(kind);
     }
 
-    private async Task ExpectAsync(string kind, bool isDone, Func<Task> send)
+    private async Task ExpectAsync(string kind, AccountDebitLimit? refusing, Func<Task> send)
     {
-        var problem = await Record.ExceptionAsync(send);
-        var outcome = (problem as SynodProblemException)?.Problem.Code ?? problem?.ToString() ?? "done";
-        Assert.Equal((_model.Step, kind, isDone ? "done" : "debit-limit-exceeded"), (_model.Step, kind, outcome));
-        Note(isDone ? kind : kind + " refused");
+        var failure = await Record.ExceptionAsync(send);
+        var problem = (failure as SynodProblemException)?.Problem;
+        var outcome = problem?.Code ?? failure?.ToString() ?? "done";
+        Assert.Equal((_model.Step, kind, refusing is null ? "done" : "debit-limit-exceeded"), (_model.Step, kind, outcome));
+        Assert.Equal(refusing, problem?.DebitLimit);
+        Note(refusing is null ? kind : kind + " refused");
     }
 
     private async Task CompareAccountsAsync()
     {
-        foreach (var read in await Client.ReadAccountsAsync(Bank, Accounts))
+        foreach (var read in await Client.ReadAccountsAsync(Bank, _accounts))
         {
-            var expected = LimitedPeriods(read.Id).Select(per =>
-                $"{per} {_model.LimitOf(read.Id, per)} {_model.Used(read.Id, per)} {Timestamp.From(_model.EndOf(per))}");
-            var shown = (read.DebitLimits ?? []).Select(usage => $"{usage.Per} {usage.Amount} {usage.Used} {usage.ResetsAt}");
             Assert.Equal(
-                $"{_model.Step} {read.Id}: {_model.Reserved(read.Id)} reserved, {string.Join(", ", expected)}",
-                $"{_model.Step} {read.Id}: {read.DebitsPending} reserved, {string.Join(", ", shown)}");
+                $"{_model.Step} {read.Id}: {_model.Reserved(read.Id)} reserved, {string.Join(", ", UsagesOf(read.Id))}",
+                $"{_model.Step} {read.Id}: {read.DebitsPending} reserved, {string.Join(", ", read.DebitLimits ?? [])}");
         }
+    }
+
+    private async Task CompareListAsync(int percent)
+    {
+        var expected = _accounts
+            .Where(id => _model.Read(id).Any(limit => 100 * limit.Used.Value >= (uint)percent * (limit.Amount.Value + limit.Extra.Value)))
+            .OrderBy(id => id.Value, StringComparer.Ordinal);
+
+        var listed = await Client.FindAccountsAsync(Bank, new() { LimitUsedPercent = percent }, pageSize: 3).ToListAsync();
+
+        Assert.Equal(expected, listed.Select(account => account.Id));
+        Assert.All(listed, account => Assert.Equal(UsagesOf(account.Id), account.DebitLimits));
+        Note("list");
+    }
+
+    private async Task CompareWarningsAsync()
+    {
+        var warnings = new List<AccountDebitLimit>();
+        for (var after = "start"; ;)
+        {
+            var path = new Uri($"/v1/ledgers/bank/events?kind=limit-warning&wait=0&after={after}", UriKind.Relative);
+            using var page = JsonDocument.Parse(await _app.Http.GetStringAsync(path));
+            var events = page.RootElement.GetProperty("events").EnumerateArray();
+            warnings.AddRange(events.Select(happened => happened.Deserialize(SynodJson.Default.LedgerEvent)!.Data.DebitLimit!));
+            var next = page.RootElement.GetProperty("next").GetString()!;
+            if (next == after)
+            {
+                break;
+            }
+
+            after = next;
+        }
+
+        // Shards differ in their order, so only that of each account is compared.
+        Assert.Equal(ByAccount(_model.Warnings), ByAccount(warnings));
+        foreach (var ofPeriod in warnings.GroupBy(warning => warning.Per))
+        {
+            _seen[$"{ofPeriod.Key} warning"] = ofPeriod.Count();
+        }
+
+        static AccountDebitLimit[] ByAccount(List<AccountDebitLimit> all) =>
+            [.. all.OrderBy(warning => warning.Account.Value, StringComparer.Ordinal)];
     }
 
     private async Task CompareMirrorAsync()
     {
         await Following.RunAsync(_app.Url, $"mirror --once --to {_directory["bank.db"]}");
         var rows = await MirroredTables.ReadAsync(_directory["bank.db"], """
-            select id, day_limit, month_limit, debits_pending,
+            select id, day_limit, week_limit, month_limit, debits_pending,
                    (select coalesce(sum(debit), 0) from entries where account = id and transaction_id not like 'lapse:%')
             from accounts join balances on account = id
             """);
-        var expected = Accounts.Select(id => $"{id}|{_model.LimitOf(id, LimitPeriod.Day)}|{_model.LimitOf(id, LimitPeriod.Month)}"
-            + $"|{_model.Reserved(id)}|{_model.Posted(id)}");
+        var expected = _accounts.Select(id => $"{id}|{string.Join('|', AmountsOf(id))}|{_model.Reserved(id)}|{_model.Posted(id)}");
         Assert.Equal(expected.Order(StringComparer.Ordinal), rows.Order(StringComparer.Ordinal));
+
+        IEnumerable<Amount?> AmountsOf(AccountId id) => Periods.Select(per => Array.Find(_model.Read(id), one => one.Per == per)?.Amount);
     }
 
-    private IEnumerable<LimitPeriod> LimitedPeriods(AccountId account) => Periods.Where(per => _model.LimitOf(account, per) is not null);
+    private IEnumerable<DebitLimitUsage> UsagesOf(AccountId account) => _model.Read(account).Select(limit =>
+        new DebitLimitUsage(limit.Per, limit.Amount, limit.Used, limit.ResetsAt)
+        {
+            StartDay = limit.StartDay,
+            WarnAtPercent = limit.WarnAtPercent,
+            Extra = limit.Extra,
+        });
 
     private void Note(string kind) => _seen[kind] = _seen.GetValueOrDefault(kind) + 1;
 

@@ -14,6 +14,7 @@ public sealed class OlderMirrorTests : IDisposable
         alter table transactions drop column replaced_by;
         alter table accounts drop column day_limit;
         alter table accounts drop column month_limit;
+        alter table accounts drop column week_limit;
         alter table mirror drop column authors_height;
         create view entries as
         select a.debit_account as account, t.effective_at, t.id as transaction_id, t.reference, a.credit_account as other_account,

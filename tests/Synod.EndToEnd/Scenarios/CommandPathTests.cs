@@ -38,7 +38,8 @@ public sealed class CommandPathTests(RecordedApplication application) : IClassFi
         new Amount(8), new Bound[] { new(Ada, new Amount(1), new Amount(9)) }, Chart.Create(3, [new("a:*") { Asset = Yen, With = ["b"] }])!,
         LedgerState.Deleted, new AuthorId(5), TimeSpan.FromDays(2), new ValueList<TransferExpiry>([new(0, new(4_000_000_000_000_000))]),
         new ValueList<ShardEnd>([new("p/other/0", new(new(LedgerName.Parse("other"), 0), 1, default, 5, default, default, default, 7))]),
-        new DebitLimit[] { new(LimitPeriod.Day, new Amount(4)), new(LimitPeriod.Month, new Amount(6)) },
+        new DebitLimit[] { new(LimitPeriod.Day, new Amount(4)), new(LimitPeriod.Week, new Amount(6)) { StartDay = 2, WarnAtPercent = 3 } },
+        new PeriodChange(LimitPeriod.Week, new Timestamp(1_769_860_800_000_000)) { Extra = new Amount(5), Reset = true },
     ];
 
     // Each command with only its required properties.
@@ -96,6 +97,11 @@ public sealed class CommandPathTests(RecordedApplication application) : IClassFi
                 sent = conditional with { Replaces = TransactionId.Parse("r") };
             }
 
+            if (sent is ChangeAccount { ThisPeriod: not null } ofPeriod)
+            {
+                sent = ofPeriod with { Revision = 1 };
+            }
+
             Func<Task>[] asItem = BatchSyntax.Problem([sent]) is null ? [() => client.SubmitBatchAsync(Ledger, [sent])] : [];
             foreach (var send in WaysOf(sent, client).Concat(asItem))
             {
@@ -118,7 +124,7 @@ public sealed class CommandPathTests(RecordedApplication application) : IClassFi
         SubmitTransaction submit =>
         [
             () => client.SubmitAsync(Ledger, submit), () => client.SubmitManyAsync(Ledger, [submit]),
-            .. submit is { Formulas: null, Bounds: null, Expiries: null, Replaces: null, PastFreeze: false }
+            .. submit is { Formulas: null, Bounds: null, Expiries: null, Replaces: null, PastFreeze: false, PastLimits: false }
                 ? [() => client.SubmitBulkAsync(Ledger, [submit])]
                 : Array.Empty<Func<Task>>(),
         ],

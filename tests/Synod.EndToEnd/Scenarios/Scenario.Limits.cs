@@ -58,18 +58,39 @@ public partial class Scenario
         var answer = await bank.PatchAsync(Ada, BothLimits);
 
         Assert.Matches(answer.Status == 200 ? "resetsAt" : "ledger-conflict.*does not support debitLimits", answer.Text);
+
+        var correction = await bank.PayAsync("my:1", 5, PastLimits);
+        Assert.Matches(correction.Status == 201 ? "posted" : "ledger-conflict.*does not support pastLimits", correction.Text);
+
+        var reset = await bank.PatchAsync(Ada, ThisMonth("0", "2027-01-01T00:00:00Z", """ "reset": true """));
+        Assert.Matches(answer.Status == 200 ? "account-changed" : "ledger-conflict.*does not support thisPeriod", reset.Text);
     });
 
     [ContractFact]
     public Task Malformed_debit_limits_are_refused_with_their_paths() => RunAsync(async bank =>
     {
         await LimitAsync("""[{"per": "day", "amount": "1"}, {"per": "day", "amount": "2"}]""").IsMalformed("$.debitLimits");
-        await LimitAsync("""[{"per": "week", "amount": "1"}]""").IsMalformed("$.debitLimits[0].per");
+        await LimitAsync("""[{"per": "year", "amount": "1"}]""").IsMalformed("$.debitLimits[0].per");
+        await LimitAsync("""[{"per": "day", "amount": "1", "startDay": 1}, {"per": "week", "amount": "1", "startDay": 8}]""")
+            .IsMalformed("$.debitLimits[0].startDay $.debitLimits[1].startDay");
+        await LimitAsync("""[{"per": "month", "amount": "1", "startDay": 32, "warnAtPercent": 0}]""")
+            .IsMalformed("$.debitLimits[0].startDay $.debitLimits[0].warnAtPercent");
         await LimitAsync("""[{"per": "day", "amount": "1.00"}, {"amount": "1"}]""")
             .IsMalformed("$.debitLimits[0].amount $.debitLimits[1].per");
         await LimitAsync("""[{"per": "day"}]""").IsMalformed("$.debitLimits[0].amount");
         await LimitAsync("""{"per": "day", "amount": "1"}""").IsMalformed("$.debitLimits");
         await LimitAsync("null").IsMalformed("$");
+        await bank.GetAsync("accounts?limitUsedPercent=101").IsMalformed("query.limitUsedPercent");
+        await bank.PutAsync("chart", """{"rules": [{"accounts": "a", "debitLimits": [{"per": "day", "amount": "1"}]}]}""")
+            .IsMalformed("$.rules[0]");
+
+        const string Today = """ "per": "day", "resetsAt": "2027-01-01T00:00:00Z" """;
+        await bank.PatchAsync(Ada, """{"revision": 0, "thisPeriod": {"extra": "-1"}}""")
+            .IsMalformed("$.thisPeriod.per $.thisPeriod.resetsAt $.thisPeriod.extra");
+        await bank.PatchAsync(Ada, $$"""{"thisPeriod": { {{Today}}, "reset": true } }""").IsMalformed("$.thisPeriod");
+        await bank.PatchAsync(Ada, $$"""{"revision": 0, "thisPeriod": { {{Today}}, "reset": false } }""").IsMalformed("$.thisPeriod");
+        await bank.PatchAsync(Ada, $$"""{"revision": 0, "debitLimits": [], "thisPeriod": { {{Today}}, "reset": true } }""")
+            .IsMalformed("$.thisPeriod");
 
         Task<Answer> LimitAsync(string limits) => bank.PatchAsync(Ada, $$"""{"debitLimits": {{limits}}}""");
     });

@@ -30,6 +30,9 @@ public class SurrogateTests
     private static readonly Account Account = new(
         AccountId.Parse("x"), Asset.Parse("JPY/0"), NormalSide.Debit, new Overdraft(new(5)), 9, Totals);
 
+    private static readonly AccountDebitLimit UsedLimit =
+        new(Account.Id, Account.Asset, LimitPeriod.Week, new(7), new(9), Noon) { StartDay = 3, WarnAtPercent = 80, Extra = new(4) };
+
     private static readonly TransactionPosted Posted =
         new(Noon, Id, new TransferList([Transfer]), Reference.Parse("r"), MetadataCommitment: null, TransactionId.Parse("before"));
 
@@ -139,7 +142,12 @@ public class SurrogateTests
         new GrantChange(3, GrantChangeKind.Lapsed, Id, Noon, Account.Id, new(4)), new ChangeGrant(Id, Noon) { Account = Account.Id },
         new GrantExpiryChanged(Noon, Id, Noon, new([new(Account.Id, new(5), Account.Id)])), new GrantPlace(Noon, Account.Id, Id, 7),
         new DebitLimit(LimitPeriod.Month, new(7)), new DebitLimitUsage(LimitPeriod.Month, new(7), new(9), Noon),
-        new DayBegun(new(5), Noon, Noon),
+        new DayBegun(new(5), Noon, Noon), new DebitLimit(LimitPeriod.Week, new(7)) { StartDay = 3, WarnAtPercent = 80 },
+        new DebitLimitUsage(LimitPeriod.Week, new(7), new(9), Noon) { StartDay = 3, WarnAtPercent = 80, Extra = new(4) },
+        new PeriodChange(LimitPeriod.Week, Noon) { Extra = new(4), Reset = true }, UsedLimit, new LimitWarned(Noon, UsedLimit),
+        new LimitPeriodSet(new(5), Account.Id, LimitPeriod.Week, Noon, new(4), IsReset: true), new LimitsPassed(Noon, Id),
+        new Refusal(RefusalCode.DebitLimitExceeded, "No.") { DebitLimit = UsedLimit },
+        new ChartRule("a:*") { Asset = Account.Asset, DebitLimits = [new(LimitPeriod.Week, new(7))] },
         new GrantFilter("a:", Account.Asset, new Timestamp(5), Noon), Listed,
         new TransactionView(Posted, Place, null, null, null, null, null, Seen) { Remaining = new([new(5)]) },
         new Refusal(RefusalCode.BatchApart, "No.") { Item = 3 },
@@ -227,8 +235,6 @@ public class SurrogateTests
         Assert.Equal(new(default, Totals), Travelled(page with { Period = new(default, Totals) }).Period);
         Assert.Equal([Hold, Hold], Travelled(new StatementPage(Account, [], null, Seen) { Holds = [Hold, Hold] }).Holds);
         Assert.Equal([Hold], Travelled(new AccountView(Account, Noon, null, null, Seen) { Holds = [Hold] }).Holds);
-        DebitLimitUsage[] usages = [new(LimitPeriod.Day, new(7), new(3), Noon)];
-        Assert.Equal(usages, Travelled(new AccountView(Account, Noon, null, null, Seen) { DebitLimits = usages }).DebitLimits);
         Assert.Equal([Hold], Travelled(new AccountView(Account, Noon, null, null, Seen) { Reserved = [Hold] }).Reserved);
 
         var heights = new ValueList<ulong>([7, ulong.MaxValue]);
@@ -260,6 +266,14 @@ public class SurrogateTests
         IReadOnlyList<CommandResult> results =
             [new CommandResult.Done(Place, true), new CommandResult.Refused(new(RefusalCode.Overflow, "x"))];
         Assert.Equal(results, Travelled(results));
+    }
+
+    [Fact]
+    public void The_limits_of_an_account_come_out_as_they_went_in()
+    {
+        DebitLimitUsage[] usages = [new(LimitPeriod.Day, new(7), new(3), Noon)];
+        Assert.Equal(usages, Travelled(new AccountView(Account, Noon, null, null, Seen) { DebitLimits = usages }).DebitLimits);
+        Assert.Equal(usages, Travelled(new ListedAccount(0, Account, []) { DebitLimits = usages }).DebitLimits);
     }
 
     [Fact]

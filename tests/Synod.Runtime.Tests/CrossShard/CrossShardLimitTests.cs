@@ -160,6 +160,93 @@ public class CrossShardLimitTests
         Assert.Equal("new", Say(await bank.SubmitAsync(Pay("t", null, (Agent, Far, 1)))));
     }
 
+    [Fact]
+    public async Task Each_leg_carries_pastLimits_and_a_flagged_replacement_gives_back_the_whole_old_leg()
+    {
+        await using var bank = await StartLimitedAsync();
+        var first = AsLeg("first", 60) with { Pending = Pending };
+        await bank.SubmitAsync(first);
+        await bank.SubmitAsync(Pay("credit", null, (Other, Agent, 500)));
+
+        Assert.Equal("new", Say(await bank.SubmitAsync(AsLeg("correction", 500) with { PastLimits = true })));
+        var reversal = new ReverseTransaction(TransactionId.Parse("undo"), TransactionId.Parse("credit")) { PastLimits = true };
+        Assert.Equal("new", Say(await bank.SubmitAsync(reversal)));
+        Assert.Equal("60", await UsedAsync(bank));
+
+        await bank.SubmitAsync(AsLeg("second", 50) with { Pending = Pending, Replaces = first.Id, PastLimits = true });
+        Assert.Equal("0", await UsedAsync(bank));
+    }
+
+    [Fact]
+    public async Task The_advice_on_a_participants_limit_does_not_overdraw_the_buyer()
+    {
+        await using var bank = await StartLimitedAsync();
+        await bank.SubmitAsync(new ChangeAccount(Other, null) { Overdraft = Overdraft.None });
+        var sale = Pay("sale", null, (Other, Agent, 5_000), (Agent, Far, 250));
+
+        var advice = Assert.IsType<CommandResult.Refused>(await bank.SubmitAsync(sale)).Why.Explanation;
+
+        Assert.Matches("send pastLimits", advice);
+        Assert.DoesNotMatch("pastOverdraft", advice);
+        Assert.Equal(nameof(RefusalCode.InsufficientFunds), Say(await bank.SubmitAsync(sale with { PastLimits = true })));
+        Assert.Equal("0", await bank.BalanceAsync(Other));
+    }
+
+    [Fact]
+    public async Task A_leg_can_warn_and_then_be_aborted()
+    {
+        await using var bank = await StartWarningAsync();
+        await bank.SubmitAsync(new ChangeAccount(Other, null) { Overdraft = Overdraft.None });
+
+        Assert.Equal(nameof(RefusalCode.InsufficientFunds), Say(await bank.SubmitAsync(AsLeg("aborted", 90))));
+        Assert.Equal("0", await UsedAsync(bank));
+        await bank.SubmitAsync(Pay("paid", null, (Agent, Near, 95)));
+
+        Assert.Equal(["90"], await WarningsAsync(bank));
+    }
+
+    [Fact]
+    public async Task Each_item_of_a_batch_has_its_own_flag_and_previews_and_undone_items_never_warn()
+    {
+        await using var bank = await StartWarningAsync();
+        var counted = Pay("counted", null, (Agent, Near, 90));
+        var large = Pay("large", null, (Agent, Near, 500));
+
+        var previewed = await bank.Ledger.SubmitBatchAsync([counted], atomic: false, preview: true, default);
+        var undone = await bank.Ledger.SubmitBatchAsync([counted, large], atomic: true, preview: false, default);
+
+        Assert.IsType<CommandResult.Previewed>(previewed[0]);
+        Assert.Equal(Exceeded, Say(undone[1]));
+        Assert.Empty(await WarningsAsync(bank));
+        await bank.Ledger.SubmitBatchAsync([large with { PastLimits = true }, counted], atomic: true, preview: false, default);
+        Assert.Equal(["90"], await WarningsAsync(bank));
+    }
+
+    [Fact]
+    public async Task A_list_by_used_limits_needs_the_time_zone()
+    {
+        await using var bank = await StartAsync(timeZone: "Mars/Olympus_Mons");
+        var list = new ListAccounts(new AccountFilter("", null), null, 10, LimitUsedPercent: 0);
+
+        var failure = await Assert.ThrowsAsync<UnavailableException>(async () => await bank.Ledger.AskAsync(list, default));
+
+        Assert.Equal(UnavailableReason.Clock, failure.Reason);
+    }
+
+    private static async Task<ShardedBank> StartWarningAsync()
+    {
+        var bank = await StartAsync();
+        await bank.SubmitAsync(new ChangeAccount(Agent, null) { DebitLimits = [new(LimitPeriod.Week, new(100)) { WarnAtPercent = 80 }] });
+        return bank;
+    }
+
+    // The used amount in each warning so far.
+    private static async Task<string[]> WarningsAsync(ShardedBank bank)
+    {
+        var page = await bank.Ledger.AskAsync(new ReadEvents(new EventFilter("", EventKinds.LimitWarning), [], 100), default);
+        return [.. page.Events.Select(happened => ((LimitWarned)happened.Entry).Limit.Used.ToString())];
+    }
+
     private static async Task<ShardedBank> StartLimitedAsync(ShardOptions? options = null)
     {
         var bank = await StartAsync(options: options);

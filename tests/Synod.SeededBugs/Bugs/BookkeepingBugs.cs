@@ -70,7 +70,7 @@ internal static class BookkeepingBugs
             Checker = Linearizable,
             MaxSeeds = 500,
             Harm = "An account is changed by a client that has not read the newest revision.",
-            Edits = [new(Decider, "known != account.Revision)", "known > account.Revision)")],
+            Edits = [new(Decider, "account.Revision - (change.Revision ?? account.Revision);", "0;")],
         },
         new()
         {

@@ -27,7 +27,7 @@ public sealed partial class AccessTests
         {
             var answer = await AnswerAsync("blind", HttpMethod.Post, Bank + path, body);
             Assert.Matches("debit-limit-exceeded.*Only a caller that may read it is shown the limit", answer);
-            Assert.DoesNotMatch(@"75\.\d\d |month|resets", answer);
+            Assert.DoesNotMatch(@"75\.\d\d |7531|month|resets|debitLimit", answer);
         }
 
         await AssertAsync(HttpStatusCode.Forbidden, "blind", HttpMethod.Post, Bank + "/transactions", With(""" "pastOverdraft": true """));
@@ -38,7 +38,63 @@ public sealed partial class AccessTests
         await AssertAsync(HttpStatusCode.Forbidden, "blind", HttpMethod.Get, Seller);
         var told = await AssertAsync(Refused, "sellers", HttpMethod.Post, Bank + "/transactions", large);
         Assert.Contains("of its limit of 75.31", told.GetProperty("detail").GetString(), StringComparison.Ordinal);
+        Assert.Equal("7526", told.GetProperty("debitLimit").GetProperty("left").GetString());
 
         string With(string field) => $"{large[..^1]},{field}}}";
+    }
+
+    [Fact]
+    public async Task A_restricted_key_can_neither_send_pastLimits_nor_reset_its_use_and_reads_only_its_own_warnings()
+    {
+        const string Bank = "/v1/ledgers/bank";
+        const string Seller = Bank + "/accounts/sellers:1";
+        const string Limit = """{"overdraft": "unlimited", "debitLimits": [{"per": "week", "amount": "10", "warnAtPercent": 50}]}""";
+        await AssertAsync(HttpStatusCode.OK, "writer", HttpMethod.Patch, Bank + "/accounts/vault", Limit);
+        var set = await AssertAsync(HttpStatusCode.OK, "writer", HttpMethod.Patch, Seller, Limit);
+        await AssertAsync(HttpStatusCode.Created, "writer", HttpMethod.Post, Bank + "/transactions", Transfer("v", "vault", "sellers:1"));
+        await AssertAsync(HttpStatusCode.Created, "sellers", HttpMethod.Post, Bank + "/transactions", Transfer("s", "sellers:1", "till"));
+        var correction = Transfer("correction", "sellers:1", "till")[..^1] + """, "pastLimits": true}""";
+        var end = set.GetProperty("debitLimits")[0].GetProperty("resetsAt");
+        var reset = $$"""{"revision": 1, "thisPeriod": {"per": "week", "resetsAt": "{{end}}", "reset": true} }""";
+
+        foreach (var key in new[] { "sellers", "blind" })
+        {
+            await RefuseAsync(key, HttpMethod.Post, "/transactions", correction);
+            await RefuseAsync(key, HttpMethod.Post, "/transactions", $"[{correction}]");
+            await RefuseAsync(key, HttpMethod.Post, "/batches", $$"""{"preview": true, "items": [{"submit": {{correction}}}]}""");
+            await RefuseAsync(key, HttpMethod.Post, "/transactions/v/reverse", """{"id": "undo", "pastLimits": true}""");
+            await RefuseAsync(key, HttpMethod.Patch, "/accounts/sellers:1", reset);
+            await RefuseAsync(key, HttpMethod.Get, "/accounts?limitUsedPercent=0");
+            await RefuseAsync(key, HttpMethod.Get, "/events?kind=limit-warning&prefix=vault");
+        }
+
+        await RefuseAsync("blind", HttpMethod.Get, "/accounts?limitUsedPercent=0&prefix=sellers:");
+        foreach (var path in new[] { "/accounts?limitUsedPercent=0&prefix=sellers:", "/events?kind=limit-warning&prefix=sellers:" })
+        {
+            var own = await AnswerAsync("sellers", HttpMethod.Get, Bank + path, null);
+            Assert.Matches("sellers:1.*warnAtPercent", own);
+            Assert.DoesNotMatch("vault", own);
+        }
+
+        await AssertAsync(HttpStatusCode.Created, "writer", HttpMethod.Post, Bank + "/transactions", correction);
+
+        Task RefuseAsync(string key, HttpMethod method, string path, string? body = null) =>
+            AssertAsync(HttpStatusCode.Forbidden, key, method, Bank + path, body);
+    }
+
+    [Fact]
+    public async Task A_key_for_a_prefix_can_open_accounts_with_fresh_limits()
+    {
+        const string Bank = "/v1/ledgers/bank";
+        await AssertAsync(HttpStatusCode.OK, "admin", HttpMethod.Put, Bank + "/chart", """
+            {"rules": [{"accounts": "sellers:*", "asset": "USD/2", "overdraft": "unlimited",
+                        "debitLimits": [{"per": "week", "amount": "5"}]},
+                       {"accounts": "*"}]}
+            """);
+
+        foreach (var id in new[] { "sellers:2", "sellers:3" })
+        {
+            await AssertAsync(HttpStatusCode.Created, "sellers", HttpMethod.Post, Bank + "/transactions", Transfer(id, id, "till"));
+        }
     }
 }

@@ -32,7 +32,7 @@ public sealed class StoreCreationTests : StoreDirectoryTest
         Assert.Equal(
             expected.Order(StringComparer.Ordinal),
             Directory.EnumerateFiles(Root).Select(Path.GetFileName).Order(StringComparer.Ordinal));
-        Assert.Equal("10\n", File.ReadAllText(In("synod.creator")));
+        Assert.Equal("11\n", File.ReadAllText(In("synod.creator")));
         if (!OperatingSystem.IsWindows())
         {
             Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(In("signing.key")));
@@ -135,7 +135,7 @@ public sealed class StoreCreationTests : StoreDirectoryTest
     }
 
     [Theory]
-    [InlineData("{\"format\": 11, \"shape\": \"unknown\"}", "has format 11; this program reads formats 1 to 10")]
+    [InlineData("{\"format\": 12, \"shape\": \"unknown\"}", "has format 12; this program reads formats 1 to 11")]
     [InlineData("{\"format\": 1}", "is unreadable")]
     [InlineData("{\"format\": \"one\"}", "is unreadable")]
     [InlineData("[]", "is unreadable")]

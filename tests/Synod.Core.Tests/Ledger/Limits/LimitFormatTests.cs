@@ -12,6 +12,8 @@ public class LimitFormatTests
     // At time 1, revision 2 of "a" after position 3: no overdraft, open, the same metadata.
     private const string Change = "0124" + "0000000000000001" + "0161" + "00000002" + "0000000000000003" + "0000" + "00" + "00";
 
+    private static readonly string ExtendedChange = "0126" + Change[4..];
+
     [Fact]
     public void Both_kinds_have_the_documented_bytes_and_need_format_10()
     {
@@ -31,6 +33,80 @@ public class LimitFormatTests
             Assert.Equal((entry, 10), (EntryCodec.Decode(bytes), StoreFormats.Of(bytes, entry)));
             Assert.All(bytes, (_, end) => Assert.Throws<FormatException>(() => EntryCodec.Decode(bytes.AsMemory(0, end))));
         }
+    }
+
+    [Fact]
+    public void Kinds_38_to_41_have_the_documented_bytes_and_need_format_11()
+    {
+        const string One = "0000000000000001";
+        var a = Make.Account("a");
+        var change = new AccountChanged(new(1), a, 2, 3, Overdraft.None, AccountStatus.Open, null)
+        {
+            DebitLimits = new([Per(LimitPeriod.Day, 0), Per(LimitPeriod.Week, 7, start: 3), Per(LimitPeriod.Month, 500, warn: 80)]),
+        };
+        var limit = new AccountDebitLimit(a, Make.Usd, LimitPeriod.Week, new(7), new(6), new(2)) { WarnAtPercent = 50, Extra = new(4) };
+        Dictionary<Entry, string> examples = new()
+        {
+            [change] = ExtendedChange + "03" + "00" + "00" + "0100" + "02" + "0107" + "0300" + "01" + "0201f4" + "0150",
+            [new LimitPeriodSet(new(1), a, LimitPeriod.Week, new(2), new(5), IsReset: true)] =
+                "0127" + One + "0161" + "02" + "0000000000000002" + "0105" + "01",
+            [new LimitsPassed(new(1), Make.Id("t"))] = "0128" + One + "0174",
+            [new LimitWarned(new(1), limit)] =
+                "0129" + One + "0161" + "055553442f32" + "02" + "0107" + "0132" + "0000000000000002" + "0104" + "0106",
+        };
+
+        foreach (var (entry, hex) in examples)
+        {
+            var bytes = Convert.FromHexString(hex);
+            Assert.Equal(bytes, EntryCodec.Encode(entry));
+            Assert.Equal((entry, 11), (EntryCodec.Decode(bytes), StoreFormats.Of(bytes, entry)));
+            Assert.All(bytes, (_, end) => Assert.Throws<FormatException>(() => EntryCodec.Decode(bytes.AsMemory(0, end))));
+        }
+    }
+
+    [Theory]
+    [InlineData("00")]
+    [InlineData("01" + "00000100")]
+    [InlineData("01" + "00000250")]
+    [InlineData("01" + "02000000")]
+    [InlineData("01" + "02000800")]
+    [InlineData("01" + "01002000")]
+    [InlineData("01" + "02000165")]
+    [InlineData("01" + "03000150")]
+    [InlineData("02" + "01000100" + "02000100")]
+    public void Extended_limits_have_one_encoding(string limits) =>
+        Assert.Throws<FormatException>(() => EntryCodec.Decode(Convert.FromHexString(ExtendedChange + limits)));
+
+    [Fact]
+    public void Only_a_limit_with_an_extra_a_warning_or_a_reset_has_a_further_record_in_the_digest()
+    {
+        var shard = OpenLimited();
+        var before = shard.State.Digest.ToArray();
+        shard.Have(ThisPeriod(1, LimitPeriod.Day, Day, extra: 9, reset: true)).Commit();
+
+        var records = Convert.FromHexString(
+            "41" + "03616461" + "055553442f32" + "00" + "0000" + "00" + "022710" + "00" + "00"
+            + "4c" + "03616461" + "00" + Make.At(Day).Microseconds.ToString("x16", CultureInfo.InvariantCulture) + "00"
+            + "58" + "0109" + "00" + "00000002"
+            + "4c" + "03616461" + "01" + "0000000000000000" + "00");
+        Assert.Equal(new Hash256(SHA256.HashData([.. before, .. records])), shard.State.Digest);
+    }
+
+    [Fact]
+    public void A_snapshot_has_version_13_only_while_it_needs_it_and_keeps_extras_warnings_and_resets()
+    {
+        var shard = WithExtendedLimits();
+        var snapshot = SnapshotCodec.Encode(shard.State);
+        var restored = SnapshotCodec.Decode(snapshot);
+        Assert.Equal(13, snapshot[0]);
+
+        Assert.Equal("3", shard.KindsOf(Pay("p", 1)));
+        shard.Commit();
+        restored.Commit(restored.Replay(BlockCodec.Decode(shard.Blocks[^1])));
+        Assert.Equal(SnapshotCodec.Encode(shard.State), SnapshotCodec.Encode(restored));
+
+        shard.Have(Limit(100)).Commit();
+        Assert.Equal(12, SnapshotCodec.Encode(shard.State)[0]);
     }
 
     [Theory]
@@ -74,10 +150,12 @@ public class LimitFormatTests
         Assert.Equal(SnapshotCodec.Encode(shard.State), SnapshotCodec.Encode(restored));
     }
 
-    [Fact]
-    public void A_changed_snapshot_is_refused_or_read_as_it_stands()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_changed_snapshot_is_refused_or_read_as_it_stands(bool isExtended)
     {
-        var bytes = SnapshotCodec.Encode(WithEverything().State)[..^32];
+        var bytes = SnapshotCodec.Encode((isExtended ? WithExtendedLimits() : WithEverything()).State)[..^32];
 
         Assert.All(Enumerable.Range(bytes.Length - 130, 130), at =>
         {
@@ -107,6 +185,10 @@ public class LimitFormatTests
 
         static Timestamp Time(string text) => Timestamp.From(DateTimeOffset.Parse(text, CultureInfo.InvariantCulture));
     }
+
+    private static TestShard WithExtendedLimits() => OpenLimited().Have(
+        Set(Per(LimitPeriod.Week, 100, warn: 50), Per(LimitPeriod.Month, 250, start: 15)),
+        ThisPeriod(2, LimitPeriod.Week, Monday, extra: 10, reset: true), Hold("r", 60)).Next(4);
 
     private static TestShard WithEverything() => OpenLimited().Have(Hold("r", 40), Limit(9, account: "bob"))
         .Next(Day).Have(Hold("s", 50).Instead("r"), Hold("t", 20), Pay("a", 5)).Next(Day + 1);

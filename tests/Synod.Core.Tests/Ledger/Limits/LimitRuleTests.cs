@@ -174,7 +174,7 @@ public sealed class LimitRuleTests : IDisposable
         Assert.IsType<Outcome.Repeated>(_shard.Do(Limit(100, 250) with { Revision = 0 }));
         Assert.IsType<Outcome.Repeated>(_shard.Do(Limit(null, account: "bob")));
         Assert.Equal(RefusalCode.AccountChanged, _shard.Refusal(Limit(100) with { Revision = 0 }));
-        DebitLimit[][] malformed = [[new(LimitPeriod.Day, new(1)), new(LimitPeriod.Day, new(1))], [new((LimitPeriod)2, new(1))]];
+        DebitLimit[][] malformed = [[new(LimitPeriod.Day, new(1)), new(LimitPeriod.Day, new(1))], [new((LimitPeriod)3, new(1))]];
         Assert.All(malformed, limits => Assert.Equal(DebitLimit.Rule, CommandSyntax.Problem(Limit(1) with { DebitLimits = limits })));
     }
 

@@ -6,6 +6,9 @@ internal static class Limits
     public const long Day = 86_400;
     public const long February = 31 * Day;
 
+    /// <summary>The first Monday. 1 January 1970 was a Thursday.</summary>
+    public const long Monday = 4 * Day;
+
     /// <summary>The shard of <see cref="Wallets"/> in UTC, at second 3. Ada has 10,000, and may spend 100 a day and 250 a month.</summary>
     public static TestShard OpenLimited()
     {
@@ -19,16 +22,41 @@ internal static class Limits
         DebitLimits = [.. Of(LimitPeriod.Month, month), .. Of(LimitPeriod.Day, day)],
     };
 
+    public static DebitLimit Per(LimitPeriod period, UInt128 amount, int? start = null, int? warn = null) =>
+        new(period, new(amount)) { StartDay = start, WarnAtPercent = warn };
+
+    /// <summary>Replaces Ada's limits.</summary>
+    public static ChangeAccount Set(params DebitLimit[] limits) => new(Make.Account("ada"), null) { DebitLimits = limits };
+
+    /// <summary>Changes the present period of one of Ada's limits.</summary>
+    public static ChangeAccount ThisPeriod(int revision, LimitPeriod period, long resetsAt, UInt128? extra = null, bool reset = false) =>
+        new(Make.Account("ada"), revision)
+        {
+            ThisPeriod = new(period, Make.At(resetsAt)) { Extra = extra is { } more ? new Amount(more) : null, Reset = reset },
+        };
+
+    public static SubmitTransaction AsCorrection(this SubmitTransaction transaction) => transaction with { PastLimits = true };
+
+    /// <summary>Executes a command that must succeed, and lists the kinds of the entries that it added.</summary>
+    public static string KindsOf(this TestShard shard, Command command)
+    {
+        var before = shard.Draft.EntryCount;
+        return string.Join(' ', shard.Have(command).Draft.Effects.Skip(before).Select(effect => EntryCodec.Encode(effect.Entry)[1]));
+    }
+
     public static SubmitTransaction Instead(this SubmitTransaction successor, string replaced) =>
         successor with { Replaces = Make.Id(replaced) };
 
     /// <summary>Commits the block in hand, and lists what an account has used of each limit at that block's time.</summary>
-    public static string Used(this TestShard shard, string account = "ada")
+    public static string Used(this TestShard shard, string account = "ada") =>
+        string.Join(' ', shard.Usages(account).Select(usage => usage.Used));
+
+    /// <summary>Commits the block in hand, and reads an account's limits at that block's time.</summary>
+    public static IReadOnlyList<DebitLimitUsage> Usages(this TestShard shard, string account = "ada")
     {
         var time = shard.Draft.Timestamp;
         shard.Next(time.Microseconds / 1_000_000);
-        var usages = shard.State.LimitsOf(Make.Account(account))?.At(time, shard.Calendar) ?? [];
-        return string.Join(' ', usages.Select(usage => usage.Used));
+        return shard.State.LimitsOf(Make.Account(account))?.At(time, shard.Calendar) ?? [];
     }
 
     /// <summary>Executes a command that a limit must refuse.</summary>

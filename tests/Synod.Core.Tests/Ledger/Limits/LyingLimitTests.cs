@@ -30,8 +30,8 @@ public class LyingLimitTests
     [MemberData(nameof(Names))]
     public void Replay_and_the_auditor_refuse(string lie)
     {
-        Assert.NotNull(ReplayFaultOf(Lies[lie]));
-        Assert.NotNull(AuditFaultOf(Lies[lie]));
+        Assert.NotNull(_shard.ReplayFaultOf(Lies[lie]));
+        Assert.NotNull(_shard.AuditFaultOf(Lies[lie]));
     }
 
     [Fact]
@@ -40,13 +40,13 @@ public class LyingLimitTests
             [Posted(Day + 5, 10)], [Replaced(Day + 5), Posted(Day + 5, 70)], [Replaced(2 * Day), Posted(2 * Day, 60)],
             [Begun(2 * Day, 4 * Day, February), Posted(2 * Day, 100)], [Begun(February, February + Day, February + (33 * Day))],
         ],
-        entries => Assert.Equal((null, null), (ReplayFaultOf(entries), AuditFaultOf(entries))));
+        entries => Assert.Equal((null, null), (_shard.ReplayFaultOf(entries), _shard.AuditFaultOf(entries))));
 
     [Fact]
     public void The_auditor_finds_a_state_that_has_counted_otherwise()
     {
         var (books, ada) = (new AuditBooks(new RememberedTransactions()), Make.Account("ada"));
-        Assert.Null(AuditFaultOf([], books));
+        Assert.Null(_shard.AuditFaultOf([], books));
         var counters = _shard.State.LimitBook.Of(_shard.State.PlaceOf(ada));
 
         Assert.Null(books.Compare(ada, counters, Make.At(Day)));
@@ -60,21 +60,4 @@ public class LyingLimitTests
     private static PendingVoided Replaced(long second) => new(Make.At(second), Make.Id("r")) { ReplacedBy = Make.Id("t") };
 
     private static DayBegun Begun(long second, long day, long month) => new(Make.At(second), Make.At(day), Make.At(month));
-
-    private string? ReplayFaultOf(Entry[] entries)
-    {
-        var head = _shard.State.Head!;
-        var header = head with { Height = head.Height + 1, Previous = head.Hash(), Timestamp = entries[0].Timestamp };
-        var bytes = entries.Select(entry => (ReadOnlyMemory<byte>)EntryCodec.Encode(entry)).ToArray();
-        var block = BlockCodec.Decode(BlockCodec.Encode(new Block(header, bytes, entries, [])));
-        var fault = Record.Exception(() => BlockReplay.HeaderOf(_shard.State, block));
-        return fault is null ? null : Assert.IsType<BlockRefusedException>(fault).Reason;
-    }
-
-    private string? AuditFaultOf(Entry[] last, AuditBooks? books = null)
-    {
-        books ??= new AuditBooks(new RememberedTransactions());
-        return _shard.Blocks.SelectMany(block => BlockCodec.Decode(block).Entries).Concat(last)
-            .Select(entry => books.Add(entry, default, EntryCodec.Encode(entry))).FirstOrDefault(fault => fault is not null);
-    }
 }

@@ -97,6 +97,7 @@ public sealed partial class OrleansClient : Machines
             FindAccount q => grain.FindAccountAsync(q.Id, q.AsOf, q.Consistency, token),
             ReadAccounts q => grain.ReadAccountsAsync([.. q.Ids], token),
             ReadPast q => grain.ReadPastAsync([.. q.Ids], q.Past, token),
+            ListAccounts { LimitUsedPercent: not null } => null,
             ListAccounts { Match: { } match } q => grain.ListMatchingAsync(match, q.Filter, q.After, q.Limit, token),
             ListAccounts q => grain.ListAccountsAsync(q.Filter, q.After, q.Limit, token),
             ListGrants q => grain.ListGrantsAsync(q.Filter, q.After, q.Limit, token),

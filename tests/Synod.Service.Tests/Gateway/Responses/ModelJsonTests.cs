@@ -13,7 +13,7 @@ public class ModelJsonTests
     [InlineData(typeof(AccountDetails), "id asset normalSide overdraft status revision metadata metadataSalt openedAt debitsPosted "
         + "creditsPosted debitsPending creditsPending balance held seen available grants permanent debitLimits")]
     [InlineData(typeof(AccountSummary), "id asset normalSide overdraft status debitsPosted creditsPosted debitsPending creditsPending "
-        + "balance held available metadata")]
+        + "balance held available metadata debitLimits")]
     [InlineData(typeof(LedgerDetails), "name shards createdAt timeZone closedBefore heads together state timelines")]
     [InlineData(typeof(PeriodBalance), "group asset accounts debits credits balance opening closing")]
     [InlineData(typeof(ServiceDetails), "status reason warnings processes shards lastBackup mending copies witnessed followers following "
