@@ -42,7 +42,7 @@ internal sealed partial class SiloHeartbeats
     {
         (_grains, _silos, _places, _shards, _readiness, _log) = (grains, silos, places, shards, readiness, log);
         (_ports, _acceptorTimeout, _background) = (ports, options.AcceptorTimeout, background);
-        _tick = ports.FailoverAfter / FailoverRule.MinLimit;
+        _tick = ports.FailoverAfter / FailoverRule.MinTimeout;
         _address = silos.Here.ToParsableString();
         _rule = new FailoverRule(_address, _tick);
         places.Called = Rouse;
@@ -66,7 +66,7 @@ internal sealed partial class SiloHeartbeats
     public IEnumerable<string> Gaps => Read(rule => rule.Demoted).Where(one => one.Cause is not DemotionCause.OutOfMemory).Select(Describe);
 
     /// <summary>The silence after which a silo is demoted now. It grows while this silo is starved.</summary>
-    public TimeSpan Limit => Read(rule => rule.Limit) * _tick;
+    public TimeSpan Limit => Read(rule => rule.TimeoutTicks) * _tick;
 
     /// <summary>True if this silo is on the ring, hears all its neighbours, and is not left out.</summary>
     public bool IsSettledOnRing => Read(rule => rule is { IsOnRing: true, MissesNeighbour: false, IsLeftOut: false });
@@ -145,7 +145,7 @@ internal sealed partial class SiloHeartbeats
             health = health with { QuorumWait = _quorum?.Wait ?? TimeSpan.Zero, IsIdle = isIdle && dozed == TimeSpan.Zero };
             if (dozed > _tick)
             {
-                _rule.Dozed((int)Math.Round(dozed / _tick) - 1);
+                _rule.Skipped((int)Math.Round(dozed / _tick) - 1);
                 sinceLast -= dozed - _tick;
             }
 
@@ -157,7 +157,7 @@ internal sealed partial class SiloHeartbeats
             Apply(_rule.IsBeatDue);
             _quorum = _rule.NeedsQuorumProbe ? _quorum ?? new QuorumProbe(_ports.Acceptors, _acceptorTimeout, Time) : null;
             _quorum?.Ask();
-            _mayDoze = isIdle && _rule.MayDoze && health.LongestTurn <= _tick;
+            _mayDoze = isIdle && _rule.MaySkipTicks && health.LongestTurn <= _tick;
         }
     }
 
@@ -183,7 +183,7 @@ internal sealed partial class SiloHeartbeats
         var tellsAll = isBeatDue && (_isShortOfMemory || _shards.Memory.IsTight);
         foreach (var silo in tellsAll ? recipients.Union(_view.Others) : recipients)
         {
-            _ = SendAsync(silo, beat, timeout: 4 * _rule.Limit * _tick);
+            _ = SendAsync(silo, beat, timeout: 4 * _rule.TimeoutTicks * _tick);
         }
 
         _places.Avoid(
@@ -191,7 +191,7 @@ internal sealed partial class SiloHeartbeats
             [.. _rule.ToRefuseCallsFor.Select(SiloAddress.FromParsableString)]);
         foreach (var demotion in _rule.Demoted.Except(_applied.Demoted).Where(one => one.Cause is not DemotionCause.JustStarted))
         {
-            LogDemoted(Describe(demotion), (_rule.Limit * _tick).TotalSeconds);
+            LogDemoted(Describe(demotion), (_rule.TimeoutTicks * _tick).TotalSeconds);
         }
 
         var returned = _applied.Demoted.Select(one => one.Silo).Except(_rule.Demoted.Select(one => one.Silo));

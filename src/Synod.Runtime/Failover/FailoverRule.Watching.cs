@@ -1,11 +1,12 @@
 namespace Synod.Runtime;
 
 /// <content>
-/// Which silos get heartbeats. Neighbours always do: four on the <see cref="SiloRing"/>, and all others without it. A further silo is
-/// watched from an overdue call or a roll call until it answers.
+/// Chooses the silos that get heartbeats. Neighbours always do: in a small cluster all other silos, and in a large one four on the
+/// <see cref="SiloRing"/>. Any other silo is watched after an overdue call or in a roll call, until it responds.
 /// </content>
 public sealed partial class FailoverRule
 {
+    // Bounds a silo's heartbeats when many of its calls are overdue, as under load.
     private const int MaxSuspects = 2;
 
     private readonly Dictionary<string, Member> _members = new(StringComparer.Ordinal);
@@ -14,7 +15,7 @@ public sealed partial class FailoverRule
     private long? _rollCallAt;
 
     // The revision of this silo's own last change.
-    private long? _authored;
+    private long? _ownRevision;
 
     /// <summary>True while a silo before 1.7 is active. That one expects all silos to watch each other.</summary>
     public bool IsBesideOlder { get; set; }
@@ -23,12 +24,12 @@ public sealed partial class FailoverRule
     public bool IsOnRing => _neighbours.Length < _others.Length;
 
     /// <summary>True if a neighbour is silent, even a demoted one. It may be this silo that is cut off.</summary>
-    public bool MissesNeighbour => Neighbours.Any(peer => IsSilent(peer, Limit));
+    public bool MissesNeighbour => Neighbours.Any(peer => IsSilent(peer, TimeoutTicks));
 
     private IEnumerable<Peer> Neighbours => _peers.Values.Where(peer => peer.IsNeighbour);
 
-    // The ticks for which the answer of a further silo counts, and in which it is not asked again.
-    private int AskPeriod => 2 * Limit;
+    // The response of a silo that is not a neighbour counts for this many ticks. It is not asked again before.
+    private int AskPeriod => 2 * TimeoutTicks;
 
     private bool HasRollCall => _ticks - _rollCallAt <= AskPeriod;
 
@@ -37,7 +38,7 @@ public sealed partial class FailoverRule
     /// <param name="isListNew">True if this silo has not sent its <see cref="Revision"/> yet.</param>
     public IReadOnlyList<string> Recipients(bool isBeatDue, bool isListNew)
     {
-        if (isListNew && _authored == Revision)
+        if (isListNew && _ownRevision == Revision)
         {
             return _others;
         }
@@ -58,7 +59,7 @@ public sealed partial class FailoverRule
             return;
         }
 
-        var suspects = OtherLeaders.Count(one => !one.Value.IsNeighbour && !IsSilent(one.Value, Limit));
+        var suspects = OtherLeaders.Count(one => !one.Value.IsNeighbour && !IsSilent(one.Value, TimeoutTicks));
         var due = overdue.Where(
             silo => !_peers.ContainsKey(silo) && _members.TryGetValue(silo, out var member) && !WasSuspectedRecently(member));
         foreach (var silo in due.OrderBy(silo => _members[silo].SuspectedAt).Take(MaxSuspects - suspects))
@@ -90,16 +91,29 @@ public sealed partial class FailoverRule
         }
 
         // A silo that the last roll call did not ask must not count as having answered it.
-        (_others, _rollCallAt) = ([.. others], null);
+        _rollCallAt = null;
+        _others = [.. others];
         _neighbours = needsRing ? SiloRing.NeighboursOf(self, _others) : _others;
-        Array.ForEach(_others, silo => _members.TryAdd(silo, new Member(_ticks)));
-        Array.ForEach([.. _peers.Values], peer => peer.IsNeighbour = false);
-        Array.ForEach(_neighbours, silo => Watch(silo).IsNeighbour = true);
+        foreach (var silo in _others)
+        {
+            _members.TryAdd(silo, new Member(_ticks));
+        }
+
+        foreach (var peer in _peers.Values)
+        {
+            peer.IsNeighbour = false;
+        }
+
+        foreach (var silo in _neighbours)
+        {
+            Watch(silo).IsNeighbour = true;
+        }
+
         Invariant.Require(_peers.Keys.All(_members.ContainsKey), "Only active silos are watched.");
-        FindDemoted();
+        UpdateDemoted();
     }
 
-    // Asks every silo once. Those that are no longer watched afterwards have answered.
+    // Starts watching every silo. Each one that is not a neighbour is dropped again when it responds.
     private void CallRoll()
     {
         if (!IsOnRing || _ticks - _rollCallAt < AskPeriod)
@@ -107,10 +121,11 @@ public sealed partial class FailoverRule
             return;
         }
 
-        (_rollCallAt, _sinceBeat) = (_ticks, 0);
+        _rollCallAt = _ticks;
+        _ticksSinceBeat = 0;
         foreach (var peer in _others.Select(Watch))
         {
-            peer.MissesRollCall = !IsHeard(peer);
+            peer.MissesRollCall = !IsResponsive(peer);
         }
     }
 

@@ -39,7 +39,7 @@ public class CutOffSilosTests
         Pass(1_000);
 
         Start("b");
-        Pass(UntilLeftOut - FailoverRule.ColdTicks);
+        Pass(UntilLeftOut - FailoverRule.WarmUpTicks);
 
         Assert.Equal(new Demotion("a", "It did not reach a majority of the acceptors."), Assert.Single(_silos['b'].Rule.Demoted));
         Assert.True(_silos['a'].Rule.IsLeftOut);
@@ -57,7 +57,7 @@ public class CutOffSilosTests
         Assert.All("abcde", silo => Assert.Equal("bcde", DemotedAt(silo)));
 
         Cut("");
-        Pass(FailoverRule.MinRest - 1);
+        Pass(FailoverRule.MinProbation - 1);
         Assert.Equal("bcde", DemotedAt('a'));
 
         Pass(2);
@@ -142,7 +142,7 @@ public class CutOffSilosTests
         Assert.All("aO", silo => Assert.Equal("b", DemotedAt(silo)));
 
         Cut("");
-        Pass(FailoverRule.MinRest + 1);
+        Pass(FailoverRule.MinProbation + 1);
         Assert.All("abO", silo => Assert.Equal("", DemotedAt(silo)));
     }
 
@@ -154,7 +154,7 @@ public class CutOffSilosTests
         Pass(UntilLeftOut);
         var (rule, stale) = (_silos['a'].Rule, _silos['a'].Rule.Beat(default));
         Cut("");
-        Pass(3 * FailoverRule.MinRest);
+        Pass(3 * FailoverRule.MinProbation);
         Assert.Empty(rule.Beat(default).Outages);
 
         rule.Adopt(stale);
@@ -179,7 +179,7 @@ public class CutOffSilosTests
             _silos[name] = new Silo(new FailoverRule($"{name}", Tick));
         }
 
-        Pass(FailoverRule.ColdTicks);
+        Pass(FailoverRule.WarmUpTicks);
     }
 
     // All other silos reach the store.

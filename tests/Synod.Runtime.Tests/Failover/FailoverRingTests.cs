@@ -18,7 +18,7 @@ public class FailoverRingTests
     private string[] _overdue = [];
     private TimeSpan _roundTrip;
 
-    public FailoverRingTests() => Pass(FailoverRule.ColdTicks);
+    public FailoverRingTests() => Pass(FailoverRule.WarmUpTicks);
 
     private string[] Demoted => [.. _rule.Demoted.Select(one => one.Silo)];
 
@@ -132,7 +132,7 @@ public class FailoverRingTests
         (_roundTrip, _overdue, _silent) = (2 * Tick, [Far[0]], [Far[0]]);
         Pass(2);
 
-        Assert.Equal(16, _rule.Limit);
+        Assert.Equal(16, _rule.TimeoutTicks);
     }
 
     private void Pass(int ticks)

@@ -11,7 +11,7 @@ public class FailoverRuleTests
 
     private readonly FailoverRule _rule = new("a", Tick);
 
-    public FailoverRuleTests() => Pass(FailoverRule.ColdTicks, "bc");
+    public FailoverRuleTests() => Pass(FailoverRule.WarmUpTicks, "bc");
 
     private string Demoted => string.Concat(_rule.Demoted.Select(one => one.Silo));
 
@@ -47,14 +47,14 @@ public class FailoverRuleTests
     public void An_idle_silo_dozes_only_between_heartbeats_that_all_have_answered()
     {
         Pass(1, "bc");
-        Assert.False(_rule.MayDoze);
+        Assert.False(_rule.MaySkipTicks);
 
         Pass(1, "", Idle);
-        Assert.True(_rule.MayDoze);
+        Assert.True(_rule.MaySkipTicks);
 
         Pass(1, "b");
         Pass(1, "b", Idle);
-        Assert.False(_rule.MayDoze);
+        Assert.False(_rule.MaySkipTicks);
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public class FailoverRuleTests
         _rule.Tick(["b"], Sound, Tick);
         Pass(1, "bc");
 
-        _rule.Dozed(FailoverRule.ColdTicks);
+        _rule.Skipped(FailoverRule.WarmUpTicks);
         Pass(6, "b");
 
         Assert.Equal("c", Demoted);
@@ -141,7 +141,7 @@ public class FailoverRuleTests
     public void A_demoted_silo_refuses_calls_to_a_silent_leader_and_stays_demoted()
     {
         Demote("a");
-        Pass(3 * FailoverRule.MinRest, "b");
+        Pass(3 * FailoverRule.MinProbation, "b");
 
         Assert.Equal("a", Demoted);
         Assert.Equal(["c"], _rule.ToRefuseCallsFor);
@@ -163,7 +163,7 @@ public class FailoverRuleTests
     {
         Demote("a");
         Demote("b");
-        Pass(FailoverRule.MinRest - 1, "bc", Failing);
+        Pass(FailoverRule.MinProbation - 1, "bc", Failing);
         Assert.Equal("b", Demoted);
 
         Pass(1, "bc", Failing);
@@ -176,10 +176,10 @@ public class FailoverRuleTests
     public void Only_a_silo_that_stepped_down_for_memory_waits_until_it_has_room(string failure, string demoted)
     {
         Pass(2, "bc", Sound with { Failure = failure });
-        Pass(10 * FailoverRule.MinRest, "bc", Sound with { HasLessRoomThanLeader = true });
+        Pass(10 * FailoverRule.MinProbation, "bc", Sound with { HasLessRoomThanLeader = true });
         Assert.Equal(demoted, Demoted);
 
-        Pass(FailoverRule.MinRest, "bc");
+        Pass(FailoverRule.MinProbation, "bc");
         Assert.Equal("", Demoted);
     }
 
@@ -214,7 +214,7 @@ public class FailoverRuleTests
 
         _rule.Tick(["b", "c"], Sound, 100 * Tick);
 
-        Assert.Equal(50, _rule.Limit);
+        Assert.Equal(50, _rule.TimeoutTicks);
         Assert.False(_rule.Beat(default).CanTakeOver);
     }
 
@@ -282,7 +282,7 @@ public class FailoverRuleTests
 
         Pass(1_000, "bc", CutOff);
         Assert.Equal(1, _rule.Newest.Version);
-        Assert.Equal(FailoverRule.MinRest, TicksUntilReturn(_rule));
+        Assert.Equal(FailoverRule.MinProbation, TicksUntilReturn(_rule));
     }
 
     [Fact]
@@ -292,7 +292,7 @@ public class FailoverRuleTests
         Pass(10_000, "bc", CutOff, canTakeOver: false);
 
         Assert.Equal(("a", 1), (Demoted, _rule.Newest.Version));
-        Assert.Equal(FailoverRule.MinRest, TicksUntilReturn(_rule));
+        Assert.Equal(FailoverRule.MinProbation, TicksUntilReturn(_rule));
     }
 
     [Fact]
@@ -328,10 +328,10 @@ public class FailoverRuleTests
     public void A_demoted_silo_does_not_return_without_a_majority_of_the_acceptors()
     {
         Demote("a");
-        Pass(FailoverRule.MinRest, "bc", Sound with { QuorumWait = 50 * Tick });
+        Pass(FailoverRule.MinProbation, "bc", Sound with { QuorumWait = 50 * Tick });
         Assert.Equal(("a", true), (Demoted, _rule.NeedsQuorumProbe));
 
-        Pass(FailoverRule.MinRest, "bc", Sound with { QuorumWait = Tick });
+        Pass(FailoverRule.MinProbation, "bc", Sound with { QuorumWait = Tick });
         Assert.Equal("", Demoted);
     }
 
@@ -363,7 +363,7 @@ public class FailoverRuleTests
         Assert.Empty(rule.Announced);
 
         rule.Adopt(new Demotions(rule.Newest.Version + 1, [new("a", "A test.")]));
-        Assert.Equal(FailoverRule.MinRest, TicksUntilReturn(rule));
+        Assert.Equal(FailoverRule.MinProbation, TicksUntilReturn(rule));
     }
 
     [Fact]
@@ -471,7 +471,7 @@ public class FailoverRuleTests
             rule.Answered("c", new Heartbeat(rule.Newest, true, default), TimeSpan.Zero, default);
             ticks++;
         }
-        while (rule.IsDemoted && ticks < 10 * FailoverRule.MinRest);
+        while (rule.IsDemoted && ticks < 10 * FailoverRule.MinProbation);
 
         return ticks;
     }

@@ -8,7 +8,7 @@ public class SharedStorageTests
 
     private readonly Silo[] _silos = [new("a"), new("b"), new("c")];
 
-    public SharedStorageTests() => Pass(FailoverRule.ColdTicks * Tick);
+    public SharedStorageTests() => Pass(FailoverRule.WarmUpTicks * Tick);
 
     private Silo Writer => _silos[0];
 

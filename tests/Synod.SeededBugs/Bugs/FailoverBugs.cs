@@ -11,10 +11,10 @@ internal static class FailoverBugs
     [
         Bug(
             "demoted-silo-accuses", FailsOver, "Both ends of a cut link are demoted, or take turns.",
-            new(Rule, "else if (!HearsHalf)", "if (!HearsHalf)")),
+            new(Rule, "else if (ReachesHalf)", "if (ReachesHalf)")),
         Bug(
             "cut-off-silo-accuses", DemotesFew, "A silo that is cut off demotes sound ones, and its list wins when it is back.",
-            new(Rule, "else if (!HearsHalf)", "else if (!HearsHalf && _peers.Count == 0)")),
+            new(Rule, "else if (ReachesHalf)", "else if (ReachesHalf || _peers.Count > 0)")),
         Bug(
             "tied-lists-stay", FailsOver, "Each end of a cut link keeps the list that demotes the other.",
             new("Synod.Runtime.Demotions", "string.CompareOrdinal(Addresses, other.Addresses) > 0", "Addresses is null")),
@@ -26,10 +26,10 @@ internal static class FailoverBugs
             new(Rule, "=> (_others.Length + 1) / 2;", "=> _others.Length + 1;")),
         Bug(
             "rest-never-doubles", DoesNotFlap, "A fault that keeps coming back causes a failover each time.",
-            new(Rule, "Math.Min(2 * _rest, MaxRest)", "Math.Min(_rest, MaxRest)")),
+            new(Rule, "Math.Min(2 * _probation, MaxProbation)", "Math.Min(_probation, MaxProbation)")),
         Bug(
             "limit-ignores-strain", DemotesFew, "Silos that are only busy demote each other.",
-            new(Rule, "Math.Max(MinLimit, StrainFactor * Strain)", "Math.Max(MinLimit, 0 * Strain)")),
+            new(Rule, "Math.Max(MinTimeout, TimeoutPerDelay * PeakDelay)", "Math.Max(MinTimeout, 0 * PeakDelay)")),
         Bug(
             "first-to-recover-takes-all", DemotesFew, "After an outage of all silos, the first one with a majority opens every ledger.",
             new(Rule, "Math.Max(reportedAt, _lackedAt)", "Math.Min(reportedAt, _lackedAt)")),
@@ -38,7 +38,7 @@ internal static class FailoverBugs
             new(Rule, "HasRollCall && _peers[silo].MissesRollCall", "HasRollCall"), SimulationKind.ManySilos),
         Bug(
             "return-without-roll-call", DoesNotFlap, "The demoted end of a cut link returns again and again.",
-            new(Rule, "(hasRested && reachesAll)", "(hasRested && (reachesAll || IsOnRing))"), SimulationKind.ManySilos),
+            new(Rule, "(hasServed && reachesAll)", "(hasServed && (reachesAll || IsOnRing))"), SimulationKind.ManySilos),
     ];
 
     private static SeededBug Bug(

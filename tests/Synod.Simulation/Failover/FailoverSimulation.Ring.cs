@@ -55,7 +55,7 @@ internal sealed partial class FailoverSimulation
         Pass(20);
         Require(_silos.All(silo => silo.Rule.Newest.Version <= version), Checkers.DoesNotFlap, "The list changes under one fault.");
         Array.ForEach(heals, heal => heal());
-        Pass(5 * FailoverRule.MinRest);
+        Pass(5 * FailoverRule.MinProbation);
         RequireDemoted();
         var lists = _silos[0].Rule.Newest.Version - version;
         Require(_silos.Sum(silo => silo.Returns) <= lost.Length + 3, Checkers.DoesNotFlap, $"Returns undo each other, in {lists} lists.");

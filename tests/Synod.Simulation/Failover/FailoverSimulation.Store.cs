@@ -24,7 +24,7 @@ internal sealed partial class FailoverSimulation
                 case 2 when cut.Length > 0:
                     Reconnect(_random.Pick(cut));
                     Array.ForEach(_random.Chance(0.5) ? sound : [], CutFromStore);
-                    Pass(8 * FailoverRule.MinRest);
+                    Pass(8 * FailoverRule.MinProbation);
                     break;
                 case 3:
                     // The last silo with a majority gets its successor first.
@@ -41,7 +41,7 @@ internal sealed partial class FailoverSimulation
         }
 
         _silos.ForEach(Reconnect);
-        Pass(10 * FailoverRule.MinRest);
+        Pass(10 * FailoverRule.MinProbation);
         RequireDemoted();
         Require(_silos.All(silo => silo.Rule.Beat(default).Outages.Count == 0), Checkers.SendsFew, "Heartbeats carry an ended outage.");
     }

@@ -61,7 +61,7 @@ internal sealed partial class FailoverSimulation
         var run = new FailoverSimulation(options, sizes);
         try
         {
-            run.Pass(FailoverRule.ColdTicks + run._random.Between(2, 50));
+            run.Pass(FailoverRule.WarmUpTicks + run._random.Between(2, 50));
             run._random.Pick(stories(run))();
         }
         catch (SimulationFailedException failure)
@@ -121,7 +121,7 @@ internal sealed partial class FailoverSimulation
         Pass(_random.Between(50, 400));
         Require(informed.All(silo => silo.Rule.Newest.Version == version), Checkers.DoesNotFlap, "The list changes under one fault.");
         heal();
-        Pass(3 * FailoverRule.MinRest);
+        Pass(3 * FailoverRule.MinProbation);
         Require(_silos.All(silo => ListOf(silo).Length == 0), Checkers.FailsOver, "A silo stays demoted after the healing.");
     }
 

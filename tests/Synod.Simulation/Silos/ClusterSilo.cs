@@ -36,7 +36,7 @@ internal sealed partial class ClusterSilo : LedgerService
         {
             Format = format,
             Mending = MendingPorts.Of(Store, disk, entropy, time) with { ChecksRecords = false },
-            FailoverAfter = FailoverRule.MinLimit * ClusterView.Tick,
+            FailoverAfter = FailoverRule.MinTimeout * ClusterView.Tick,
         };
         _background = new BackgroundTasks(Logs);
         Shards = new SiloShards(View, ports, run.Options, _background, Logs);

@@ -1,0 +1,76 @@
+namespace Synod.Runtime;
+
+/// <content>Rule 3: the list of demoted silos has at most half of the silos, so that the others can carry the load.</content>
+public sealed partial class FailoverRule
+{
+    // The entries of the newest list that are in force: those of active silos that are not left out. Empty if they are more than half
+    // of the cluster, as after the loss of other silos.
+    private Demotion[] _listed = [];
+
+    /// <summary>The newest list that this silo has made or seen.</summary>
+    public Demotions Newest { get; private set; } = new(0, []);
+
+    /// <summary>The active silos that lead no shard: those of that list, and those that are left out by rule 4.</summary>
+    public Demotion[] Demoted { get; private set; } = [];
+
+    /// <summary>True if this silo is demoted.</summary>
+    public bool IsDemoted => Demoted.Any(one => one.Silo == self);
+
+    /// <summary>Grows with each change of the list or of an outage. The host then sends heartbeats at once.</summary>
+    internal long Revision { get; private set; }
+
+    private int MaxDemoted => (_others.Length + 1) / 2;
+
+    // A silo that has just started does not count, since it gives its place to one with a fault.
+    private bool IsListFull => _listed.Count(one => !HasJustStarted(one)) >= MaxDemoted;
+
+    /// <summary>Takes a list if it is newer.</summary>
+    public void Adopt(Demotions list)
+    {
+        if (ReferenceEquals(list, Newest) || !list.IsNewerThan(Newest))
+        {
+            return;
+        }
+
+        AdjustProbationTo(list);
+        Newest = list;
+        NoteChange();
+    }
+
+    private static bool HasJustStarted(Demotion demotion) => demotion.Cause is DemotionCause.JustStarted;
+
+    /// <summary>Rule 3: adds as many of the silos as fit. A full list takes the first one in exchange for another, or none.</summary>
+    /// <param name="mayReturn">Selects the demoted silos that may lead again in that exchange.</param>
+    private void Demote(string[] silos, string reason, Func<Demotion, bool> mayReturn)
+    {
+        Invariant.Require(!Demoted.Any(one => silos.Contains(one.Silo) && one.Silo != self), "A demoted silo is not accused again.");
+        if (_listed.Length < MaxDemoted)
+        {
+            Publish([.. _listed, .. silos.Take(MaxDemoted - _listed.Length).Select(silo => new Demotion(silo, reason))]);
+        }
+        else if (_listed.OrderByDescending(HasJustStarted).FirstOrDefault(mayReturn) is { } returning)
+        {
+            Publish([.. _listed.Except([returning]), new(silos[0], reason)]);
+        }
+    }
+
+    private void Publish(IEnumerable<Demotion> silos)
+    {
+        Adopt(new Demotions(Newest.Version + 1, [.. silos.OrderBy(one => one.Silo, StringComparer.Ordinal)]));
+        _ownRevision = Revision;
+    }
+
+    private void NoteChange()
+    {
+        Revision++;
+        UpdateDemoted();
+    }
+
+    private void UpdateDemoted()
+    {
+        var leftOut = AllLeaveOut ? LeftOut : [];
+        Demotion[] active = [.. Newest.Silos.Where(one => IsActive(one.Silo) && !leftOut.Contains(one.Silo))];
+        _listed = active.Length <= MaxDemoted ? active : [];
+        Demoted = AddLeftOut(leftOut);
+    }
+}

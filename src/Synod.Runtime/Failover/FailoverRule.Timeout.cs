@@ -1,0 +1,81 @@
+namespace Synod.Runtime;
+
+/// <content>
+/// Rule 6: the timeout grows under load. If this silo is short of CPU time, the others probably are too, and a failover would only add
+/// work.
+/// </content>
+public sealed partial class FailoverRule
+{
+    /// <summary>The ticks of silence after which an unloaded silo demotes a peer. One or two lost heartbeats are then harmless.</summary>
+    public const int MinTimeout = 5;
+
+    /// <summary>A new silo is still JIT-compiling, so its timeout is four times as long for this many ticks.</summary>
+    public const int WarmUpTicks = 100;
+
+    // With the default tick, this is half of the time in which Orleans declares a silo dead. A longer timeout would gain little.
+    private const int MaxTimeout = 50;
+
+    // The timeout is this multiple of the recent peak delay, which leaves room for a worse peak.
+    private const double TimeoutPerDelay = 8;
+
+    // A peak halves in about 35 ticks, so the timeout stays long between the bursts of one load.
+    private const double PeakDecayPerTick = 0.98;
+
+    // The ticks over which the slowdown is averaged: enough that one pause does not count.
+    private const int SlowdownTicks = 10;
+
+    // From this slowdown on, a silo steps down.
+    private const double SlowdownOfSlowSilo = 2;
+
+    // From this one on, it does not offer to take over. It is much lower, so that equally starved silos never hand over to each other.
+    private const double SlowdownOfStarvedSilo = 1.4;
+
+    // The times between the latest ticks, as multiples of the planned time.
+    private readonly Queue<double> _gaps = [];
+
+    // The recent peak of how late this silo's ticks were, in ticks.
+    private double _lateness;
+
+    // Caches the least Peer.RoundTrip of the neighbours.
+    private double? _shortestRoundTrip;
+
+    /// <summary>The ticks of silence after which a silo is demoted now.</summary>
+    public int TimeoutTicks => Timeouts(1);
+
+    /// <summary>True if the last ten ticks took over twice their time.</summary>
+    public bool IsSlow => Slowdown > SlowdownOfSlowSilo;
+
+    private bool IsStarved => TimeoutTicks >= 4 * MinTimeout || Slowdown > SlowdownOfStarvedSilo;
+
+    private int LongTimeout => Timeouts(4);
+
+    // In ticks. One slow neighbour may be at fault itself, so only the fastest one shows a delay of this silo.
+    private double PeakDelay =>
+        Math.Max(_lateness, _shortestRoundTrip ??= Neighbours.Select(peer => peer.RoundTrip).DefaultIfEmpty().Min());
+
+    // The longest tick is left out, since one pause does not make a silo slow.
+    private double Slowdown => _gaps.Count == SlowdownTicks ? (_gaps.Sum() - _gaps.Max()) / SlowdownTicks : 1;
+
+    // A sample counts only up to the delay that gives the longest timeout. A long pause would otherwise take minutes to decay.
+    private static double RaisePeak(double peak, double sample) => Math.Max(peak, Math.Min(sample, MaxTimeout / TimeoutPerDelay));
+
+    /// <summary>Rule 6: a multiple of the current timeout in ticks, but at most <see cref="MaxTimeout"/>.</summary>
+    private int Timeouts(int count) => (int)Math.Min(count * Math.Max(MinTimeout, TimeoutPerDelay * PeakDelay), MaxTimeout);
+
+    /// <param name="gap">The time since the last tick, as a multiple of the planned time.</param>
+    private void MeasureDelay(double gap)
+    {
+        _lateness = RaisePeak(PeakDecayPerTick * _lateness, gap - 1);
+        _gaps.Enqueue(gap);
+        if (_gaps.Count > SlowdownTicks)
+        {
+            _gaps.Dequeue();
+        }
+
+        _shortestRoundTrip = null;
+        foreach (var peer in _peers.Values)
+        {
+            peer.RoundTrip *= PeakDecayPerTick;
+        }
+    }
+}
