@@ -6,7 +6,11 @@ public sealed class SiloConnections
     private readonly SiloHeartbeats _heartbeats;
     private readonly ShardLocations _places;
 
-    internal SiloConnections(SiloHeartbeats heartbeats, ShardLocations places) => (_heartbeats, _places) = (heartbeats, places);
+    internal SiloConnections(SiloHeartbeats heartbeats, ShardLocations places)
+    {
+        _heartbeats = heartbeats;
+        _places = places;
+    }
 
     /// <summary>A connection that delivers nothing for so long while an answer is awaited is broken.</summary>
     public TimeSpan MaxSilence => FailoverLimit.Scale(_heartbeats.Limit, seconds: 3);

@@ -27,7 +27,8 @@ internal sealed partial class SiloHeartbeats
     /// <returns>For how long the silo has dozed by its own choice; zero if it has not.</returns>
     private async Task<TimeSpan> PauseAsync(CancellationToken stop)
     {
-        var (start, period) = (Time.GetTimestamp(), FailoverRule.IdleBeatPeriod * _tick);
+        var start = Time.GetTimestamp();
+        var period = FailoverRule.IdleBeatPeriod * _tick;
         var planned = _mayDoze ? SharedTimer.UntilNext(period) : TimeSpan.Zero;
 
         // The last heartbeat is one tick old. If the shared timer is too far off for the next one, that one goes early.

@@ -40,8 +40,15 @@ internal sealed partial class SiloHeartbeats
         IGrainFactory grains, LedgerSilos silos, ShardLocations places, SiloShards shards, SiloReadiness readiness, ClusterPorts ports,
         ShardOptions options, BackgroundTasks background, ILogger<SiloHeartbeats> log)
     {
-        (_grains, _silos, _places, _shards, _readiness, _log) = (grains, silos, places, shards, readiness, log);
-        (_ports, _acceptorTimeout, _background) = (ports, options.AcceptorTimeout, background);
+        _grains = grains;
+        _silos = silos;
+        _places = places;
+        _shards = shards;
+        _readiness = readiness;
+        _log = log;
+        _ports = ports;
+        _acceptorTimeout = options.AcceptorTimeout;
+        _background = background;
         _tick = ports.FailoverAfter / FailoverRule.MinTimeout;
         _address = silos.Here.ToParsableString();
         _rule = new FailoverRule(_address, _tick);
@@ -126,7 +133,8 @@ internal sealed partial class SiloHeartbeats
 
     private void Tick(TimeSpan sinceLast, TimeSpan dozed)
     {
-        var (active, health) = (_silos.Active, _shards.Health);
+        var active = _silos.Active;
+        var health = _shards.Health;
         lock (_lock)
         {
             if (!ReferenceEquals(_view.Active, active))
@@ -149,7 +157,8 @@ internal sealed partial class SiloHeartbeats
                 sinceLast -= dozed - _tick;
             }
 
-            (_rule.IsBesideOlder, _rule.AllLeaveOut) = (!_silos.AllScale, _silos.AllLeaveOut);
+            _rule.IsBesideOlder = !_silos.AllScale;
+            _rule.AllLeaveOut = _silos.AllLeaveOut;
             _rule.Suspect(Array.ConvertAll(_places.TickCalls(), silo => silo.ToParsableString()));
 
             // Slots are grains only on tables, which all silos share.

@@ -104,7 +104,9 @@ internal sealed class LedgerSilos(IClusterMembershipService members, IClusterMan
     {
         get
         {
-            var (snapshot, known, view) = (members.CurrentSnapshot, manifests.Current, _view);
+            var snapshot = members.CurrentSnapshot;
+            var known = manifests.Current;
+            var view = _view;
             return ReferenceEquals(view?.Members, snapshot) && ReferenceEquals(view.Manifests, known)
                 ? view
                 : _view = ViewOf(snapshot, known, view?.Seen ?? []);
@@ -116,8 +118,12 @@ internal sealed class LedgerSilos(IClusterMembershipService members, IClusterMan
         // A silo that was started again may be listed together with its predecessor until that one is found to be dead.
         var active = snapshot.Members.Values.Where(member => member.Status == SiloStatus.Active).Select(member => member.SiloAddress)
             .GroupBy(silo => silo.Endpoint, (_, generations) => generations.MaxBy(silo => silo.Generation)!);
-        var (alike, knowsAll, objection) = (new List<SiloAddress>(), true, (string?)null);
-        var (lowestFormat, allScale, allLeaveOut) = (StoreFormats.Newest, true, true);
+        var alike = new List<SiloAddress>();
+        var knowsAll = true;
+        string? objection = null;
+        var lowestFormat = StoreFormats.Newest;
+        var allScale = true;
+        var allLeaveOut = true;
         var timeZones = new Dictionary<SiloAddress, string?> { [Here] = _own.TimeZones };
         foreach (var silo in active)
         {

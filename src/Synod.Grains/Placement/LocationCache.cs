@@ -37,7 +37,8 @@ internal sealed class LocationCache(ComputedDirectory ours, [FromKeyedServices(C
             return others.LookUp(key, out result, out version);
         }
 
-        (result, version) = (ours.Find(key), 0);
+        result = ours.Find(key);
+        version = 0;
         return result is not null;
     }
 

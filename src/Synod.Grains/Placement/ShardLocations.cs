@@ -55,7 +55,8 @@ internal sealed class ShardLocations(LedgerSilos silos)
     /// <param name="shard">The key of its grain.</param>
     public SiloAddress? LeaderOf(string shard)
     {
-        var (ranking, demoted) = (RankingOf(shard), _demoted);
+        var ranking = RankingOf(shard);
+        var demoted = _demoted;
         if (ranking.Second is null || !demoted.Contains(ranking.First!))
         {
             return ranking.First;
@@ -141,7 +142,8 @@ internal sealed class ShardLocations(LedgerSilos silos)
     public void Avoid(SiloAddress[] demoted, SiloAddress[] unreachable)
     {
         var hasMoved = !demoted.SequenceEqual(_demoted);
-        (_demoted, _unreachable) = (demoted, unreachable);
+        _demoted = demoted;
+        _unreachable = unreachable;
         AbandonCalls(silo => demoted.Contains(silo) || unreachable.Contains(silo) || !silos.IsListed(silo));
         if (hasMoved)
         {
@@ -167,7 +169,8 @@ internal sealed class ShardLocations(LedgerSilos silos)
     // Cached, since it takes a hash for each silo.
     private Ranking RankingOf(string shard)
     {
-        var (active, view) = (silos.Active, _view);
+        var active = silos.Active;
+        var view = _view;
         if (!ReferenceEquals(view.Active, active) || view.Count >= MaxRanks)
         {
             _view = view = new View(active, silos.TimeZones);

@@ -14,7 +14,10 @@ internal sealed class ClusterLag
 
     public ClusterLag(ClusterReport cluster, ShardLocations places, SiloShards shards, ClusterPoller poller)
     {
-        (_cluster, _places, _shards, _poller) = (cluster, places, shards, poller);
+        _cluster = cluster;
+        _places = places;
+        _shards = shards;
+        _poller = poller;
         _forAll = new(async () => (_places.Layout, await CollectAsync()), ClusterPorts.SiloTime);
         _lag = new(ReadAsync, ClusterPorts.SiloTime);
     }

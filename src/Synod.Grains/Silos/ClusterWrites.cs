@@ -15,7 +15,11 @@ internal sealed class ClusterWrites
     public ClusterWrites(
         IGrainFactory grains, LedgerSilos silos, ShardLocations places, SiloShards shards, ClusterPoller poller, ClusterPorts ports)
     {
-        (_grains, _silos, _places, _shards, _time) = (grains, silos, places, shards, ports.Time);
+        _grains = grains;
+        _silos = silos;
+        _places = places;
+        _shards = shards;
+        _time = ports.Time;
         _question = new CachedCall<UnavailableException?>(FindProblemAsync, _time);
         _ofPoller = new CachedCall<UnavailableException?>(AskPollerAsync, _time);
         _poller = poller;

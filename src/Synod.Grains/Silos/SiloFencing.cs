@@ -23,7 +23,10 @@ internal sealed class SiloFencing
         ClusterPorts ports, SiloShards shards, SiloReadiness readiness, IHostApplicationLifetime host, ShardOptions options,
         IOptions<DedicatedSiloOptions> silo, ILogger<Fencing> log)
     {
-        (_readiness, _host, _options, _isDedicated) = (readiness, host, options, silo.Value.IsDedicated);
+        _readiness = readiness;
+        _host = host;
+        _options = options;
+        _isDedicated = silo.Value.IsDedicated;
         Fencing = ports.Followers is { } probe
             ? new Fencing(ports.OriginPrefix, probe, () => shards.LedHere, () => shards.StandbysHere, ReachAsync, log)
             {

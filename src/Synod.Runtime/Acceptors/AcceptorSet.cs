@@ -97,7 +97,9 @@ public sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, Tim
     internal async ValueTask<(Dictionary<int, SlotAnswer> Answers, List<Exception> Failures)> OfferAsync(
         SlotRequest request, IEnumerable<int> awaited, Func<ICollection<int>, bool> areEnough, CancellationToken cancellationToken)
     {
-        var (answers, failures, left) = (new Dictionary<int, SlotAnswer>(), new List<Exception>(), awaited.ToHashSet());
+        var answers = new Dictionary<int, SlotAnswer>();
+        var failures = new List<Exception>();
+        var left = awaited.ToHashSet();
         var call = AskAll((acceptor, token) => acceptor.AskAsync(request, token), cancellationToken, request);
         while (call.Count > 0 && (left.Count > 0 || !areEnough(answers.Keys)))
         {

@@ -46,7 +46,11 @@ public abstract partial class StoreAcceptors
         if (!KeepsAlarms || Plan.Stage == ChangeStage.None)
         {
             // This process may have been in charge before.
-            _copy = isInCharge ? _copy : null;
+            if (!isInCharge)
+            {
+                _copy = null;
+            }
+
             return;
         }
 

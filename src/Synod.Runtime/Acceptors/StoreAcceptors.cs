@@ -145,7 +145,10 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
     {
         lock (_lock)
         {
-            _plan = read.Revision >= _plan.Revision ? read : _plan;
+            if (read.Revision >= _plan.Revision)
+            {
+                _plan = read;
+            }
         }
     }
 

@@ -210,7 +210,9 @@ public sealed partial class AccessControl
         records.ToList().ForEach(RequireFits);
         await (records.Any(one => one.ExpiresAt is not null) ? AllowExpiryAsync(requireFormat, cancellationToken) : Task.CompletedTask);
         await MoveAsync(requireFormat, cancellationToken);
-        var (added, revoked, now) = (new HashSet<AuthorId>(), new List<string>(), Timestamp.From(time.GetUtcNow()));
+        var added = new HashSet<AuthorId>();
+        var revoked = new List<string>();
+        var now = Timestamp.From(time.GetUtcNow());
         var others = records.Select(record => record with { ImportedBy = Authorship.Current, ImportedAt = now })
             .GroupBy(record => record.Author).ToLookup(other => other.Last().Step == KeyStep.Created);
         var validThere = others[true].Select(other => other.Last().Hash!).ToHashSet();
@@ -218,7 +220,8 @@ public sealed partial class AccessControl
         // Revoked keys come first, since they may free a name. A key's records share a slot, so that an interruption leaves none valid.
         foreach (var some in others[false].Concat(others[true]).Chunk(KeysInSlot))
         {
-            var (before, changes) = (AccessKeys.None, Array.Empty<KeyRecord>());
+            var before = AccessKeys.None;
+            var changes = Array.Empty<KeyRecord>();
             var outcome = await ChangeAsync(keys => changes = [.. (before = keys).ChangesFor(some, validThere, Revoke)], cancellationToken);
             added.UnionWith(outcome == ChangeOutcome.NeedsLog ? throw NeedsLog() : changes.Select(one => one.Author).Where(IsNew));
             revoked.AddRange(changes.Where(one => one.Step == KeyStep.Revoked && (before.IsValid(one.Author) || one.ImportedAt is null))
@@ -246,7 +249,8 @@ public sealed partial class AccessControl
         IAccessStore store, string name, IReadOnlyList<Permission> may, bool replacesMarker, CancellationToken cancellationToken)
     {
         var made = AccessKey.Create(name, may, Entropy, time);
-        var (text, own) = (await store.ReadAsync(cancellationToken), new AccessKeys([made.Key], []).ToString());
+        var text = await store.ReadAsync(cancellationToken);
+        var own = new AccessKeys([made.Key], []).ToString();
         return (text is null || (replacesMarker && AccessKeys.IsMarker(text))) && own.Length <= AccessKeys.MostText
             && await store.ReplaceAsync(text, own, cancellationToken) ? made : null;
     }

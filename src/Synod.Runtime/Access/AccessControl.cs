@@ -119,7 +119,8 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
         string? harm = null;
         while (!stop.IsCancellationRequested)
         {
-            var (before, usedLog) = (harm, _usesLog);
+            var before = harm;
+            var usedLog = _usesLog;
             try
             {
                 await SharedTimer.NextAsync(IsStale ? UntilOpen : _store?.Patience ?? UntilOpen, clock, stop);
@@ -224,7 +225,8 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
         try
         {
             var text = await ReadTextAsync(store, cancellationToken);
-            (_ofText, _text) = (text == _text ? _ofText : text is null ? null : AccessKeys.Parse(text), text);
+            _ofText = text == _text ? _ofText : text is null ? null : AccessKeys.Parse(text);
+            _text = text;
             var keys = await FindKeysAsync(store, cancellationToken);
             Use(keys);
             Volatile.Write(ref _readAt, began);
@@ -242,7 +244,8 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
-            (_isSound, _isCurrent) = (_isSound && e is not FormatException, false);
+            _isSound = _isSound && e is not FormatException;
+            _isCurrent = false;
             throw;
         }
     }
@@ -273,7 +276,8 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
 
         if (_ofText is null && !_isKeyless)
         {
-            (_isSound, _usesLog) = (_isSound && _keys is not null, true);
+            _isSound = _isSound && _keys is not null;
+            _usesLog = true;
             if (_log is not null && await _log.HasKeysAsync(cancellationToken))
             {
                 throw new FormatException("The store has a key log, and the marker that names its first slot is missing.");

@@ -17,7 +17,8 @@ public sealed partial class AccessKeys
     internal List<KeyRecord> ChangesFor(
         IEnumerable<IGrouping<AuthorId, KeyRecord>> others, IReadOnlySet<string> validThere, Func<AuthorId, string, KeyRecord> revoke)
     {
-        var (keys, records) = (this, new List<KeyRecord>());
+        var keys = this;
+        var records = new List<KeyRecord>();
         foreach (var other in others)
         {
             KeyRecord[] changes = [.. keys.ChangesFor([.. other], validThere, revoke)];
@@ -30,7 +31,9 @@ public sealed partial class AccessKeys
 
     private IEnumerable<KeyRecord> ChangesFor(KeyRecord[] other, IReadOnlySet<string> validThere, Func<AuthorId, string, KeyRecord> revoke)
     {
-        var (author, hash, last) = (other[0].Author, other[0].Hash, other[^1]);
+        var author = other[0].Author;
+        var hash = other[0].Hash;
+        var last = other[^1];
         if (last.Step == KeyStep.Created && !_revokedHashes.Contains(hash!) && (IsValid(author) || !Knows(author)))
         {
             return Knows(author) || Named(last.Name!) is not null || HasHash(hash!) ? [] : other;

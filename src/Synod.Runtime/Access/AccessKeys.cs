@@ -37,8 +37,11 @@ public sealed partial class AccessKeys
 
     private AccessKeys(AccessKeys before, IEnumerable<KeyRecord> records)
     {
-        var (byHash, byName) = (before._byHash.ToBuilder(), before._byName.ToBuilder());
-        var (names, authors, history) = (before._names.ToBuilder(), before._authors.ToBuilder(), before._history.ToBuilder());
+        var byHash = before._byHash.ToBuilder();
+        var byName = before._byName.ToBuilder();
+        var names = before._names.ToBuilder();
+        var authors = before._authors.ToBuilder();
+        var history = before._history.ToBuilder();
         var revokedHashes = before._revokedHashes.ToBuilder();
         foreach (var record in records)
         {
@@ -87,8 +90,12 @@ public sealed partial class AccessKeys
             }
         }
 
-        (_byHash, _byName, _revokedHashes) = (byHash.ToImmutable(), byName.ToImmutable(), revokedHashes.ToImmutable());
-        (_names, _authors, _history) = (names.ToImmutable(), authors.ToImmutable(), history.ToImmutable());
+        _byHash = byHash.ToImmutable();
+        _byName = byName.ToImmutable();
+        _revokedHashes = revokedHashes.ToImmutable();
+        _names = names.ToImmutable();
+        _authors = authors.ToImmutable();
+        _history = history.ToImmutable();
     }
 
     /// <summary>No keys.</summary>

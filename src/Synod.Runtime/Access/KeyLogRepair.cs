@@ -60,7 +60,8 @@ internal sealed class KeyLogRepair(IReadOnlyList<ISlotStore?> acceptors, IEntrop
         var erased = sound.Select(one => one.Record).Concat(saved).Where(record => record.Step == KeyStep.Forgotten)
             .Select(record => record.Author).ToHashSet();
         var lost = new Queue<ulong>(slots.Where(slot => slot.Value is null).Select(slot => slot.Number));
-        var (batches, next) = (new Dictionary<ulong, KeyBatch>(), 0);
+        var batches = new Dictionary<ulong, KeyBatch>();
+        var next = 0;
         foreach (var (number, record) in sound.TakeWhile(_ => lost.Count > 0))
         {
             var at = saved.FindIndex(next, one => one.Erased() == record.Erased());

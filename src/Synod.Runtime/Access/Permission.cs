@@ -49,7 +49,8 @@ public sealed record Permission(Right Right, LedgerName? Ledger, string? Account
         string text, [NotNullWhen(true)] out Permission? permission, [NotNullWhen(false)] out string? problem)
     {
         ArgumentNullException.ThrowIfNull(text);
-        (permission, problem) = (null, null);
+        permission = null;
+        problem = null;
         var (what, accounts) = text.IndexOf(':', StringComparison.Ordinal) is >= 0 and var colon
             ? (text[..colon], text[(colon + 1)..])
             : (text, null);

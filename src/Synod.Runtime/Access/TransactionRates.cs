@@ -32,10 +32,12 @@ public sealed class TransactionRates(TimeProvider time, int? usual = null)
         lock (_lock)
         {
             // A grain call may have more items than a bucket holds. It needs a full one, and leaves a debt.
-            var (used, size) = (_buckets.TryGetValue(caller, out var bucket) ? UsedNow(bucket) : 0, Math.Max(rate, Burst));
+            var used = _buckets.TryGetValue(caller, out var bucket) ? UsedNow(bucket) : 0;
+            var size = Math.Max(rate, Burst);
             if (used + Math.Min(items, size) - size is > 0 and var lacking)
             {
-                var (limit, seconds) = (own is null ? "--transaction-rate" : "the key's rate", (int)Math.Ceiling(lacking / rate));
+                var limit = own is null ? "--transaction-rate" : "the key's rate";
+                var seconds = (int)Math.Ceiling(lacking / rate);
                 return ($"This caller may submit {rate} items a second ({limit}). Send these again in {seconds} s.", seconds);
             }
 

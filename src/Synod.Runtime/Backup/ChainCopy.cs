@@ -88,7 +88,11 @@ internal abstract class ChainCopy(ShardKey key)
     }
 
     /// <summary>Goes on from the saved state of a consistent copy, and its last block.</summary>
-    protected void Resume(ShardState state, ReadOnlyMemory<byte> head) => (State, _head) = (state, head);
+    protected void Resume(ShardState state, ReadOnlyMemory<byte> head)
+    {
+        State = state;
+        _head = head;
+    }
 
     /// <summary>Executes the next block without storing it; false if it has a fault.</summary>
     protected bool TryExecute(FoundBlock found)

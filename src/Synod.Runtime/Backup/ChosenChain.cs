@@ -57,7 +57,8 @@ internal sealed class ChosenChain(
     {
         // The witness is read first: it lags behind the acceptors, so they must already have all of its blocks.
         var signed = await AskWitnessAsync(witness => witness.HeightAsync(shard, cancellationToken));
-        var (height, open) = (first - 1, new List<SlotVotes>());
+        var height = first - 1;
+        var open = new List<SlotVotes>();
         for (var slot = first; await CollectAsync(_acceptors, slot) is { IsThere: true } votes; slot++)
         {
             if (IsPurged)
@@ -153,7 +154,8 @@ internal sealed class ChosenChain(
     private async ValueTask<SlotVotes> CollectAsync(AcceptorScan[] acceptors, ulong slot)
     {
         var votes = new List<(AuditedAcceptor Acceptor, Vote Vote)>();
-        var (isThere, unread) = (false, store.Acceptors.Count - acceptors.Length);
+        var isThere = false;
+        var unread = store.Acceptors.Count - acceptors.Length;
         foreach (var acceptor in acceptors)
         {
             var found = await acceptor.ReadAsync(slot);

@@ -60,7 +60,8 @@ internal static class ConsistentCut
 
     private static ChainEnd EndOf(IEnumerable<FoundBlock> blocks, ChainEnd?[] ends, Timestamp skipped)
     {
-        var (end, homes) = (new ChainEnd(0, new ChainProgress(0, skipped)), new Dictionary<ulong, int>());
+        var end = new ChainEnd(0, new ChainProgress(0, skipped));
+        var homes = new Dictionary<ulong, int>();
         foreach (var (bytes, _) in blocks)
         {
             var block = BlockCodec.Decode(bytes);

@@ -22,7 +22,8 @@ internal sealed class ClaimedIds(IIdRegister register, IdClaim claim, IReadOnlyL
     {
         var heights = new ulong[claim.Heights.Count];
         var unknown = new List<int>();
-        var (areDone, isTermOver) = (true, false);
+        var areDone = true;
+        var isTermOver = false;
         for (var row = 0; row < (commands?.Count ?? results.Count); row++)
         {
             var command = commands?[row] ?? row;

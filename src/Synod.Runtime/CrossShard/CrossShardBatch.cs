@@ -20,13 +20,18 @@ internal sealed partial class CrossShardBatch
     /// <param name="results">Receives the outcome of each transaction across shards.</param>
     public CrossShardBatch(CrossShardLedger ledger, RoutedBatch batch, CommandResults results)
     {
-        (_ledger, _batch, _results) = (ledger, batch, results);
+        _ledger = ledger;
+        _batch = batch;
+        _results = results;
         var numbers = batch.Across();
-        var (legs, participants) = (new List<Leg>(numbers.Length), new List<int>());
+        var legs = new List<Leg>(numbers.Length);
+        var participants = new List<int>();
         _rows = new Row[numbers.Length];
         foreach (var (row, number) in numbers.Index())
         {
-            var (home, first, isPosting) = (batch.ShardOf(number), legs.Count, batch.Transactions.IsPosting(number));
+            var home = batch.ShardOf(number);
+            var first = legs.Count;
+            var isPosting = batch.Transactions.IsPosting(number);
             batch.Transactions.FindParticipants(number, ledger.Layout, participants);
             foreach (var shard in participants)
             {
@@ -37,7 +42,8 @@ internal sealed partial class CrossShardBatch
         }
 
         _legs = [.. legs];
-        var (decided, held) = (RowsByHome(Step.Prepare), LegsByShard(Step.Prepare));
+        var decided = RowsByHome(Step.Prepare);
+        var held = LegsByShard(Step.Prepare);
         Facts = Task.WhenAll(ledger.Shards.Select((shard, number) => FindFactsAsync(shard, decided[number], held[number])));
     }
 
@@ -128,7 +134,10 @@ internal sealed partial class CrossShardBatch
                 return End(row, new Answer(ServiceAnswer.NotExecuted(failed.Why)));
             }
 
-            next = leg.Vote.From is CommandResult.Refused ? Step.Alone : next;
+            if (leg.Vote.From is CommandResult.Refused)
+            {
+                next = Step.Alone;
+            }
         }
 
         return next;
@@ -153,7 +162,8 @@ internal sealed partial class CrossShardBatch
             else if (answer.From is CommandResult.Done)
             {
                 // The earlier decision may name other votes: the home is asked about these holds.
-                var (id, legs) = (_batch.Transactions.IdOf(row.Number), _legs[row.Legs]);
+                var id = _batch.Transactions.IdOf(row.Number);
+                var legs = _legs[row.Legs];
                 _ledger.InBackground(
                     () => Task.WhenAll(legs.Select(leg => _ledger.Resolver.ResolveAsync(_ledger.Shards[leg.Shard], id))));
             }
@@ -200,7 +210,10 @@ internal sealed partial class CrossShardBatch
     {
         foreach (ref var row in _rows.AsSpan())
         {
-            row.Next = row.Next == from ? next(row) : row.Next;
+            if (row.Next == from)
+            {
+                row.Next = next(row);
+            }
         }
     }
 

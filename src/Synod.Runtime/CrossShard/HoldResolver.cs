@@ -44,7 +44,9 @@ internal sealed class HoldResolver(IReadOnlyList<IShard> shards, TimeSpan timeou
     public async Task<OpenHolds> ResolveAsync(
         IShard participant, IReadOnlyList<Hold> holds, Func<Hold, bool> isOverdue, CancellationToken cancellationToken)
     {
-        var (settled, undecided, reserved) = (0, new List<Hold>(), new List<Hold>());
+        var settled = 0;
+        var undecided = new List<Hold>();
+        var reserved = new List<Hold>();
         var refused = new Dictionary<ulong, Refusal>();
         while (holds.Count > 0)
         {

@@ -50,7 +50,10 @@ public sealed class IdRegister(IReadOnlyList<IShard> shards, ShardOptions option
             if (_claims is not null && release.Term == _claims.Term)
             {
                 _claims.Release(release);
-                _claims = release.IsTermOver ? null : _claims;
+                if (release.IsTermOver)
+                {
+                    _claims = null;
+                }
             }
         }
 

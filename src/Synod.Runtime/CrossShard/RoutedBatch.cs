@@ -9,8 +9,12 @@ internal sealed class RoutedBatch
     // Null if each transaction concerns its home only.
     private bool[]? _isAcross;
 
-    private RoutedBatch(TransactionBatch transactions, int shardCount) =>
-        (Transactions, _shards, _shardCount) = (transactions, new byte[transactions.Count], shardCount);
+    private RoutedBatch(TransactionBatch transactions, int shardCount)
+    {
+        Transactions = transactions;
+        _shards = new byte[transactions.Count];
+        _shardCount = shardCount;
+    }
 
     /// <summary>The transactions.</summary>
     public TransactionBatch Transactions { get; }

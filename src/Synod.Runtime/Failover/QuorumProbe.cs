@@ -18,7 +18,11 @@ internal sealed class QuorumProbe(IStoreAcceptors acceptors, TimeSpan timeout, T
     {
         if (_problem.IsCompleted)
         {
-            _since = HasQuorum ? time.GetTimestamp() : _since;
+            if (HasQuorum)
+            {
+                _since = time.GetTimestamp();
+            }
+
             _problem = _check.FindProblemAsync(CancellationToken.None).AsTask();
         }
     }

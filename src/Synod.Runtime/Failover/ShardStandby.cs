@@ -261,12 +261,14 @@ public sealed partial class ShardStandby
             }
             catch (UnavailableException e) when (e.Reason == UnavailableReason.Deleted)
             {
-                (_hasEnded, _trouble) = (true, null);
+                _hasEnded = true;
+                _trouble = null;
                 return;
             }
             catch (Exception e) when (IsPassing(e) && !Chain.IsShortage(e))
             {
-                (pause, _caughtUp) = (MaxPause, null);
+                pause = MaxPause;
+                _caughtUp = null;
                 Forget();
                 var isDamage = VoteDamage.Find(Key, e) is not null;
                 if (_trouble is null || isDamage != _awaitsRepair)
@@ -394,7 +396,10 @@ public sealed partial class ShardStandby
             }
 
             // The next block is here and its successor is likely to follow, so reading it from the acceptors would be wasted.
-            pause = _heard.Contains(next) ? MaxPause : pause;
+            if (_heard.Contains(next))
+            {
+                pause = MaxPause;
+            }
 
             // The last block of a group waits for the next group. Every silo follows the directory, and only one hears of its blocks.
             var lacksNone = _isPatient ? _heard.Heights.All(height => height == next) : pause == MaxPause && _heard.Count == 0;

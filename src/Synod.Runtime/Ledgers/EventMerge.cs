@@ -14,8 +14,13 @@ internal sealed class EventMerge
     private readonly int _limit;
     private ShardEvents[] _read = [];
 
-    private EventMerge(LedgerShards ledger, EventFilter filter, ShardPosition[] from, int limit) =>
-        (_ledger, _filter, _from, _limit) = (ledger, filter, from, limit);
+    private EventMerge(LedgerShards ledger, EventFilter filter, ShardPosition[] from, int limit)
+    {
+        _ledger = ledger;
+        _filter = filter;
+        _from = from;
+        _limit = limit;
+    }
 
     private int FirstAllowance => Math.Max(1, ShardReads.MaxLookedAt / _from.Length);
 
@@ -55,7 +60,8 @@ internal sealed class EventMerge
     /// <summary>Reads on until the page is full or a budget is spent; false if a setback has voided the answers so far.</summary>
     private async Task<bool> TryFillAsync(long start, CancellationToken cancellationToken)
     {
-        var (end, hasReadOn) = (Shards.Sum(EntriesRead) + ShardReads.MaxLookedAt, false);
+        var end = Shards.Sum(EntriesRead) + ShardReads.MaxLookedAt;
+        var hasReadOn = false;
         while (_ledger.Time.GetElapsedTime(start) < PageBudget.Limit && PlanRound(end - Shards.Sum(EntriesRead)) is { Count: > 0 } round)
         {
             hasReadOn = true;
@@ -85,7 +91,8 @@ internal sealed class EventMerge
             .OrderBy(shard => _read[shard].Last!.Value, OldestFirst);
 
         // Half of the budget is kept for later rounds, since the busiest shard needs several.
-        var (round, left) = (new List<(int, int)>(), budget);
+        var round = new List<(int, int)>();
+        var left = budget;
         foreach (var shard in limiting.TakeWhile(_ => left > budget / 2))
         {
             var allowance = Math.Min(left, EntriesRead(shard) + FirstAllowance);

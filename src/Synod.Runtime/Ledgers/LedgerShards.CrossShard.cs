@@ -72,7 +72,8 @@ public sealed partial class LedgerShards
     private async Task<CommandResult> RunAsync(CrossShardTransaction transaction, Command command)
     {
         var result = await transaction.RunAsync();
-        var (home, validity) = (transaction.Home, transaction.Validity);
+        var home = transaction.Home;
+        var validity = transaction.Validity;
         Follow(home, command, result);
 
         // The command asked for the whole rest, but another refund has reduced or raised it meanwhile. So it is tried again.

@@ -78,7 +78,8 @@ public sealed partial class LedgerShards(
         TransactionBatch transactions, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
-        var (batch, results) = (RoutedBatch.TryRoute(transactions, info.Layout), new CommandResults(transactions.Count));
+        var batch = RoutedBatch.TryRoute(transactions, info.Layout);
+        var results = new CommandResults(transactions.Count);
         var across = batch is { HasAcross: true } ? new CrossShardBatch(_across, batch, results) : null;
         if (batch is null || await _router.TryClaimAsync(batch, cancellationToken) is not { } ids)
         {

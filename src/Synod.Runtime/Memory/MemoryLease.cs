@@ -5,7 +5,11 @@ public sealed class MemoryLease : IDisposable
 {
     private readonly MemoryBudget _budget;
 
-    internal MemoryLease(MemoryBudget budget, LedgerName ledger) => (_budget, Ledger) = (budget, ledger);
+    internal MemoryLease(MemoryBudget budget, LedgerName ledger)
+    {
+        _budget = budget;
+        Ledger = ledger;
+    }
 
     internal LedgerName Ledger { get; }
 

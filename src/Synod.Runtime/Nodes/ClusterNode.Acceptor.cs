@@ -61,7 +61,8 @@ public sealed partial class ClusterNode
             return "It reaches no majority of the acceptors.";
         }
 
-        var (plan, own) = (Plan, _description.Place);
+        var plan = Plan;
+        var own = _description.Place;
         if (number <= plan.Highest || requested.Revision != plan.Revision + 1)
         {
             return "The acceptors were changed meanwhile.";
@@ -129,7 +130,8 @@ public sealed partial class ClusterNode
 
     private async Task OpenAcceptorAsync(CancellationToken cancellationToken)
     {
-        var (heard, gaps) = (Heard(_description.Place), _gaps!);
+        var heard = Heard(_description.Place);
+        var gaps = _gaps!;
         try
         {
             var votes = _description.HasAcceptor

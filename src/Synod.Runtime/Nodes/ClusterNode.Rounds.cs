@@ -121,7 +121,8 @@ public sealed partial class ClusterNode
 
     private async ValueTask<HeardVotes> AskProgressAsync(int number, CancellationToken cancellationToken)
     {
-        var (peer, store) = (PeerOf(number), _description.Store!);
+        var peer = PeerOf(number);
+        var store = _description.Store!;
         var (marks, position) = await peer.HeardAfterAsync(store, number, _positions.GetValueOrDefault(number), cancellationToken);
         Heard(number).Add(marks);
         _positions[number] = position;
@@ -136,7 +137,8 @@ public sealed partial class ClusterNode
         while (true)
         {
             // The marks are used one round later: by then the votes that were on their way here have arrived.
-            var (areOfAll, areOfMajority) = (_hearsAll, _hearsMajority);
+            var areOfAll = _hearsAll;
+            var areOfMajority = _hearsMajority;
             var marks = Others.SelectMany(number => Heard(number).Marks).Where(mark => mark.Key != NodeAcceptors.Plans).ToArray();
             await Task.Delay(RoundPause, time, stop);
             if (Plan is { Stage: not ChangeStage.Binding } plan && IsInBase)
@@ -185,7 +187,8 @@ public sealed partial class ClusterNode
         await _noting.WaitAsync(CancellationToken.None);
         try
         {
-            var (notes, before) = (Notes, _noted);
+            var notes = Notes;
+            var before = _noted;
             if (before is null || before.Heard.Count != notes.Heard.Count || !before.Heard.Zip(notes.Heard, AreSame).All(same => same)
                 || !AreSame(before.Whole, notes.Whole))
             {

@@ -255,7 +255,8 @@ public sealed partial class ClusterNode(
 
     private async ValueTask<NodeDescription> AskOtherAsync(int number, CancellationToken cancellationToken)
     {
-        var (own, peer) = (_description, PeerOf(number));
+        var own = _description;
+        var peer = PeerOf(number);
         var other = await peer.DescribeAsync(cancellationToken);
         if (other.Store == own.Store && other.Plan is { } plan)
         {

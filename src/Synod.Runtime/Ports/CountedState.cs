@@ -47,6 +47,7 @@ internal sealed class CountedState(StateMemory memory, ShardKey shard) : IStateL
     private void Replace(StateSize size, long loadedBytes)
     {
         memory.Replace(shard.Ledger, _size, size, loadedBytes - _loadedBytes);
-        (_size, _loadedBytes) = (size, loadedBytes);
+        _size = size;
+        _loadedBytes = loadedBytes;
     }
 }

@@ -138,7 +138,8 @@ public interface IShardIndex
         ShardKey shard, AccountRef account, ulong from, int lines, CancellationToken cancellationToken)
     {
         const int PageSize = 1_000;
-        var (newer, before) = (new List<ulong>(), ulong.MaxValue);
+        var newer = new List<ulong>();
+        var before = ulong.MaxValue;
         while (before > from && await StatementAsync(shard, account, before, PageSize, cancellationToken) is { Count: > 0 } page)
         {
             newer.AddRange(page.Select(line => line.Index).Where(index => index >= from));

@@ -70,9 +70,11 @@ public sealed record NoteFollower(string Address) : ILedgerQuestion<bool>
     private async Task<Command[]?> PlanAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         var settings = await ledger.Shards[0].SettingsAsync(cancellationToken);
-        var (now, caller) = (ledger.Time.GetUtcNow(), Authorship.Current);
+        var now = ledger.Time.GetUtcNow();
+        var caller = Authorship.Current;
         var follower = new KnownFollower(Address, DateOnly.FromDateTime(now.UtcDateTime)) { IsOfAll = IsOfAll };
-        var (name, known) = (follower.SettingOf(caller), KnownFollower.In(settings).OrderBy(one => one.Setting.Position).ToList());
+        var name = follower.SettingOf(caller);
+        var known = KnownFollower.In(settings).OrderBy(one => one.Setting.Position).ToList();
         var (before, setting) = known.Find(one => one.Setting.Name == name);
         var note = new ChangeSetting(name, follower.Text, setting?.Position);
         if (before is not null)
@@ -95,7 +97,8 @@ public sealed record NoteFollower(string Address) : ILedgerQuestion<bool>
     // Null if the caller has had all its replacements of the day.
     private static ChangeSetting? CountReplacement(IReadOnlyList<Setting> settings, AuthorId caller, DateOnly today)
     {
-        var (name, day) = ($"follower-changes/{caller}", today.ToString("O", CultureInfo.InvariantCulture));
+        var name = $"follower-changes/{caller}";
+        var day = today.ToString("O", CultureInfo.InvariantCulture);
         var setting = settings.FirstOrDefault(one => one.Name == name);
         var count = setting?.Value.Split(' ') is [var noted, var text] && noted == day ? int.Parse(text, CultureInfo.InvariantCulture) : 0;
         return count < MostReplacements ? new ChangeSetting(name, $"{day} {count + 1}", setting?.Position) : null;

@@ -65,7 +65,8 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
         var (seen, size) = await shard.ListedAsync(Filter.Heights?[shard.Key.Number], cancellationToken);
         var accounts = shard.Read(state => state.AccountNames).ById();
-        var (prefix, pattern) = (IdPattern.Narrow(Filter.Prefix, Match), IdPattern.Of(Match));
+        var prefix = IdPattern.Narrow(Filter.Prefix, Match);
+        var pattern = IdPattern.Of(Match);
         var limits = LimitFilter.Of(shard, LimitUsedPercent);
         if (Filter.Text.Length > 0 || !Filter.Metadata.IsEmpty)
         {
@@ -75,7 +76,10 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
         }
 
         var limit = Math.Min(Limit, shard.PageRoom / PageSize.OfRow);
-        var (found, searched, lookedAt, last) = (new List<ListedAccount>(), 0, 0, 0);
+        var found = new List<ListedAccount>();
+        var searched = 0;
+        var lookedAt = 0;
+        var last = 0;
         foreach (var place in accounts.Places(prefix, After))
         {
             if (found.Count == limit || lookedAt == ShardReads.MaxLookedAt || searched == AccountSearch.MaxSearched)
@@ -83,7 +87,8 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
                 return PageOf(searched == 0 ? After : accounts.IdAt(last));
             }
 
-            (last, searched) = (place, searched + 1);
+            last = place;
+            searched = searched + 1;
             if (!accounts.Fits(place, pattern) || !accounts.IdContains(place, Filter.Search))
             {
                 continue;

@@ -30,7 +30,8 @@ public sealed record ProveBalance(AccountId Id, ulong? From) : ILedgerQuestion<B
             return null;
         }
 
-        var (shard, file) = (ledger.ShardOf(Id), new StringBuilder());
+        var shard = ledger.ShardOf(Id);
+        var file = new StringBuilder();
         var begin = From == 0 ? view.Account.OpenedAt : From;
         if (begin is { } first)
         {

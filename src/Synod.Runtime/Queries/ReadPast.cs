@@ -73,10 +73,13 @@ public sealed record ReadPast(IReadOnlyList<AccountId> Ids, Past Past)
     private async Task<IReadOnlyList<AccountView?>> ReadAsync(
         LedgerShards ledger, IReadOnlyList<ShardCut> known, CancellationToken cancellationToken)
     {
-        var (views, sizes) = (new AccountView?[Ids.Count], known.Select(cut => cut.Size).ToArray());
+        var views = new AccountView?[Ids.Count];
+        var sizes = known.Select(cut => cut.Size).ToArray();
         await Task.WhenAll(Enumerable.Range(0, Ids.Count).GroupBy(i => ledger.ShardOf(Ids[i])).Select(async group =>
         {
-            var (shard, indexes, cut) = (group.Key, group.ToArray(), known[group.Key.Key.Number]);
+            var shard = group.Key;
+            var indexes = group.ToArray();
+            var cut = known[group.Key.Key.Number];
             var question = new ReadPast([.. indexes.Select(i => Ids[i])], Past with { Known = known });
             var read = await shard.AskAsync(question, cancellationToken);
             var divided = await shard.AskAsync(new FindCutLegs(sizes, cut.First, cut.Last), cancellationToken);
@@ -94,13 +97,22 @@ public sealed record ReadPast(IReadOnlyList<AccountId> Ids, Past Past)
     /// </summary>
     private static AccountView Correct(AccountView view, PostedLeg leg, ulong size)
     {
-        var (id, totals) = (view.Account.Id, view.Account.Totals);
-        var (debits, credits) = (totals.DebitsPosted.Value, totals.CreditsPosted.Value);
+        var id = view.Account.Id;
+        var totals = view.Account.Totals;
+        var debits = totals.DebitsPosted.Value;
+        var credits = totals.CreditsPosted.Value;
         foreach (var (debit, credit, amount) in leg.Transfers)
         {
             var change = leg.Position < size ? unchecked(UInt128.Zero - amount.Value) : amount.Value;
-            debits = debit == id ? unchecked(debits + change) : debits;
-            credits = credit == id ? unchecked(credits + change) : credits;
+            if (debit == id)
+            {
+                debits = unchecked(debits + change);
+            }
+
+            if (credit == id)
+            {
+                credits = unchecked(credits + change);
+            }
         }
 
         totals = totals with { DebitsPosted = new Amount(debits), CreditsPosted = new Amount(credits) };

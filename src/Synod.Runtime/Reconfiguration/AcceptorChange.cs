@@ -56,7 +56,8 @@ public sealed partial class AcceptorChange(
     /// <param name="stop">Stops at any point.</param>
     public async Task RunAsync(Func<bool> isInCharge, ILogger log, CancellationToken stop)
     {
-        var (work, look) = (Task.CompletedTask, Task.CompletedTask);
+        var work = Task.CompletedTask;
+        var look = Task.CompletedTask;
         var failures = new RoundFailures(log);
         while (!stop.IsCancellationRequested)
         {
@@ -65,8 +66,16 @@ public sealed partial class AcceptorChange(
                 // The plan is read during the work too, which may wait for a shard whose acceptors another process has replaced.
                 await SharedTimer.NextAsync(store.NextPollInterval, time, stop);
                 await store.RefreshAsync(stop);
-                work = work.IsCompleted ? CarryOutAsync(isInCharge, failures, log, stop) : work;
-                look = look.IsCompleted ? LookForRetiredAsync(log, stop) : look;
+                if (work.IsCompleted)
+                {
+                    work = CarryOutAsync(isInCharge, failures, log, stop);
+                }
+
+                if (look.IsCompleted)
+                {
+                    look = LookForRetiredAsync(log, stop);
+                }
+
                 await store.ShareProgressAsync(isInCharge(), stop);
             }
             catch (Exception e)
@@ -120,7 +129,8 @@ public sealed partial class AcceptorChange(
             if (_mayHaveNote && store.Plan.Stage == ChangeStage.None)
             {
                 ForgetChains();
-                (_change, _progress) = (default, null);
+                _change = default;
+                _progress = null;
                 Notes?.Delete();
                 _mayHaveNote = false;
             }
@@ -236,7 +246,8 @@ public sealed partial class AcceptorChange(
         var hasKeyLog = Format is not null && await Format.ReadAsync(cancellationToken) >= StoreFormats.WithKeyLog;
 
         // The texts come first, since their values cannot be found by a hash if the old set loses its majority.
-        var (slots, ofTexts) = (0UL, 0UL);
+        var slots = 0UL;
+        var ofTexts = 0UL;
         foreach (var text in hasKeyLog ? store.Texts.Append(_keyLog) : store.Texts)
         {
             slots += await SettleAsync(plan, [new Target(text, await text.MoveAsync(plan, cancellationToken))], cancellationToken);

@@ -11,8 +11,13 @@ internal sealed class CopyProgress
     private readonly Dictionary<ShardKey, ulong> _settled;
     private ulong _unsaved;
 
-    private CopyProgress(ICopyNotes? notes, string change, Dictionary<ShardKey, ulong> settled) =>
-        (_notes, _change, _settled, Settled) = (notes, change, settled, settled.Values.Aggregate(0UL, (sum, slot) => sum + slot));
+    private CopyProgress(ICopyNotes? notes, string change, Dictionary<ShardKey, ulong> settled)
+    {
+        _notes = notes;
+        _change = change;
+        _settled = settled;
+        Settled = settled.Values.Aggregate(0UL, (sum, slot) => sum + slot);
+    }
 
     /// <summary>How many slots of all chains are noted as settled.</summary>
     public ulong Settled { get; private set; }

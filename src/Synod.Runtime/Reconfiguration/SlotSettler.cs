@@ -71,7 +71,10 @@ internal sealed class SlotSettler(
                 return false;
             }
         }));
-        Settled = IsSettledBy(_next.Where((_, i) => votes[i])) ? noted : Settled;
+        if (IsSettledBy(_next.Where((_, i) => votes[i])))
+        {
+            Settled = noted;
+        }
     }
 
     /// <summary>Settles at least the slot after <see cref="Settled"/>.</summary>
@@ -158,7 +161,8 @@ internal sealed class SlotSettler(
         }
 
         // The limit has grown only if the new acceptors take ranges. Otherwise a read ahead would be wasted.
-        var (next, mayReadAhead) = (first + (ulong)votes.Length, _readLimit > SlotsAtOnce);
+        var next = first + (ulong)votes.Length;
+        var mayReadAhead = _readLimit > SlotsAtOnce;
         var fitting = (long)RangeBytes * votes.Length / (votes.Sum(vote => vote.Value.Length) + 1);
 
         // Without a new acceptor the store may be on Azure, where a read of a thousand slots would not end at large blocks.
@@ -166,7 +170,11 @@ internal sealed class SlotSettler(
         var reading = mayReadAhead && next <= last ? ReadAsync(next, last, cancellationToken) : null;
         var count = await Open(incoming).AcceptRangeAsync(new Slot(first), votes, cancellationToken);
         _ahead = reading is null ? null : (next, last, await reading);
-        _readLimit = count < votes.Length ? SlotsAtOnce : _readLimit;
+        if (count < votes.Length)
+        {
+            _readLimit = SlotsAtOnce;
+        }
+
         return count;
     }
 

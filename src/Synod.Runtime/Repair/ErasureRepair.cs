@@ -40,7 +40,8 @@ internal sealed class ErasureRepair(StoreAcceptors store, IEntropy entropy, Time
         if (directory is null)
         {
             _pass.Clear();
-            (_passBegan, _unfinished) = (null, null);
+            _passBegan = null;
+            _unfinished = null;
             return false;
         }
 

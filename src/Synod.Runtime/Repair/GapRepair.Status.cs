@@ -25,7 +25,8 @@ internal sealed partial class GapRepair
     {
         get
         {
-            var (report, plan) = (_report, store.Plan);
+            var report = _report;
+            var plan = store.Plan;
             if (plan.Stage == ChangeStage.Binding)
             {
                 return ["Repair waits for the change of acceptors."];

@@ -76,7 +76,11 @@ internal sealed partial class GapRepair(
         Shard[] shards = [.. led().Where(shard => shard.IsRecovered && !IsDeleted(shard))];
         var left = new Dictionary<VerifiedVotes, TrackedChain>(_led);
         var looks = HasPassed(_seenAt, TimeToVote);
-        _seenAt = looks ? time.GetTimestamp() : _seenAt;
+        if (looks)
+        {
+            _seenAt = time.GetTimestamp();
+        }
+
         _led = [];
         foreach (var shard in shards)
         {
@@ -89,7 +93,11 @@ internal sealed partial class GapRepair(
             }
         }
 
-        _handedOverAt = left.Values.Any(IsUnfinished) ? time.GetTimestamp() : _handedOverAt;
+        if (left.Values.Any(IsUnfinished))
+        {
+            _handedOverAt = time.GetTimestamp();
+        }
+
         var directory = Array.Find(shards, shard => shard.Key == ShardKey.Directory);
         if (directory is null || _leaderless?.IsFor(directory) != true)
         {

@@ -79,7 +79,8 @@ internal sealed class LeaderlessChains
     {
         _surveyedAt = null;
         _mayHaveGaps = true;
-        (_hasBegunPass, _hasEndedPass) = (false, false);
+        _hasBegunPass = false;
+        _hasEndedPass = false;
     }
 
     /// <summary>Reads the ends of the chains, takes a step of the walk, and turns the page, each if it is due.</summary>
@@ -92,7 +93,11 @@ internal sealed class LeaderlessChains
         var walked = 0;
         try
         {
-            _surveyedAt = isPeriodic ? _time.GetTimestamp() : _surveyedAt;
+            if (isPeriodic)
+            {
+                _surveyedAt = _time.GetTimestamp();
+            }
+
             var walks = isPeriodic || _walk.HasMore;
             walked = walks ? await _walk.StepAsync(stop) : 0;
             _hasStartedOver &= !walks;
@@ -141,7 +146,8 @@ internal sealed class LeaderlessChains
             if (gaps.Length > 0 && _hasStartedOver)
             {
                 // An acceptor that refuses writes keeps showing the deleted notes, so a further pass waits for the next period.
-                (_page, _lastGap) = ([], null);
+                _page = [];
+                _lastGap = null;
                 return;
             }
 

@@ -75,7 +75,8 @@ internal sealed partial class Scrub
         if (directory is null)
         {
             // Another process walks, and this one reads the progress anew if it leads again.
-            (_walk, _unwalked) = (null, null);
+            _walk = null;
+            _unwalked = null;
             return;
         }
 
@@ -88,11 +89,13 @@ internal sealed partial class Scrub
         try
         {
             await TurnPageAsync(new StoreAlarms(ports.Store!, StoreAlarms.ListTimeout, ports.Time), stop);
-            (_walkFailedAt, _unwalked) = (null, null);
+            _walkFailedAt = null;
+            _unwalked = null;
         }
         catch (NoQuorumException e)
         {
-            (_walkFailedAt, _unwalked) = (ports.Time.GetTimestamp(), $"The weekly check does not reach the sleeping ledgers. {e.Message}");
+            _walkFailedAt = ports.Time.GetTimestamp();
+            _unwalked = $"The weekly check does not reach the sleeping ledgers. {e.Message}";
         }
 
         bool IsBusy(ShardKey shard) => !_notes.TryGetValue(shard, out var note) || IsUnderWay(note)

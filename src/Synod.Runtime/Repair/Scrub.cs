@@ -76,7 +76,8 @@ internal sealed partial class Scrub(VoteRepair repair, MendingPorts ports, Func<
     /// <summary>Takes the first steps that are due, and returns their cost.</summary>
     private async Task<long> TakeStepsAsync<T>(IEnumerable<T> due, Func<T, Task<long>> step)
     {
-        var (start, cost) = (ports.Time.GetTimestamp(), 0L);
+        var start = ports.Time.GetTimestamp();
+        var cost = 0L;
         foreach (var one in due.Take(1 + (Decided.Count / ShardsPerStep)).ToArray())
         {
             cost += await step(one);
@@ -235,7 +236,8 @@ internal sealed partial class Scrub(VoteRepair repair, MendingPorts ports, Func<
             if (!_areNotesWritten)
             {
                 await ports.Notes.WriteAsync(_notes);
-                (_areNotesWritten, _unwritten) = (true, null);
+                _areNotesWritten = true;
+                _unwritten = null;
             }
         }
         catch (StoreException e)

@@ -232,7 +232,8 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
     {
         var mender = new SlotRepair(
             Acceptors, own, token => ports.Store?.HasDecidedAllAsync(_set, token) ?? new(true), ports.Entropy, ports.Time);
-        var (findings, areSound) = (FindingsOf(own), true);
+        var findings = FindingsOf(own);
+        var areSound = true;
         foreach (var some in places.Chunk(SlotsAtOnce))
         {
             var tries = await Task.WhenAll(some.Select(place => TryMendAsync(mender, place.Shard, place.Slot, areDecided, stop)));
@@ -327,7 +328,11 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
         if (isIdle)
         {
             // The counts are logged when they are final.
-            _finalSummaries = isDone ? _summaries : _finalSummaries;
+            if (isDone)
+            {
+                _finalSummaries = _summaries;
+            }
+
             string[] lines = [.. _finalSummaries, .. _warnings];
             foreach (var line in lines.Except(_logged))
             {

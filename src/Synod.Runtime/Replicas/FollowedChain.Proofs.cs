@@ -42,7 +42,8 @@ internal sealed partial class FollowedChain
         }
 
         var height = Math.Min(theirs.Height, head.Height);
-        var (signers, timeline) = (Shard.Read(state => state.Signers), Timeline.Of(theirs.Origin));
+        var signers = Shard.Read(state => state.Signers);
+        var timeline = Timeline.Of(theirs.Origin);
         var guilt = signers.Members is null && timeline != signers.Newest!.Timeline
                 ? $"It is in {timeline}, and this copy in {signers.Newest.Timeline}: one has blocks that the other lost in a recovery with "
                     + "data loss."
@@ -67,7 +68,8 @@ internal sealed partial class FollowedChain
     private async ValueTask<List<VerifiedBlock>> VerifyAsync(
         IBlockSource source, BlockDraft first, SignedBlock[] blocks, CancellationToken stop)
     {
-        var (key, run) = (_trust.VerifierOf(Key, first.Origin, first.SignerKey), new List<VerifiedBlock>());
+        var key = _trust.VerifierOf(Key, first.Origin, first.SignerKey);
+        var run = new List<VerifiedBlock>();
         var hashes = BlockCodec.HashesOf(blocks.Select(block => block.Bytes));
         foreach (var (i, block) in blocks.Index())
         {

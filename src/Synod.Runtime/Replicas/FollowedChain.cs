@@ -37,7 +37,11 @@ internal sealed partial class FollowedChain
 
     public FollowedChain(LedgerInfo ledger, int number, FollowerPorts ports, FollowerTrust trust, ShardOptions options, ILogger log)
     {
-        (_ledger, _ports, _trust, _log, _answeredAt) = (ledger, ports, trust, log, ports.Time.GetTimestamp());
+        _ledger = ledger;
+        _ports = ports;
+        _trust = trust;
+        _log = log;
+        _answeredAt = ports.Time.GetTimestamp();
         _gate = new FormatGate(ports.Format, ports.Time) { MaxFormat = options.MaxFormat, Log = log };
         var key = new ShardKey(ledger.Name, number);
         Shard = new Shard(
@@ -234,7 +238,9 @@ internal sealed partial class FollowedChain
     private async Task<(List<SignedBlock> Blocks, bool IsFull)> FetchBatchAsync(
         IBlockSource source, ulong from, TimeSpan wait, CancellationToken stop)
     {
-        var (blocks, size, isFull) = (new List<SignedBlock>(), 0, true);
+        var blocks = new List<SignedBlock>();
+        var size = 0;
+        var isFull = true;
         var start = _ports.Time.GetTimestamp();
         try
         {
@@ -397,7 +403,8 @@ internal sealed partial class FollowedChain
         }
 
         var ballot = new Ballot(0, new ProposerId(draft.Block.Header.Proposer));
-        var (slot, state) = (new Slot(draft.Height), new SlotState(ballot, new Vote(ballot, bytes)));
+        var slot = new Slot(draft.Height);
+        var state = new SlotState(ballot, new Vote(ballot, bytes));
         if (next is not null && _ports.Votes is BufferedVotes buffer)
         {
             buffer.Add(new NewSlot(Key, slot, state));

@@ -40,7 +40,9 @@ internal sealed partial class FollowedLedger
     public FollowedLedger(
         LedgerInfo info, FollowerPorts ports, FollowerSources sources, FollowerTrust trust, ShardOptions options, ILogger log)
     {
-        (_ports, _sources, _log) = (ports, sources, log);
+        _ports = ports;
+        _sources = sources;
+        _log = log;
         _chains = [.. Enumerable.Range(0, info.Shards).Select(number => new FollowedChain(info, number, ports, trust, options, log))];
         Shards = [.. _chains.Select(chain => chain.Shard)];
         Router = new LedgerShards(info, Shards, options, ports.Time);
@@ -265,7 +267,8 @@ internal sealed partial class FollowedLedger
                 throw LacksBlocks;
             }
 
-            var (watch, preferred) = (_sources.WatchOf(source), _sources.Usable.TakeWhile(other => other != source));
+            var watch = _sources.WatchOf(source);
+            var preferred = _sources.Usable.TakeWhile(other => other != source);
             using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, _sources.Dropped(source));
             var period = PassPeriodAsync(() => watch.IsOn && preferred.All(one => _sources.WatchOf(one).Problem is not null), end.Token);
             var copying = _chains.Select(

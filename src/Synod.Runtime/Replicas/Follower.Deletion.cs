@@ -182,7 +182,8 @@ public sealed partial class Follower
         // The copy may have been closed.
         var fault = await LoadDeletedAsync(info);
         await _rows.DropAsync(info.Name);
-        var (copy, ledger) = (new DeletedCopy(info.Deletion!, _ports), _kept.GetValueOrDefault(info.Name));
+        var copy = new DeletedCopy(info.Deletion!, _ports);
+        var ledger = _kept.GetValueOrDefault(info.Name);
         await (ledger?.EndAsync() ?? Task.CompletedTask);
 
         // Evidence is never purged, although damage may hide the contradiction that an earlier start has found.

@@ -42,8 +42,11 @@ public sealed partial class Follower : LedgerService, ILedgerService
         _deletionFailures = new RoundFailures(log);
         StateMemory = new StateMemory(options, log) { TakesCommands = false };
         ports = ports with { Memory = StateMemory };
-        var (sources, trust) = (new FollowerSources(ports, _background, log), new FollowerTrust(trusted, () => List));
-        (_ports, _sources, _log) = (ports, sources, log);
+        var sources = new FollowerSources(ports, _background, log);
+        var trust = new FollowerTrust(trusted, () => List);
+        _ports = ports;
+        _sources = sources;
+        _log = log;
         _format = new FormatGate(ports.Format, ports.Time) { MaxFormat = options.MaxFormat, Log = log };
         ports.Index.Splits?.NoteFormat(ports.Format?.FormatAtOpening);
 

@@ -23,8 +23,14 @@ public sealed partial class FollowerWitness
     private readonly ConcurrentDictionary<ShardKey, SemaphoreSlim> _turns = new();
     private readonly ConcurrentDictionary<ShardKey, string> _forks = new();
 
-    internal FollowerWitness(Follower follower, Cosigner cosigner, ICosignedNotes notes, TimeProvider time, ILogger log) =>
-        (_follower, _cosigner, _notes, _time, _log) = (follower, cosigner, notes, time, log);
+    internal FollowerWitness(Follower follower, Cosigner cosigner, ICosignedNotes notes, TimeProvider time, ILogger log)
+    {
+        _follower = follower;
+        _cosigner = cosigner;
+        _notes = notes;
+        _time = time;
+        _log = log;
+    }
 
     /// <summary>The key for a policy's <c>witness</c> line.</summary>
     public Ed25519Key Key => _cosigner.Key;
@@ -97,7 +103,8 @@ public sealed partial class FollowerWitness
     private async Task<WitnessAnswer> CheckAsync(
         FollowedChain chain, CheckpointProof request, Checkpoint offered, CancellationToken cancellationToken)
     {
-        var (shard, refusal) = (chain.Shard, await FindRefusalAsync(chain, request, offered));
+        var shard = chain.Shard;
+        var refusal = await FindRefusalAsync(chain, request, offered);
         var isCopied = await chain.Copy.HasCopiedAsync(offered, refusal is null ? MaxWait : TimeSpan.Zero, cancellationToken);
         if (isCopied == false && _forks.TryAdd(
             shard.Key, $"The service's key has signed another history of {shard.Key}. This witness has refused:\n{request.Note}".TrimEnd()))
@@ -142,7 +149,8 @@ public sealed partial class FollowerWitness
     private async Task<WitnessAnswer?> FindRefusalAsync(FollowedChain chain, CheckpointProof request, Checkpoint offered)
     {
         var last = await LastAsync(chain) is { } note ? Checkpoint.ParseAny(note.Text) : null;
-        var (size, root) = (last?.TreeSize ?? 0, last?.Root ?? MerkleHash.EmptyRoot);
+        var size = last?.TreeSize ?? 0;
+        var root = last?.Root ?? MerkleHash.EmptyRoot;
         return OriginOf(chain) != offered.Origin ? UnknownLog
             : request.OldSize != size ? new(HttpStatusCode.Conflict, $"{size}\n")
             : ConsistencyProof.Verify(size, offered.TreeSize, root, offered.Root, request.Path) ? null

@@ -122,7 +122,8 @@ internal sealed class SourceWatch(IBlockSource source, TimeProvider time)
             {
                 Volatile.Write(ref _now, heads.Now.Microseconds);
                 answered(heads);
-                (_isOn, _problem) = (true, null);
+                _isOn = true;
+                _problem = null;
                 Volatile.Write(ref _answeredAt, time.GetTimestamp());
                 WakeBehind(heads, isWhole: since is null);
                 if (!heads.Sleeps && (allReadAt is not { } at || time.GetElapsedTime(at) >= PeriodOfAll))
@@ -136,7 +137,8 @@ internal sealed class SourceWatch(IBlockSource source, TimeProvider time)
                 await Task.Delay(Period, time, stop);
             }
 
-            (_isOn, _problem) = (false, null);
+            _isOn = false;
+            _problem = null;
             answered(null);
         }
         catch (SourceException e)

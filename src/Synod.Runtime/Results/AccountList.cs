@@ -59,7 +59,8 @@ public sealed record ListedAccount(int Shard, Account Account, IReadOnlyList<Hol
     {
         get
         {
-            var (totals, held) = (Account.Totals, Holds.Aggregate(default(Held), (sum, hold) => sum + Held.Of(hold, Account.Id)));
+            var totals = Account.Totals;
+            var held = Holds.Aggregate(default(Held), (sum, hold) => sum + Held.Of(hold, Account.Id));
             return totals.Balance(Account.NormalSide) - (Account.NormalSide == NormalSide.Credit
                 ? (BigInteger)totals.DebitsPending.Value + held.Debits
                 : (BigInteger)totals.CreditsPending.Value + held.Credits);

@@ -34,7 +34,8 @@ public sealed class FencingNotes(IStoreAcceptors store, TimeSpan timeout, TimePr
     {
         if (IsDue(leader) && leader.AlarmAtTip is { } alarm)
         {
-            var (settings, set) = (ListOf(leader), store.Plan.Set);
+            var settings = ListOf(leader);
+            var set = store.Plan.Set;
             await WriteAsync(new ListNote(StoreId, KeyOf(alarm), settings), cancellationToken);
             _written = (alarm, settings, set, time.GetTimestamp());
         }

@@ -14,8 +14,12 @@ public sealed partial class LedgerDeletions
     private readonly IShard _directory;
     private readonly DeletionPorts? _ports;
 
-    internal LedgerDeletions(LedgerService service, IShard directory, DeletionPorts? ports) =>
-        (_service, _directory, _ports) = (service, directory, ports);
+    internal LedgerDeletions(LedgerService service, IShard directory, DeletionPorts? ports)
+    {
+        _service = service;
+        _directory = directory;
+        _ports = ports;
+    }
 
     /// <summary>All ledgers by name, deleted ones included.</summary>
     public ValueTask<IReadOnlyList<LedgerInfo>> ListAsync(CancellationToken cancellationToken) => _service.ListAllAsync(cancellationToken);

@@ -34,7 +34,8 @@ public abstract partial class LedgerService
         LedgerName ledger, ListFollowers list, CancellationToken cancellationToken) => AnswerAsync<IReadOnlyList<KnownFollower>>(async () =>
     {
         var found = await FindAsync(ledger, cancellationToken);
-        var (own, noting) = (await found.Shards[0].SettingsAsync(cancellationToken), NotingLedger);
+        var own = await found.Shards[0].SettingsAsync(cancellationToken);
+        var noting = NotingLedger;
         var ofAll = noting is null ? [] : NotesOfAll(await ReadListOrCopyAsync(noting, cancellationToken));
         return list.SelectFrom(own.Concat(ofAll), found.Time.GetUtcNow());
     });

@@ -39,7 +39,10 @@ public sealed partial class LocalLedgers
                 {
                     await OpenAsync(known);
                     var role = MemberRole.Of(FindConsortium(known.Name)!);
-                    create = await role.TryJoinAsync(membership) ? create with { Members = known.Members } : create;
+                    if (await role.TryJoinAsync(membership))
+                    {
+                        create = create with { Members = known.Members };
+                    }
                 }
 
                 return await CreateLedgerAsync(create, CancellationToken.None);

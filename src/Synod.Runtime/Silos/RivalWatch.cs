@@ -27,7 +27,9 @@ internal sealed class RivalWatch(TimeProvider time, ILogger log)
     /// <summary>Forgets all signs, since a move of shards may explain them.</summary>
     public void NoteMove()
     {
-        (_wasCurrent, _sign, _reportedAt) = (false, null, null);
+        _wasCurrent = false;
+        _sign = null;
+        _reportedAt = null;
         _failures.Clear(this);
     }
 
@@ -44,7 +46,8 @@ internal sealed class RivalWatch(TimeProvider time, ILogger log)
         _wasCurrent = isCurrent;
         if (_sign is var (shard, at) && time.GetElapsedTime(at) >= Delay)
         {
-            (_sign, _reportedAt) = (null, at);
+            _sign = null;
+            _reportedAt = at;
             _failures.Report(this, new Trouble(
                 BackgroundWork.Cluster,
                 $"Another process also leads {shard}: one from another cluster on the same store, or a silo that is cut off from this one. "

@@ -18,7 +18,8 @@ internal sealed partial class SiloShards
         }
 
         // The full list is unused while ledgers sleep.
-        (_ledgers, _listedAt) = ([], null);
+        _ledgers = [];
+        _listedAt = null;
         var followed = CopyUnderLock(() => _standbys.Keys).Where(isHeld).ToHashSet();
         var basis = new ShareBasis(isHeld, _cluster.Layout, Ledgers: null, DirectoryHeight, Alarms!.Polls);
         if (ShareOf(basis, () => Census?.AlwaysAwake, Alarms.Armed) is not { } share)

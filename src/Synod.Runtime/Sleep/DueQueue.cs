@@ -92,7 +92,10 @@ internal sealed class DueQueue
                 // A recent timer may have moved here since it was read, or its waking has failed. It must not wait for the pass.
                 _isRereadDue = false;
                 var recent = Timestamp.From(now.ToDateTimeOffset() - RereadPeriod);
-                _newestReadUpTo = recent < _newestReadUpTo ? recent : _newestReadUpTo;
+                if (recent < _newestReadUpTo)
+                {
+                    _newestReadUpTo = recent;
+                }
             }
 
             if (_cursor is not { } cursor)

@@ -90,7 +90,8 @@ internal sealed partial class SleepKeeper
 
     private async Task<AlarmShare?> AskShareAsync(CancellationToken stop)
     {
-        var (peers, start) = (_host.Peers!, _time.GetTimestamp());
+        var peers = _host.Peers!;
+        var start = _time.GetTimestamp();
         var share = await peers.AskShareAsync(stop);
         if (share is not null || IsPoller || _time.GetElapsedTime(start) > MaxWaitBeforeRetry)
         {

@@ -52,10 +52,15 @@ public sealed class ProcessClock(TimeProvider time)
         lock (_lock)
         {
             // In this order: a pause between the two then looks like a step of the wall clock, which the next reading undoes.
-            var (steady, wall) = (time.GetElapsedTime(0), time.GetUtcNow());
+            var steady = time.GetElapsedTime(0);
+            var wall = time.GetUtcNow();
             _certain += steady - (_steady ?? steady);
-            (_steady, _firstWall) = (steady, _firstWall ?? wall);
-            _newest = block > _newest ? block : _newest;
+            _steady = steady;
+            _firstWall = _firstWall ?? wall;
+            if (block > _newest)
+            {
+                _newest = block;
+            }
 
             // A block from after the start may have its time from this very wall clock, so it does not confirm that clock.
             if (block.ToDateTimeOffset() is var written && written < _firstWall && written > _certain)

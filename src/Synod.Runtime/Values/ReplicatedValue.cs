@@ -94,7 +94,10 @@ public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors stor
 
         lock (_lock)
         {
-            _known = !ReadsOnly && newest.Number > _known.Number ? newest : _known;
+            if (!ReadsOnly && newest.Number > _known.Number)
+            {
+                _known = newest;
+            }
         }
 
         return newest;
@@ -205,7 +208,9 @@ public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors stor
     // Finds the end of the base set's slots in steps that double. Returns a number below that of a decided version, or 0.
     private async Task<ulong> SkipAsync(CancellationToken cancellationToken)
     {
-        var (acceptors, voted, step) = (_acceptors.Of(0), 0UL, 1UL);
+        var acceptors = _acceptors.Of(0);
+        var voted = 0UL;
+        var step = 1UL;
         for (; await HasVoteAsync(voted + step); step *= 2)
         {
             voted += step;

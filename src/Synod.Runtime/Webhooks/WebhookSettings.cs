@@ -93,7 +93,8 @@ internal static class WebhookSettings
 
     private static WebhookState Read(Setting setting, IReadOnlyList<Setting> all)
     {
-        var (name, wanted) = (setting.Name[Folder.Length..], JsonSerializer.Deserialize<Wanted>(setting.Value, Json)!);
+        var name = setting.Name[Folder.Length..];
+        var wanted = JsonSerializer.Deserialize<Wanted>(setting.Value, Json)!;
         var filter = new EventFilter(wanted.Prefix, wanted.Kinds ?? EventKinds.All)
             .WithBalances(wanted.Balances, wanted.Crosses is null ? null : BigInteger.Parse(wanted.Crosses, CultureInfo.InvariantCulture));
         var noted = all.FirstOrDefault(other => other.Name == ProgressOf(name));

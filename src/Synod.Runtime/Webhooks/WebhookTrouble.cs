@@ -11,7 +11,8 @@ public sealed record WebhookTrouble(bool IsDead, string Warning)
     public static WebhookTrouble? Of(LedgerName ledger, WebhookState state)
     {
         var name = state.Webhook.Name;
-        var (list, failed) = ($"`synod webhook list --ledger {ledger}`", $"`synod webhook failed {name} --ledger {ledger}`");
+        var list = $"`synod webhook list --ledger {ledger}`";
+        var failed = $"`synod webhook failed {name} --ledger {ledger}`";
         var replay = $"`synod webhook replay {name} --ledger {ledger}`";
         var trouble = state switch
         {

@@ -6,7 +6,11 @@ public readonly record struct KeyBounds(string? Only = null, string? After = nul
 /// <summary>Consecutive rows of a table, which a backend finds without a scan.</summary>
 public sealed class KeyRange
 {
-    private KeyRange(KeyBounds partitionKey, KeyBounds rowKey) => (PartitionKey, RowKey) = (partitionKey, rowKey);
+    private KeyRange(KeyBounds partitionKey, KeyBounds rowKey)
+    {
+        PartitionKey = partitionKey;
+        RowKey = rowKey;
+    }
 
     /// <summary>All rows.</summary>
     public static KeyRange All { get; } = Partitions(after: "");

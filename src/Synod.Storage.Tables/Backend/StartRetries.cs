@@ -26,17 +26,23 @@ public sealed class StartRetries(Action<string>? onWait)
     /// <summary>Runs a step, and repeats it for <see cref="Timeouts.DatabaseStart"/> from its first failure in an outage.</summary>
     public async Task<T> RunAsync<T>(Func<Task<T>> step, CancellationToken cancellationToken)
     {
-        var (failedAt, said) = (default(long?), "");
+        var failedAt = default(long?);
+        var said = "";
         while (true)
         {
-            var (outages, endless) = (Volatile.Read(ref _outages), Volatile.Read(ref _endless));
+            var outages = Volatile.Read(ref _outages);
+            var endless = Volatile.Read(ref _endless);
             try
             {
                 return await step();
             }
             catch (Exception error) when (IsOutage(error, outages))
             {
-                failedAt = failedAt is null || Volatile.Read(ref _endless) > endless ? Time.GetTimestamp() : failedAt;
+                if (failedAt is null || Volatile.Read(ref _endless) > endless)
+                {
+                    failedAt = Time.GetTimestamp();
+                }
+
                 if (Time.GetElapsedTime(failedAt.Value) >= Timeouts.DatabaseStart)
                 {
                     throw;

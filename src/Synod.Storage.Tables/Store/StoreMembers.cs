@@ -8,7 +8,11 @@ public sealed class StoreMembers
     private volatile StoreTables? _further;
     private volatile string? _warning;
 
-    internal StoreMembers(StoreAccounts accounts, ReplicatedValue list) => (_accounts, List) = (accounts, list);
+    internal StoreMembers(StoreAccounts accounts, ReplicatedValue list)
+    {
+        _accounts = accounts;
+        List = list;
+    }
 
     /// <summary>The decided list.</summary>
     public ReplicatedValue List { get; }

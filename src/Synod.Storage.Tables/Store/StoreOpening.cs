@@ -48,7 +48,8 @@ internal sealed class StoreOpening(
                     $"A restore needs every acceptor. {lost.Lost} Delete the new store's {search.Words.Tables}, and repeat the restore.");
             }
 
-            var (count, majority) = (store.Acceptors.Count, (store.Acceptors.Count / 2) + 1);
+            var count = store.Acceptors.Count;
+            var majority = (store.Acceptors.Count / 2) + 1;
             if (store.Acceptors.Count(acceptor => acceptor.Lost is null) < majority)
             {
                 throw new TableStoreException(

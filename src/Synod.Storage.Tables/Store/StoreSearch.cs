@@ -13,8 +13,12 @@ internal sealed class StoreSearch
     private readonly (StoreTables Service, StoreRow Row)[] _rows;
     private readonly ConcurrentDictionary<string, StoreTables> _connected = [];
 
-    private StoreSearch(IReadOnlyList<StoreTables> services, (StoreTables, StoreRow)[] rows, StoreException? failure) =>
-        (Services, _rows, Failure) = (services, rows, failure);
+    private StoreSearch(IReadOnlyList<StoreTables> services, (StoreTables, StoreRow)[] rows, StoreException? failure)
+    {
+        Services = services;
+        _rows = rows;
+        Failure = failure;
+    }
 
     public IReadOnlyList<(StoreTables Service, StoreRow Row)> Rows => _rows;
 

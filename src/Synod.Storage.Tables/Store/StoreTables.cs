@@ -10,7 +10,9 @@ internal sealed class StoreTables
     /// <exception cref="TableStoreException">The connection is invalid.</exception>
     public StoreTables(ITableBackend backend, string connection)
     {
-        (_backend, Connection, _service) = (backend, connection, backend.Connect(connection));
+        _backend = backend;
+        Connection = connection;
+        _service = backend.Connect(connection);
         (Store, Alarms) = (_service.Table(StoreRow.TableName), _service.Table(TableAlarmStore.TableName));
     }
 

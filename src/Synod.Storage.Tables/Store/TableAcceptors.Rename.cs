@@ -54,7 +54,8 @@ internal abstract partial class TableAcceptors
 
     private async Task RequireMovedAsync(AcceptorPlace place, CancellationToken cancellationToken)
     {
-        var (number, tables) = (place.Number, Search.Connect(place.At));
+        var number = place.Number;
+        var tables = Search.Connect(place.At);
         var before = Plan.Find(number)
             ?? throw new AcceptorChangeException($"The store has no acceptor {number}. It has {AcceptorPlan.NumbersOf(Plan.All)}.");
         var planned = before.At.Length > 0 ? Search.Connect(before.At) : null;

@@ -15,8 +15,13 @@ public sealed class TablesStore : Store
         ITableBackend backend, StoreMemory memory, SharedTables tables, PemCheckpointSigner signer, IShardIndex index, string indexPath,
         string?[] dangers)
     {
-        (_backend, _memory, Tables, _signer, Index) = (backend, memory, tables, signer, index);
-        (IndexPath, _dangers) = (Path.TrimEndingDirectorySeparator(Path.GetFullPath(indexPath)), [.. dangers.OfType<string>()]);
+        _backend = backend;
+        _memory = memory;
+        Tables = tables;
+        _signer = signer;
+        Index = index;
+        IndexPath = Path.TrimEndingDirectorySeparator(Path.GetFullPath(indexPath));
+        _dangers = [.. dangers.OfType<string>()];
     }
 
     /// <summary>The directory of the index, or of its cache.</summary>
@@ -104,7 +109,8 @@ public sealed class TablesStore : Store
         backend.RememberCommits(creation.Data);
         var blobs = settings.Blobs ?? (ownsIndex ? null : backend.DefaultIndex(connections));
         var inBlobs = blobs is null ? null : new BlobIndexOpening(backend, blobs, settings.CacheMib);
-        var (signer, isCreated) = (default(PemCheckpointSigner), false);
+        var signer = default(PemCheckpointSigner);
+        var isCreated = false;
         try
         {
             var tables = await backend.Start.RunAsync(

@@ -133,7 +133,11 @@ internal sealed partial class TransactionLists(ShardReads shard)
         // The last candidate of a search that is cut is the entry at which it ends, whether that has the term or not.
         var from = MayEndEarly(filter) && TermOf(filter) is not null ? end - Math.Min(end, shard.EntriesPerSearch) : 0;
         var entries = CandidatesAsync(filter, from, end, size, cancellationToken);
-        entries = from > 0 ? EndAtAsync(entries, from) : entries;
+        if (from > 0)
+        {
+            entries = EndAtAsync(entries, from);
+        }
+
         return (WithPlacesAsync(entries, expected, cancellationToken), from > 0);
     }
 
