@@ -1,8 +1,8 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// A shard that answers, in this process (<see cref="Shard"/>) or remote. A ledger's service asks its shards through this and nothing else,
-/// so that one router serves both runtimes.
+/// The operations of one shard, whether it runs in this process (<see cref="Shard"/>) or on another silo. A ledger's service uses its
+/// shards only through this interface, so the same router works in a single process and in a cluster.
 /// </summary>
 /// <remarks>
 /// Every method throws <see cref="UnavailableException"/> while the shard does not answer. A read from the shard's stores may
@@ -10,7 +10,7 @@ namespace Synod.Runtime;
 /// </remarks>
 public interface IShard
 {
-    /// <summary>Which shard.</summary>
+    /// <summary>The shard's ledger and number.</summary>
     ShardKey Key { get; }
 
     /// <summary>
@@ -21,74 +21,95 @@ public interface IShard
     ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(IReadOnlyList<Command> commands, CancellationToken cancellationToken) =>
         SubmitAsync(commands, default, cancellationToken);
 
-    /// <summary>The same for commands with a term or a time. After either is over, they fail and nothing happened.</summary>
+    /// <summary>
+    /// Executes commands in their order, under the conditions in <paramref name="validity"/>. If their deadline has passed, or the term in
+    /// which their ids were claimed has ended, the commands fail and have no effect.
+    /// </summary>
     /// <exception cref="ArgumentException">A command is malformed, or is not for this shard; nothing happened.</exception>
     ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken);
 
-    /// <summary>Ensures that any later read is no older than this call.</summary>
+    /// <summary>
+    /// Confirms that the shard's state is current, so that any later read sees all writes that completed before this call.
+    /// </summary>
     /// <exception cref="UnavailableException">Leadership cannot be confirmed now.</exception>
     ValueTask ConfirmAsync(CancellationToken cancellationToken);
 
-    /// <summary>Ensures that all later blocks have a time after this one, under any future leader.</summary>
+    /// <summary>
+    /// Ensures that every block made from now on, by this or any future leader, has a timestamp after <paramref name="time"/>.
+    /// </summary>
     /// <exception cref="NotYetException">The time is in the future.</exception>
     ValueTask ReachAsync(Timestamp time, CancellationToken cancellationToken);
 
-    /// <summary>Advances the shard's time to its node's clock, however far ahead that is.</summary>
+    /// <summary>Advances the shard's ledger time to the system clock of its host, however far ahead that clock is.</summary>
     /// <returns>How far the time was advanced.</returns>
     ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken);
 
-    /// <summary>Answers a question that travels as a record: a reader's, or the one before the steps of a batch.</summary>
+    /// <summary>
+    /// Runs a query against the shard. The query is a serializable record, so it can be sent to another silo. It is either a client's read,
+    /// or the router's read before the steps of a cross-shard batch.
+    /// </summary>
     ValueTask<T> AskAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken);
 
-    /// <summary>The newest block.</summary>
+    /// <summary>Returns the shard's head, which describes its newest block.</summary>
     ValueTask<ShardHead> HeadAsync(CancellationToken cancellationToken);
 
-    /// <summary>The ledgers that this shard lists, by name, if it is the directory's.</summary>
+    /// <summary>Returns all ledgers, including deleted ones, ordered by name. Only the shard of the ledger directory lists any.</summary>
     ValueTask<IReadOnlyList<LedgerInfo>> LedgersAsync(CancellationToken cancellationToken);
 
-    /// <summary>One of these ledgers; null if there is none of that name.</summary>
+    /// <summary>Finds a ledger by name, if this is the shard of the ledger directory. Returns null if no ledger has that name.</summary>
     async ValueTask<LedgerInfo?> FindListedAsync(LedgerName name, CancellationToken cancellationToken) =>
         (await AskAsync(ListLedgers.Named(name), cancellationToken)).SingleOrDefault();
 
-    /// <summary>A transaction; null if it has no entry in this shard.</summary>
+    /// <summary>Returns the transaction with this id, or null if it has no entry in this shard.</summary>
     ValueTask<TransactionView?> FindTransactionAsync(
         TransactionId id, ReadConsistency consistency, CancellationToken cancellationToken);
 
-    /// <summary>The settings by name, as far as this process knows them.</summary>
+    /// <summary>Returns the shard's configuration entries, ordered by name. Leadership is not confirmed, so they may be stale.</summary>
     ValueTask<IReadOnlyList<Setting>> SettingsAsync(CancellationToken cancellationToken);
 
-    /// <summary>Selects the given transactions that have an entry in this shard, as of the block at a height or a later one.</summary>
+    /// <summary>
+    /// Returns those of <paramref name="ids"/> that have an entry in this shard. The answer covers at least the blocks up to
+    /// <paramref name="height"/>.
+    /// </summary>
     ValueTask<IReadOnlyList<TransactionId>> KnownAmongAsync(
         IReadOnlyList<TransactionId> ids, ulong height, CancellationToken cancellationToken);
 
-    /// <summary>The assets of accounts. One that this process does not know has the chart's, which may change, or null.</summary>
+    /// <summary>
+    /// Returns the asset of each account. For an account that this process does not know, it returns the asset that the chart of accounts
+    /// prescribes, which may still change, or null if the chart has none.
+    /// </summary>
     ValueTask<IReadOnlyList<Asset?>> AssetsAsync(IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken);
 
-    /// <summary>Several accounts between two blocks, after a confirmation.</summary>
+    /// <summary>Confirms leadership, and then reads several accounts, all as of the same block.</summary>
     ValueTask<IReadOnlyList<AccountVersion>> ReadAccountsAsync(
         IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken);
 
-    /// <summary>The holds on any of these accounts.</summary>
+    /// <summary>Returns the prepared legs of cross-shard transactions that involve any of these accounts.</summary>
     ValueTask<IReadOnlyList<Hold>> HoldsOfAsync(IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken);
 
-    /// <summary>The hold of a transaction; null for none.</summary>
+    /// <summary>Returns this shard's prepared leg of a cross-shard transaction, or null if it has none.</summary>
     ValueTask<Hold?> FindHoldAsync(TransactionId id, CancellationToken cancellationToken);
 
-    /// <summary>All legs that are held, in the order in which they were prepared.</summary>
+    /// <summary>Returns this shard's prepared legs of all cross-shard transactions, in the order in which they were prepared.</summary>
     ValueTask<IReadOnlyList<Hold>> HoldsAsync(CancellationToken cancellationToken);
 
-    /// <summary>This shard's decisions, as the home, about legs that another shard holds. The answer is no older than this call.</summary>
+    /// <summary>
+    /// Returns what this shard, as the coordinator shard, has decided about the prepared legs of the shard <paramref name="participant"/>.
+    /// The answer includes every decision made before this call.
+    /// </summary>
     ValueTask<IReadOnlyList<HoldDecision>> DecisionsAsync(
         int participant, IReadOnlyList<Hold> holds, CancellationToken cancellationToken);
 
     /// <summary>
-    /// The last attempt at each transaction that this shard, its home, has aborted, as far as this process knows; 0 for none.
+    /// Returns, for each cross-shard transaction, the number of the latest attempt that this shard has aborted as its coordinator shard, or
+    /// 0 if there is none. Leadership is not confirmed, so the numbers may be stale.
     /// </summary>
     ValueTask<IReadOnlyList<int>> LastAbortsAsync(IReadOnlyList<TransactionId> ids, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Permanently erases the metadata of an account, or of a transaction that this shard has decided; null if there is none of that id.
+    /// Permanently erases the metadata of an account, or of a transaction that this shard has decided. Returns null if the shard has no
+    /// such account or transaction.
     /// </summary>
     ValueTask<MetadataErasure?> EraseMetadataAsync(MetadataOwner owner, CancellationToken cancellationToken);
 }

@@ -1,10 +1,10 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// The queue of a shard's loop: submissions in the order of their arrival, and reads that wait for a confirmation of leadership. Many
-/// callers add to it; only the loop takes from it.
+/// The work queue of a shard's main loop. It holds submissions (the commands of one call) in the order of their arrival, and reads that
+/// wait for a confirmation of leadership. Many callers add to it; only the loop takes from it.
 /// </summary>
-/// <param name="maxCommands">The most unanswered commands.</param>
+/// <param name="maxCommands">The number of unanswered commands above which new submissions are refused as overload.</param>
 /// <param name="onAnswered">Is called after answered submissions were removed.</param>
 internal sealed class Mailbox(int maxCommands, Action onAnswered)
 {
@@ -45,7 +45,7 @@ internal sealed class Mailbox(int maxCommands, Action onAnswered)
     }
 
     /// <summary>Waits for the results of a submission. If its caller gives up, the commands that are not taken yet are dropped.</summary>
-    /// <remarks>The caller's share of the memory ends with its wait, so its commands must not stay queued.</remarks>
+    /// <remarks>The memory budget stops counting a caller's commands when its wait ends, so they must not stay queued after that.</remarks>
     public async ValueTask<IReadOnlyList<CommandResult>> AwaitResultsAsync(
         WaitingCommands submission, SubmitDeadline deadline, CancellationToken cancellationToken)
     {
@@ -100,7 +100,10 @@ internal sealed class Mailbox(int maxCommands, Action onAnswered)
         return WaitForAsync(signal, limit, time, cancellationToken);
     }
 
-    /// <summary>True if there is work, but no caller and no drain waits for any of it.</summary>
+    /// <summary>
+    /// True if only riders are queued, and the mailbox is open. Riders are commands that no client waits for, so they can wait to share a
+    /// block with other work.
+    /// </summary>
     public bool HasOnlyRiders
     {
         get
@@ -113,7 +116,7 @@ internal sealed class Mailbox(int maxCommands, Action onAnswered)
         }
     }
 
-    /// <summary>Waits until there is other work than riders, or the time limit is reached.</summary>
+    /// <summary>Waits until there is work other than riders (commands that no client waits for), or the time limit is reached.</summary>
     public ValueTask WaitForUrgentAsync(TimeSpan limit, TimeProvider time, CancellationToken cancellationToken)
     {
         Task signal;
@@ -167,7 +170,7 @@ internal sealed class Mailbox(int maxCommands, Action onAnswered)
         }
     }
 
-    /// <summary>How many commands are not answered, those under way among them.</summary>
+    /// <summary>The number of unanswered commands, including those that the loop has already taken for a block.</summary>
     public int Waiting
     {
         get
@@ -190,7 +193,10 @@ internal sealed class Mailbox(int maxCommands, Action onAnswered)
         }
     }
 
-    /// <summary>Takes the reads that need no block after one of this time.</summary>
+    /// <summary>
+    /// Takes the waiting reads whose time is at or before <paramref name="time"/>. Given the newest block's timestamp, these are the reads
+    /// that can be confirmed without a new block.
+    /// </summary>
     public List<Confirmation> TakeConfirmationsUpTo(Timestamp time)
     {
         lock (_lock)
@@ -201,7 +207,7 @@ internal sealed class Mailbox(int maxCommands, Action onAnswered)
         }
     }
 
-    /// <summary>Puts confirmations back that could not be given.</summary>
+    /// <summary>Queues waiting reads again, after the loop has taken them and failed to confirm its leadership.</summary>
     public void PutBack(List<Confirmation> confirmations)
     {
         lock (_lock)
@@ -215,15 +221,15 @@ internal sealed class Mailbox(int maxCommands, Action onAnswered)
     }
 
     /// <summary>
-    /// Takes up to <paramref name="limit"/> commands, in order. Their submissions stay until all of them are answered. Commands of one call
-    /// stay in one block if they fit: the call is answered only when all of them are.
+    /// Takes up to <paramref name="limit"/> commands for the next block, in order. A submission stays in the mailbox until all its commands
+    /// are answered. A submission that fits into one block is not split, since its caller gets no answer before all its commands have one.
     /// </summary>
     public List<TakenCommands> Take(int limit) => Next(limit, static (submission, max) => submission.Take(max));
 
     /// <summary>The commands that <see cref="Take"/> would take now.</summary>
     public List<TakenCommands> Peek(int limit) => Next(limit, static (submission, max) => submission.Peek(max));
 
-    /// <summary>Drops the submissions that have nothing left to take.</summary>
+    /// <summary>Removes the submissions whose commands are all answered.</summary>
     public void RemoveFinished()
     {
         lock (_lock)
@@ -249,7 +255,10 @@ internal sealed class Mailbox(int maxCommands, Action onAnswered)
         onAnswered();
     }
 
-    /// <summary>Fails all waiting commands. Those not taken did not happen; those taken may have.</summary>
+    /// <summary>
+    /// Fails all waiting commands and reads. Commands that the loop has not taken had no effect, and get <paramref name="notTaken"/>, as do
+    /// the reads. Commands that it has taken may have had an effect, and get <paramref name="taken"/>.
+    /// </summary>
     public void FailAll(UnavailableException notTaken, Exception taken)
     {
         List<Confirmation> confirmations;
@@ -291,7 +300,7 @@ internal sealed class Mailbox(int maxCommands, Action onAnswered)
         }
         catch (TimeoutException)
         {
-            // A reservation expires at the limit, or riders are due, which is work too.
+            // A timeout is normal: the loop must now expire a pending transaction, or write the commands that it has delayed.
         }
     }
 

@@ -3,7 +3,7 @@ namespace Synod.Runtime;
 /// <content>Atomic batches and previews, whose commands are executed together.</content>
 internal sealed partial class PendingBlock
 {
-    // A transfer or a balance of a preview, as objects and as JSON.
+    // The estimated memory for one transfer or one balance in a preview's result, counting both its objects and its JSON.
     private const int BytesPerPreviewRow = 768;
 
     private static readonly Refusal BeyondMemory = new(
@@ -16,10 +16,15 @@ internal sealed partial class PendingBlock
     /// <inheritdoc cref="ShardOptions.MaxBytesTogether"/>
     public long MaxBytesTogether { get; set; } = long.MaxValue;
 
-    /// <summary>True to refuse the block's only batch, whose earlier transactions were too large to be read.</summary>
+    /// <summary>
+    /// True if the stored transactions that the block's only batch refers to did not fit into memory. The batch is then refused.
+    /// </summary>
     public bool IsBeyondMemory { get; set; }
 
-    /// <summary>Gives all commands of a piece their outcomes, or puts all back. Returns false if entries have to be undone.</summary>
+    /// <summary>
+    /// Executes one caller's atomic batch or preview as a unit: either all its commands get an outcome, or all return to the mailbox.
+    /// Returns false if the batch failed after it had added entries to the draft, which <see cref="Undo"/> must then remove.
+    /// </summary>
     private bool TryExecuteTogether(int piece, History history, IEntropy entropy)
     {
         var (source, first, count) = taken[piece];
@@ -32,7 +37,7 @@ internal sealed partial class PendingBlock
         {
             if (IsBeyondMemory || previewBytes > MaxBytesTogether)
             {
-                // Neither has added an entry to the block.
+                // There is nothing to undo: a batch beyond memory has not begun, and a preview runs in a separate draft.
                 _executed.RemoveRange(start, _executed.Count - start);
                 RefuseAll(piece, BeyondMemory with { Item = item });
                 return true;
@@ -84,8 +89,9 @@ internal sealed partial class PendingBlock
         executed.Instead is Preview preview ? BytesPerPreviewRow * (preview.Transfers.Length + preview.Accounts.Length) : 0;
 
     /// <summary>
-    /// Removes the entries of a piece, and keeps its outcomes. A draft cannot undo entries, so the earlier pieces are executed again in a
-    /// new one. Later pieces wait for the next block, so that no command is executed more than twice.
+    /// Removes from the draft the entries of a failed atomic batch, <c>taken[piece]</c>, and keeps the batch's outcomes. A draft cannot
+    /// remove entries, so the commands before the batch are executed again in a new draft. The commands after it wait for the next block,
+    /// so that no command is executed more than twice.
     /// </summary>
     private void Undo(int piece, History history, IEntropy entropy)
     {
@@ -95,8 +101,9 @@ internal sealed partial class PendingBlock
         _executed.Clear();
         for (var earlier = 0; earlier < piece; earlier++)
         {
-            // The same commands on the same state: those that were put back are put back again, after the same expiries.
-            if (_invalid[earlier] is null && !TryExecutePiece(earlier, history, entropy, salts))
+            // Execution is deterministic, so these commands get the same outcomes as before. Those that returned to the mailbox do so
+            // again, after causing the same expiries.
+            if (_pieceFailures[earlier] is null && !TryExecutePiece(earlier, history, entropy, salts))
             {
                 throw new InvalidOperationException("Commands had other outcomes when they were executed again.");
             }

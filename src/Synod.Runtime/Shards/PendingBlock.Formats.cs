@@ -3,13 +3,15 @@ namespace Synod.Runtime;
 /// <content>Commands that need a newer store format.</content>
 internal sealed partial class PendingBlock
 {
-    /// <summary>The newest feature that an accepted preview uses; null for none.</summary>
+    /// <summary>
+    /// Of the features that this block's accepted previews use, the one that needs the newest store format; null if they use none.
+    /// </summary>
     public StoreFeature? PreviewedFeature { get; private set; }
 
     /// <summary>True if the block or a preview uses a <see cref="StoreFeature"/>.</summary>
     public bool UsesFeatures => (draft.Feature ?? PreviewedFeature) is not null;
 
-    /// <summary>The format that the commands must stay within; null for any. Set it before they are executed.</summary>
+    /// <summary>The highest store format that the commands may need; null for no limit. Set it before they are executed.</summary>
     public FormatLimit? Limit
     {
         get;
@@ -33,7 +35,7 @@ internal sealed partial class PendingBlock
     }
 }
 
-/// <summary>The highest format that a block may have.</summary>
-/// <param name="MaxFormat">The format.</param>
-/// <param name="Why">The gate's refusal of the next one.</param>
+/// <summary>A limit on the store format that a block's entries may need, because the store cannot be raised any higher now.</summary>
+/// <param name="MaxFormat">The highest store format that is allowed.</param>
+/// <param name="Why">The exception with which <see cref="IFormatGate"/> refused to raise the store to the next format.</param>
 internal sealed record FormatLimit(int MaxFormat, Exception Why);

@@ -1,37 +1,37 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// A block under construction: commands taken from the mailbox, executed on the current state, with the outcome of each. Dropping it undoes
-/// the execution; nothing is answered before the outcomes are certain.
+/// A block under construction: commands taken from the mailbox, executed on a draft over the current state, with the outcome of each.
+/// Execution does not change the shard's state, so dropping this object undoes it. No caller is answered before the outcomes are certain.
 /// </summary>
-/// <param name="draft">The block.</param>
-/// <param name="taken">The commands, in their order.</param>
+/// <param name="draft">The draft that collects the block's entries.</param>
+/// <param name="taken">The commands in their order, as one <i>piece</i> for each caller's submission.</param>
 internal sealed partial class PendingBlock(BlockDraft draft, IReadOnlyList<TakenCommands> taken)
 {
-    // The fewest leaves that are worth handing to another thread.
-    private const int LeavesAtOnce = 512;
+    // The smallest number of Merkle leaves that is worth hashing on another thread.
+    private const int MinLeavesPerTask = 512;
 
     private readonly List<Executed> _executed = [];
 
-    // How many commands of each group were executed.
+    // For each element of taken (one caller's commands): how many of its commands were executed.
     private readonly int[] _counts = new int[taken.Count];
 
-    // Why a piece was not executed at all; null for the others.
-    private readonly UnavailableException?[] _invalid = new UnavailableException?[taken.Count];
+    // For each element of taken (one caller's commands): why none of its commands may be executed, such as a missed deadline; or null.
+    private readonly UnavailableException?[] _pieceFailures = new UnavailableException?[taken.Count];
     private readonly List<Task> _hashing = [];
 
-    // The commands that are not executed, since their history cannot be read; null for none.
+    // The commands that are skipped because the stored transactions that they refer to cannot be read; null if there are none.
     private Dictionary<(WaitingCommands Source, int Number), UnavailableException>? _leftOut;
 
     public BlockDraft Draft => draft;
 
-    /// <summary>The commands.</summary>
+    /// <summary>The commands that were taken from the mailbox for this block, grouped by submission.</summary>
     public IReadOnlyList<TakenCommands> Taken => taken;
 
     /// <summary>How many commands there are.</summary>
     public int Count { get; } = taken.Sum(t => t.Count);
 
-    /// <summary>The index's answer about the commands' transactions; null if it was not asked.</summary>
+    /// <summary>Where the index found the transactions that the commands name; null if the index was not asked.</summary>
     public IReadOnlyDictionary<TransactionId, TransactionPlace>? LookUp { get; set; }
 
     /// <summary>True if a command was refused.</summary>
@@ -40,7 +40,9 @@ internal sealed partial class PendingBlock(BlockDraft draft, IReadOnlyList<Taken
     /// <summary>True once an acceptor may have received the block.</summary>
     public bool IsProposed { get; private set; }
 
-    /// <summary>Refuses commands as unavailable, instead of executing them. Indivisible ones must be left out together.</summary>
+    /// <summary>
+    /// Marks commands to fail as unavailable instead of being executed. An atomic batch or a preview must be left out as a whole.
+    /// </summary>
     public void LeaveOut(TakenCommands commands, StoreException why)
     {
         var unavailable = Unavailable(why);
@@ -62,8 +64,8 @@ internal sealed partial class PendingBlock(BlockDraft draft, IReadOnlyList<Taken
         var salts = new DrawnSalts(entropy.Fill);
         for (var piece = 0; piece < taken.Count; piece++)
         {
-            _invalid[piece] = taken[piece].Source.RefusalIn(draft);
-            if (_invalid[piece] is null && !TryExecutePiece(piece, history, entropy, salts))
+            _pieceFailures[piece] = taken[piece].Source.RefusalIn(draft);
+            if (_pieceFailures[piece] is null && !TryExecutePiece(piece, history, entropy, salts))
             {
                 Undo(piece, history, entropy);
                 break;
@@ -73,7 +75,7 @@ internal sealed partial class PendingBlock(BlockDraft draft, IReadOnlyList<Taken
         draft.NameAuthors();
     }
 
-    /// <summary>Executes commands of one caller. Returns false if the draft then has a part of an atomic batch.</summary>
+    /// <summary>Executes the commands of one caller. Returns false if that left a part of a failed atomic batch in the draft.</summary>
     private bool TryExecutePiece(int piece, History history, IEntropy entropy, DrawnSalts salts)
     {
         var (source, first, count) = taken[piece];
@@ -94,16 +96,19 @@ internal sealed partial class PendingBlock(BlockDraft draft, IReadOnlyList<Taken
 
             _counts[piece]++;
             _executed.Add(executed);
-            if (draft.TakeLeaves(LeavesAtOnce) is { } leaves)
+            if (draft.TakeLeaves(MinLeavesPerTask) is { } leaves)
             {
-                _hashing.Add(HashBehindAsync(leaves));
+                _hashing.Add(HashInBackgroundAsync(leaves));
             }
         }
 
         return true;
     }
 
-    /// <summary>Takes the outcomes of commands that were executed as an order, and puts back those that found no room.</summary>
+    /// <summary>
+    /// Records the outcomes of commands that a consortium has already executed as a signed batch. Commands without an outcome did not fit
+    /// into the block, and return to the mailbox.
+    /// </summary>
     public void Adopt(IReadOnlyList<(ulong Index, Outcome? Other)> outcomes)
     {
         _executed.EnsureCapacity(Count);
@@ -133,7 +138,7 @@ internal sealed partial class PendingBlock(BlockDraft draft, IReadOnlyList<Taken
         return value;
     }
 
-    /// <summary>Returns the commands to the mailbox. They must be known not to have happened.</summary>
+    /// <summary>Returns the commands to the mailbox, to be executed again. The caller must know that they have had no effect.</summary>
     public void PutBack()
     {
         foreach (var (source, first, _) in taken)
@@ -168,7 +173,7 @@ internal sealed partial class PendingBlock(BlockDraft draft, IReadOnlyList<Taken
         for (var piece = 0; piece < taken.Count; piece++)
         {
             var (source, first, count) = taken[piece];
-            if (_invalid[piece] is { } why)
+            if (_pieceFailures[piece] is { } why)
             {
                 source.Answer(first, Enumerable.Repeat(new Answer(new CommandResult.Failed(why)), count).ToArray());
             }
@@ -222,20 +227,20 @@ internal sealed partial class PendingBlock(BlockDraft draft, IReadOnlyList<Taken
 
     private static bool TryExecute(BlockDraft target, Command command, History history, IEntropy entropy, out Executed executed)
     {
-        // Drawing a salt costs as much as executing a command.
+        // Generating a random salt costs as much as executing a command, so only commands that need a salt get one.
         var salt = MetadataSalt.IsNeededFor(command) ? NewSalt(entropy) : default;
         var isExecuted = target.TryExecute(command, history, salt, out var outcome);
         executed = outcome is Outcome.Applied applied ? new Executed(applied.Index, null) : new Executed(0, outcome);
         return isExecuted;
     }
 
-    private static async Task HashBehindAsync(LeafHashing leaves)
+    private static async Task HashInBackgroundAsync(LeafHashing leaves)
     {
         await Task.Yield();
         leaves.Run();
     }
 
-    /// <summary>Draws a salt for metadata.</summary>
+    /// <summary>Generates a random salt for the hash of an entry's metadata.</summary>
     public static MetadataSalt NewSalt(IEntropy entropy)
     {
         Span<byte> salt = stackalloc byte[MetadataSalt.Size];
@@ -243,12 +248,17 @@ internal sealed partial class PendingBlock(BlockDraft draft, IReadOnlyList<Taken
         return new MetadataSalt(salt);
     }
 
-    /// <summary>The result of a command. Nearly all become an entry, for which its position is enough.</summary>
+    /// <summary>
+    /// The result of executing a command. Nearly every command becomes an entry, and then only the entry's position is kept.
+    /// </summary>
     /// <param name="Index">Its entry's position in the shard's tree.</param>
     /// <param name="Other">Its outcome if it has no entry of its own.</param>
     private readonly record struct Executed(ulong Index, Outcome? Other)
     {
-        /// <summary>Set in the place of a position: a <see cref="Preview"/>, or the result of a command that was left out.</summary>
+        /// <summary>
+        /// The result of a command that has neither an entry nor an outcome: a <see cref="Preview"/>, or the failure of a command that was
+        /// skipped. Null for all other commands.
+        /// </summary>
         public object? Instead { get; init; }
     }
 }

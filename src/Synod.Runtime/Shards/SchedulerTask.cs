@@ -2,14 +2,14 @@ using System.Runtime.CompilerServices;
 
 namespace Synod.Runtime;
 
-/// <summary>Waits for tasks, for callers who stay on their own scheduler.</summary>
+/// <summary>Helpers for awaiting tasks without leaving the caller's task scheduler, such as that of a grain.</summary>
 internal static class SchedulerTask
 {
-    /// <summary>The source's task as one that <c>WaitAsync</c> and <c>WhenAll</c> may continue on the caller's scheduler.</summary>
+    /// <summary>Wraps the source's task, so that <c>WaitAsync</c> and <c>WhenAll</c> on it continue on the caller's scheduler.</summary>
     /// <remarks>
-    /// These methods continue on the thread pool if the source runs its continuations asynchronously, as all sources here do. An await
-    /// in between continues on the caller's scheduler, which code of this project never leaves (docs/internals/architecture.md,
-    /// "Projects").
+    /// <c>WaitAsync</c> and <c>WhenAll</c> continue on the thread pool if the source runs its continuations asynchronously, as all sources
+    /// here do. The extra await in this wrapper returns to the caller's scheduler first. Code of this project must never leave that
+    /// scheduler (docs/internals/architecture.md, "Projects").
     /// </remarks>
     public static async Task<T> StayOnScheduler<T>(this TaskCompletionSource<T> source) => await source.Task;
 

@@ -1,6 +1,8 @@
 namespace Synod.Runtime;
 
-/// <content>Each call goes to the current incarnation, and ends there.</content>
+/// <content>
+/// Forwards each call to the current <see cref="ShardIncarnation"/>. A call stays with that incarnation even if it is replaced.
+/// </content>
 public sealed partial class Shard
 {
     /// <inheritdoc/>

@@ -1,6 +1,6 @@
 namespace Synod.Runtime;
 
-/// <content>What hosts and background work read of a shard. These reads never fail, also while the shard is loaded again.</content>
+/// <content>The status that hosts and background tasks read. These reads never fail, even while the shard reloads its state.</content>
 public sealed partial class Shard
 {
     private const int MaxWarnings = 10;
@@ -38,13 +38,13 @@ public sealed partial class Shard
     /// <inheritdoc cref="ShardIncarnation.IsInTransition"/>
     public bool IsInTransition => _current.IsInTransition;
 
-    /// <summary>The census of the ledgers, if this is the directory's shard.</summary>
+    /// <summary>A summary of the list of ledgers, such as their count. Only meaningful on the shard of the ledger directory.</summary>
     public LedgerCensus Census => Read(LedgerCensus.In);
 
     /// <inheritdoc cref="ShardState.Deletions"/>
     public IReadOnlyDictionary<LedgerName, LedgerDeletion> Deletions => Read(state => state.Deletions);
 
-    /// <summary>True from a shortage of memory until the shard is loaded again.</summary>
+    /// <summary>True from the moment the shard runs out of memory until it has reloaded its state.</summary>
     internal bool IsOutOfMemory => _current.Life.IsOutOfMemory;
 
     /// <summary>True if a broken invariant or corrupt data has ended the shard permanently.</summary>
@@ -89,20 +89,31 @@ public sealed partial class Shard
     /// <inheritdoc cref="ShardIncarnation.IsAtRest"/>
     internal bool IsAtRest => _current.IsAtRest;
 
-    /// <summary>A line of the status for each shard that has witnesses, or for the ten that are furthest behind.</summary>
+    /// <summary>
+    /// Returns a status line on the cosignatures of each shard that has witnesses. Of more than ten such shards, only the ten that have
+    /// waited longest for cosignatures are listed.
+    /// </summary>
     public static IReadOnlyList<string> SummarizeWitnesses(IEnumerable<Shard> shards) =>
         [.. shards.OrderByDescending(shard => shard.Unwitnessed).Select(shard => shard.Role.Witnesses?.Summary).OfType<string>().Take(10)];
 
-    /// <summary>A page of the directory's deletions whose newest step is after a position of its tree.</summary>
+    /// <summary>
+    /// Returns a page of the ledger deletions whose latest step is recorded after <paramref name="position"/> in the chain of the ledger
+    /// directory.
+    /// </summary>
     public DeletionSteps DeletionsAfter(ulong position) => Read(state => DeletionSteps.In(state, position));
 
-    /// <summary>A ledger in this process's state of the directory, which may be behind; null for none.</summary>
+    /// <summary>
+    /// Finds a ledger in this process's state of the ledger directory, which may be stale. Returns null if it is not listed.
+    /// </summary>
     public LedgerInfo? FindListed(LedgerName name) => Read(state => LedgerInfo.FindIn(state, name));
 
     /// <inheritdoc cref="ShardIncarnation.ReadTime"/>
     public LeaderTime? ReadTime() => _current.ReadTime();
 
-    /// <summary>A warning for each of the first shards that have stopped or have run out of memory, and a count of the others.</summary>
+    /// <summary>
+    /// Returns a warning for each shard that has stopped or has run out of memory. Beyond <see cref="MaxWarnings"/> shards, one last line
+    /// counts the rest.
+    /// </summary>
     internal static IReadOnlyList<string> WarnOfOutages(IEnumerable<Shard> shards)
     {
         string[] all = [.. shards.OrderByDescending(shard => shard.IsStopped).Select(shard => shard.DescribeOutage()).OfType<string>()];
@@ -124,7 +135,7 @@ public sealed partial class Shard
             return $"{Key} does not answer. {shortage.Message}";
         }
 
-        // Damage has its own warnings.
+        // A shard that stopped because of damaged data is left out here, since the damage is reported separately.
         return IsStopped && Damage.Count == 0 ? $"{Key} has stopped, and needs an operator. {Unavailable?.Message}" : null;
     }
 }

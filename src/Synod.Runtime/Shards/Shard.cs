@@ -5,8 +5,9 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// One shard in one process, as its host holds it. Its work is done by a <see cref="ShardIncarnation"/>. If that runs out of memory, the
-/// shard drops it with its state and its open index, and loads another (docs/internals/out-of-memory.md).
+/// One shard in one process: the long-lived object that a server or silo holds. The state and the work are in a
+/// <see cref="ShardIncarnation"/>. If the incarnation runs out of memory, the shard discards it, with its state and its open index, and
+/// loads a new one (docs/internals/out-of-memory.md).
 /// </summary>
 public sealed partial class Shard : IShard
 {
@@ -16,18 +17,19 @@ public sealed partial class Shard : IShard
     private readonly ILogger _log;
     private readonly ShardLineage _lineage;
 
-    // Guards the two fields below, so that a drain reaches a new incarnation too. Reading the current one needs no lock.
+    // Guards writes to the two fields below, so that a drain during a replacement also drains the new incarnation. Reading _current needs
+    // no lock.
     private readonly Lock _lock = new();
     private volatile ShardIncarnation _current;
     private bool _isDraining;
 
-    /// <summary>A shard that does nothing until <see cref="RunAsync"/> is called.</summary>
+    /// <summary>Creates a shard, which does nothing until <see cref="RunAsync"/> is called.</summary>
     public Shard(ShardKey key, ShardIdentity identity, ShardPorts ports, ShardOptions options, ILogger log)
         : this(key, identity, ports, options, log, standby: null)
     {
     }
 
-    /// <summary>A shard that continues from the chain of a stopped standby.</summary>
+    /// <summary>Creates a shard that takes over the state which a stopped standby has loaded, instead of loading it again.</summary>
     public Shard(ShardKey key, ShardIdentity identity, ShardPorts ports, ShardOptions options, ILogger log, ShardStandby? standby)
     {
         Key = key;
@@ -39,7 +41,7 @@ public sealed partial class Shard : IShard
         _current = new ShardIncarnation(key, identity, ports, options, log, _lineage, standby, sleep: null);
     }
 
-    /// <summary>The refusal of everything that a read replica cannot do.</summary>
+    /// <summary>The exception with which a read replica refuses writes and strong reads.</summary>
     public static UnavailableException OnlyFollows => new(
         UnavailableReason.Follower,
         "This is a read replica, whose copy may be behind. Send writes and strong reads to the service that it follows.");
@@ -47,18 +49,23 @@ public sealed partial class Shard : IShard
     /// <inheritdoc/>
     public ShardKey Key { get; }
 
-    /// <summary>Completes when the shard first answers; faults if it never will.</summary>
+    /// <summary>
+    /// Completes when the shard has recovered its chain and begins to serve requests. Faults if the shard ends before that.
+    /// </summary>
     public Task<ShardRecovery> Recovered => _lineage.Recovered;
 
     /// <summary>Like <see cref="Recovered"/>, but it also completes when the shard must first wait for a repair or for memory.</summary>
     public Task Started => _lineage.Started;
 
-    /// <summary>When the shard may load again after a shortage. A read replica asks, since its copies have no loop.</summary>
+    /// <summary>
+    /// Decides when the shard may reload after running out of memory. A read replica uses it directly, since its shards have no loop that
+    /// would do so.
+    /// </summary>
     internal ReopeningSchedule Reopening => _lineage.Reopening;
 
     /// <summary>
-    /// Runs the shard until it is drained, is permanently deposed, or finds a fault that needs an operator. It never throws. The token
-    /// stops it at any point, which for the chain is the same as a crash.
+    /// Runs the shard until it is drained, permanently loses its leadership, or finds a fault that needs an operator. It never throws.
+    /// Cancelling the token stops it at any point, which has the same effect on the chain as a crash.
     /// </summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -75,13 +82,16 @@ public sealed partial class Shard : IShard
             }
             catch (Exception e) when (MemoryShortage.HasCaused(e))
             {
-                // These steps allocate too. Each may be repeated, and the note ends a loop that still runs.
+                // Closing and replacing an incarnation can run out of memory too. Each step is safe to repeat, so try again. Recording the
+                // failure ends the incarnation's loop if that is still running.
                 _current.Chain.Shortage.Note(e);
             }
         }
     }
 
-    /// <summary>Ends the loop after all waiting commands are answered, with a snapshot for a quick start.</summary>
+    /// <summary>
+    /// Begins a graceful shutdown: the shard answers all waiting commands, saves a snapshot for a quick restart, and ends.
+    /// </summary>
     public void Drain()
     {
         lock (_lock)
@@ -91,7 +101,7 @@ public sealed partial class Shard : IShard
         }
     }
 
-    /// <summary>Drops the state and closes the index of a read replica's copy. It may be repeated.</summary>
+    /// <summary>Frees the state and closes the index of a read replica's shard that lacks memory. It is safe to call again.</summary>
     /// <param name="cause">The shortage of memory, in this shard or in another of its ledger.</param>
     internal async Task DropAsync(Exception cause)
     {
@@ -117,11 +127,11 @@ public sealed partial class Shard : IShard
         });
     }
 
-    /// <summary>The same result for each command.</summary>
+    /// <summary>Returns a list with the same result for each command.</summary>
     internal static ValueTask<IReadOnlyList<CommandResult>> AnswerAll(IReadOnlyList<Command> commands, CommandResult result) =>
         new([.. commands.Select(_ => result)]);
 
-    // A fresh id for every incarnation: without it a restarted process could reuse a ballot for another value.
+    // Every incarnation needs a new random id. Otherwise a restarted process could use one Paxos ballot for two different values.
     internal static ProposerId DrawProposerId(IEntropy entropy)
     {
         Span<byte> bytes = stackalloc byte[16];
@@ -136,7 +146,7 @@ public sealed partial class Shard : IShard
         return id;
     }
 
-    /// <returns>False if the shard has ended instead.</returns>
+    /// <returns>True if a new incarnation is in place; false if the shard was drained, cancelled or stopped first.</returns>
     private async ValueTask<bool> TryReplaceAsync(CancellationToken cancellationToken)
     {
         var life = _current.Life;
@@ -149,7 +159,7 @@ public sealed partial class Shard : IShard
             }
             catch (Exception e) when (ShardLife.IsTransient(e))
             {
-                // A consortium member reads its files when it is made.
+                // Creating an incarnation can fail temporarily, because a consortium member reads its files in the constructor.
                 life.CountFailure();
                 await life.BackOffAsync(cancellationToken);
             }

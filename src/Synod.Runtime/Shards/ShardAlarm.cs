@@ -3,8 +3,10 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// A leader's alarm (docs/internals/sleeping.md). It is due at once for as long as the leader may make blocks, so the ledger is opened
-/// again if the leader ends in any other way than by falling asleep. Only the loop changes it.
+/// Ensures that a sleeping ledger is woken for its timed work, such as expiries, even after a crash (docs/internals/sleeping.md). Before a
+/// leader proposes any block, it stores an <i>alarm</i> on the acceptors: a row that means "open this ledger now". Only when it falls
+/// asleep does it replace that row, with a <i>timer</i> for its next timed work. If the leader ends in any other way, the alarm remains,
+/// and a poll opens the ledger again. Only the shard's loop changes the alarm.
 /// </summary>
 internal sealed class ShardAlarm(
     LedgerName ledger, ShardAcceptors acceptors, StoreAlarms alarms, ShardChain chain, ShardPorts ports, ShardOptions options)
@@ -12,24 +14,31 @@ internal sealed class ShardAlarm(
     private const int NoSet = -1;
 
     private volatile Alarm? _own;
-    private Task _cleaning = Task.CompletedTask;
+    private Task _cleanUpTask = Task.CompletedTask;
 
-    // The alarm with which this leader last reached the tip. The leaders of all lower keys are fenced.
+    // The alarm that this leader stored in its last completed recovery. Leaders whose alarms have a lower slot and ballot can no longer get
+    // a block chosen.
     private volatile Alarm? _atTip;
 
-    // The time at which the last clean-up has deleted the timers. It saves the requests of one visit.
-    private long _cleanedDue;
+    // The due time, in microseconds, whose old timers the last clean-up has deleted. The next DeleteTimersAsync skips that time, which
+    // saves its requests to the acceptors.
+    private long _cleanedDueMicroseconds;
 
-    // The newest set of which a majority has the alarm. Any thread may read it.
+    // The number of the newest acceptor set in which a majority has stored the alarm. Any thread may read it.
     private volatile int _set = NoSet;
 
-    /// <summary>The alarm with which this leader last reached the tip; null before. Any thread may read it.</summary>
+    /// <summary>
+    /// The alarm row that this leader stored in its last completed recovery; null before the first. Any thread may read it.
+    /// </summary>
     public Alarm? AtTip => _atTip;
 
     /// <summary>True if a majority of this set of acceptors, or of a newer one, has the alarm.</summary>
     public bool IsIn(int set) => _set >= set;
 
-    /// <summary>Stores the alarm of a prepare. No accept of that ballot may be sent before this has ended.</summary>
+    /// <summary>
+    /// Stores a new alarm row, keyed by the slot and ballot of a Paxos prepare. The leader must not send an accept for that ballot before
+    /// this has completed.
+    /// </summary>
     public async Task ArmAsync(PrepareRequest prepare, AcceptorSet set, CancellationToken cancellationToken)
     {
         _own = new Alarm(ledger, prepare.Slot, prepare.Ballot, Due: default);
@@ -38,7 +47,10 @@ internal sealed class ShardAlarm(
         _set = set.Number;
     }
 
-    /// <summary>Copies the alarm to the next set of acceptors, in which this leader would go on without a prepare.</summary>
+    /// <summary>
+    /// Copies the alarm row to the newest acceptor set, if that set lacks it. Alarms are normally stored with a prepare, but after a change
+    /// of acceptors the leader continues in the new set without one.
+    /// </summary>
     public async ValueTask FollowChangeAsync(CancellationToken cancellationToken)
     {
         var newest = acceptors.Newest;
@@ -62,24 +74,33 @@ internal sealed class ShardAlarm(
         return true;
     }
 
-    /// <summary>Deletes the rows of earlier prepares in the background. Call it at the tip: their leaders are fenced then.</summary>
+    /// <summary>
+    /// Starts deleting, in the background, the alarms and timers that were stored for earlier ballots. Call it only once recovery has
+    /// reached the end of the chain: the leaders that stored them can then no longer get a block chosen.
+    /// </summary>
     public void CleanUp(AcceptorSet set, CancellationToken cancellationToken)
     {
         _atTip = _own;
-        _cleaning = CleanAsync(_cleaning, _own!, SleepingHead.Of(ledger, chain.State), set, cancellationToken);
+        _cleanUpTask = CleanAsync(_cleanUpTask, _own!, SleepingHead.Of(ledger, chain.State), set, cancellationToken);
     }
 
-    /// <summary>Deletes the timers of earlier prepares at a time that a poll has found. Any thread may call it.</summary>
+    /// <summary>
+    /// Deletes the timers that were stored for earlier ballots and are due at <paramref name="due"/>, after a poll has found such a timer.
+    /// Any thread may call it.
+    /// </summary>
     public async Task DeleteTimersAsync(Timestamp due, CancellationToken cancellationToken)
     {
-        await _cleaning;
-        if (_atTip is { } own && Interlocked.Exchange(ref _cleanedDue, 0) != due.Microseconds)
+        await _cleanUpTask;
+        if (_atTip is { } own && Interlocked.Exchange(ref _cleanedDueMicroseconds, 0) != due.Microseconds)
         {
             await alarms.DeleteTimersBelowAsync(own, due, acceptors.Newest, cancellationToken);
         }
     }
 
-    /// <summary>Stores the head, and moves the alarm to the first timed work. The leader must have no block in doubt, and end.</summary>
+    /// <summary>
+    /// Stores the ledger's head on the acceptors, and replaces the alarm with a wake-up at the next timed work, if there is any. The leader
+    /// must have no proposal with an unknown outcome, and must end after this call.
+    /// </summary>
     public async Task FallAsleepAsync(ShardState state, CancellationToken cancellationToken)
     {
         var set = acceptors.After(state);
@@ -102,8 +123,8 @@ internal sealed class ShardAlarm(
         }
     }
 
-    /// <summary>Waits for the work in the background.</summary>
-    public Task EndAsync() => _cleaning;
+    /// <summary>Waits until the background deletion of old alarms and timers has ended.</summary>
+    public Task EndAsync() => _cleanUpTask;
 
     private Task AddChangeAsync(SleepingHead head, AcceptorSet set, CancellationToken cancellationToken) =>
         alarms.AddChangeAsync(new ChangeRow(Timestamp.From(ports.Time.GetUtcNow()), head), set, cancellationToken);
@@ -112,7 +133,9 @@ internal sealed class ShardAlarm(
     {
         await before;
 
-        // A reader of several acceptors may miss both the old alarm and the new one. Without the option, no process prunes the row.
+        // A backup or read replica that looks for changed ledgers could miss the new alarm on one acceptor and the old alarm on another. So
+        // a change row is written before an old alarm is deleted. Without --sleep-after it is skipped, since there may be no process that
+        // prunes such rows.
         var change = new Lazy<Task>(() => options.SleepAfter is null ? Task.CompletedTask : AddChangeAsync(head, set, cancellationToken));
         try
         {
@@ -120,7 +143,7 @@ internal sealed class ShardAlarm(
         }
         catch (Exception e) when (e is NoQuorumException or OperationCanceledException)
         {
-            // A surplus alarm or timer costs one waking, which deletes it.
+            // The failure is harmless: a leftover alarm or timer only wakes the ledger once more, and is deleted then.
         }
 
         async Task CleanTimersAsync()
@@ -128,7 +151,7 @@ internal sealed class ShardAlarm(
             if (head.Due != Timestamp.Max)
             {
                 await alarms.DeleteTimersBelowAsync(own, head.Due, set, cancellationToken);
-                Volatile.Write(ref _cleanedDue, head.Due.Microseconds);
+                Volatile.Write(ref _cleanedDueMicroseconds, head.Due.Microseconds);
             }
         }
     }

@@ -1,6 +1,6 @@
 namespace Synod.Runtime;
 
-/// <content>The queries of transactions across shards (docs/internals/cross-shard.md).</content>
+/// <content>The queries that cross-shard transactions need (docs/internals/cross-shard.md).</content>
 internal sealed partial class ShardIncarnation
 {
     /// <inheritdoc/>
@@ -27,7 +27,8 @@ internal sealed partial class ShardIncarnation
         await ConfirmAsync(cancellationToken);
         var ids = holds.Select(h => h.Id).ToHashSet();
 
-        // The state before the index: a reservation that ends between the two reads must be in one of them, or its parts would be missed.
+        // Read the state first, and the index second. A pending transaction that ends between the two reads is then found in at least one
+        // of them. In the opposite order, its captures could be missed.
         var captures = _chain.Read(s => ids.ToDictionary(id => id, id => s.TryGetPending(id, out var open) ? open.LastCapture : null));
         var places = await _chain.Index.FindTransactionsAsync(Key, ids, cancellationToken);
         var decisions = new List<HoldDecision>(holds.Count);
@@ -55,8 +56,8 @@ internal sealed partial class ShardIncarnation
     }
 
     /// <summary>
-    /// Finds the shard of each of these transactions. Each shard answers as of the block at its height or a later one. The shards share
-    /// one index, which is asked once.
+    /// Finds which shard has each of these transactions. Each shard is searched at least up to its block height in
+    /// <paramref name="heights"/>. The shards share one index, so a single index query covers them all.
     /// </summary>
     internal static async ValueTask<Dictionary<TransactionId, int>> FindHoldersAsync(
         IReadOnlyList<ShardIncarnation> shards, IReadOnlyList<TransactionId> ids, IReadOnlyList<ulong> heights,
@@ -99,14 +100,18 @@ internal sealed partial class ShardIncarnation
             : shards[0]._ports.Index.FindHoldersAsync(keys, ids, cancellationToken);
     }
 
-    /// <summary>Expires due reservations ahead of their turn, so that their holds on other shards can be released.</summary>
+    /// <summary>
+    /// Expires the overdue pending transactions of these prepared legs now, without waiting for the regular expiry, so that the other shard
+    /// can release the legs.
+    /// </summary>
     private async ValueTask ExpireAsync(IReadOnlyList<Hold> holds, CancellationToken cancellationToken)
     {
         var now = Now();
         var due = _chain.Read(s => holds.Where(h => s.TryGetPending(h.Id, out var reservation) && reservation.IsDue(now)).ToArray());
         if (due.Length > 0)
         {
-            // A command that names a due reservation makes it expire. Aborting a decided attempt has no other effect.
+            // Any command that names an overdue pending transaction makes it expire. An abort is used because it has no other effect on an
+            // attempt that is already decided.
             await SubmitAsync([.. due.Select(h => new AbortTransaction(h.Id, h.Attempt))], cancellationToken);
         }
     }
@@ -117,12 +122,13 @@ internal sealed partial class ShardIncarnation
         var known = await _earlier.LoadAsync(place, cancellationToken);
         if (known.Creation.Agreement?.Names(participant, hold.Position) != true)
         {
-            // Decided without this leg: on one shard, or with a leg that was prepared at another time.
+            // The transaction was decided without this prepared leg: either on a single shard, or with a leg from another attempt. So this
+            // leg must be released.
             return await ReleasedAsync(place.Creation, cancellationToken);
         }
 
         if (known.Creation is TransactionReserved
-            && await NextPartAsync(hold, place.Resolution ?? lastCapture, cancellationToken) is { } position)
+            && await NextCaptureAsync(hold, place.Resolution ?? lastCapture, cancellationToken) is { } position)
         {
             var part = (TransactionPosted)(await _blocks.OfEntryAsync(position, cancellationToken)).Entry(position);
             return await CommittedAsync(position, part, part.Transfers, participant, cancellationToken) with
@@ -142,8 +148,11 @@ internal sealed partial class ShardIncarnation
         };
     }
 
-    /// <summary>The first part of a reservation that a participant has not recorded yet; null for none.</summary>
-    private async ValueTask<ulong?> NextPartAsync(Hold hold, ulong? newest, CancellationToken cancellationToken)
+    /// <summary>
+    /// Returns the position of the oldest capture (partial posting) of a pending transaction that the participant shard has not recorded
+    /// yet, or null if it has recorded all.
+    /// </summary>
+    private async ValueTask<ulong?> NextCaptureAsync(Hold hold, ulong? newest, CancellationToken cancellationToken)
     {
         var at = newest;
         ulong? next = null;

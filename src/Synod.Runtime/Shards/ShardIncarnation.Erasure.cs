@@ -2,8 +2,10 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Synod.Runtime;
 
-/// <content> Erasure of metadata (docs/operate/erasure.md). First an entry records the erasure, then the metadata is erased from the votes.
-/// An erasure that a crash interrupted is completed by the next one. </content>
+/// <content>
+/// Erasure of metadata (docs/operate/erasure.md). First an entry in the chain records the erasure. Then the metadata is removed from the
+/// votes, the acceptors' stored copies of the blocks. If a crash interrupts an erasure, repeating the request completes it.
+/// </content>
 [SuppressMessage(
     "Reliability", "CA1001", Justification = "A SemaphoreSlim holds nothing to dispose of unless its wait handle is used.")]
 internal sealed partial class ShardIncarnation
@@ -11,8 +13,9 @@ internal sealed partial class ShardIncarnation
     // One erasure at a time: two in the same block would only delay each other.
     private readonly SemaphoreSlim _erasing = new(1);
 
-    // Guarded by _erasing: the entries whose terms this leader has erased from a shared index. A repeat needs no scan for them.
-    private readonly HashSet<ulong> _withoutTerms = [];
+    // Guarded by _erasing: the positions of the entries whose search terms this leader has erased from the index in blobs. A repeated
+    // erasure need not scan the index for them.
+    private readonly HashSet<ulong> _entriesWithErasedTerms = [];
 
     /// <inheritdoc/>
     public async ValueTask<MetadataErasure?> EraseMetadataAsync(MetadataOwner owner, CancellationToken cancellationToken)
@@ -32,7 +35,8 @@ internal sealed partial class ShardIncarnation
 
         if (Role is CopyRole)
         {
-            // Only the kept copy of a deleted ledger gets here. Its chain has ended, and takes no record.
+            // On a read replica, only a deleted ledger whose data the replica has kept gets here. Its chain has ended, so no entry can
+            // record the erasure.
             var left = await EraseEntriesAsync(entries);
             return new MetadataErasure(entries.Count, [.. left.Missing]);
         }
@@ -73,7 +77,8 @@ internal sealed partial class ShardIncarnation
                 break;
             }
 
-            // A concurrent change of the transaction's metadata has copied the pairs of the previous version, so it is erased too.
+            // A concurrent metadata update copies the key-value pairs of the previous version into a new entry. So look for new entries,
+            // and erase them too.
             var current = await EntriesOfAsync(owner, CancellationToken.None);
             entries = [.. current!.Except(erased)];
         }
@@ -97,16 +102,20 @@ internal sealed partial class ShardIncarnation
             await notes.AddAsync(Key, block.Height, block.Positions, left.Missing, _ports.Entropy, CancellationToken.None);
         }
 
-        // Forces a new block. An answer from before the erasure names the newest block, and would otherwise still count as current.
+        // Force a new block. A response that was read before the erasure names the newest block, and would count as current for as long as
+        // that block stays the newest.
         await ConfirmByRoleAsync(new Timestamp(Read(s => s.HeadTimestamp).Microseconds + 1), CancellationToken.None);
         return left;
     }
 
-    /// <summary>An earlier erasure may have changed the votes and missed the index. Its terms are then found by their position.</summary>
+    /// <summary>
+    /// Erases a transaction's metadata when the index is in blobs. The search terms to erase are normally read from the metadata. An
+    /// interrupted erasure may have removed the metadata and left its terms, so the index is then scanned by the transaction's position.
+    /// </summary>
     private async ValueTask<Unerased> EraseWithSharedIndexAsync(TransactionId id, IReadOnlyList<ulong> entries)
     {
         var hasLostTerms = false;
-        foreach (var entry in entries.Where(entry => !_withoutTerms.Contains(entry)))
+        foreach (var entry in entries.Where(entry => !_entriesWithErasedTerms.Contains(entry)))
         {
             hasLostTerms |= (await _blocks.OfEntryAsync(entry, CancellationToken.None)).MetadataOf(entry) is null;
         }
@@ -120,15 +129,15 @@ internal sealed partial class ShardIncarnation
                 Key, new TransactionFact(id, TransactionFactKind.Created, creation), IndexEntries.LastingTermsOf(transaction));
         }
 
-        _withoutTerms.UnionWith(entries);
+        _entriesWithErasedTerms.UnionWith(entries);
         return left;
     }
 
-    /// <summary>Repeats an erasure that a block from elsewhere records.</summary>
+    /// <summary>Applies to this store an erasure that is recorded in a block from a read replica's source or from a consortium.</summary>
     /// <returns>False if an acceptor may still have some of the metadata.</returns>
     internal async ValueTask<bool> TryRepeatErasureAsync(MetadataErased erased)
     {
-        // In a consortium, a faulty member may name the entries of others.
+        // Erase only entries that belong to the named account or transaction: a faulty consortium member could list the entries of others.
         var entries = new List<ulong>();
         foreach (var entry in erased.Entries.Where(entry => entry < _chain.State.TreeSize))
         {
@@ -143,12 +152,13 @@ internal sealed partial class ShardIncarnation
 
     private async ValueTask<Unerased> EraseEntriesAsync(IReadOnlyList<ulong> entries)
     {
-        // The terms are erased first, since they are read from the metadata in the votes.
+        // Erase the search terms from the index first, since they can only be computed while the votes still have the metadata.
         var terms = await TermsOfAsync(entries);
         await _chain.Index.EraseTermsAsync(Key, terms, CancellationToken.None);
         var unerased = await EraseVotesAsync(await PositionsOfAsync(entries));
 
-        // A holder that replaces lost blobs, or a rebuild by version 1.5, may have read the votes in between.
+        // Erase the search terms again. Another process may have indexed the metadata anew before the votes were erased: a leader or
+        // standby that replaces lost index blobs, or version 1.5 rebuilding the index.
         if (_chain.Index.IsShared)
         {
             await _chain.Index.EraseTermsAsync(Key, terms, CancellationToken.None);
@@ -167,12 +177,15 @@ internal sealed partial class ShardIncarnation
         }
         finally
         {
-            // An erasure that fails may have erased some of the votes.
+            // Clear the block cache even after a failure, since some of the votes may have been erased.
             _blocks.Forget();
         }
     }
 
-    /// <summary>The entries that came with metadata, erased or not; null if there is no such account or transaction.</summary>
+    /// <summary>
+    /// Returns the positions of an account's or transaction's entries that were written with metadata, even if it is erased by now. Returns
+    /// null if there is no such account or transaction.
+    /// </summary>
     private async ValueTask<IReadOnlyList<ulong>?> EntriesOfAsync(MetadataOwner owner, CancellationToken cancellationToken)
     {
         if (owner.Transaction is { } transaction)
@@ -192,7 +205,7 @@ internal sealed partial class ShardIncarnation
             return null;
         }
 
-        // From the newest change back to the opening.
+        // Follow the account's entries from its newest change back to the entry that opened it.
         var entries = new List<ulong>();
         var index = account.Change?.Index ?? account.OpenedAt;
         while (true)
@@ -276,7 +289,7 @@ internal sealed partial class ShardIncarnation
                     throw why;
             }
 
-            // Refused: another erasure came first.
+            // The change was refused because another erasure updated the configuration entry first. Read it again and retry.
         }
     }
 }

@@ -5,7 +5,7 @@ namespace Synod.Runtime;
 /// <content>Reads, which run concurrently with the loop.</content>
 internal sealed partial class ShardIncarnation
 {
-    // How far a caller's clock may be ahead: a read as of such a time waits for it.
+    // How far a caller's clock may be ahead of the shard's. A read as of a time up to this far in the future waits for that time.
     private static readonly TimeSpan ClockTolerance = TimeSpan.FromSeconds(10);
 
     // Timers count whole milliseconds, and may be that much early.
@@ -26,7 +26,7 @@ internal sealed partial class ShardIncarnation
         }
     }
 
-    /// <summary>The damage that the shard's loop and its reads have found.</summary>
+    /// <summary>The damaged data that the shard has found, in its loop or while serving reads.</summary>
     public IReadOnlyList<ShardDamage> Damage => _life.Damage is { } blocking
         ? [blocking, .. _chain.Index.Damage.All.Where(found => found.Block != blocking.Block)]
         : _chain.Index.Damage.All;
@@ -34,10 +34,10 @@ internal sealed partial class ShardIncarnation
     /// <summary>How far the shard's time is ahead of this node's clock; less than 0 if it is behind.</summary>
     public TimeSpan AheadOfClock => Unavailable is null ? Role.ReadClock().Ahead : TimeSpan.Zero;
 
-    /// <summary>True once the shard has written its last block, before its ledger's tombstone.</summary>
+    /// <summary>True once the shard has written its final block, because its ledger is being deleted.</summary>
     public bool HasLastBlock => _chain.Observe(state => state.Stage.HasEnded);
 
-    /// <summary>The shard's time; null while it takes no commands.</summary>
+    /// <summary>Reads the shard's ledger time. Returns null while the shard accepts no commands.</summary>
     public LeaderTime? ReadTime() => Unavailable is null ? new LeaderTime(_ports.Clock.Id, Now(), _ports.Time.GetElapsedTime(0)) : null;
 
     /// <inheritdoc/>
@@ -97,16 +97,19 @@ internal sealed partial class ShardIncarnation
     /// <summary>True once the shard has read its whole chain.</summary>
     internal bool IsRecovered => _life.IsRecovered;
 
-    /// <summary>True while it cannot go on without a damaged vote.</summary>
+    /// <summary>True while the shard cannot continue until a damaged vote is repaired.</summary>
     internal bool AwaitsRepair => _life.Damage is not null;
 
-    /// <summary>The alarm of a leader that has the whole chain and answers; otherwise null.</summary>
+    /// <summary>
+    /// The alarm row (see <see cref="ShardAlarm"/>) that this leader stored during its recovery; null if the shard is unavailable or keeps
+    /// no alarm.
+    /// </summary>
     internal Alarm? AlarmAtTip => Unavailable is null ? _alarm?.AtTip : null;
 
     /// <inheritdoc cref="FoundDamage.ForgetBlock"/>
     internal void ForgetDamage(ulong height) => _chain.Index.Damage.ForgetBlock(height);
 
-    /// <summary>The checkpoint of the newest block.</summary>
+    /// <summary>Returns the signed checkpoint of the newest block.</summary>
     internal ValueTask<string> CheckpointAsync(CancellationToken cancellationToken) => _reads.CheckpointAsync(cancellationToken);
 
     IShardRole ILeadership.Role => Role;
@@ -137,7 +140,10 @@ internal sealed partial class ShardIncarnation
         }
     }
 
-    /// <summary>Waits for <see cref="IShardRole.ConfirmAsync"/>. Fails in a shard that cannot write.</summary>
+    /// <summary>
+    /// Calls <see cref="IShardRole.ConfirmAsync"/> with a timeout. Unlike the confirmation for ordinary reads, it fails if the shard is
+    /// read-only.
+    /// </summary>
     internal async ValueTask ConfirmByRoleAsync(Timestamp time, CancellationToken cancellationToken)
     {
         _life.ThrowIfUnavailable();
@@ -151,8 +157,14 @@ internal sealed partial class ShardIncarnation
         }
     }
 
-    /// <summary>True if the shard is read-only, has a block at or after this time, and lacks no chosen block.</summary>
-    /// <remarks>Ballots prove nothing here: our prepare may have failed, and a write that was reported as failed may be a vote.</remarks>
+    /// <summary>
+    /// Confirms a read while the shard cannot write. Returns true if the shard has a block at or after <paramref name="time"/>, and the
+    /// acceptors show that no block was chosen after its newest one.
+    /// </summary>
+    /// <remarks>
+    /// The usual comparison of ballots is not enough here: this leader's prepare may have failed, and one of its own writes that reported a
+    /// failure may have been stored. So a majority must have no vote at all in the next slot.
+    /// </remarks>
     private async ValueTask<bool> ConfirmReadOnlyAsync(Timestamp time, CancellationToken cancellationToken)
     {
         if (_life.ReadOnly is not { } head || time > head.Time)
@@ -171,10 +183,10 @@ internal sealed partial class ShardIncarnation
         var before = Role.ReadClock();
         Role.ReadClock(accepts: true);
 
-        // The loop has timed its wait for the next expiry by the old time.
+        // Wake the loop, since it computed its wait for the next expiry from the time before the jump.
         _mailbox.Wake();
 
-        // Not the difference of the two readings, which would count a pause of this thread as a step.
+        // The jump is taken from the first reading alone. Subtracting two readings would count any pause of this thread as part of it.
         return new(before.State is ClockState.Waits or ClockState.WaitsForPerson ? -before.Ahead : TimeSpan.Zero);
     }
 
@@ -193,7 +205,7 @@ internal sealed partial class ShardIncarnation
         _life.ThrowIfUnreadable();
         if (!IsPast(asOf))
         {
-            // Another leader may have made the block.
+            // A newer leader may already have made the requested block, so confirm leadership before treating it as missing.
             await ConfirmAsync(cancellationToken);
         }
 
@@ -227,7 +239,7 @@ internal sealed partial class ShardIncarnation
 
     private bool IsPast(AsOf asOf) => _chain.Read(s => asOf.Time is { } time ? time <= s.HeadTimestamp : (asOf.Height ?? 0) <= s.Height);
 
-    // A deposed leader may lack a block that is known to be chosen.
+    // The caller knows that the block at this height is chosen, but a deposed leader may not have it. This call then fails.
     private ValueTask CatchUpToAsync(ulong height, CancellationToken cancellationToken) =>
         ReachAsync(new AsOf(height, null), cancellationToken);
 
@@ -241,7 +253,8 @@ internal sealed partial class ShardIncarnation
         return new(_chain.Read(read));
     }
 
-    // A read that needs unwritten index rows fails for the shard's own reason, which tells callers to retry.
+    // While the shard is unavailable, a read may fail because index rows could not be written. Report the shard's own unavailability
+    // instead of that store error, since it tells callers to retry.
     private ValueTask<T> WithShardFailure<T>(ValueTask<T> read)
     {
         return _life.Unavailable is null ? read : AwaitAsync(read);

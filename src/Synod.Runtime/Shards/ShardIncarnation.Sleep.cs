@@ -3,12 +3,12 @@ namespace Synod.Runtime;
 /// <content>Falling asleep (docs/internals/sleeping.md).</content>
 internal sealed partial class ShardIncarnation
 {
-    /// <summary>Counts the shard's calls; null if it never sleeps.</summary>
+    /// <summary>Tracks the calls to this shard, to decide when it is idle enough to sleep; null if the shard never sleeps.</summary>
     public ShardSleep? Sleep { get; }
 
     /// <summary>
-    /// True while the shard wakes or falls asleep, or has been taken by another process and is about to be dropped here. That is not a
-    /// fault, so status and metrics leave the shard out.
+    /// True while the shard is waking or falling asleep, or while another process has taken it over and this process is about to drop it.
+    /// None of these is a fault, so status and metrics leave the shard out.
     /// </summary>
     public bool IsInTransition => Sleep is { } sleep && (sleep.IsClosed || IsDeposed || IsWaking);
 
@@ -19,7 +19,9 @@ internal sealed partial class ShardIncarnation
     /// <summary>True if the shard has ended because another process leads it.</summary>
     internal bool IsDeposed => Unavailable is { Reason: UnavailableReason.Standby or UnavailableReason.Fenced };
 
-    /// <summary>True if the shard is unused, has no work in the near future, and has no fault that the status must go on showing.</summary>
+    /// <summary>
+    /// True if the shard may fall asleep: it is idle, no timed work is due soon, and it has no fault that the status must keep showing.
+    /// </summary>
     internal bool IsAtRest
     {
         get
@@ -50,13 +52,13 @@ internal sealed partial class ShardIncarnation
         var answer = Sleep!.Offer(size);
         _mailbox.Wake();
 
-        // The next loop may begin much later.
+        // Decline the offer now: a shard that is out of memory may not run its loop again for a long time.
         if (_life.IsOutOfMemory)
         {
             Sleep.EndOffer();
         }
 
-        // Another offer may have ended the loop, which then gives no answer.
+        // An earlier offer may already have put the shard to sleep. Its loop has then ended, and would never answer this offer.
         return Sleep.IsClosed && HasEnded ? Task.CompletedTask : answer;
     }
 
@@ -64,7 +66,10 @@ internal sealed partial class ShardIncarnation
     internal Task DeleteTimersAsync(Timestamp due, CancellationToken cancellationToken) =>
         _alarm!.DeleteTimersAsync(due, cancellationToken);
 
-    /// <summary>Waits until the timed work up to a time is done, or has made no progress for the time-out of a command.</summary>
+    /// <summary>
+    /// Waits until the shard has done all timed work, such as expiries, that is due by <paramref name="time"/>. It gives up if the chain
+    /// does not grow for <see cref="ShardOptions.SubmitTimeout"/>.
+    /// </summary>
     internal async Task AwaitTimedWorkAsync(Timestamp time, CancellationToken cancellationToken)
     {
         while (true)
@@ -87,7 +92,7 @@ internal sealed partial class ShardIncarnation
 
         try
         {
-            // A successor deletes the alarm too.
+            // Confirm leadership first: the alarm may be missing because a newer leader has rightly deleted it.
             await ConfirmAsync(cancellationToken);
             return await _alarm!.RestoreAsync(cancellationToken);
         }
@@ -104,7 +109,8 @@ internal sealed partial class ShardIncarnation
 
     private ShardAlarm? NewAlarm()
     {
-        // The directory and ledgers of several shards are always awake. Members and copies are not leaders.
+        // Only a leader that can sleep needs an alarm. The ledger directory and ledgers with several shards never sleep, and consortium
+        // members and read replicas are not leaders.
         var isLeader = _identity.Members is null && _ports.CopiedSignature is null;
         if (!_ports.Store.KeepsAlarms || Key == ShardKey.Directory || _identity.Shards != 1 || !isLeader)
         {

@@ -4,8 +4,9 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// One opening of a <see cref="Shard"/>: its chain, a mailbox where callers leave work and wait, and the reads. Its
-/// <see cref="IShardRole"/> extends the chain. A call stays with the incarnation that it began on, and so never mixes two states.
+/// Everything that a <see cref="Shard"/> has in memory, from one loading of its state until it ends or runs out of memory: its chain, the
+/// mailbox in which callers queue work, and the code for reads. Its <see cref="IShardRole"/> adds blocks to the chain. A call stays with
+/// the incarnation that it began on, so it never mixes the states of two incarnations.
 /// </summary>
 internal sealed partial class ShardIncarnation : IShard, ILeadership
 {
@@ -16,7 +17,7 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
     private readonly Mailbox _mailbox;
     private readonly ShardAcceptors _acceptors;
     private readonly ShardChain _chain;
-    private readonly ShardChain? _abandoned;
+    private readonly ShardChain? _unusedStandbyChain;
     private readonly ChosenBlocks _blocks;
     private readonly EarlierTransactions _earlier;
     private readonly ShardReads _reads;
@@ -25,13 +26,15 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
     private readonly RoundFailures _failures;
     private readonly Trouble[] _missingTimeZone = [];
 
-    // The loop; null until it is started.
+    // The shard's main loop, which its role runs; null until it is started.
     private Task? _loop;
     private bool _hasEndedRole;
 
-    /// <summary>An incarnation that does nothing until <see cref="RunAsync"/> is called.</summary>
+    /// <summary>Creates an incarnation, which does nothing until <see cref="RunAsync"/> is called.</summary>
     /// <param name="standby">A stopped standby, whose chain it continues; null for none.</param>
-    /// <param name="sleep">That of the incarnation before it; null for the first.</param>
+    /// <param name="sleep">
+    /// The previous incarnation's <see cref="ShardSleep"/>, which this one keeps using; null for the first incarnation.
+    /// </param>
     public ShardIncarnation(
         ShardKey key, ShardIdentity identity, ShardPorts ports, ShardOptions options, ILogger log, ShardLineage lineage,
         ShardStandby? standby, ShardSleep? sleep)
@@ -44,7 +47,8 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
         _mailbox = new Mailbox(options.MaxWaitingCommands, onAnswered: () => _deadline!.ForgetAnswered());
         _acceptors = new ShardAcceptors(key, ports, options);
 
-        // A leader's chain signs its checkpoints. The other chains are given the signatures.
+        // A leader signs its own checkpoints, so this is null for it. A read replica gets the signatures from its source, and a consortium
+        // member from the members' decisions.
         var signatureOf = identity.Members is null ? ports.CopiedSignature : FindMembersDecision;
         var isWarm = standby is { IsSound: true };
         if (isWarm)
@@ -57,7 +61,7 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
             {
                 Counted = ports.CountStateOf(key),
             };
-            _abandoned = standby?.Chain;
+            _unusedStandbyChain = standby?.Chain;
         }
 
         _life = new ShardLife(key, _chain, isWarm, _mailbox, lineage, ports, options, log);
@@ -91,13 +95,18 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
     /// <inheritdoc/>
     public ShardKey Key { get; }
 
-    /// <summary>Its life cycle.</summary>
+    /// <summary>Tracks whether this incarnation is starting, serving, suspended or ended.</summary>
     public ShardLife Life => _life;
 
-    /// <summary>Null while the shard answers; otherwise why it does not. A shard that only fails to write still answers reads.</summary>
+    /// <summary>
+    /// Why the shard refuses requests; null while it serves them. If only its writes fail, this is set but reads still work.
+    /// </summary>
     public UnavailableException? Unavailable => _life.Unavailable;
 
-    /// <summary>The failure that keeps the shard from answering, if another process may not have it; otherwise null.</summary>
+    /// <summary>
+    /// Describes why the shard is unavailable, if moving it to another silo might help, as when this silo cannot reach the acceptors. Null
+    /// if the shard is available, or if the cause would be the same on any silo, such as damaged data.
+    /// </summary>
     public string? Failure =>
         _life.Unavailable
             is { InnerException: NoQuorumException or (StoreException { IsOfBlobs: false } and not CorruptRecordException) } why
@@ -109,7 +118,9 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
     /// <remarks>Waiting for the index's blobs does not count, since another process would wait as long.</remarks>
     public TimeSpan TurnTime => TimeSpan.FromTicks(Math.Min(_life.TurnTime.Ticks, _chain.TimeSinceIndexWait.Ticks));
 
-    /// <summary>The members as this process sees them; null for a ledger of one organisation, and before block 1 is read.</summary>
+    /// <summary>
+    /// The consortium's members as this process sees them; null if the ledger has no consortium, or block 1 is not read yet.
+    /// </summary>
     public ConsortiumView? Consortium
     {
         get
@@ -125,7 +136,7 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
         }
     }
 
-    /// <summary>The shard's work in the background that fails now.</summary>
+    /// <summary>A health warning for each of the shard's background tasks that is failing now.</summary>
     public IEnumerable<Trouble> Troubles =>
     [
         .. _failures.Troubles,
@@ -137,7 +148,9 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
     /// <summary>How the shard gets its blocks.</summary>
     internal IShardRole Role { get; }
 
-    /// <summary>The chain. Outside the loop only a read replica writes it, and only that of a copy.</summary>
+    /// <summary>
+    /// The shard's chain. Only the shard's loop adds blocks to it, except on a read replica, where the replication code does.
+    /// </summary>
     internal ShardChain Chain => _chain;
 
     /// <inheritdoc cref="ShardPorts.Memory"/>
@@ -155,18 +168,20 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
     /// <inheritdoc cref="WitnessCollector.Unwitnessed"/>
     internal TimeSpan Unwitnessed => Role.Witnesses?.Unwitnessed ?? TimeSpan.Zero;
 
-    /// <summary>Runs the loop until it ends. It throws only if the heap is full. A repeated call waits for the same loop.</summary>
+    /// <summary>
+    /// Runs the shard's main loop until it ends. It throws only if the heap is full. A repeated call waits for the same loop.
+    /// </summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var isFirstCall = _loop is null;
         _loop ??= _life.RunAsync(Role, cancellationToken);
         if (isFirstCall && Role.Witnesses is { } witnesses)
         {
-            // Ends after the shard's loop.
+            // The collection of cosignatures runs until the shard's loop has ended.
             await witnesses.RunAsync(_loop);
         }
 
-        // The loop throws only if it has no memory for its own end, which is then repeated here.
+        // The loop throws only if it runs out of memory while it shuts down. That shutdown is then repeated below.
         await _loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         if (_loop.Exception is { } failure)
         {
@@ -179,10 +194,10 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
         }
     }
 
-    /// <summary>Closes the chain after the loop. It throws only if the heap is full, and may be repeated.</summary>
+    /// <summary>Closes the chain once the loop has ended. It throws only if the heap is full, and is safe to call again.</summary>
     public async Task CloseAsync()
     {
-        // Waits for all writes, since the host closes the stores next. They have no outcome that matters any more.
+        // Wait for all background writes, since the host closes the stores next. Whether they succeed no longer matters.
         if (_alarm is not null)
         {
             await _alarm.EndAsync()
@@ -190,9 +205,9 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
         }
 
         await _chain.CloseAsync();
-        if (_abandoned is not null)
+        if (_unusedStandbyChain is not null)
         {
-            await _abandoned.CloseAsync();
+            await _unusedStandbyChain.CloseAsync();
         }
 
         _blocks.Forget();
@@ -206,7 +221,9 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
         Sleep?.EndOffer();
     }
 
-    /// <summary>Ends the loop after all waiting commands are answered, with a snapshot for a quick start.</summary>
+    /// <summary>
+    /// Begins a graceful shutdown: the shard answers all waiting commands, saves a snapshot for a quick restart, and ends.
+    /// </summary>
     public void Drain()
     {
         _life.Drain();
@@ -255,7 +272,8 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
             return Shard.AnswerAll(commands, new CommandResult.Failed(refusal));
         }
 
-        // The loop may have failed all waiting commands between the check and the addition.
+        // The shard may have become unavailable after the check above, and failed its waiting commands just before this submission was
+        // added. Fail this submission too.
         if (_life.Unavailable is { } since)
         {
             submission.GiveUp(new CommandResult.Failed(since), ShardLife.Unknown(since.Message));
@@ -336,8 +354,8 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
         return (row!.Height, row.Hash);
     }
 
-    /// <summary>Notes how a round of some work has ended, and logs a failure when it begins.</summary>
-    /// <param name="failure">What is wrong; null for nothing.</param>
+    /// <summary>Records whether the latest run of a background task has failed. Only the first of consecutive failures is logged.</summary>
+    /// <param name="failure">What went wrong; null if the run succeeded.</param>
     /// <param name="cause">The exception, if there was one.</param>
     internal void NoteRound(BackgroundWork work, string? failure, Exception? cause = null)
     {

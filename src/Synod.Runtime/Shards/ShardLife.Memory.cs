@@ -2,14 +2,14 @@ using Microsoft.Extensions.Logging;
 
 namespace Synod.Runtime;
 
-/// <content>The end of an incarnation that has run out of memory, and the wait of the next one.</content>
+/// <content>Ends an incarnation that has run out of memory, and makes the next one wait until there is memory to load.</content>
 internal sealed partial class ShardLife
 {
-    // Ends the wait for room. Null in the first incarnation, which does not wait.
+    // Set by a drain, to interrupt the wait for free memory. Null in the first incarnation, which does not wait.
     private readonly TaskCompletionSource? _drainSignal =
         lineage.Refusal is null ? null : new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // Written by the loop, read by any thread: true while an incarnation after a shortage waits or loads.
+    // True while an incarnation that replaces one that ran out of memory is waiting or loading. Written by the loop, read by any thread.
     private volatile bool _isReopening = lineage.Refusal is not null;
 
     /// <inheritdoc cref="Shard.IsOutOfMemory"/>
@@ -19,7 +19,8 @@ internal sealed partial class ShardLife
     public bool NeedsSuccessor => chain.IsOutOfMemory && !_hasFinalEnd;
 
     /// <summary>
-    /// Frees the state after a shortage was noted, and fails all waiting callers. It allocates, so it may fail too, and is then repeated.
+    /// Frees the state after the shard has run out of memory, and fails all waiting callers. This method allocates, so it can run out of
+    /// memory itself. It is then called again.
     /// </summary>
     public void EndOutOfMemory()
     {
@@ -58,12 +59,13 @@ internal sealed partial class ShardLife
     [LoggerMessage(EventId = 2200, Level = LogLevel.Error, Message = "{Shard} has dropped its state: {Reason}")]
     private static partial void LogDropped(ILogger log, Exception? cause, ShardKey shard, string reason);
 
-    // A shard that has answered here is expected back, so clients retry and the process stays ready. Any other needs an operator.
+    // The error for a shard that ran out of memory while loading. If it has served requests in this process before, it is expected to come
+    // back, so clients retry and the process stays ready. Otherwise it needs an operator.
     private UnavailableException NewRefusalOfLoad() => new(
         lineage.HasAnswered ? UnavailableReason.Starting : UnavailableReason.Stopped, StateMemory.DoesNotFit(key.Ledger),
         chain.Shortage.Cause);
 
-    /// <returns>False if the shard is drained first.</returns>
+    /// <returns>True when the shard may load; false if it was told to shut down during the wait.</returns>
     private async ValueTask<bool> WaitForRoomAsync(CancellationToken cancellationToken)
     {
         var drained = _drainSignal!.StayOnScheduler();

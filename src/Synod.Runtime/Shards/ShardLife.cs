@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Runtime;
 
 /// <summary>
-/// The life cycle of a shard's incarnation in any role: it starts, answers, is suspended by a failure, answers again, and ends. The loop
-/// reports these steps, and any thread may ask whether the shard answers.
+/// The life cycle of a <see cref="ShardIncarnation"/>, in any role: it starts, serves requests, may be suspended by a failure and resume,
+/// and finally ends. The shard's loop reports these transitions, and any thread may ask whether the shard is available.
 /// </summary>
 internal sealed partial class ShardLife(
     ShardKey key, ShardChain chain, bool isWarm, Mailbox mailbox, ShardLineage lineage, ShardPorts ports, ShardOptions options, ILogger log)
@@ -15,15 +15,16 @@ internal sealed partial class ShardLife(
     private volatile UnavailableException? _unavailable =
         lineage.Refusal ?? new(UnavailableReason.Starting, "The shard is catching up with its chain.");
 
-    // Written by the loop before _unavailable, and meaningful only while that is set. Null if reads are refused too.
+    // The block at which a suspended shard still serves reads; null if it refuses reads too. The loop writes it before _unavailable, and it
+    // is meaningful only while _unavailable is set.
     private volatile ReadOnlyHead? _readOnly;
 
-    // Written by the loop, read by any thread: the timestamp at which its turn began.
+    // When the loop began its current block or leadership confirmation; NoTurn while it is idle. Written by the loop, read by any thread.
     private long _turnStart = NoTurn;
 
     private volatile bool _draining;
 
-    // Written by the loop, read by any thread. After a final end, no other incarnation follows.
+    // The loop writes these three flags, and any thread reads them. Once _hasFinalEnd is set, no new incarnation replaces this one.
     private volatile bool _hasRecovered;
     private volatile bool _hasFinalEnd;
     private volatile bool _isStopped;
@@ -33,7 +34,7 @@ internal sealed partial class ShardLife(
     private ulong? _snapshotHeight;
     private int _failures;
 
-    /// <summary>Null until the first recovery has ended.</summary>
+    /// <summary>When and at which slot this leader took over; null until its first recovery has ended.</summary>
     public LeaderTerm? Term { get; private set; }
 
     /// <inheritdoc cref="Shard.IsStopped"/>
@@ -47,7 +48,9 @@ internal sealed partial class ShardLife(
     /// <summary>True once the shard has read its whole chain, and until it runs out of memory.</summary>
     public bool IsRecovered => (_unavailable is null || _hasRecovered) && !chain.IsOutOfMemory;
 
-    /// <summary>Null while the shard answers; otherwise why it does not. A shard that only fails to write still answers reads.</summary>
+    /// <summary>
+    /// Why the shard refuses requests; null while it serves them. If only its writes fail, this is set but reads still work.
+    /// </summary>
     public UnavailableException? Unavailable
     {
         get
@@ -59,7 +62,7 @@ internal sealed partial class ShardLife(
         }
     }
 
-    /// <summary>The head of a suspended shard that still answers reads; otherwise null.</summary>
+    /// <summary>The newest block of a shard that cannot write but still serves reads; null in any other state.</summary>
     public ReadOnlyHead? ReadOnly => _unavailable is null ? null : _readOnly;
 
     /// <summary>True if the loop is to end once all waiting commands are answered.</summary>
@@ -117,7 +120,10 @@ internal sealed partial class ShardLife(
         }
     }
 
-    /// <summary>Loads the newest snapshot, or takes over a warm chain from a stopped standby, unless that is done.</summary>
+    /// <summary>
+    /// Loads the shard's state from the newest snapshot, or takes over the state that a stopped standby has in memory. Does nothing if the
+    /// state is already loaded.
+    /// </summary>
     public async ValueTask LoadAsync(CancellationToken cancellationToken)
     {
         if (_snapshotHeight is not null)
@@ -128,7 +134,7 @@ internal sealed partial class ShardLife(
         _snapshotHeight = isWarm ? await chain.TakeOverAsync(cancellationToken) : await chain.LoadAsync(cancellationToken);
     }
 
-    /// <summary>Lets the shard answer.</summary>
+    /// <summary>Marks the shard as available, so that it serves requests.</summary>
     public void Open()
     {
         lineage.NoteAnswering();
@@ -138,7 +144,7 @@ internal sealed partial class ShardLife(
         _unavailable = null;
     }
 
-    /// <summary>Lets the shard answer after a recovery, and tells the host and the log.</summary>
+    /// <summary>Marks the shard as available after a recovery, logs that, and completes the tasks that its host waits for.</summary>
     public void Announce()
     {
         Open();
@@ -149,7 +155,8 @@ internal sealed partial class ShardLife(
             _snapshotHeight!.Value, state.Height, state.TreeSize, state.AccountCount, ports.Time.GetElapsedTime(_start));
         if (!_hasRecovered)
         {
-            // Silos that start together may depose each other. That must not count against the first command, however late it comes.
+            // Silos that start together may depose each other. Forget those failures, or a failure of the first command, however much
+            // later, would count as a repeated one.
             _failures = 0;
             _hasRecovered = true;
         }
@@ -168,15 +175,18 @@ internal sealed partial class ShardLife(
 
     public void EndTurn() => Volatile.Write(ref _turnStart, NoTurn);
 
-    /// <summary>Returns the number of failures in a row, with this one. Each doubles the backoff.</summary>
+    /// <summary>Counts a failure, and returns the number of consecutive failures. Each one doubles the backoff.</summary>
     public int CountFailure() => ++_failures;
 
     public void ResetFailures() => _failures = 0;
 
-    /// <summary>Fails all waiting callers, and refuses new ones until the next recovery. Given a head, reads go on.</summary>
+    /// <summary>
+    /// Fails all waiting callers, and refuses new ones until the next recovery. If <paramref name="readOnly"/> is given, the shard keeps
+    /// serving reads.
+    /// </summary>
     public void Suspend(UnavailableReason reason, Exception why, ReadOnlyHead? readOnly = null)
     {
-        // A failed retry is no news, and an outage may last for days.
+        // Only a new cause is logged as a warning. An outage may last for days, and its retries would flood the log.
         var isNews = _unavailable?.Reason != reason || _unavailable.InnerException?.GetType() != why.GetType();
         Refuse(new UnavailableException(reason, why.Message, why), readOnly);
         LogSuspended(log, isNews ? LogLevel.Warning : LogLevel.Debug, key, why.Message);
@@ -192,7 +202,7 @@ internal sealed partial class ShardLife(
             LogAwaitsRepair(log, message, key);
         }
 
-        // An open turn would count as a stall of this process.
+        // Stop timing the current block, or the wait for the repair would look as if this process had stalled.
         EndTurn();
         CountFailure();
         _isReopening = false;
@@ -201,12 +211,13 @@ internal sealed partial class ShardLife(
         await BackOffAsync(cancellationToken);
     }
 
-    /// <summary>Waits before the next recovery. The token only shortens the wait.</summary>
+    /// <summary>Waits before the next recovery attempt. Cancellation ends the wait early, and does not throw.</summary>
     public async ValueTask BackOffAsync(CancellationToken cancellationToken)
     {
         try
         {
-            // Awaited directly: after a cancellation, a continuation would run on the thread pool, not on the caller's scheduler.
+            // Await the delay directly. After a cancellation, a continuation attached to it would run on the thread pool instead of the
+            // caller's scheduler.
             await Task.Delay(Backoff(), ports.Time, cancellationToken);
         }
         catch (OperationCanceledException)
@@ -218,7 +229,7 @@ internal sealed partial class ShardLife(
     /// <summary>Refuses new callers, and asks the loop to end.</summary>
     public void Drain()
     {
-        // The flag first: closing wakes the loop, and it must then see that it is to end.
+        // Set the flag before closing the mailbox: closing wakes the loop, which must then see the flag.
         _draining = true;
         mailbox.Close(Draining);
         _drainSignal?.TrySetResult();
@@ -236,8 +247,10 @@ internal sealed partial class ShardLife(
     }
 
     /// <summary>Ends the shard, and fails all waiting callers.</summary>
-    /// <param name="why">The answer from now on.</param>
-    /// <param name="inDoubt">The answer to the commands that the loop has taken; null if their outcome is unknown.</param>
+    /// <param name="why">The exception that all callers get from now on.</param>
+    /// <param name="inDoubt">
+    /// The exception for commands that the loop has already taken for a block; null to report "outcome unknown".
+    /// </param>
     public void End(UnavailableException why, UnavailableException? inDoubt = null)
     {
         if (why.Reason == UnavailableReason.Deleted)
@@ -255,7 +268,7 @@ internal sealed partial class ShardLife(
     {
         if (_unavailable is { } unavailable)
         {
-            // A fresh exception for each caller: an exception object is not to be thrown twice at once.
+            // Each caller gets a new exception, since one exception object must not be thrown on two threads at once.
             throw new UnavailableException(unavailable.Reason, unavailable.Message, unavailable);
         }
     }
@@ -269,7 +282,7 @@ internal sealed partial class ShardLife(
         }
     }
 
-    /// <summary>The result of a command that the loop has taken and cannot answer.</summary>
+    /// <summary>Creates the "outcome unknown" result, for a command that the loop has taken and that may still take effect.</summary>
     public static CommandResult.Failed Unknown(string why) => new(new OutcomeUnknownException(
         why + " The command may still take effect. Repeat it with the same id to learn the outcome."));
 
@@ -289,7 +302,7 @@ internal sealed partial class ShardLife(
         mailbox.FailAll(why, Unknown(why.Message).Why);
     }
 
-    // Random, between the pause and twice the pause, so that two leaders that deposed each other do not collide again.
+    // Exponential backoff, times a random factor from 1 to 2, so that two leaders that deposed each other do not collide again.
     private TimeSpan Backoff()
     {
         var pause = Math.Min(
@@ -305,7 +318,7 @@ internal sealed partial class ShardLife(
     [LoggerMessage(EventId = 2202, Level = LogLevel.Information, Message = "{Shard} answers again, at block {Height}.")]
     private static partial void LogResumed(ILogger log, ShardKey shard, ulong height);
 
-    /// <summary>It is a warning for a new cause, and debug for each failed retry.</summary>
+    /// <summary>Logs that a shard is unavailable: as a warning for a new cause, and at debug level for each failed retry.</summary>
     /// <seealso href="docs/operate/runbooks.md#a-shard-does-not-answer"/>
     [LoggerMessage(EventId = 2203, Message = "{Shard} does not answer: {Reason}")]
     private static partial void LogSuspended(ILogger log, LogLevel level, ShardKey shard, string reason);
@@ -320,5 +333,8 @@ internal sealed partial class ShardLife(
     private static partial void LogStopped(ILogger log, Exception cause, ShardKey shard, string reason);
 }
 
-/// <summary>The newest block when writing last failed, and the newest acceptor set that the chain names up to it.</summary>
+/// <summary>
+/// The point at which a shard that cannot write still serves reads: the height and time of its newest block, and the number of the newest
+/// acceptor set that the chain has named by then.
+/// </summary>
 internal sealed record ReadOnlyHead(ulong Height, Timestamp Time, int Set);

@@ -2,7 +2,10 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>What the incarnations of one <see cref="Shard"/> pass on to each other. Only the loop of the current one changes it.</summary>
+/// <summary>
+/// The state of a <see cref="Shard"/> that survives when its <see cref="ShardIncarnation"/> runs out of memory and is replaced. Only the
+/// loop of the current incarnation changes it.
+/// </summary>
 internal sealed class ShardLineage(ShardPorts ports)
 {
     private readonly TaskCompletionSource<ShardRecovery> _recovered = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -18,19 +21,22 @@ internal sealed class ShardLineage(ShardPorts ports)
     /// <inheritdoc cref="Shard.Started"/>
     public Task Started => _started.StayOnScheduler();
 
-    /// <summary>True once an incarnation has answered.</summary>
+    /// <summary>True once any incarnation of the shard has been available for requests.</summary>
     public bool HasAnswered { get; private set; }
 
-    /// <summary>The answer to callers since the last shortage of memory; null if there was none.</summary>
+    /// <summary>The exception that callers get while the shard reloads after running out of memory; null if it never has.</summary>
     public UnavailableException? Refusal { get; set; }
 
     /// <summary>When the next incarnation may load.</summary>
     public ReopeningSchedule Reopening => _reopening ??= new ReopeningSchedule(ports.Memory, ports.Time, ports.Entropy);
 
-    /// <summary>The leadership of the earlier incarnations; null if none has led.</summary>
+    /// <summary>Identifies the ballots and blocks of the shard's earlier incarnations; null if none of them was a leader.</summary>
     public EarlierLeadership? Leadership => _ledHeight is { } height ? new EarlierLeadership(_firstProposer!.Value, height) : null;
 
-    /// <summary>A fresh id for an incarnation. The ids of one shard are consecutive, so that a leader knows those before it.</summary>
+    /// <summary>
+    /// Returns a new Paxos proposer id for an incarnation. The ids of one shard are consecutive, so that a leader can tell the ballots of
+    /// its earlier incarnations from those of another process.
+    /// </summary>
     public ProposerId NextProposer()
     {
         if (_firstProposer is { } first)
@@ -42,14 +48,14 @@ internal sealed class ShardLineage(ShardPorts ports)
         return _firstProposer.Value;
     }
 
-    /// <summary>Notes that an incarnation answers.</summary>
+    /// <summary>Records that an incarnation has become available for requests.</summary>
     public void NoteAnswering()
     {
         HasAnswered = true;
         _reopening?.NoteLoaded();
     }
 
-    /// <summary>Notes the newest block of an incarnation that was recovered when it ran out of memory.</summary>
+    /// <summary>Records the block height of an incarnation that ran out of memory after it had completed its recovery.</summary>
     public void NoteLedUpTo(ulong height) => _ledHeight = height;
 
     /// <summary>Completes <see cref="Recovered"/> and <see cref="Started"/>; false if that was done before.</summary>
@@ -63,7 +69,7 @@ internal sealed class ShardLineage(ShardPorts ports)
     /// <summary>Completes <see cref="Started"/> for a shard that must wait, for a repair or for memory.</summary>
     public void NoteWaiting() => _started.TrySetResult();
 
-    /// <summary>Fails both tasks, unless they have completed.</summary>
+    /// <summary>Fails <see cref="Recovered"/> and <see cref="Started"/>, unless they have already completed.</summary>
     public void NoteEnd(UnavailableException why)
     {
         _recovered.TrySetException(why);
@@ -75,7 +81,10 @@ internal sealed class ShardLineage(ShardPorts ports)
     }
 }
 
-/// <summary>The leadership of a shard's incarnations that have run out of memory.</summary>
-/// <param name="FirstProposer">The lowest of their ids.</param>
-/// <param name="Height">The newest block that one of them had while it led.</param>
+/// <summary>
+/// Identifies the ballots and blocks of a shard's earlier incarnations, which ran out of memory, so that the current one does not mistake
+/// them for those of another leader.
+/// </summary>
+/// <param name="FirstProposer">The proposer id of the first incarnation. The later ones have the ids that follow it.</param>
+/// <param name="Height">The height of the newest block that an earlier incarnation had as the leader.</param>
 internal sealed record EarlierLeadership(ProposerId FirstProposer, ulong Height);

@@ -1,13 +1,13 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// The pauses that readers of sums have asked of one shard. While one lasts, the loop begins no block (docs/internals/cross-shard.md,
-/// "Sums").
+/// Lets readers pause a shard briefly. A sum of balances over several shards needs a moment in which none of them changes, which a busy
+/// ledger may never have. So its reader requests a pause, during which the shard begins no block (docs/internals/cross-shard.md, "Sums").
 /// </summary>
 /// <remarks>Pauses only help a reader to find all shards unchanged. Safety never depends on them, so they are not stored.</remarks>
 internal sealed class ShardPauses(TimeProvider time)
 {
-    /// <summary>The number that no pause has.</summary>
+    /// <summary>A pause number that means "no pause". Real pauses are numbered from 1.</summary>
     public const ulong None = 0;
 
     // Timers round down to milliseconds, and would otherwise fire just before the pause is over.
@@ -35,7 +35,7 @@ internal sealed class ShardPauses(TimeProvider time)
     }
 
     /// <summary>Begins a pause, and returns its number.</summary>
-    /// <param name="length">After this time it ends by itself, since its reader may be lost.</param>
+    /// <param name="length">The time after which the pause ends by itself, in case the reader fails and never ends it.</param>
     public ulong Begin(TimeSpan length)
     {
         lock (_lock)
@@ -77,7 +77,7 @@ internal sealed class ShardPauses(TimeProvider time)
         }
         catch (TimeoutException)
         {
-            // The caller checks whether another pause lasts.
+            // A pause has expired. The caller checks whether another one is still active.
         }
 
         lock (_lock)

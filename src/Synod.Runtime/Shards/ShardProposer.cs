@@ -3,27 +3,34 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Drives the slots of a shard for one incarnation: recovers the chain as a new leader, then fills one slot after another.
-/// It keeps the slot's proposer across recoveries, since a round must never be used twice.
+/// Runs Paxos for a shard's chain, in which each position (slot) is a separate Paxos instance that chooses one block. As a new leader, it
+/// first learns or completes all blocks that earlier leaders may have got chosen. It then proposes one block after another. It keeps the
+/// current <see cref="SlotProposer"/> across recoveries, since a round number must never be used twice in a slot.
 /// </summary>
 internal sealed class ShardProposer(ProposerId self, ShardAcceptors acceptors, ShardChain chain, ShardAlarm? alarm = null)
 {
-    // The proposer of the newest slot, and the set that it counts.
+    // The Paxos proposer of the newest slot, and the acceptor set whose responses it counts.
     private SlotProposer? _slot;
     private AcceptorSet? _set;
     private bool _hasReachedTip;
 
     public ProposerId Self => self;
 
-    /// <summary>The incarnations before this one, whose ballots and blocks are no sign of a newer leader; null if none has led.</summary>
+    /// <summary>
+    /// Identifies the ballots and blocks of this shard's earlier incarnations, so that they are not mistaken for those of a newer leader;
+    /// null if no earlier incarnation was a leader.
+    /// </summary>
     public EarlierLeadership? Earlier { get; init; }
 
-    /// <summary>The alarm that goes with each prepare; null for a shard that needs none.</summary>
+    /// <summary>
+    /// Stores an alarm row with each prepare, so that the ledger is woken after a crash; null if the shard keeps no alarms.
+    /// </summary>
     public ShardAlarm? Alarm => alarm;
 
     /// <summary>
-    /// True from a recovery until the next proposal, if there are several acceptors. An acceptor outside the recovery's majority may have a
-    /// vote at the tip, and a later recovery would complete that block. Only a chosen block rules this out.
+    /// True if the next slot may hold a block that recovery did not see. Recovery reads only a majority, so another acceptor may have a
+    /// vote there, and a later recovery could complete that block. Only getting a block chosen rules this out. So with several acceptors,
+    /// this is true from a recovery until the next proposal.
     /// </summary>
     public bool MayHideBlock => CurrentSlot().Phase == ProposerPhase.Prepared && _set!.Count > 1;
 
@@ -32,8 +39,8 @@ internal sealed class ShardProposer(ProposerId self, ShardAcceptors acceptors, S
     /// majority has accepted nothing.
     /// </summary>
     /// <param name="yields">
-    /// True if traces of a newer leader end the recovery: a block of another maker, or a ballot above ours. Without it a failure
-    /// at the wrong moment would let the older of two processes take the lead back.
+    /// True to give up on finding a newer leader's block or higher ballot. Otherwise, after a failure at the wrong moment, the older of two
+    /// processes could take the leadership back.
     /// </param>
     /// <param name="cancellationToken">Stops the recovery wherever it is.</param>
     /// <exception cref="DeposedException">Another proposer has a higher ballot.</exception>
@@ -48,13 +55,14 @@ internal sealed class ShardProposer(ProposerId self, ShardAcceptors acceptors, S
 
         if (Earlier is not null && !_hasReachedTip)
         {
-            // The snapshot that this incarnation has loaded may be a newer leader's.
+            // Look for another leader's blocks from the previous incarnation's height on, since the snapshot that this incarnation has
+            // loaded may already contain such blocks.
             start = Earlier.Height;
         }
 
         while (true)
         {
-            // Blocks that a majority of votes shows as chosen need no ballot of ours. The others need a whole round.
+            // First apply the blocks that the stored votes already prove to be chosen. Only the remaining slots need both phases of Paxos.
             var seen = await chain.CatchUpAsync(cancellationToken);
             await RenewSetAsync(cancellationToken);
             var slot = CurrentSlot();
@@ -63,7 +71,7 @@ internal sealed class ShardProposer(ProposerId self, ShardAcceptors acceptors, S
                 throw new DeposedException(blockCannotBeChosen: false);
             }
 
-            // A rejection here concerns only this attempt, and says nothing of a block that may be in doubt.
+            // If this prepare is rejected, only this attempt has failed. An earlier proposal with an unknown outcome may still be chosen.
             slot.Observe(seen);
             await PrepareAsync(slot, cancellationToken);
             if (slot.Adopted is null)
@@ -79,7 +87,7 @@ internal sealed class ShardProposer(ProposerId self, ShardAcceptors acceptors, S
     }
 
     /// <summary>Gets a block chosen in the next slot. The caller applies it to the state.</summary>
-    /// <exception cref="DeposedException">Another block may be chosen there.</exception>
+    /// <exception cref="DeposedException">Another proposer has a higher ballot, so a different block may be chosen in the slot.</exception>
     /// <exception cref="NoQuorumException">The outcome is unknown until the next recovery.</exception>
     public async ValueTask ProposeAsync(ReadOnlyMemory<byte> value, CancellationToken cancellationToken)
     {
@@ -94,7 +102,7 @@ internal sealed class ShardProposer(ProposerId self, ShardAcceptors acceptors, S
             : slot.ProposeInRoundZero(new ProposerId(chain.State.HeadProposer), value);
         await RunAsync(slot, request, cancellationToken, isOwnBlock: true);
 
-        // An idle shard keeps this proposer until its next block.
+        // Free the block's bytes: an idle shard keeps this slot's proposer until its next block.
         slot.ReleaseValue();
     }
 
@@ -114,8 +122,8 @@ internal sealed class ShardProposer(ProposerId self, ShardAcceptors acceptors, S
         }
     }
 
-    // Ballots below our prepared one are harmless remains, of other proposers or of our failed attempts. A majority had not accepted them
-    // and has promised not to, so only a higher ballot can be chosen in the slot.
+    // True if the ballot is another leader's and is higher than ours. Lower ballots are harmless leftovers of other proposers or of our own
+    // failed attempts: a majority had not accepted them and has promised not to, so they cannot be chosen.
     private bool IsAnothers(Ballot seen, SlotProposer slot) => seen > slot.Ballot && !IsOurs(seen.Proposer.Value);
 
     private bool IsOurs(UInt128 maker) => maker >= (Earlier?.FirstProposer ?? self).Value && maker <= self.Value;
@@ -142,7 +150,8 @@ internal sealed class ShardProposer(ProposerId self, ShardAcceptors acceptors, S
         }
     }
 
-    // The slot's set is replaced if a change has settled the slot meanwhile. Only a recovery may do that: it never proposes in round 0.
+    // Switches the current slot to a newer acceptor set, if a change of acceptors has moved the slot there meanwhile. Only a recovery may
+    // do this, because a recovery always prepares first, and never proposes in round 0.
     private async ValueTask RenewSetAsync(CancellationToken cancellationToken)
     {
         var set = await acceptors.FindAsync(chain.State, cancellationToken);

@@ -1,16 +1,19 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// The calls of a shard that may sleep. Its host counts each call here, so the shard never falls asleep during one. Any thread may use it.
+/// Decides when a shard is idle enough to fall asleep, that is, to be unloaded until its next use. The host registers each call here, so
+/// the shard never falls asleep during a call. Any thread may use it.
 /// </summary>
 public sealed class ShardSleep
 {
-    /// <summary>A ledger is awake for this long before its timed work. It is longer than the time between two polls.</summary>
+    /// <summary>
+    /// How long before its timed work a ledger is woken or kept awake. It exceeds the interval at which timers are polled.
+    /// </summary>
     internal static readonly TimeSpan Lookahead = TimeSpan.FromMinutes(2);
 
     private static readonly TimeSpan Postponement = TimeSpan.FromMinutes(1);
 
-    // A standby is started by the next poll, and then reads the chain.
+    // The time that a woken shard needs to get a standby: the standby silo notices the shard at its next poll, and then reads the chain.
     private static readonly TimeSpan TimeForStandby = TimeSpan.FromMinutes(2);
 
     private readonly TimeSpan _after;
@@ -18,7 +21,7 @@ public sealed class ShardSleep
     private readonly long? _wokenAt;
     private readonly Lock _lock = new();
 
-    // All guarded by _lock. A shard that no caller has woken has no last use.
+    // All guarded by _lock. _usedAt is null until the first call that counts as use, so a shard woken only for background work is idle.
     private int _calls;
     private long? _usedAt;
     private long? _postponedAt;
@@ -32,19 +35,27 @@ public sealed class ShardSleep
         _wokenAt = isFromStandby ? null : time.GetTimestamp();
     }
 
-    /// <summary>True once the shard takes no more calls. Its host then waits for its end, and opens another for the next call.</summary>
+    /// <summary>
+    /// True once the shard accepts no more calls. Its host then waits for it to end, and opens a new shard for the next call.
+    /// </summary>
     public bool IsClosed => _isClosed;
 
-    /// <summary>True if the shard has ended with its head and its alarm stored.</summary>
+    /// <summary>True if the shard has fallen asleep cleanly: it has stored its head, and a wake-up for any timed work.</summary>
     internal bool HasFallenAsleep { get; set; }
 
-    /// <summary>True while the shard cannot be expected to have a standby.</summary>
+    /// <summary>True if the shard woke so recently that a standby silo cannot be expected to have loaded it yet.</summary>
     internal bool HasJustWoken => _wokenAt is { } since && _time.GetElapsedTime(since) < TimeForStandby;
 
-    /// <summary>Stores the checkpoint before the shard falls asleep; false if that failed. The host's checkpoint keeper sets it.</summary>
+    /// <summary>
+    /// A callback that stores the shard's checkpoint before it falls asleep, and returns false if that failed. The host's background task
+    /// for checkpoints sets it.
+    /// </summary>
     internal Func<Task<bool>>? KeepCheckpointAsync { get; set; }
 
-    /// <summary>The tree size at which the shard last had to stay awake, for webhooks or for its long chain.</summary>
+    /// <summary>
+    /// The shard's number of entries when it was last kept awake because it had webhook work or its chain was too long. While the number is
+    /// unchanged, that check is not repeated.
+    /// </summary>
     internal ulong? BusyAtTreeSize { get; set; }
 
     /// <summary>True if no call is running, and the last use is long enough ago.</summary>
@@ -59,7 +70,9 @@ public sealed class ShardSleep
         }
     }
 
-    /// <summary>Counts a call, until <see cref="EndCall"/>; false if the shard is closed.</summary>
+    /// <summary>
+    /// Registers a running call, which keeps the shard awake until <see cref="EndCall"/>. Returns false if the shard is closed.
+    /// </summary>
     public bool TryBeginCall()
     {
         lock (_lock)
@@ -75,7 +88,7 @@ public sealed class ShardSleep
     }
 
     /// <summary>Ends a call that was counted.</summary>
-    /// <param name="isUse">False for the service's own work, after which the shard may sleep at once.</param>
+    /// <param name="isUse">True to restart the idle timer. False for background work, after which the shard may sleep at once.</param>
     public void EndCall(bool isUse)
     {
         lock (_lock)
@@ -88,7 +101,9 @@ public sealed class ShardSleep
         }
     }
 
-    /// <summary>Keeps the shard awake for a while, after a failure that would only recur.</summary>
+    /// <summary>
+    /// Keeps the shard awake for a minute, after an attempt to fall asleep has failed and an immediate retry would fail too.
+    /// </summary>
     internal void Postpone()
     {
         lock (_lock)
@@ -97,7 +112,10 @@ public sealed class ShardSleep
         }
     }
 
-    /// <summary>Asks the loop to fall asleep if its tree still has this size. Completes when it has declined, or has ended.</summary>
+    /// <summary>
+    /// Asks the shard's loop to fall asleep, provided that the shard still has exactly <paramref name="size"/> entries. The task completes
+    /// when the loop has declined or has ended.
+    /// </summary>
     internal Task Offer(ulong size)
     {
         lock (_lock)
@@ -108,7 +126,9 @@ public sealed class ShardSleep
         }
     }
 
-    /// <summary>The size of the open offer; null if there is none.</summary>
+    /// <summary>
+    /// Returns the number of entries that was passed to the pending <see cref="Offer"/> of sleep, or null if none is pending.
+    /// </summary>
     internal ulong? FindOffer()
     {
         lock (_lock)
@@ -117,7 +137,7 @@ public sealed class ShardSleep
         }
     }
 
-    /// <summary>Answers the open offer.</summary>
+    /// <summary>Completes the task of the pending <see cref="Offer"/> of sleep, if there is one.</summary>
     internal void EndOffer()
     {
         lock (_lock)
@@ -127,7 +147,7 @@ public sealed class ShardSleep
         }
     }
 
-    /// <summary>Refuses further calls, if the shard is idle.</summary>
+    /// <summary>Closes the shard to further calls if it is idle. Returns true if the shard is closed.</summary>
     internal bool TryClose()
     {
         lock (_lock)
@@ -141,7 +161,7 @@ public sealed class ShardSleep
         }
     }
 
-    /// <summary>Refuses further calls of a shard that has ended.</summary>
+    /// <summary>Closes the shard to further calls, after its loop has ended.</summary>
     internal void Close()
     {
         lock (_lock)

@@ -1,8 +1,9 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Prepares the next block while one is decided. Execution reads the state, so it must begin before the present block becomes part of the
-/// state, or not at all.
+/// Coordinates the speculative execution of the next block while the acceptors vote on the current one. That execution reads the shard's
+/// state, which committing the current block changes. So either the execution begins first and the commit waits for it, or the execution
+/// never begins.
 /// </summary>
 internal sealed class Speculation
 {
@@ -14,10 +15,10 @@ internal sealed class Speculation
     private readonly TaskCompletionSource _executed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _phase;
 
-    /// <summary>The result of the lookup; null if there was none.</summary>
+    /// <summary>The result of looking up the next block's transactions in the index in advance; null if no lookup was made.</summary>
     public LookAhead? Found { get; set; }
 
-    /// <summary>The next block, with the commands that had arrived executed; null if it was not prepared.</summary>
+    /// <summary>The next block, with the commands that had arrived so far already executed; null if none was executed in advance.</summary>
     public PendingBlock? Prepared { get; set; }
 
     /// <summary>Completes when it is too late to begin the execution.</summary>
@@ -26,10 +27,13 @@ internal sealed class Speculation
     /// <summary>Completes when an execution that was begun does not read the state any more.</summary>
     public Task Executed => _executed.StayOnScheduler();
 
-    /// <summary>True if the execution may begin. The caller must then end it.</summary>
+    /// <summary>
+    /// Tries to begin the speculative execution. Returns false if it is too late. After true, the caller must call
+    /// <see cref="EndExecution"/>.
+    /// </summary>
     public bool TryBegin() => Interlocked.CompareExchange(ref _phase, Begun, Open) == Open;
 
-    /// <summary>True if the execution has not begun, and now never will.</summary>
+    /// <summary>Tries to prevent the speculative execution. Returns true if it had not begun, and now never will.</summary>
     public bool TryEnd()
     {
         if (Interlocked.CompareExchange(ref _phase, TooLate, Open) != Open)

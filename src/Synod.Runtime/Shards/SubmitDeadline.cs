@@ -3,10 +3,14 @@ namespace Synod.Runtime;
 /// <summary>
 /// Times out submissions that wait too long. They are watched in the order of their arrival, so one timer is enough for all.
 /// </summary>
-/// <remarks>The timer may outlive the shard, so nothing here may keep the state of a sleeping ledger in memory.</remarks>
+/// <remarks>
+/// The timer may outlive the shard. So this class must not reference the shard's state, or a sleeping ledger would stay in memory.
+/// </remarks>
 /// <param name="limit">How long a submission may wait.</param>
 /// <param name="time">The clock for the timeout.</param>
-/// <param name="deciders">Who decides the shard's blocks, for the message.</param>
+/// <param name="deciders">
+/// The word for those who decide the shard's blocks, "acceptors" or "members", for the timeout's error message.
+/// </param>
 internal sealed class SubmitDeadline(TimeSpan limit, TimeProvider time, string deciders)
 {
     private readonly Lock _lock = new();
@@ -20,7 +24,7 @@ internal sealed class SubmitDeadline(TimeSpan limit, TimeProvider time, string d
     {
         lock (_lock)
         {
-            // The loop may have answered it already, and would not remove it before its next block.
+            // Skip a submission that the loop has already answered. It would otherwise stay in the list until the loop's next block.
             if (submission.IsFinished)
             {
                 return;

@@ -1,8 +1,11 @@
 namespace Synod.Runtime;
 
-/// <summary>A local shard that may sleep. Each call is counted, and wakes the shard if it has fallen asleep since the last one.</summary>
+/// <summary>
+/// Wraps a local shard that may fall asleep. A call first wakes the shard if it is asleep, and is counted so that the shard stays awake
+/// until the call ends.
+/// </summary>
 /// <param name="first">The shard as it was opened.</param>
-/// <param name="wakeAsync">Opens it again.</param>
+/// <param name="wakeAsync">Opens the shard again after it has fallen asleep.</param>
 /// <param name="timeout">How long a call waits for the shard to recover.</param>
 /// <param name="time">The clock for the timeout.</param>
 internal sealed class WakingShard(Shard first, Func<CancellationToken, Task<Shard>> wakeAsync, TimeSpan timeout, TimeProvider time) : IShard
@@ -89,7 +92,7 @@ internal sealed class WakingShard(Shard first, Func<CancellationToken, Task<Shar
 
         try
         {
-            // A shard whose acceptors fail, such as on a full disk, refuses at once.
+            // Wait for the shard to recover, unless its acceptors are failing, such as on a full disk. The call is then refused at once.
             if (!shard.IsRecovered && shard.Unavailable?.Reason != UnavailableReason.NoQuorum)
             {
                 await AwaitRecoveryAsync(shard, cancellationToken);
@@ -111,7 +114,7 @@ internal sealed class WakingShard(Shard first, Func<CancellationToken, Task<Shar
         }
         catch (Exception e) when (e is TimeoutException or UnavailableException)
         {
-            // The call then fails with the reason.
+            // Go on with the call, which fails with the shard's own reason for being unavailable.
         }
     }
 }
