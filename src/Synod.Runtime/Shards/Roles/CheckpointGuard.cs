@@ -4,10 +4,11 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Compares a new leader's chain with the checkpoint that is stored beside the votes. A shard whose newest votes are lost would otherwise
-/// sign a second block of the same height, unless its index is ahead.
+/// Detects that the acceptors have lost a shard's newest blocks, by comparing a new leader's recovered chain with the last signed
+/// checkpoint in the store. Without this check, the leader would sign a second, different block at the same height, unless its index
+/// happened to reveal the loss.
 /// </summary>
-/// <param name="origin">The origin under which the store signs this shard now.</param>
+/// <param name="origin">The log name (origin) that this store currently puts into the shard's checkpoints.</param>
 internal sealed partial class CheckpointGuard(ShardKey shard, string origin, ShardPorts ports, ILogger log)
 {
     private StoredCheckpoint? _stored;
@@ -32,12 +33,16 @@ internal sealed partial class CheckpointGuard(ShardKey shard, string origin, Sha
         }
     }
 
-    /// <summary>Checks the recovered chain, and deletes a checkpoint that would keep the chain's own from being stored.</summary>
+    /// <summary>
+    /// Checks that the recovered chain reaches the stored checkpoint. A damaged or foreign checkpoint that is not older than the chain is
+    /// deleted, since it would prevent the chain's own checkpoint from being stored.
+    /// </summary>
     /// <exception cref="CorruptRecordException">The store has signed a block that the chain lacks.</exception>
     /// <exception cref="StoreException">The recovery must be repeated.</exception>
     public async ValueTask CheckAsync(ShardState state, CancellationToken cancellationToken)
     {
-        // An outage may have ended during the recovery. A checkpoint that is read now may be a rival's, and proves no loss yet.
+        // The checkpoint could not be read before the recovery, so try again. If it is ahead of the chain now, another leader may have
+        // stored it since. That proves no loss, so the recovery is repeated.
         if (!_wasRead)
         {
             await ReadAsync(cancellationToken);
@@ -76,7 +81,8 @@ internal sealed partial class CheckpointGuard(ShardKey shard, string origin, Sha
             (checkpoints, token) => checkpoints.DeleteAsync(shard, stored, token).AsTask(), "cannot be deleted", cancellationToken);
     }
 
-    // Null unless the note is signed under the store's origin, with the chain's newest key or with one that the chain has yet to name.
+    // Parses a signed checkpoint. Returns null unless it has this store's origin, and is signed with the chain's newest key or with a new
+    // key that the chain has not recorded yet.
     private Checkpoint? Verify(string text, SignerHistory signers)
     {
         if (!SignedNote.TryParse(text, out var note) || !Checkpoint.TryParse(note.Text, out var checkpoint) || checkpoint.Origin != origin)
@@ -89,7 +95,8 @@ internal sealed partial class CheckpointGuard(ShardKey shard, string origin, Sha
         return note.Verify(keys.Select(key => VerifierKey.For(origin, key))) ? checkpoint : null;
     }
 
-    // The checkpoints may be in the store's home, and a majority of acceptors must be able to go on without it.
+    // Failures are only logged. The checkpoints may be kept in the primary storage account alone, and the shard must keep working without
+    // that account as long as a majority of acceptors responds.
     private async Task TryAsync(Func<ICheckpointLog, CancellationToken, Task> use, string failure, CancellationToken cancellationToken)
     {
         if (ports.Checkpoints is not { } checkpoints)
@@ -106,7 +113,7 @@ internal sealed partial class CheckpointGuard(ShardKey shard, string origin, Sha
         }
         catch (Exception e) when (e is (StoreException or OperationCanceledException) && !cancellationToken.IsCancellationRequested)
         {
-            // Each retry of the recovery comes here, and an outage may last for days.
+            // Warn only once: each retry of the recovery gets here, and an outage may last for days.
             var level = failure == _logged ? LogLevel.Debug : LogLevel.Warning;
             LogFailure(log, level, shard, failure, e.Message);
             _logged = failure;
@@ -119,7 +126,9 @@ internal sealed partial class CheckpointGuard(ShardKey shard, string origin, Sha
         Message = "The stored checkpoint of {Shard} for block {Height} is damaged or left from before a restore, and is replaced.")]
     private static partial void LogReplaced(ILogger log, ShardKey shard, ulong height);
 
-    /// <summary>It is a warning for a new failure, and debug for each failed retry.</summary>
+    /// <summary>
+    /// Logs that a stored checkpoint cannot be read or deleted: as a warning at first, and at debug level for each failed retry.
+    /// </summary>
     /// <seealso href="docs/operate/runbooks.md#a-snapshot-checkpoint-or-index-was-not-saved"/>
     [LoggerMessage(EventId = 2212, Message = "The stored checkpoint of {Shard} {Failure}: {Reason}")]
     private static partial void LogFailure(ILogger log, LogLevel level, ShardKey shard, string failure, string reason);

@@ -3,12 +3,12 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// A read replica's copy of a shard (docs/operate/followers.md). It has no loop: the read replica writes the votes and the chain, and the
-/// shard answers reads from them, however old they are.
+/// The role of a shard on a read replica (docs/operate/followers.md). It runs no loop: the replication code stores the source's blocks and
+/// applies them to the chain. The shard serves reads from that state, however stale it is, and refuses all commands.
 /// </summary>
 internal sealed class CopyRole(ShardIncarnation shard, ShardParts parts) : IShardRole
 {
-    /// <summary>The role of a read replica's shard.</summary>
+    /// <summary>Returns the role of a shard that is known to belong to a read replica.</summary>
     public static CopyRole Of(Shard shard) => (CopyRole)shard.Role;
 
     public Task RunAsync(CancellationToken cancellationToken) => throw new InvalidOperationException("A follower's copy has no loop.");
@@ -17,7 +17,8 @@ internal sealed class CopyRole(ShardIncarnation shard, ShardParts parts) : IShar
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken) =>
         Shard.AnswerAll(commands, new CommandResult.Failed(Shard.OnlyFollows));
 
-    // Only a block shows that a time is past, and a copy cannot make one.
+    // A read as of a time is final only once a block of that time or later exists. A read replica cannot make one, so it refuses later
+    // times.
     public Task ConfirmAsync(Timestamp time)
     {
         var newest = parts.Chain.Read(state => state.HeadTimestamp);
@@ -31,11 +32,11 @@ internal sealed class CopyRole(ShardIncarnation shard, ShardParts parts) : IShar
         return Task.CompletedTask;
     }
 
-    // A copy makes no blocks, so its clock needs no guard.
+    // A read replica makes no blocks, so it needs no protection against jumps of the system clock.
     public ClockReading ReadClock(bool accepts = false) =>
         ClockReading.Unguarded(parts.Ports.Time, parts.Chain.Observe(state => state.HeadTimestamp));
 
-    /// <summary>Lets a copy answer, as soon as it has its first block.</summary>
+    /// <summary>Makes the replica's shard available for reads, provided that it has at least one block.</summary>
     public void Open()
     {
         if (parts.Chain.State.Height > 0)
@@ -44,24 +45,27 @@ internal sealed class CopyRole(ShardIncarnation shard, ShardParts parts) : IShar
         }
     }
 
-    /// <summary>Stops a copy permanently, because of a fault that needs an operator.</summary>
+    /// <summary>Stops the replica's shard permanently, because of a fault that needs an operator.</summary>
     public void Stop(Exception why) => parts.Life.Stop(why);
 
-    /// <summary>Ends the reads of a copy that is to be purged.</summary>
+    /// <summary>Stops serving reads from the replica's shard, because its ledger was deleted and its data is about to be purged.</summary>
     public void Close()
     {
         parts.Life.End(UnavailableException.Deleted(shard.Key.Ledger));
         parts.Blocks.Forget();
     }
 
-    /// <summary>Frees the cached blocks of an idle copy that was closed.</summary>
+    /// <summary>Frees the cached blocks of a replica's shard that was closed for being idle.</summary>
     public void Forget() => parts.Blocks.Forget();
 
-    /// <summary>The leaf hash of an entry that the copy has.</summary>
+    /// <summary>Returns the Merkle leaf hash of an entry, which must already be replicated.</summary>
     public async ValueTask<Hash256> LeafAsync(ulong position) =>
         MerkleHash.Leaf((await parts.Blocks.OfEntryAsync(position, CancellationToken.None)).BytesOf(position).Span);
 
-    /// <summary>True if a copy begins with a tree, false if with another one; null if it is still shorter after a wait.</summary>
+    /// <summary>
+    /// Checks whether the tree of a checkpoint is a prefix of the replicated chain. Returns true if it is, false if the histories differ,
+    /// and null if the replica still has too few entries after <paramref name="wait"/>.
+    /// </summary>
     public async ValueTask<bool?> HasCopiedAsync(Checkpoint tree, TimeSpan wait, CancellationToken cancellationToken)
     {
         if (!await UntilAsync(state => state.TreeSize >= tree.TreeSize, wait, cancellationToken))
@@ -74,7 +78,7 @@ internal sealed class CopyRole(ShardIncarnation shard, ShardParts parts) : IShar
         return ConsistencyProof.Verify(tree.TreeSize, size, tree.Root, root, path);
     }
 
-    /// <summary>Repeats an erasure that the source has recorded. Repeating it again is harmless.</summary>
+    /// <summary>Applies to this replica an erasure of metadata that its source has recorded. It is safe to call again.</summary>
     /// <exception cref="StoreException">Some of the metadata may be left.</exception>
     public async ValueTask EraseAsync(MetadataErased erased)
     {
@@ -84,8 +88,11 @@ internal sealed class CopyRole(ShardIncarnation shard, ShardParts parts) : IShar
         }
     }
 
-    /// <summary>Waits until a copy has the source's entries for these steps, which a reader needs and cannot write here.</summary>
-    /// <exception cref="UnavailableException">They do not arrive in time.</exception>
+    /// <summary>
+    /// Waits until these commits and releases of prepared legs have been replicated from the source. A read of cross-shard data needs them,
+    /// and a read replica cannot execute them itself.
+    /// </summary>
+    /// <exception cref="UnavailableException">The entries do not arrive in time.</exception>
     public async ValueTask AwaitCopiedAsync(IReadOnlyList<Command> steps, CancellationToken cancellationToken)
     {
         if (!await UntilAsync(state => !steps.Any(step => IsOpen(step, state)), parts.Options.SubmitTimeout, cancellationToken))

@@ -1,14 +1,20 @@
 namespace Synod.Runtime;
 
-/// <summary>Reports a leader whose blocks do not keep up with its timed work. Only the loop uses it.</summary>
+/// <summary>
+/// Raises a health warning when a leader falls behind with its timed work, such as expiring grants and pending transactions. Only the
+/// shard's loop uses it.
+/// </summary>
 internal sealed class ExpiryBacklog(ShardIncarnation shard)
 {
-    // Work must be this late for this long. After a start, or a refund to an expired grant, it is late for only a few blocks.
+    // The warning needs work to be overdue by this much, and to stay so for this long. That ignores the short backlog of a few blocks after
+    // a start, or after a refund to an expired grant.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private DateTimeOffset? _lateSince;
 
-    /// <summary>Notes the time of the first timed work, between two blocks.</summary>
+    /// <summary>
+    /// Raises or clears the warning, given when the oldest outstanding timed work is due. The loop calls it between blocks.
+    /// </summary>
     public void Note(Timestamp? next, DateTimeOffset now)
     {
         var wasLate = _lateSince is not null;

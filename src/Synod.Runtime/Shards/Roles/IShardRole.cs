@@ -3,51 +3,62 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Runtime;
 
 /// <summary>
-/// How a shard gets its blocks: as a leader (<see cref="PaxosRole"/>), as a member of a consortium (<see cref="MemberRole"/>), or as a
-/// read replica's copy (<see cref="CopyRole"/>). A shard has one role for life. Any thread may call a role while its loop runs.
+/// How a shard gets its blocks: as a leader (<see cref="PaxosRole"/>), as a member of a consortium (<see cref="MemberRole"/>), or by
+/// replication on a read replica (<see cref="CopyRole"/>). A shard's role never changes. Any thread may call a role while its loop runs.
 /// </summary>
 internal interface IShardRole
 {
-    /// <summary>Who decides the blocks, for messages.</summary>
+    /// <summary>The word that error messages use for those who decide the blocks: "acceptors" or "members".</summary>
     string Deciders => "acceptors";
 
-    /// <summary>The setting that records this store's erasures.</summary>
+    /// <summary>The name of the configuration entry in which the chain records this store's erasures of metadata.</summary>
     string ErasureSetting => MetadataErased.SettingOf(null);
 
-    /// <summary>The members as one of them sees them; null if this process is not a member.</summary>
+    /// <summary>The consortium's members as this member sees them; null if this process is not a member.</summary>
     ConsortiumView? Consortium => null;
 
     /// <summary>Collects the shard's cosignatures; null without witnesses.</summary>
     WitnessCollector? Witnesses => null;
 
-    /// <summary>The role's work in the background that fails now.</summary>
+    /// <summary>A health warning for each of the role's background tasks that is failing now.</summary>
     IEnumerable<Trouble> Troubles => [];
 
-    /// <summary>True if another process has added blocks under this leader since the last call. Any thread may call it.</summary>
+    /// <summary>
+    /// Returns true if, since the last call, this leader has found that another process added blocks to its chain. Any thread may call it.
+    /// </summary>
     bool TakeSignOfRival() => false;
 
-    /// <summary>The loop. It retries after transient failures, until it ends the shard or throws.</summary>
+    /// <summary>
+    /// Runs the shard's main loop, which retries after transient failures. It returns once it has ended the shard, or throws.
+    /// </summary>
     Task RunAsync(CancellationToken cancellationToken);
 
     /// <summary>Refuses the commands that this role cannot execute, and queues the others.</summary>
     ValueTask<IReadOnlyList<CommandResult>> AdmitAsync(
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken);
 
-    /// <summary>Completes when the state is as current as this role can ensure, and has a block at or after the time.</summary>
-    /// <exception cref="UnavailableException">That cannot be confirmed.</exception>
+    /// <summary>
+    /// Completes when the shard's state is as current as this role can ensure, and its newest block has a timestamp at or after
+    /// <paramref name="time"/>.
+    /// </summary>
+    /// <exception cref="UnavailableException">The state cannot be confirmed now.</exception>
     Task ConfirmAsync(Timestamp time);
 
-    /// <summary>The shard's time.</summary>
-    /// <param name="accepts">True if a person says that the wall clock is right.</param>
+    /// <summary>Reads the shard's ledger time.</summary>
+    /// <param name="accepts">
+    /// True if an operator has confirmed that the system clock is right, so that the ledger time follows it at once.
+    /// </param>
     ClockReading ReadClock(bool accepts = false);
 
-    /// <summary>The reason why the clock blocks writes; null if it does not.</summary>
+    /// <summary>Returns the exception for writes while the system clock is not trusted, or null if writes are allowed.</summary>
     UnavailableException? FindClockDoubt() => null;
 
-    /// <summary>Waits until the loop makes no more blocks that a change of the acceptors would miss.</summary>
+    /// <summary>During a change of acceptors, waits until the shard stores no more blocks on the old acceptor set alone.</summary>
     ValueTask AwaitMoveAsync(CancellationToken cancellationToken) => default;
 
-    /// <summary>Throws a <see cref="RefusedException"/> if the metadata is not this store's to erase.</summary>
+    /// <summary>
+    /// Throws a <see cref="RefusedException"/> if the metadata belongs to another consortium member, so that this store cannot erase it.
+    /// </summary>
     void RequireOwn(MetadataOwner owner)
     {
     }

@@ -2,16 +2,19 @@ using Microsoft.Extensions.Logging;
 
 namespace Synod.Runtime;
 
-/// <summary>A leader's <see cref="ShardClock"/>, which starts from the time of its process. Any thread may read it.</summary>
+/// <summary>
+/// The ledger time of a shard's leader. It starts a <see cref="ShardClock"/> from the time of the <see cref="ProcessClock"/>, and refuses
+/// writes for as long as the system clock is too far ahead to be trusted for that start. Any thread may read it.
+/// </summary>
 internal sealed partial class LeaderClock(ShardKey key, ShardChain chain, ProcessClock process, ILogger log)
 {
-    // Expiring this much earlier harms no reservation and no grant.
-    private static readonly TimeSpan ShortReservation = TimeSpan.FromDays(1);
+    // A clock jump at startup may expire pending transactions and grants that had at most this long left. That counts as harmless.
+    private static readonly TimeSpan HarmlessEarlyExpiry = TimeSpan.FromDays(1);
 
     private readonly Lock _lock = new();
     private volatile bool _leads;
 
-    // Both written under _lock. There is no clock while the wall clock of the start is in doubt.
+    // Both written under _lock. _clock stays null until the system clock is trusted enough to start the ledger time from it.
     private volatile ShardClock? _clock;
     private (ClockState State, bool RefusesWrites) _logged;
 
@@ -33,7 +36,7 @@ internal sealed partial class LeaderClock(ShardKey key, ShardChain chain, Proces
         var head = chain.Observe(state => state.HeadTimestamp);
         var newest = head.ToDateTimeOffset();
         var now = process.Read(head, accepts);
-        if (_clock is null && DoubtOfStart(now, newest) is { } doubt)
+        if (_clock is null && ReadIfClockUntrusted(now, newest) is { } doubt)
         {
             return doubt;
         }
@@ -47,7 +50,7 @@ internal sealed partial class LeaderClock(ShardKey key, ShardChain chain, Proces
         }
     }
 
-    /// <summary>The reason why the clock blocks writes; null if it does not.</summary>
+    /// <summary>Returns the exception for writes while the system clock is not trusted, or null if writes are allowed.</summary>
     public UnavailableException? FindDoubt()
     {
         if (!_leads || _clock is not null)
@@ -61,7 +64,8 @@ internal sealed partial class LeaderClock(ShardKey key, ShardChain chain, Proces
             return null;
         }
 
-        // Logged only here: while a process starts, a quiet shard doubts the clock until a busier one is recovered.
+        // The distrust is logged only when it refuses a write. While a process starts, a long-idle shard distrusts the system clock until a
+        // shard with newer blocks has recovered, and that is not worth a warning.
         lock (_lock)
         {
             Log(reading);
@@ -70,8 +74,11 @@ internal sealed partial class LeaderClock(ShardKey key, ShardChain chain, Proces
         return new UnavailableException(UnavailableReason.Clock, reading.Problem!);
     }
 
-    /// <summary>The shard's time without the wall clock, if that clock must not be followed yet; otherwise null.</summary>
-    private ClockReading? DoubtOfStart(ProcessTime now, DateTimeOffset newest)
+    /// <summary>
+    /// Returns null if the ledger time may start from the system clock. Otherwise returns a reading that refuses writes, and whose time is
+    /// derived from the newest block instead of the system clock.
+    /// </summary>
+    private ClockReading? ReadIfClockUntrusted(ProcessTime now, DateTimeOffset newest)
     {
         var certain = now.Certain > newest ? now.Certain : newest;
         if (now.Trusted is { } trusted && (now.IsSettled || !PassesDistantExpiry(certain, trusted)))
@@ -84,8 +91,8 @@ internal sealed partial class LeaderClock(ShardKey key, ShardChain chain, Proces
     }
 
     private bool PassesDistantExpiry(DateTimeOffset from, DateTimeOffset to) =>
-        to - from > ShortReservation
-        && chain.Observe(state => state.NextExpiryAfter(Timestamp.From(from + ShortReservation)))?.ToDateTimeOffset() <= to;
+        to - from > HarmlessEarlyExpiry
+        && chain.Observe(state => state.NextExpiryAfter(Timestamp.From(from + HarmlessEarlyExpiry)))?.ToDateTimeOffset() <= to;
 
     private void Log(ClockReading reading)
     {

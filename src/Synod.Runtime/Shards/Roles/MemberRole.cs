@@ -6,8 +6,9 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// The shard of a consortium ledger (docs/operate/consortium.md): its members decide the blocks, and this store's acceptors only keep them.
-/// It runs the turns of <see cref="MemberLoop"/>, and between them the operator's requests. A non-member process only reads.
+/// The role of a shard in a consortium ledger (docs/operate/consortium.md). The members decide the blocks together, and this store's
+/// acceptors only keep them. The role runs <see cref="MemberLoop"/> one iteration at a time, and handles the operator's requests, such as a
+/// change of members, between iterations. A process that is not a member only serves reads.
 /// </summary>
 [SuppressMessage("Reliability", "CA1001", Justification = "No wait handle of the semaphores is used.")]
 internal sealed partial class MemberRole : IShardRole
@@ -23,7 +24,7 @@ internal sealed partial class MemberRole : IShardRole
     private readonly ShardProposer _proposer;
     private readonly MemberAdmission _admission;
 
-    // Held by the loop for each turn, and by each request of the member's operator.
+    // Held during each iteration of the member's loop and during each request of its operator, so that they never overlap.
     private readonly SemaphoreSlim _turn = new(1);
 
     // Held while a block is stored.
@@ -64,8 +65,8 @@ internal sealed partial class MemberRole : IShardRole
             .Select(member => $"The member {member.Member.Name} of the ledger '{Key.Ledger}' is not connected.")
         : [];
 
-    /// <summary>The role of a consortium ledger's shard.</summary>
-    /// <exception cref="RefusedException">The shard is a read replica's copy.</exception>
+    /// <summary>Returns the role of a shard that is known to belong to a consortium ledger.</summary>
+    /// <exception cref="RefusedException">The shard belongs to a read replica.</exception>
     public static MemberRole Of(Shard shard) => shard.Role as MemberRole ?? throw ListChange.Conflict(OnlyReadsMessage(shard.Key));
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -105,7 +106,7 @@ internal sealed partial class MemberRole : IShardRole
             {
                 await _mailbox.WaitAsync(MaxWait, _ports.Time, cancellationToken);
                 _chain.Shortage.ThrowIfNoted();
-                ConfirmOwnCopy();
+                ConfirmReadsAsNonMember();
             }
         }
 
@@ -119,13 +120,13 @@ internal sealed partial class MemberRole : IShardRole
     /// <summary>Runs until the shard drains and all commands are answered.</summary>
     private async ValueTask RunMemberAsync(ListChange member, MemberChain chain, CancellationToken cancellationToken)
     {
-        // First, since it locks the journal: two processes with one key would act as a faulty member.
+        // Recover the journal first, since that locks it. Two processes that used the same member key would act as a faulty member.
         var records = member.Given.Journal.Recover();
         await LoadConsortiumAsync(chain, cancellationToken);
         var orders = new OwnOrders(
             member.Given.Journal, chain, _mailbox, () => PendingBlock.NewSalt(_ports.Entropy),
             pending => _parts.Reads.AnswerAsync(pending, cancellationToken));
-        var loop = new MemberLoop(Key, member, chain, _mailbox, orders, NewProbes, RepeatOwnAsync, _parts.Log);
+        var loop = new MemberLoop(Key, member, chain, _mailbox, orders, NewProbes, ApplyErasureAsync, _parts.Log);
         using var stop = cancellationToken.UnsafeRegister(_ => member.Given.Signal.Wake(), null);
         await _turn.WaitAsync(CancellationToken.None);
         try
@@ -138,7 +139,7 @@ internal sealed partial class MemberRole : IShardRole
                 cancellationToken.ThrowIfCancellationRequested();
                 _chain.Shortage.ThrowIfNoted();
                 var wait = await loop.TurnAsync(cancellationToken);
-                ConfirmOwnCopy();
+                ConfirmReadsAsNonMember();
                 _turn.Release();
                 await member.Given.Signal.WaitAsync(wait, _ports.Time);
                 await _turn.WaitAsync(CancellationToken.None);
@@ -177,8 +178,8 @@ internal sealed partial class MemberRole : IShardRole
         return new MemberProbes(context, BinaryPrimitives.ReadUInt64BigEndian(random) >> 1, _parts.Options.SubmitTimeout);
     }
 
-    // One absent acceptor of several must not keep the member from its blocks.
-    private async ValueTask RepeatOwnAsync(MetadataErased erased)
+    // An incomplete erasure is only logged, so that one unreachable acceptor of several does not stop the member from processing blocks.
+    private async ValueTask ApplyErasureAsync(MetadataErased erased)
     {
         if (!await _shard.TryRepeatErasureAsync(erased))
         {
@@ -186,8 +187,9 @@ internal sealed partial class MemberRole : IShardRole
         }
     }
 
-    // A process that is not a member has no members to ask, so its reads are of this copy, however old it is.
-    private void ConfirmOwnCopy()
+    // Answers the waiting reads of a process that is not a member. It cannot ask the members whether its state is current, so it serves its
+    // local state, however stale.
+    private void ConfirmReadsAsNonMember()
     {
         if (IsMember)
         {
@@ -222,11 +224,12 @@ internal sealed partial class MemberRole : IShardRole
         return confirmed;
     }
 
-    // The other members refuse a wrong time, so this clock needs no guard of its own.
+    // The other members refuse a block with a wrong time, so this member needs no protection against jumps of its system clock.
     public ClockReading ReadClock(bool accepts = false) =>
         ClockReading.Unguarded(_ports.Time, _chain.Observe(state => state.HeadTimestamp));
 
-    // A consortium's chain names no acceptors. Its member stores every block after the present one with both sets.
+    // A consortium's chain does not record changes of acceptors. During a change, the member stores each new block on both the old and the
+    // new set, so it is enough to wait for the block that is being stored now.
     public async ValueTask AwaitMoveAsync(CancellationToken cancellationToken)
     {
         await _storing.WaitAsync(CancellationToken.None);
@@ -248,10 +251,15 @@ internal sealed partial class MemberRole : IShardRole
 
     public void OnEnded() => _member?.Given.Dispose();
 
-    /// <summary>The members' decision of a block, which signs its checkpoint; null if this process lacks it.</summary>
+    /// <summary>
+    /// Returns the members' signed decision for a block, which serves as the signature of the block's checkpoint. Returns null if this
+    /// process does not have it.
+    /// </summary>
     public byte[]? FindDecision(ulong height) => _member?.Given.Journal.FindDecision(height);
 
-    /// <summary>Joins under a list of this ledger; false if nothing shows that it is one.</summary>
+    /// <summary>
+    /// Joins the consortium with the given member list. Returns false if the list cannot be shown to belong to this ledger.
+    /// </summary>
     /// <exception cref="RefusedException">This process cannot be that member.</exception>
     public ValueTask<bool> TryJoinAsync(Membership joining) => BetweenTurnsAsync<bool>(() =>
     {
@@ -283,7 +291,7 @@ internal sealed partial class MemberRole : IShardRole
         _ports.Memberships!.Save(Key.Ledger, joining);
         _member = OpenMember();
 
-        // Wakes the loop, which waits for reads.
+        // Until it is a member, the loop waits on the mailbox for reads. Queue a dummy read to wake it.
         _ = _mailbox.AddConfirmation(default);
         return new(true);
     });

@@ -1,9 +1,11 @@
 namespace Synod.Runtime;
 
-/// <content>One turn of the loop, and the preparation of the next block while this one is decided.</content>
+/// <content>One iteration of the leader's loop, and the speculative execution of the next block while the acceptors vote.</content>
 internal sealed partial class PaxosRole
 {
-    /// <summary>One turn of the loop: all waiting commands become one block, and are answered when it is chosen.</summary>
+    /// <summary>
+    /// Runs one iteration of the loop: executes the waiting commands as one block, and answers them once the block is chosen.
+    /// </summary>
     /// <returns>False if there was nothing to do.</returns>
     private async ValueTask<bool> LeadOnceAsync(CancellationToken cancellationToken)
     {
@@ -28,7 +30,8 @@ internal sealed partial class PaxosRole
             }
             else if (hasWork)
             {
-                // Refusals and repeats are reads, so they too need a confirmation of leadership.
+                // There is no block to write. But refusals and idempotent retries depend on the state, so like reads they need a
+                // confirmation of leadership.
                 await _proposer.ConfirmAsync(cancellationToken);
                 await RespondAsync(cancellationToken);
             }
@@ -40,20 +43,24 @@ internal sealed partial class PaxosRole
         }
         catch
         {
-            // The reads wait for the next turn, or get the failure that prevents it.
+            // Queue the reads again. The next iteration confirms them, or they fail when the shard is suspended.
             _mailbox.PutBack(confirmations);
             throw;
         }
     }
 
-    /// <summary>True if a turn without entries must make a block, since a confirmation of leadership is not enough.</summary>
+    /// <summary>
+    /// True if a block must be written although the commands produced no entries: a read needs a block with a later timestamp, or a refusal
+    /// is not final until a block is chosen.
+    /// </summary>
     private bool NeedsBlock(PendingBlock pending, List<Confirmation> confirmations) =>
         !pending.Draft.Stage.HasEnded && (confirmations.Exists(c => c.Time > _chain.State.HeadTimestamp) || MayBeContradicted(pending));
 
-    // A hidden block (see MayHideBlock) may have an earlier copy of a refused command. The directory's refusals are final anyway.
+    // True if a refusal could still turn out wrong: a block that recovery did not see (see MayHideBlock) may contain an earlier submission
+    // of the refused command. The ledger directory's refusals are final in any case.
     private bool MayBeContradicted(PendingBlock pending) => _proposer.MayHideBlock && pending.HasRefusal && Key != ShardKey.Directory;
 
-    // Takes fewer commands until the earlier transactions that they name fit into memory.
+    // Executes the waiting commands. If the stored transactions that they refer to do not fit into memory, retries with fewer commands.
     private async ValueTask<PendingBlock> ExecuteAsync(FormatLimit? limit, CancellationToken cancellationToken)
     {
         var count = _options.CommandsPerBlock;
@@ -81,8 +88,8 @@ internal sealed partial class PaxosRole
         pending.Limit = limit;
         pending.MaxBytesTogether = _options.MaxBytesTogether;
         _unanswered = pending;
-        var ahead = _ahead?.Begins(taken) == true ? _ahead : null;
-        _ahead = null;
+        var ahead = _lookAhead?.Begins(taken) == true ? _lookAhead : null;
+        _lookAhead = null;
         if (_expectsNew && AreManyTransactions(taken))
         {
             ExpireDue(pending);
@@ -102,7 +109,8 @@ internal sealed partial class PaxosRole
         return pending;
     }
 
-    // While the index's blobs fail, only the commands that need them are refused. A failure of the loop would demote each silo in turn.
+    // Reads the stored transactions that the commands refer to. If the index's blob storage fails, only the commands that need it are
+    // refused. Failing the whole loop would demote this silo, and then each silo that takes over the shard.
     private async ValueTask<History> ReadHistoryAsync(PendingBlock pending, LookAhead? ahead, CancellationToken cancellationToken)
     {
         var isIndivisible = pending.Taken is [{ Source.Validity.IsIndivisible: true }];
@@ -143,7 +151,8 @@ internal sealed partial class PaxosRole
         return _expectsNew;
     }
 
-    // A batch that needs several blocks is divided evenly, so that each share is executed while the one before it is decided.
+    // Takes the commands for the next block. A batch that needs several blocks is split into equal parts, so that each part can be executed
+    // while the acceptors vote on the previous one.
     private List<TakenCommands> Take(int limit)
     {
         var taken = _mailbox.Take(limit);
@@ -157,10 +166,10 @@ internal sealed partial class PaxosRole
         return [new(source, first, share)];
     }
 
-    // A part of a large batch counts as the whole batch.
+    // True if the commands are numerous enough for speculative execution. A part of a batch counts with the size of the whole batch.
     private bool AreMany(IReadOnlyList<TakenCommands> commands) => commands.Sum(c => c.Source.Count) >= _options.ManyCommands;
 
-    // Reservations and formulas must wait until the previous block is decided.
+    // Only plain postings are executed speculatively. Pending transactions and formulas must wait until the previous block is decided.
     private bool AreManyTransactions(List<TakenCommands> commands) =>
         AreMany(commands) && commands.TrueForAll(c => c.Source.Transactions is { ArePostings: true });
 
@@ -208,14 +217,14 @@ internal sealed partial class PaxosRole
         }
 
         var preparation = new Speculation();
-        var proposing = ProposeBehindAsync(pending, cancellationToken);
+        var proposing = ProposeInBackgroundAsync(pending, cancellationToken);
         var preparing = SpeculateAsync(pending, preparation, cancellationToken);
         try
         {
             await proposing;
             if (!preparation.TryEnd())
             {
-                // The preparation reads the state, which is about to change.
+                // The speculative execution has begun and reads the state. Wait for it before the commit changes the state.
                 await preparation.Executed;
             }
 
@@ -224,21 +233,22 @@ internal sealed partial class PaxosRole
         }
         catch
         {
-            // The block failed: drop the draft on top of it. The preparation reads the block, so wait for it to end.
+            // The block failed, so discard the speculative block that builds on it. First wait for the speculation, which still reads the
+            // failed block.
             preparation.TryEnd();
             await preparing;
             preparation.Prepared?.PutBack();
             throw;
         }
 
-        // The block's callers are answered already. Only the loop waits for the lookup.
+        // The block's callers are answered already, so waiting for the next block's index lookup delays only the loop.
         await preparing;
         _speculated = preparation.Prepared;
-        _ahead = _speculated is null ? preparation.Found : null;
+        _lookAhead = _speculated is null ? preparation.Found : null;
     }
 
     // Seals and proposes the block in the background. Meanwhile the loop only reads the block and the state.
-    private async Task ProposeBehindAsync(PendingBlock pending, CancellationToken cancellationToken)
+    private async Task ProposeInBackgroundAsync(PendingBlock pending, CancellationToken cancellationToken)
     {
         await Task.Yield();
         await ProposeAsync(pending, cancellationToken);
@@ -249,7 +259,8 @@ internal sealed partial class PaxosRole
         using var activity = ShardTracing.StartBlock(Key, pending);
         var start = _ports.Time.GetTimestamp();
 
-        // Raised before any acceptor has the block. Otherwise an older program could open the store and find entries that it cannot read.
+        // Raise the store format before any acceptor has the block. Otherwise an older version could open the store and find entries that
+        // it cannot read.
         if (pending.Draft.StoreFormat > _storeFormat && _ports.Format is { } format)
         {
             await format.RaiseAsync(new StoreFeature(pending.Draft.StoreFormat, pending.Draft.DescribeFormat()), cancellationToken);
@@ -267,8 +278,8 @@ internal sealed partial class PaxosRole
     }
 
     /// <summary>
-    /// Looks up the commands for the next block while this one is decided. If they are many postings, executes them on top of this
-    /// block.
+    /// Works ahead while the acceptors vote on the current block: looks up the waiting commands' transactions in the index. If the commands
+    /// are many plain postings, it also executes them speculatively on top of the current block.
     /// </summary>
     private async Task SpeculateAsync(PendingBlock pending, Speculation preparation, CancellationToken cancellationToken)
     {
@@ -311,7 +322,7 @@ internal sealed partial class PaxosRole
             return;
         }
 
-        // Commands may have arrived or been given up since the peek.
+        // Check the commands again after taking them: since the peek, new ones may have arrived and others may have been cancelled.
         var taken = Take(_options.CommandsPerBlock);
         var prepared = new PendingBlock(draft, taken);
         if (AreManyTransactions(taken) && await ExecuteAsNewAsync(prepared, cancellationToken, preparation.EndExecution))
@@ -324,7 +335,9 @@ internal sealed partial class PaxosRole
         }
     }
 
-    /// <summary>The block that was executed while the one before it was decided; null if there is none.</summary>
+    /// <summary>
+    /// Takes the block that was executed speculatively during the vote on the previous block. Returns null if there is none.
+    /// </summary>
     private PendingBlock? TakePrepared()
     {
         if (_speculated is not { } pending)

@@ -7,14 +7,17 @@ namespace Synod.Runtime;
 /// <content>The blocks that change the signing key, the timeline or the acceptors.</content>
 internal sealed partial class PaxosRole
 {
-    /// <summary>True if the store has got a key that the chain does not name yet.</summary>
+    /// <summary>True if the store has a new signing key that the chain has not recorded yet.</summary>
     private bool IsSignerDue => !_chain.State.Stage.HasEnded && !_chain.State.Signers.HasNamed(_ports.Signer.Keys.Current.PublicKey);
 
-    /// <summary>True if the store was set back, and the chain has not begun the new timeline yet.</summary>
+    /// <summary>
+    /// True if the store was recovered with data loss, and the chain has not yet recorded the new timeline (a new origin for its
+    /// checkpoints) that this requires.
+    /// </summary>
     private bool IsTimelineDue => !_chain.State.Stage.HasEnded && _chain.State.Signers.IsNewTimeline(_identity.Origin);
 
     /// <summary>Checks that this process can sign the next block.</summary>
-    /// <exception cref="CorruptRecordException">It does not have the key that the chain names.</exception>
+    /// <exception cref="CorruptRecordException">This process does not have the signing key that the chain requires.</exception>
     private void RequireSigner()
     {
         var newest = _chain.State.Signers.Newest;
@@ -27,7 +30,10 @@ internal sealed partial class PaxosRole
         }
     }
 
-    /// <summary>Names the store's new key or timeline in the chain. The entry gets its own block, the first with the new signer.</summary>
+    /// <summary>
+    /// Records the store's new signing key or timeline in the chain. The entry gets its own block, which is the first to be signed with the
+    /// new key or origin.
+    /// </summary>
     private async ValueTask ChangeSignerAsync(CancellationToken cancellationToken)
     {
         var keys = _ports.Signer.Keys;
@@ -35,31 +41,33 @@ internal sealed partial class PaxosRole
         var before = signers.Newest!;
         var signer = keys.Find(before.Key)?.Signer;
 
-        // A timeline begins with the present key, and a new key follows in it. The note would make a new key trusted under the old origin,
-        // where it may have signed lost blocks.
+        // If both the timeline and the key are new, begin the timeline with the old key, and change the key in a later block. Changing both
+        // in one signed statement would make the new key trusted under the old origin, where it may have signed blocks that were lost.
         var next = IsTimelineDue && signer is not null ? before.Key : keys.Current.PublicKey;
         var draft = _chain.State.Draft(Now(), _proposer.Self.Value);
 
-        // A copy of a store has its own origin. Its key is not signed, so that trust in the original does not extend to the copy.
+        // The old key signs the change, except in a store that was cloned under another origin. Clients that trust the original store must
+        // not come to trust the clone.
         var signature = (before.Origin == _identity.Origin || IsTimelineDue) && signer is not null
             ? await signer.SignAsync(Encoding.UTF8.GetBytes(signers.ChangeTo(next, draft.FirstIndex).ToText()), cancellationToken)
             : default;
         draft.ChangeSigner(_identity.Origin, next, signature);
-        _ahead = null;
+        _lookAhead = null;
         await CommitOwnAsync(draft, cancellationToken);
         LogSignerChanged(_log, Key, VerifierKeyOf(_chain.State.Signers.Newest!).KeyId, draft.FirstIndex);
     }
 
     private static VerifierKey VerifierKeyOf(ShardSigner signer) => VerifierKey.For(signer.Origin, signer.Key);
 
-    // A shard that has ended names no set: it has no further slot to decide.
+    // True if a change of acceptors is waiting for this chain to record the next acceptor set. A shard that has written its final block
+    // need not, since it has no further slot to decide.
     private bool IsMoveDue(ShardState state) => !state.Stage.HasEnded
         && _acceptors.Store.Plan is { Stage: ChangeStage.Binding } plan && _acceptors.NamedIn(state) <= plan.Set;
 
-    /// <summary>Names the next set of acceptors in one entry, which the old set decides.</summary>
+    /// <summary>Switches the shard to the next acceptor set, with an entry whose block the old set still decides.</summary>
     private async ValueTask ChangeAcceptorsAsync(CancellationToken cancellationToken)
     {
-        // If the change is over, another leader has named the set, and the next proposal shows that.
+        // If the change of acceptors has finished meanwhile, another leader has written the entry. The next proposal will discover that.
         if (_acceptors.Store.Plan is not { Stage: ChangeStage.Binding } plan)
         {
             return;
@@ -67,14 +75,14 @@ internal sealed partial class PaxosRole
 
         var draft = _chain.State.Draft(Now(), _proposer.Self.Value);
         draft.ChangeAcceptors(new AcceptorSetId(_acceptors.Store.Store, plan.Set + 1), plan.Next.Select(place => place.Number));
-        _ahead = null;
+        _lookAhead = null;
         await CommitOwnAsync(draft, cancellationToken);
         LogAcceptorsChanged(_log, Key, AcceptorPlan.NumbersOf(plan.Next), draft.Height);
     }
 
     public async ValueTask AwaitMoveAsync(CancellationToken cancellationToken)
     {
-        // A confirmation wakes the loop.
+        // Asking for a confirmation of leadership wakes the loop, which then switches to the next acceptor set.
         while (_chain.Read(state => IsMoveDue(state) || _proposer.Alarm?.IsIn(_acceptors.NamedIn(state)) == false))
         {
             await shard.ConfirmByRoleAsync(default, cancellationToken);

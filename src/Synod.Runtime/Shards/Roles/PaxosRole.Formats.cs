@@ -2,15 +2,19 @@ using Microsoft.Extensions.Logging;
 
 namespace Synod.Runtime;
 
-/// <content>Commands that need a newer store format. Only execution shows that a command is accepted, and what it needs.</content>
+/// <content>
+/// Raises the store format for commands that need a newer one. This happens after they are executed, since only execution shows whether a
+/// command is accepted and which format it needs.
+/// </content>
 internal sealed partial class PaxosRole
 {
     /// <summary>
-    /// Raises the store's format for the block's features. If the gate refuses, executes the commands again as older programs would.
+    /// Raises the store format to what the block's commands need. If <see cref="IFormatGate"/> refuses that, executes the commands again
+    /// under a lower format limit, as an older version would.
     /// </summary>
     private async ValueTask<PendingBlock> PassFormatGateAsync(PendingBlock pending, CancellationToken cancellationToken)
     {
-        // Each round has a lower limit than the one before.
+        // This loop ends, since each iteration has a lower format limit than the one before.
         while (_ports.Format is { } gate && await FindLimitAsync(gate, pending, cancellationToken) is { } limit)
         {
             pending.PutBack();
@@ -20,7 +24,8 @@ internal sealed partial class PaxosRole
         return pending;
     }
 
-    // Previews come first: their check changes nothing, and may lead to another block.
+    // Check the previews first. Their check does not raise the store format, and if it fails, the block is executed again and may no longer
+    // need a raise.
     private async ValueTask<FormatLimit?> FindLimitAsync(IFormatGate gate, PendingBlock pending, CancellationToken cancellationToken) =>
         await TryPassAsync(gate, pending.PreviewedFeature, isPreview: true, cancellationToken)
         ?? await TryPassAsync(gate, pending.Draft.Feature, isPreview: false, cancellationToken);
@@ -35,7 +40,8 @@ internal sealed partial class PaxosRole
 
         try
         {
-            // A limit may refuse commands for weeks. The block's payments must not wait each time for a read of the store's format.
+            // Check this process's own --max-format first, which needs no I/O. That limit may refuse commands for weeks, and the block's
+            // other commands must not wait for a read of the store format each time.
             gate.CheckKnownLimit(feature.Format);
             if (isPreview)
             {

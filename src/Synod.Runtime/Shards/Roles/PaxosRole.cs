@@ -3,11 +3,13 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Runtime;
 
 /// <summary>
-/// The leader of a shard (docs/internals/consensus.md): a single loop that recovers the chain up to its tip, then makes blocks of the
-/// waiting commands, and has each chosen in the next slot. <see cref="ShardProposer"/> runs the two phases of Paxos for it.
+/// The leader of a shard (docs/internals/consensus.md). It puts the commands of concurrent callers into one durable order. A single loop
+/// first recovers the chain up to its end. It then repeatedly executes the waiting commands as a block, gets a majority of acceptors to
+/// accept that block, and answers the callers. <see cref="ShardProposer"/> runs the two phases of Paxos for it.
 /// </summary>
 /// <remarks>
-/// Safety rests on the acceptors alone. A second loop for the same shard, in this process or another, slows both down and harms neither.
+/// Safety depends only on the acceptors. If two leaders run for the same shard, in one process or two, they slow each other down but cannot
+/// corrupt the chain.
 /// </remarks>
 internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts, ShardProposer proposer, ShardPauses pauses) : IShardRole
 {
@@ -15,7 +17,7 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MinWait = TimeSpan.FromMilliseconds(1);
 
-    // Riders get a block of their own if no other work arrives in this time.
+    // Commands that no client waits for (riders) wait this long to share a block with other work. Then they get a block of their own.
     private static readonly TimeSpan MaxRiderWait = TimeSpan.FromMilliseconds(10);
 
     private readonly ShardIdentity _identity = parts.Identity;
@@ -35,32 +37,34 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
     private readonly ExpiryBacklog _backlog = new(shard);
     private readonly CheckpointGuard _guard = new(shard.Key, parts.Identity.Origin, parts.Ports, parts.Log);
 
-    // 1 from a sign of a rival until it is taken.
+    // Set to 1 when this leader finds a block that another process has added, and reset by TakeSignOfRival.
     private int _hasMetRival;
 
     // The block whose commands are taken and not answered yet. Only the loop uses this field and those below.
     private PendingBlock? _unanswered;
 
-    // The lookup for the next block, made while the last one was decided.
-    private LookAhead? _ahead;
+    // The index lookup for the next block's transactions, made in advance while the acceptors voted on the previous block.
+    private LookAhead? _lookAhead;
 
-    // The next block, executed on top of the one that was decided last.
+    // The next block, executed speculatively while the acceptors voted on the previous block; null if there is none.
     private PendingBlock? _speculated;
 
-    // False after a block with known transactions, such as a repeated batch. Executing the next one as new would probably be wasted.
+    // True if the next block's transactions are expected to be new, so that they can be executed before the index has confirmed that. False
+    // after a block that named existing transactions, such as a retried batch, since that work would probably be wasted.
     private bool _expectsNew = true;
     private bool _hasLed;
 
-    // Above this height, another maker's block is a new sign of a rival.
+    // Blocks of other proposers up to this height are from earlier leaders, or were reported already. One above it shows that another
+    // process is leading the shard too.
     private ulong _inheritedHeight;
 
-    // The size of the tree with which the shard has begun to fall asleep; null if it has not.
+    // The number of entries that the shard had when it began to fall asleep; null if it has not begun.
     private ulong? _sleepTreeSize;
 
-    // The size of the tree for which the open offer of sleep has begun its snapshot; null if it has not.
-    private ulong? _snapshotsAt;
+    // The number of entries at which a snapshot was started for the pending request to fall asleep; null if none was started.
+    private ulong? _sleepSnapshotTreeSize;
 
-    // A lower bound of the store's declared format. Stores begin with 1.
+    // The store format that the store is known to have at least. It saves raising the format again for each block.
     private int _storeFormat = StoreFormats.First;
 
     public WitnessCollector? Witnesses { get; } = parts.Ports.Witnesses is { } port ? new(parts.Reads, port, parts.Log) : null;
@@ -69,7 +73,7 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
 
     private ShardKey Key => shard.Key;
 
-    /// <summary>True if this leader leaves the shard to a newer one, instead of taking it back.</summary>
+    /// <summary>True if this leader, once deposed, gives up the shard instead of trying to lead it again.</summary>
     private bool Yields => (_hasLed || _proposer.Earlier is not null) && _options.WhenDeposed != WhenDeposed.WalkAgain;
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -102,10 +106,13 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
         _life.EndDrained();
     }
 
-    /// <summary>Completes all blocks that may be chosen, wins phase 1 at the tip, and writes what must precede any command.</summary>
+    /// <summary>
+    /// Takes over as the leader: completes all blocks that may have been chosen, wins Paxos phase 1 for the first free slot, and writes the
+    /// blocks that must precede any command, such as a new shard's first block or a change of signing key.
+    /// </summary>
     private async ValueTask BecomeLeaderAsync(CancellationToken cancellationToken)
     {
-        _ahead = null;
+        _lookAhead = null;
         _speculated?.PutBack();
         _speculated = null;
         await _chain.RefillIndexAsync(cancellationToken);
@@ -138,7 +145,8 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
             await RecordErasuresAsync(cancellationToken);
         }
 
-        // After a restore, the chain may lack a seal or an undo that was acknowledged.
+        // The ledger directory is ahead of this chain in the ledger's deletion. A restore can lose an acknowledged step (sealing the ledger
+        // against writes, or undoing that), so write the step again.
         if (_ports.Deletion is { IsDeleted: false } deletion && _chain.State.Stage.Step < deletion.Step)
         {
             var draft = _chain.State.Draft(Now(), _proposer.Self.Value);
@@ -161,7 +169,10 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
         }
     }
 
-    /// <summary>Writes the records that a restore has cut off. A leader that finds them half written repeats all of them.</summary>
+    /// <summary>
+    /// Writes again the entries that record erasures of metadata, where a restore has cut them off the chain. If a leader fails halfway,
+    /// the next leader writes all of them again.
+    /// </summary>
     private async ValueTask RecordErasuresAsync(CancellationToken cancellationToken)
     {
         var records = await UnrecordedErasures.ReadAsync(_acceptors.After(_chain.State), _blocks, cancellationToken);
@@ -175,7 +186,8 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
 
             if (records.Count == 0)
             {
-                // The chain then ends with no record, so that later leaders do not look again.
+                // End with a "time passed" entry. If the chain ended with an erasure's record, later leaders would assume that this work is
+                // unfinished, and repeat it.
                 draft.PassTime();
             }
 
@@ -196,8 +208,9 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
     }
 
     /// <summary>
-    /// Resolves a block in doubt after leader recovery. Its commands are answered if the chain has it, and wait for the next block if it
-    /// can never be chosen. If an acceptor may hide it, it is proposed again, unless its callers were told that the outcome is unknown.
+    /// After a recovery, resolves the block whose proposal had an unknown outcome. If the chain has the block, its callers are answered. If
+    /// it can never be chosen, its commands return to the mailbox. If an acceptor that recovery did not reach may have voted for it, it is
+    /// proposed again, unless its callers were already told that the outcome is unknown.
     /// </summary>
     private async ValueTask ResolveInDoubtAsync(CancellationToken cancellationToken)
     {
@@ -240,7 +253,7 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
                 await WaitAsync(cancellationToken);
                 _chain.Shortage.ThrowIfNoted();
                 await _chain.RefillIndexAsync(cancellationToken);
-                await SitOutPausesAsync(cancellationToken);
+                await WaitWhilePausedAsync(cancellationToken);
                 if (IsSignerDue)
                 {
                     await ChangeSignerAsync(cancellationToken);
@@ -255,7 +268,8 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
             _life.BeginTurn();
             if (await LeadOnceAsync(cancellationToken))
             {
-                // Only completed work shows that the acceptors are healthy: a full disk may still store a promise.
+                // Reset the failure count only after completed work. A successful recovery proves less: a full disk may still store a Paxos
+                // promise.
                 _life.ResetFailures();
             }
             else if (_life.IsDraining)
@@ -266,8 +280,10 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
         }
     }
 
-    /// <summary>Answers an offer to fall asleep. The snapshot comes first, so that a shard stays awake if it fails.</summary>
-    /// <remarks>The offer stays open while a snapshot is written. The loop goes on meanwhile, since the storage may hang.</remarks>
+    /// <summary>Handles a pending request to fall asleep. The shard first saves a snapshot, and stays awake if that fails.</summary>
+    /// <remarks>
+    /// The request stays pending while the snapshot is written. The loop keeps serving meanwhile, since the storage may hang.
+    /// </remarks>
     private async ValueTask ConsiderSleepAsync(CancellationToken cancellationToken)
     {
         if (shard.Sleep is not { } sleep || sleep.FindOffer() is not { } size)
@@ -277,13 +293,13 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
 
         if (size == _chain.State.TreeSize && shard.IsAtRest)
         {
-            if (_snapshotsAt != size && !_chain.IsSavingSnapshot)
+            if (_sleepSnapshotTreeSize != size && !_chain.IsSavingSnapshot)
             {
                 await _chain.BeginLastSnapshotAsync(cancellationToken);
-                _snapshotsAt = size;
+                _sleepSnapshotTreeSize = size;
             }
 
-            if (_snapshotsAt != size || _chain.IsSavingSnapshot)
+            if (_sleepSnapshotTreeSize != size || _chain.IsSavingSnapshot)
             {
                 _ = WakeAfterSnapshotAsync();
                 return;
@@ -301,7 +317,7 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
             }
         }
 
-        _snapshotsAt = null;
+        _sleepSnapshotTreeSize = null;
         sleep.EndOffer();
     }
 
@@ -311,13 +327,16 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
         _mailbox.Wake();
     }
 
-    /// <summary>Ends a drain that has left no block in doubt. After any other end the alarm stays due at once.</summary>
+    /// <summary>
+    /// Completes a graceful shutdown in which every proposal has a known outcome: saves a snapshot and, if the shard is falling asleep,
+    /// replaces its alarm. After any other kind of end the alarm remains, so the ledger is opened again (see <see cref="ShardAlarm"/>).
+    /// </summary>
     private async ValueTask EndCleanlyAsync(CancellationToken cancellationToken)
     {
         _life.EndTurn();
         await _chain.SnapshotAsync(cancellationToken);
 
-        // A later entry may be an event, which the offer has not accounted for.
+        // Fall asleep only if no entry was added since that was decided. A newer entry may be an event that webhooks still have to deliver.
         if (_sleepTreeSize == _chain.State.TreeSize)
         {
             await _proposer.Alarm!.FallAsleepAsync(_chain.State, cancellationToken);
@@ -361,8 +380,11 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
         return TimeSpan.FromTicks(Math.Clamp(wait.Ticks, MinWait.Ticks, MaxWait.Ticks));
     }
 
-    /// <summary>Waits until no pause lasts. Meanwhile it confirms leadership for the reads that need no new block.</summary>
-    private async ValueTask SitOutPausesAsync(CancellationToken cancellationToken)
+    /// <summary>
+    /// Waits while readers have paused the shard (see <see cref="ShardPauses"/>). Meanwhile it still confirms leadership for the reads that
+    /// need no new block.
+    /// </summary>
+    private async ValueTask WaitWhilePausedAsync(CancellationToken cancellationToken)
     {
         while (_pauses.IsPaused && !_life.IsDraining)
         {
@@ -393,7 +415,8 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
     {
         if (why is DeposedException)
         {
-            // The acceptors answer. Catching up with the other leader may take long, and is not a fault of this process.
+            // Stop timing the current block. The acceptors are responding, and catching up with the other leader's blocks may take long,
+            // which must not look as if this process had stalled.
             _life.EndTurn();
         }
 
@@ -411,10 +434,13 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
         }
     }
 
-    /// <summary>The head from which reads go on while writes fail, such as on a full disk; null if reads are refused too.</summary>
+    /// <summary>
+    /// Prepares to keep serving reads while writes fail, such as on a full disk. Returns the block at which reads are served, or null if
+    /// reads must be refused too.
+    /// </summary>
     private ReadOnlyHead? PrepareReadsAfter(Exception failure)
     {
-        // If the acceptors cannot be read either, a quick refusal sends callers to another process.
+        // If the acceptors cannot be read either, refuse reads at once, so that callers try another process.
         if (!_life.IsRecovered || failure is DeposedException or NoQuorumException { IsOfRead: true })
         {
             return null;
@@ -463,7 +489,9 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
 
     private Timestamp Now() => _clock.Read().Time;
 
-    /// <summary>It is information if this process stands by, and otherwise an error.</summary>
+    /// <summary>
+    /// Logs that another process has taken over the shard: as information if this process stands by, and otherwise as an error.
+    /// </summary>
     /// <seealso href="docs/operate/runbooks.md#another-process-has-taken-over"/>
     [LoggerMessage(EventId = 2206, Message = "{Shard} is led by another process now; this one has stopped answering.")]
     private static partial void LogDeposed(ILogger log, LogLevel level, ShardKey shard);
