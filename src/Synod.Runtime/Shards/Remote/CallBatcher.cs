@@ -3,26 +3,31 @@ namespace Synod.Runtime;
 /// <summary>The limits of batched calls.</summary>
 public static class CallBatcher
 {
-    /// <summary>The most commands or ids of a call that is batched. A larger one is worth a message of its own.</summary>
+    /// <summary>
+    /// A call is batched only if it has at most this many commands or ids. A larger call is sent in a message of its own.
+    /// </summary>
     public const int Few = 16;
 
-    /// <summary>The maximum calls in a message. With this limit, a message never has more commands than a block.</summary>
+    /// <summary>
+    /// The maximum number of calls in a message. It ensures that a message never has more commands than fit into a block.
+    /// </summary>
     public const int MaxCalls = Block.MaxEntries / Few;
 
-    /// <summary>A message that takes longer holds up no later one.</summary>
+    /// <summary>How long the next message waits for the response to the previous one. After this time it is sent anyway.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 }
 
 /// <summary>
-/// Lets calls share messages (docs/internals/orleans.md, "Call batching"). A call is sent at once if no message is under way, and otherwise
-/// with the next one. So it is only answered by a message that was sent after it was made.
+/// Combines concurrent calls into one network message (docs/internals/orleans.md, "Call batching"). A call is sent at once if no message is
+/// in flight, and otherwise with the next message. A call never joins a message that was sent before it, so its response is never older
+/// than the call.
 /// </summary>
 /// <param name="send">Sends a message, and returns an answer for each call. Its exception goes to all callers.</param>
-/// <param name="maxCalls">The most calls of a message.</param>
+/// <param name="maxCalls">The maximum number of calls in one message.</param>
 public sealed class CallBatcher<TCall, TAnswer>(
     Func<TCall[], Task<TAnswer[]>> send, TimeProvider time, int maxCalls = CallBatcher.MaxCalls)
 {
-    // An idle shard must not keep the room that a burst of calls needed.
+    // An empty queue with a larger capacity is trimmed, so that an idle shard does not keep the memory that a burst of calls needed.
     private const int MaxIdleCapacity = 128;
 
     private readonly Lock _lock = new();
@@ -31,7 +36,9 @@ public sealed class CallBatcher<TCall, TAnswer>(
     private readonly Queue<Waiting> _waiting = [];
     private bool _isSending;
 
-    /// <summary>Sends a call. One that is cancelled before its message leaves is dropped.</summary>
+    /// <summary>
+    /// Sends a call, and returns its response. A call that is cancelled before its message is sent is left out of the message.
+    /// </summary>
     public async Task<TAnswer> CallAsync(TCall call, CancellationToken cancellationToken)
     {
         var waiting = new Waiting(call, new TaskCompletionSource<TAnswer>(TaskCreationOptions.RunContinuationsAsynchronously));
@@ -56,7 +63,7 @@ public sealed class CallBatcher<TCall, TAnswer>(
     {
         try
         {
-            // Messages belong to no caller: they have no author, trace or request context.
+            // A message serves many callers, so it must not inherit the first caller's identity, trace or request context.
             using var flow = ExecutionContext.SuppressFlow();
             _ = SendAllAsync();
         }
@@ -73,7 +80,7 @@ public sealed class CallBatcher<TCall, TAnswer>(
             await Task.Yield();
             while (TakeMessage() is [_, ..] message)
             {
-                await SendPatientlyAsync(message);
+                await SendAndWaitBrieflyAsync(message);
             }
         }
         catch (OutOfMemoryException e)
@@ -82,7 +89,7 @@ public sealed class CallBatcher<TCall, TAnswer>(
         }
     }
 
-    private async Task SendPatientlyAsync(List<Waiting> message)
+    private async Task SendAndWaitBrieflyAsync(List<Waiting> message)
     {
         try
         {
@@ -90,11 +97,11 @@ public sealed class CallBatcher<TCall, TAnswer>(
         }
         catch (TimeoutException)
         {
-            // Its callers go on waiting for it.
+            // Go on to the next message. The callers of the slow message keep waiting for its response.
         }
     }
 
-    // The flag is cleared first, so that the next call begins to send again even if the rest runs out of memory too.
+    // Clears _isSending first, so that the next call restarts the sending even if this method runs out of memory too.
     private void FailWaiting(Exception failure)
     {
         lock (_lock)

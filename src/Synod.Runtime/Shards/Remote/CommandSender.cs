@@ -1,15 +1,16 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Sends commands to a shard behind the network, and again if a copy gets no answer (docs/internals/orleans.md, "Resent commands").
+/// Sends commands to a remote shard, and sends them again if no response arrives (docs/internals/orleans.md, "Resent commands").
 /// </summary>
 /// <remarks>
-/// A lost copy may still be on its way. So a refusal of a later copy is not a refusal of the command: its outcome is unknown. Each copy has
-/// a time after which the shard does not execute it, and "unknown" is answered only after that time, or after the copy's term. A repeat
-/// then gets a final answer.
+/// An attempt that got no response may have been executed, or may still be in transit. So if a later attempt is refused, the outcome of the
+/// command is unknown. To bound that doubt, each attempt has an expiry, after which the shard does not execute it. The sender reports
+/// "outcome unknown" only once the unanswered attempts have expired, or the term in which their ids were claimed has ended. A client that
+/// then retries gets a final answer.
 /// </remarks>
 /// <param name="shard">The shard, which is asked for its time.</param>
-/// <param name="send">Sends one copy. The result is null if the copy or its answer was lost.</param>
+/// <param name="send">Makes one attempt to send the commands. It returns null if the request or its response was lost.</param>
 /// <param name="options">The timeouts.</param>
 public sealed class CommandSender(
     IShard shard, Func<IReadOnlyList<Command>, Validity, CancellationToken, Task<IReadOnlyList<CommandResult>?>> send,
@@ -17,16 +18,22 @@ public sealed class CommandSender(
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
-    // A shard's time may run at 90% of the steady clock. So an estimate from a reading of this age is at most a second ahead.
+    // How long a reading of the shard's time is used. Ledger time may run at 90% of real time, so an estimate from a reading of this age is
+    // at most one second ahead.
     private static readonly TimeSpan ReadingLifetime = TimeSpan.FromSeconds(10);
 
-    // The shard checks a borrowed reading. So only the drift between two steady clocks limits its age.
+    // How long a time reading from another shard of the same leader process is used. It can be longer than ReadingLifetime, because the
+    // shard verifies such a reading. Only the drift between the two hosts' monotonic clocks limits it.
     private static readonly TimeSpan BorrowedLifetime = TimeSpan.FromMinutes(1);
 
-    // The shard's time may be hours from this node's clock. So it is estimated from a reading plus the steady time since then.
+    // The last reading of the shard's ledger time, which may differ from this host's clock by hours. Expiries are computed from this
+    // reading plus the time that has elapsed since.
     private volatile Reading? _reading;
 
-    /// <summary>Finds the newest time that any shard of the leader's process has sent, and the steady clock at its arrival.</summary>
+    /// <summary>
+    /// Returns the latest ledger time received from any shard in the process that leads this shard, with the local monotonic timestamp of
+    /// its arrival; null if there is none. Using it saves asking this shard for its time.
+    /// </summary>
     public Func<(LeaderTime Reading, long At)?> FindBorrowed { get; init; } = () => null;
 
     /// <inheritdoc cref="IShard.SubmitAsync(IReadOnlyList{Command}, Validity, CancellationToken)"/>
@@ -47,10 +54,11 @@ public sealed class CommandSender(
             }
         }
 
-        // The lost copy has the same term. If that is over, the copy cannot take effect any more.
+        // Wait for the unanswered attempts to expire, unless the shard reports that the term of the commands' id claims has ended. All
+        // attempts carry the same term, so none of them can take effect then.
         if (!results.All(IsTermOver))
         {
-            await OutliveAsync(lost, cancellationToken);
+            await WaitUntilExpiredAsync(lost, cancellationToken);
         }
 
         var unknown = new CommandResult.Failed(new OutcomeUnknownException(
@@ -59,18 +67,18 @@ public sealed class CommandSender(
         return [.. commands.Zip(results, (command, result) => result is CommandResult.Done || IsFinal(command, result) ? result : unknown)];
     }
 
-    /// <summary>True if a lost copy of the command can change nothing after this result.</summary>
+    /// <summary>True if this result is final: an earlier, unanswered attempt of the same command can no longer change anything.</summary>
     private static bool IsFinal(Command command, CommandResult result) => result switch
     {
-        // A change has no id of its own: a late copy could undo the next change.
+        // These updates have no idempotency id, so a delayed attempt could be executed again and overwrite a later update.
         CommandResult.Done => command is not (ChangeAccount or ChangeMetadata or ChangeGrant),
 
-        // The hold has ended permanently.
+        // A refused commit or release means that the prepared leg has ended permanently.
         CommandResult.Refused => command is CommitHold or ReleaseHold,
         _ => false,
     };
 
-    /// <returns>The results of the last copy, and the last lost copy; null if none was lost.</returns>
+    /// <returns>The results of the last attempt, and the latest attempt that got no response (null if every attempt got one).</returns>
     private async ValueTask<(IReadOnlyList<CommandResult> Results, Copy? Lost)> SendUntilAnsweredAsync(
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
     {
@@ -98,12 +106,12 @@ public sealed class CommandSender(
             {
                 lost = copy with { Earlier = lost };
             }
-            else if (results.Count == 0 || !results.All(result => IsWorthAnotherCopy(result, lost)))
+            else if (results.Count == 0 || !results.All(result => IsWorthResending(result, lost)))
             {
                 return (results, lost);
             }
 
-            // The shard's time may have jumped ahead, or another process may lead it next.
+            // Read the shard's time anew for the next attempt: it may have jumped ahead, or the shard may move to another process.
             _reading = null;
             if (time.GetElapsedTime(start) > options.SubmitTimeout)
             {
@@ -111,7 +119,8 @@ public sealed class CommandSender(
                 return (AllFailed(commands, new UnavailableException(UnavailableReason.Starting, why)), lost);
             }
 
-            // A refused estimate needs no pause: the next copy has the shard's own time.
+            // Pause before the next attempt, unless the shard refused an attempt whose expiry came from another shard's time. The next
+            // attempt uses the shard's own time, so it can follow at once.
             if (copy.Borrowed is null || results is null)
             {
                 await Task.Delay(Pause, time, cancellationToken);
@@ -119,15 +128,19 @@ public sealed class CommandSender(
         }
     }
 
-    /// <summary>True if a home has not executed a command, since its id was claimed in an older term.</summary>
+    /// <summary>
+    /// True if the coordinator shard did not execute a command because its transaction id was claimed in an earlier term of the register of
+    /// ids (docs/internals/cross-shard.md, "Unique ids").
+    /// </summary>
     internal static bool IsTermOver(CommandResult result) =>
         result is CommandResult.Failed { Why: UnavailableException { Reason: UnavailableReason.TermOver } };
 
-    private bool IsWorthAnotherCopy(CommandResult result, Copy? lost) =>
+    private bool IsWorthResending(CommandResult result, Copy? lost) =>
         result is CommandResult.Failed { Why: UnavailableException why }
         && (why.Reason is UnavailableReason.Draining or UnavailableReason.TooLate || MayClearUp(why, lost));
 
-    // "Unknown" would have to wait for the lost copy anyway. A link that heals meanwhile brings a better answer.
+    // True if the shard is worth retrying because an unanswered attempt has not expired yet. "Outcome unknown" could not be reported before
+    // that expiry anyway, and if the connection recovers meanwhile, the caller may get a definite result.
     private bool MayClearUp(UnavailableException why, Copy? lost) =>
         why.Reason == UnavailableReason.NoQuorum && lost is not null && time.GetElapsedTime(lost.SentAt) < options.CommandLifetime;
 
@@ -165,8 +178,8 @@ public sealed class CommandSender(
         return new Copy(Timestamp.From(reading.Time.ToDateTimeOffset() + time.GetElapsedTime(reading.At, now) + lifetime), now);
     }
 
-    /// <summary>Waits until neither a copy nor those that were lost before it can take effect any more.</summary>
-    private async Task OutliveAsync(Copy copy, CancellationToken cancellationToken)
+    /// <summary>Waits until an unanswered attempt, and all unanswered attempts before it, can no longer take effect.</summary>
+    private async Task WaitUntilExpiredAsync(Copy copy, CancellationToken cancellationToken)
     {
         var left = options.CommandLifetime - time.GetElapsedTime(copy.SentAt);
         if (left > TimeSpan.Zero)
@@ -174,7 +187,7 @@ public sealed class CommandSender(
             await Task.Delay(left, time, cancellationToken);
         }
 
-        // The directory's refusals are final anyway.
+        // The ledger directory's refusals are final in any case, so it needs no block that confirms the expiry.
         if (shard.Key == ShardKey.Directory)
         {
             return;
@@ -184,33 +197,37 @@ public sealed class CommandSender(
         {
             try
             {
-                // A block of that time binds every later leader, whatever its clock shows.
+                // Once a block at or after the expiry is chosen, no later leader can execute the attempt, even if its clock is behind.
                 await shard.ReachAsync(expiry, cancellationToken);
                 return;
             }
             catch (NotYetException)
             {
-                // This expiry is from another clock, such as a borrowed one that the shard refuses. The others must still pass.
+                // This expiry is far in the shard's future, so it came from another clock, such as another shard's time that this shard
+                // rejects. Go on with the next earlier expiry, which must still pass.
             }
             catch (UnavailableException)
             {
-                // The copy's expiry then depends on the next leader's clock. The answer is "unknown" either way.
+                // Without such a block, the next leader's clock decides when the attempt expires. The caller gets "outcome unknown" either
+                // way.
                 return;
             }
         }
     }
 
+    /// <summary>A reading of the shard's ledger time.</summary>
     /// <param name="Time">The shard's time.</param>
-    /// <param name="At">The steady clock when that was read.</param>
+    /// <param name="At">The local monotonic timestamp at which the shard's time was read.</param>
     private sealed record Reading(Timestamp Time, long At);
 
-    /// <param name="NotAfter">The latest time of a block that may have it.</param>
-    /// <param name="SentAt">The steady clock when it was sent.</param>
+    /// <summary>One attempt to send the commands.</summary>
+    /// <param name="NotAfter">The attempt's expiry: the shard executes it only in a block with this ledger time or an earlier one.</param>
+    /// <param name="SentAt">The local monotonic timestamp at which the attempt was sent.</param>
     private sealed record Copy(Timestamp NotAfter, long SentAt)
     {
         public LeaderTime? Borrowed { get; init; }
 
-        /// <summary>The copy that was lost before this one.</summary>
+        /// <summary>The previous attempt that got no response; null if there is none.</summary>
         public Copy? Earlier { get; init; }
 
         public IEnumerable<Timestamp> Expiries => (Earlier?.Expiries ?? []).Append(NotAfter);
