@@ -4,14 +4,17 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Collects cosignatures for a shard that this process leads (docs/operate/witnesses.md, "Monitor witnesses"). It only reads the shard, so
-/// no write waits for it. Its loop changes the state; any thread reads the volatile fields.
+/// Collects cosignatures for a shard that this process leads (docs/operate/witnesses.md, "Monitor witnesses"). Witnesses are independent
+/// servers that cosign only one history of a shard, so a quorum of them protects clients against a forked chain. The collector works in
+/// rounds: it offers one checkpoint to all witnesses, and keeps the newest checkpoint that a quorum has cosigned. It only reads the shard,
+/// so no write waits for it. Only its own loop changes its state; any thread may read the volatile fields.
 /// </summary>
 internal sealed partial class WitnessCollector(ShardReads shard, IWitnesses port, ILogger log)
 {
     private const long Never = long.MinValue;
 
-    // The time between rounds, and the longest pause after a witness's failure: in general, and while a receipt waits.
+    // Period is the usual time between two checkpoints offered to the witnesses, and the longest pause after a witness has failed. While a
+    // request for a receipt waits for cosignatures, Pace and UrgentPause replace it for these two purposes.
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Pace = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan UrgentPause = TimeSpan.FromSeconds(4);
@@ -25,21 +28,22 @@ internal sealed partial class WitnessCollector(ShardReads shard, IWitnesses port
     private WitnessRound? _round;
     private Trouble? _policyTrouble;
 
-    // Null while the policy does not list the shard.
+    // One client for each witness that has an address; null while the witness policy does not list this shard.
     private volatile WitnessLink[]? _links;
     private volatile WitnessRound? _witnessed;
     private volatile Trouble[] _troubles = [];
     private volatile bool _hasPolicy;
     private long _behindSince = Never;
 
-    // Waiting receipts wake the loop, and the loop tells them of a new quorum, a new policy or its end.
+    // _waiting counts the requests for receipts that wait for cosignatures. They set _wake to wake the loop. The loop signals them when a
+    // checkpoint reaches a quorum, when the policy changes, and when it ends.
     private int _waiting;
     private Signal _wake = new();
-    private Signal _news = new();
+    private Signal _progress = new();
 
     public IEnumerable<Trouble> Troubles => [.. Trouble.Of(BackgroundWork.Witnesses, port.Trouble), .. _failures.Troubles, .. _troubles];
 
-    /// <summary>For how long this leader has had entries without a quorum.</summary>
+    /// <summary>How long this leader has had entries that no quorum of witnesses has cosigned; zero if there are none.</summary>
     public TimeSpan Unwitnessed
     {
         get
@@ -49,10 +53,12 @@ internal sealed partial class WitnessCollector(ShardReads shard, IWitnesses port
         }
     }
 
-    /// <summary>True if the newest entry lacks a quorum, or the policy has not been read yet.</summary>
+    /// <summary>True if no quorum of witnesses has cosigned the newest entry, or the witness policy has not been read yet.</summary>
     public bool IsBehind => !_hasPolicy || (_links is not null && _witnessed?.Size != TreeSize);
 
-    /// <summary>How far the witnesses are, for the status; null if the policy does not list the shard.</summary>
+    /// <summary>
+    /// A status line that says how many entries are cosigned, and by whom; null if the witness policy does not list the shard.
+    /// </summary>
     public string? Summary
     {
         get
@@ -75,14 +81,17 @@ internal sealed partial class WitnessCollector(ShardReads shard, IWitnesses port
 
     private ulong TreeSize => shard.Observe(state => state.TreeSize);
 
-    /// <summary>Waits for a checkpoint with a quorum that covers an entry; null if the policy does not list the shard.</summary>
-    /// <exception cref="UnavailableException">None comes in time, or the shard does not answer.</exception>
+    /// <summary>
+    /// Waits until a quorum of witnesses has cosigned a checkpoint that includes the entry at <paramref name="position"/>. Returns null if
+    /// the witness policy does not list the shard.
+    /// </summary>
+    /// <exception cref="UnavailableException">No such checkpoint is cosigned in time, or the shard is unavailable.</exception>
     public async ValueTask<WitnessRound?> CoverAsync(ulong position, CancellationToken cancellationToken)
     {
         var start = port.Time.GetTimestamp();
         while (true)
         {
-            var news = Volatile.Read(ref _news);
+            var news = Volatile.Read(ref _progress);
             var policy = port.Policy;
             await shard.ReadyAsync(position < TreeSize ? ReadConsistency.Local : ReadConsistency.Strong, cancellationToken);
             if (!policy.Origins.Contains(shard.Read(state => state.Signers.Newest!.Origin)))
@@ -115,7 +124,7 @@ internal sealed partial class WitnessCollector(ShardReads shard, IWitnesses port
         }
     }
 
-    /// <summary>Collects until the shard's loop has ended. It never throws.</summary>
+    /// <summary>Collects cosignatures until the shard's loop has ended. It never throws.</summary>
     public async Task RunAsync(Task shardLoop)
     {
         using var stop = new CancellationTokenSource();
@@ -130,7 +139,7 @@ internal sealed partial class WitnessCollector(ShardReads shard, IWitnesses port
         stop.Cancel();
         Announce();
 
-        // The calls read the index, which the host closes next. Their results do not matter any more.
+        // Wait for the running witness requests, since they read the index, which the host closes next. Their results no longer matter.
         await Task.WhenAny(Task.WhenAll(_calls.Select(call => call.Answer)));
     }
 
@@ -190,7 +199,8 @@ internal sealed partial class WitnessCollector(ShardReads shard, IWitnesses port
         }
     }
 
-    // A new signing key begins a new round. A new policy does not: most changes only list another ledger.
+    // Applies the current witness policy and signing key. A new key discards the checkpoint that is being offered. A new policy keeps it,
+    // with the cosignatures that still count, since most policy changes only add another ledger.
     private WitnessPolicy Adopt()
     {
         var policy = port.Policy;
@@ -211,7 +221,7 @@ internal sealed partial class WitnessCollector(ShardReads shard, IWitnesses port
         return policy;
     }
 
-    /// <summary>A link to each witness that has an address. Existing links are kept.</summary>
+    /// <summary>Returns a client for each witness that has an address, reusing the existing clients.</summary>
     private WitnessLink[] LinksFor(WitnessPolicy policy) =>
     [
         .. policy.Witnesses.Where(witness => witness.Address is not null)
@@ -240,7 +250,8 @@ internal sealed partial class WitnessCollector(ShardReads shard, IWitnesses port
 
     private async Task<TimeSpan> OfferAsync(WitnessPolicy policy, WitnessLink[] links, CancellationToken stop)
     {
-        // A quorum must cosign the same checkpoint. So a round that may still get one is not replaced early, however slow it is.
+        // All witnesses of a quorum must cosign the same checkpoint. So even while a receipt waits, a checkpoint that may still reach a
+        // quorum is not replaced early, however slow the witnesses are.
         var isUrgent = Volatile.Read(ref _waiting) > 0;
         var pace = isUrgent && (_round?.HasQuorum == true || _calls.Count == 0) ? Pace : Period;
         var age = _round is null ? default : port.Time.GetElapsedTime(_round.Began);
@@ -278,14 +289,14 @@ internal sealed partial class WitnessCollector(ShardReads shard, IWitnesses port
 
     private void Wake() => Volatile.Read(ref _wake).Set();
 
-    private void Announce() => Interlocked.Exchange(ref _news, new Signal()).Set();
+    private void Announce() => Interlocked.Exchange(ref _progress, new Signal()).Set();
 
     /// <summary>A witness does not cosign, or the policy does not match the log.</summary>
     /// <seealso href="docs/operate/witnesses.md#monitor-witnesses"/>
     [LoggerMessage(EventId = 2710, Level = LogLevel.Warning, Message = "{Trouble}")]
     private static partial void LogTrouble(ILogger log, string trouble, ShardKey Shard);
 
-    /// <summary>Fires once. All waiters share its task, so a wait that is given up leaves nothing behind.</summary>
+    /// <summary>A one-time signal. All waiters share one task, so a waiter that gives up leaks no continuation.</summary>
     private sealed class Signal
     {
         private readonly TaskCompletionSource _source = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -4,17 +4,20 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>The client of C2SP tlog-witness for one shard and one witness. It makes one request at a time.</summary>
+/// <summary>
+/// Asks one witness to cosign one shard's checkpoints, by the C2SP tlog-witness protocol. It makes one request at a time.
+/// </summary>
 internal sealed class WitnessLink(Witness witness, ShardReads shard, IWitnesses port)
 {
     private const int MaxQuote = 200;
 
     private static readonly TimeSpan Slow = TimeSpan.FromSeconds(2);
 
-    // A witness that has lost its state cosigns again at once. The warning stays this long, so that an operator sees it.
-    private static readonly TimeSpan LossShown = TimeSpan.FromHours(1);
+    // How long the warning about a witness that has lost its state is shown. Such a witness cosigns again at once, so an operator would
+    // otherwise never see the warning.
+    private static readonly TimeSpan LossWarningDuration = TimeSpan.FromHours(1);
 
-    // The size that the witness has reported last, and the size that it has cosigned last.
+    // The tree size (number of entries) that the witness last reported, and the tree size that it last cosigned.
     private ulong _size;
     private ulong _cosigned;
     private int _failures;
@@ -26,16 +29,22 @@ internal sealed class WitnessLink(Witness witness, ShardReads shard, IWitnesses 
     public Witness Witness => witness;
 
     public IEnumerable<Trouble> Troubles =>
-        new[] { _failure, port.Time.GetElapsedTime(_lossAt) < LossShown ? _loss : null }.OfType<Trouble>();
+        new[] { _failure, port.Time.GetElapsedTime(_lossAt) < LossWarningDuration ? _loss : null }.OfType<Trouble>();
 
-    /// <summary>A sentence if its last cosignature came late; otherwise empty.</summary>
+    /// <summary>A sentence for the status if the witness was slow to give its last cosignature; otherwise empty.</summary>
     public string Slowness { get; private set; } = "";
 
-    /// <summary>False during the pause after a failure, which doubles from a second up to a limit.</summary>
+    /// <summary>
+    /// True if the witness may be asked now. After a failure there is a backoff, which starts at one second and doubles up to
+    /// <paramref name="maxPause"/>.
+    /// </summary>
     public bool IsDue(TimeSpan maxPause) => _failures == 0
         || port.Time.GetElapsedTime(_askedAt).TotalSeconds >= Math.Min(Math.Pow(2, _failures - 1), maxPause.TotalSeconds);
 
-    /// <summary>Asks for a cosignature, and verifies it; null if there is none. Only failures of the shard are thrown.</summary>
+    /// <summary>
+    /// Asks the witness for a cosignature, and verifies it. Returns null if the witness gives no valid one. It throws only if reading the
+    /// shard fails.
+    /// </summary>
     public async Task<NoteSignature?> AskAsync(WitnessRound round, CancellationToken stop)
     {
         _askedAt = port.Time.GetTimestamp();
@@ -119,7 +128,8 @@ internal sealed class WitnessLink(Witness witness, ShardReads shard, IWitnesses 
             HttpStatusCode.NotFound => $"does not know the log {origin}, or its URL is wrong. {register}",
             HttpStatusCode.Forbidden => $"knows none of the keys that sign {origin}. {register}",
 
-            // Older versions of the protocol report another root of the same size as a conflict, with that size or with no body.
+            // The witness has a different root hash for the same tree size. Older versions of the protocol report that as 409 Conflict,
+            // with that size as the body or with no body.
             var status when status == HttpStatusCode.UnprocessableEntity || SizeIn(answer) == _size
                 || (status == HttpStatusCode.Conflict && answer.Body.Length == 0) =>
                 $"has another tree of {origin}. {Fork}",

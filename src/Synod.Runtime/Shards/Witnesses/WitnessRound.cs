@@ -3,9 +3,9 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>A checkpoint that is offered to the witnesses, and their cosignatures so far. Only its collector's loop changes it.</summary>
-/// <param name="policy">The policy that it is to satisfy.</param>
+/// <param name="policy">The witness policy, which says whose cosignatures make a quorum.</param>
 /// <param name="offered">The checkpoint, with the log's own signatures.</param>
-/// <param name="began">The timestamp at which it was signed.</param>
+/// <param name="began">The monotonic timestamp at which the checkpoint was signed.</param>
 internal sealed class WitnessRound(WitnessPolicy policy, SignedNote offered, long began)
 {
     private volatile (Witness Witness, NoteSignature Line)[] _lines = [];
@@ -28,7 +28,7 @@ internal sealed class WitnessRound(WitnessPolicy policy, SignedNote offered, lon
     /// <summary>The checkpoint with all signatures.</summary>
     public SignedNote Note => new(offered.Text, [.. offered.Signatures, .. _lines.Select(one => one.Line)]);
 
-    /// <summary>A copy for another policy, with the cosignatures that still count.</summary>
+    /// <summary>Returns a copy of this round for another witness policy, with only the cosignatures of witnesses that it lists.</summary>
     public WitnessRound Under(WitnessPolicy next) =>
         new(next, offered, began) { _lines = Array.FindAll(_lines, one => next.Witnesses.Contains(one.Witness)) };
 
