@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Synod.Runtime;
 
-/// <summary>Checks a state that only a bug can break.</summary>
+/// <summary>Asserts conditions that can be false only if the program has a bug.</summary>
 internal static class Invariant
 {
     /// <param name="holds">True unless there is a bug.</param>

@@ -1,7 +1,7 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Records that a chain has run out of memory. Its state or its index may then have half a block, so neither is used again
+/// Records that a shard has run out of memory. A block may then be only half applied to its state or its index, so neither is used again
 /// (docs/internals/out-of-memory.md). Any thread may use it.
 /// </summary>
 internal sealed class MemoryShortage(LedgerName ledger)
@@ -10,14 +10,19 @@ internal sealed class MemoryShortage(LedgerName ledger)
 
     private Exception? _cause;
 
-    /// <summary>The first failure; null while there is none.</summary>
+    /// <summary>The first out-of-memory failure that was recorded; null if there is none.</summary>
     public Exception? Cause => Volatile.Read(ref _cause);
 
-    /// <summary>Wakes the chain's loop after the first failure. It may be called under the locks of the chain and the index.</summary>
+    /// <summary>
+    /// A callback that wakes the shard's loop when the first failure is recorded. It may be called while the locks of the chain and the
+    /// index are held.
+    /// </summary>
     public Action? Wake { get; set; }
 
-    /// <summary>True for a full heap, also inside another exception, such as that of a parallel loop.</summary>
-    /// <remarks>The runtime never repeats a type's initializer, so only a restart mends its failure.</remarks>
+    /// <summary>
+    /// True if the exception is an <see cref="OutOfMemoryException"/> or wraps one, as the exception of a parallel loop does.
+    /// </summary>
+    /// <remarks>A failed type initializer does not count: .NET never runs it again, so only a restart of the process helps.</remarks>
     public static bool HasCaused(Exception? failure) => failure switch
     {
         null or TypeInitializationException => false,
@@ -26,10 +31,10 @@ internal sealed class MemoryShortage(LedgerName ledger)
     };
 
     /// <summary>
-    /// Runs a loop, and starts it again after it has run out of memory. Even the wait between two rounds allocates, so a loop cannot
-    /// survive a full heap by catching the failures of its rounds.
+    /// Runs a background loop, and restarts it whenever it runs out of memory. Catching exceptions inside the loop's body is not enough,
+    /// since even the wait between two iterations allocates.
     /// </summary>
-    /// <param name="loop">A loop that may begin again after any of its steps.</param>
+    /// <param name="loop">The loop. It must be safe to restart after a failure at any point.</param>
     /// <param name="time">Times the pause before the next start.</param>
     public static async Task OutlastAsync(Func<Task> loop, TimeProvider time)
     {
@@ -53,7 +58,7 @@ internal sealed class MemoryShortage(LedgerName ledger)
         }
     }
 
-    /// <summary>Notes a failure, unless one is noted already. The note itself needs no memory.</summary>
+    /// <summary>Records an out-of-memory failure, unless one is recorded already. Recording it allocates nothing.</summary>
     public void Note(Exception cause)
     {
         if (Interlocked.CompareExchange(ref _cause, cause, null) is null)
@@ -62,7 +67,7 @@ internal sealed class MemoryShortage(LedgerName ledger)
         }
     }
 
-    /// <exception cref="UnavailableException">A failure is noted.</exception>
+    /// <exception cref="UnavailableException">The shard has run out of memory.</exception>
     public void ThrowIfNoted()
     {
         if (Cause is not null)
@@ -71,7 +76,7 @@ internal sealed class MemoryShortage(LedgerName ledger)
         }
     }
 
-    /// <summary>The answer to a caller after a failure. Clients retry it.</summary>
+    /// <summary>Creates the exception that callers get after the shard has run out of memory. Clients retry after it.</summary>
     public UnavailableException NewRefusal() => new(
         UnavailableReason.Starting, $"The ledger '{ledger}' ran out of memory in this process, and opens again as soon as there is room.",
         Cause);

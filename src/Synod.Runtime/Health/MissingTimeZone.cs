@@ -2,7 +2,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Synod.Runtime;
 
-/// <summary>Warns of a ledger whose time zone this machine lacks. Its debit limits would otherwise fail without notice at midnight.</summary>
+/// <summary>
+/// Warns that this host does not know a ledger's time zone. Without the warning, the problem would first show at midnight, when the
+/// ledger's debit limits cannot begin a new day.
+/// </summary>
 internal static partial class MissingTimeZone
 {
     /// <summary>The remedy, for every message about a missing zone.</summary>

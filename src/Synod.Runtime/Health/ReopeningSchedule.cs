@@ -9,23 +9,26 @@ namespace Synod.Runtime;
 /// <param name="entropy">Spreads the pauses, so that shards that have failed together do not load together.</param>
 internal sealed class ReopeningSchedule(StateMemory? memory, TimeProvider time, IEntropy entropy)
 {
-    // Each failure in a row asks for a quarter more room, up to twice the estimate. The estimate may be too low.
+    // The estimate of the state's size may be too low. So each further consecutive failure requires 25% more free memory before the next
+    // load, up to twice the estimate.
     private const double RoomPerFailure = 0.25;
     private const double MaxRoomFactor = 2;
 
-    // A pause is random, between its base and twice that. So a shard returns within a minute of its memory.
+    // The bounds of the base pause, which doubles each time. The actual pause is 1 to 2 times the base, at random. So a shard reloads
+    // within a minute after memory has become free.
     private static readonly TimeSpan MinPause = TimeSpan.FromSeconds(0.5);
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(16);
 
-    // The estimate may also be too high, so after this time a load begins without room. It stops itself before the heap is full.
-    private static readonly TimeSpan MinPatience = TimeSpan.FromMinutes(5);
-    private static readonly TimeSpan MaxPatience = TimeSpan.FromHours(1);
+    // The estimate of the state's size may be too high. So after a wait, which doubles within these bounds, a load is tried even though
+    // memory seems short. Such a load aborts itself before the heap is full.
+    private static readonly TimeSpan MinForcedLoadDelay = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan MaxForcedLoadDelay = TimeSpan.FromHours(1);
 
-    // A shard that has answered for this long starts with the shortest pause again.
+    // If a shard has been available for this long, its next failure starts the backoff from the beginning.
     private static readonly TimeSpan Stable = TimeSpan.FromMinutes(1);
 
     private TimeSpan _basePause = MinPause;
-    private TimeSpan _patience = MinPatience;
+    private TimeSpan _forcedLoadDelay = MinForcedLoadDelay;
     private TimeSpan _pause;
     private long _pausedAt;
     private long _failedAt;
@@ -39,14 +42,14 @@ internal sealed class ReopeningSchedule(StateMemory? memory, TimeProvider time, 
 
     private long NeededBytes => (long)(_stateBytes * Math.Min(MaxRoomFactor, 1 + (RoomPerFailure * (_failures - 1))));
 
-    /// <summary>Begins a pause.</summary>
+    /// <summary>Records that the shard has run out of memory, and begins the pause before the next load.</summary>
     /// <param name="stateBytes">The size that the dropped state had reached.</param>
     public void NoteFailure(long stateBytes)
     {
         if (_loadedAt is { } loadedAt && time.GetElapsedTime(loadedAt) >= Stable)
         {
             _basePause = MinPause;
-            _patience = MinPatience;
+            _forcedLoadDelay = MinForcedLoadDelay;
             _stateBytes = 0;
             _failures = 0;
         }
@@ -59,10 +62,13 @@ internal sealed class ReopeningSchedule(StateMemory? memory, TimeProvider time, 
         BeginPause();
     }
 
-    /// <summary>Waits for at least the room for a state of this size, such as that of all shards that are loaded together.</summary>
+    /// <summary>
+    /// Makes the next load wait for enough free memory for a state of at least this size. A read replica passes the total of all shards
+    /// that it loads together.
+    /// </summary>
     public void RaiseStateBytes(long stateBytes) => _stateBytes = Math.Max(_stateBytes, stateBytes);
 
-    /// <summary>Notes that the shard is whole again.</summary>
+    /// <summary>Records that the shard is completely loaded again.</summary>
     public void NoteLoaded() => _loadedAt ??= time.GetTimestamp();
 
     /// <summary>True if the shard may be loaded now. Otherwise ask again after <see cref="Wait"/>.</summary>
@@ -78,9 +84,9 @@ internal sealed class ReopeningSchedule(StateMemory? memory, TimeProvider time, 
             return true;
         }
 
-        if (time.GetElapsedTime(_failedAt) >= _patience)
+        if (time.GetElapsedTime(_failedAt) >= _forcedLoadDelay)
         {
-            _patience = Doubled(_patience, MaxPatience);
+            _forcedLoadDelay = Doubled(_forcedLoadDelay, MaxForcedLoadDelay);
             return true;
         }
 

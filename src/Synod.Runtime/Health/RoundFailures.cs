@@ -2,12 +2,15 @@ using Microsoft.Extensions.Logging;
 
 namespace Synod.Runtime;
 
-/// <summary>The background work that has failed in its last round, by keys of the caller's choice. Any thread may use it.</summary>
+/// <summary>
+/// Tracks which background tasks failed in their latest run, for the status and the log. The caller chooses a key for each task. Any thread
+/// may use it.
+/// </summary>
 /// <remarks>
-/// A failure is logged when it begins: an outage as a warning, and any other exception as critical, with its stack. That fails a
-/// simulation, even if the next round succeeds.
+/// Only the first of consecutive failures is logged: an outage as a warning, and any other exception as critical, with its stack trace. A
+/// critical log entry fails a simulation test, even if the task's next run succeeds.
 /// </remarks>
-/// <param name="shard">The shard that all of the work is for, which the log names; null if there is none.</param>
+/// <param name="shard">The shard that all these tasks work for, to be named in the log; null if they belong to no single shard.</param>
 internal sealed partial class RoundFailures(ILogger log, ShardKey? shard = null)
 {
     private readonly Lock _lock = new();
@@ -27,15 +30,20 @@ internal sealed partial class RoundFailures(ILogger log, ShardKey? shard = null)
         }
     }
 
-    /// <summary>True for a failure that a correct program can meet: a store or a process is away, slow, closed, or refuses.</summary>
-    /// <remarks>So is a full heap, which the application's own memory may cause.</remarks>
+    /// <summary>
+    /// True for a failure that is not a bug: a store or another process is unreachable, slow or closed, or refuses a request.
+    /// </summary>
+    /// <remarks>Running out of memory counts as an outage too, since the host application may have filled the heap.</remarks>
     public static bool IsOutage(Exception failure) => MemoryShortage.HasCaused(failure) || failure
         is StoreException or NoQuorumException or SourceException or IOException or UnauthorizedAccessException
         or UnavailableException or OutcomeUnknownException or TimeoutException or OperationCanceledException or ObjectDisposedException
         or UpgradeIncompleteException or AcceptorChangeException or MachineRefusedException or RefusedException or LedgerNotFoundException;
 
-    /// <summary>Keeps a failure until <see cref="Clear"/>. The first bug is logged even during an outage.</summary>
-    /// <param name="key">Identifies the work. If it is the name of a ledger, the log has that as a property.</param>
+    /// <summary>
+    /// Records a task's failure until <see cref="Clear"/> is called. The first unexpected exception is logged even if the task was already
+    /// failing because of an outage.
+    /// </summary>
+    /// <param name="key">Identifies the task. If it is a <see cref="LedgerName"/>, the log entry gets it as a property.</param>
     /// <param name="cause">The exception, if there was one.</param>
     public void Report(object key, Trouble trouble, Exception? cause = null)
     {
@@ -56,7 +64,7 @@ internal sealed partial class RoundFailures(ILogger log, ShardKey? shard = null)
         }
     }
 
-    /// <summary>Notes that a round has succeeded.</summary>
+    /// <summary>Records that the task's latest run has succeeded.</summary>
     public void Clear(object key)
     {
         lock (_lock)
@@ -65,7 +73,7 @@ internal sealed partial class RoundFailures(ILogger log, ShardKey? shard = null)
         }
     }
 
-    /// <summary>True if the last round has failed.</summary>
+    /// <summary>True if the task's latest run has failed.</summary>
     public bool Has(object key)
     {
         lock (_lock)

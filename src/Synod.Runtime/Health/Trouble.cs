@@ -3,43 +3,43 @@ namespace Synod.Runtime;
 /// <summary>The work that a process does in the background (docs/operate/monitoring.md, "Background tasks").</summary>
 public enum BackgroundWork
 {
-    /// <summary>Writing damaged and missing votes anew.</summary>
+    /// <summary>Repair: rewriting an acceptor's damaged or missing votes from the other acceptors.</summary>
     Mending,
 
-    /// <summary>The weekly check of all records.</summary>
+    /// <summary>The scrub: the weekly verification of all stored votes.</summary>
     Check,
 
     /// <summary>A change of the acceptors.</summary>
     Change,
 
-    /// <summary>Looking for retired acceptors.</summary>
+    /// <summary>Tracking the acceptors that were replaced but may still hold data, which erasures must reach.</summary>
     Retired,
 
     /// <summary>Saving snapshots.</summary>
     Snapshots,
 
-    /// <summary>Keeping the newest checkpoints beside the votes.</summary>
+    /// <summary>Saving each shard's newest signed checkpoint in the store.</summary>
     Checkpoints,
 
-    /// <summary>Resolving the holds of transactions across shards.</summary>
+    /// <summary>Committing or releasing the prepared legs of cross-shard transactions.</summary>
     Holds,
 
-    /// <summary>Copying blocks: a read replica from its sources, or a silo of the shards that it stands by for.</summary>
+    /// <summary>Replicating blocks, either to a read replica or to a standby silo.</summary>
     Following,
 
     /// <summary>Staying connected to the other members of a consortium.</summary>
     Members,
 
-    /// <summary>Reloading the keys of callers.</summary>
+    /// <summary>Reloading the API keys.</summary>
     Keys,
 
-    /// <summary>Fetching the keys of the provider of tokens.</summary>
+    /// <summary>Fetching the identity provider's public keys, which verify bearer tokens.</summary>
     Tokens,
 
     /// <summary>Asking the read replicas whether another store has taken this one's place.</summary>
     Fencing,
 
-    /// <summary>Collecting cosignatures, or giving them as a read replica.</summary>
+    /// <summary>Collecting cosignatures from witnesses, or cosigning checkpoints on a read replica that acts as a witness.</summary>
     Witnesses,
 
     /// <summary>Completing the deletion of a ledger, and purging it.</summary>
@@ -48,10 +48,10 @@ public enum BackgroundWork
     /// <summary>The runs of <c>synod backup</c>: saving the keys, and removing erased data.</summary>
     Backup,
 
-    /// <summary>Waking the ledgers whose work is due, and the sweep over all ledgers.</summary>
+    /// <summary>Waking sleeping ledgers: those whose timed work is due, and all of them once in a sweep, such as after a restore.</summary>
     Sleep,
 
-    /// <summary>Posting lapses and scheduled transactions, and expiring pending ones.</summary>
+    /// <summary>Timed work: expiring grants and pending transactions, and posting scheduled transactions.</summary>
     Expiry,
 
     /// <summary>Sampling the free disk space, the age of the backup, and the state of the index.</summary>
@@ -63,19 +63,22 @@ public enum BackgroundWork
     /// <summary>Delivering events to the grains of an application.</summary>
     Subscriptions,
 
-    /// <summary>Ending the days of ledgers, which needs their time zones.</summary>
+    /// <summary>Beginning each new calendar day of a ledger, for which the host must know the ledger's time zone.</summary>
     TimeZones,
 }
 
-/// <summary>Work in the background that fails now.</summary>
-/// <param name="Work">The work.</param>
+/// <summary>A health warning: a background task is failing now.</summary>
+/// <param name="Work">The task that is failing.</param>
 /// <param name="Text">What is wrong, in sentences for an operator.</param>
 public sealed record Trouble(BackgroundWork Work, string Text)
 {
-    /// <summary>Tells apart troubles of one work that must not hide each other; the same in all shards.</summary>
+    /// <summary>
+    /// A key for the kind of failure, which is the same in every shard. The status merges warnings that have the same task and cause, so
+    /// different causes keep one warning from hiding another.
+    /// </summary>
     internal string? Cause { get; init; }
 
-    /// <summary>A trouble for each text that is not null.</summary>
+    /// <summary>Creates a warning for each text that is not null.</summary>
     public static IEnumerable<Trouble> Of(BackgroundWork work, params IEnumerable<string?> texts) =>
         texts.OfType<string>().Select(text => new Trouble(work, text));
 }

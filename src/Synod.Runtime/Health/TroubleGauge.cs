@@ -2,7 +2,10 @@ using System.Diagnostics.Metrics;
 
 namespace Synod.Runtime;
 
-/// <summary>The gauge of the work in the background, under the name <see cref="ShardTracing.Name"/>.</summary>
+/// <summary>
+/// Publishes the metric <c>synod.background.trouble</c>, which is 1 for each background task that is failing and 0 for the others. Its
+/// meter has the name <see cref="ShardTracing.Name"/>.
+/// </summary>
 public sealed class TroubleGauge : IDisposable
 {
     private static readonly BackgroundWork[] WithOwnGauge =
@@ -10,15 +13,15 @@ public sealed class TroubleGauge : IDisposable
 
     private readonly Meter _meter = new(ShardTracing.Name);
 
-    /// <summary>Reports on the work of a process's ledgers, until it is disposed of.</summary>
-    /// <param name="read">Returns the troubles that there are now.</param>
+    /// <summary>Publishes the gauge for all background tasks of a process's ledgers, until it is disposed of.</summary>
+    /// <param name="read">Returns the current health warnings.</param>
     public TroubleGauge(Func<IReadOnlyList<Trouble>> read)
         : this([.. Enum.GetValues<BackgroundWork>().Except(WithOwnGauge)], read)
     {
     }
 
-    /// <summary>Reports on one work, until it is disposed of.</summary>
-    /// <param name="read">Returns what is wrong with it now; null for nothing.</param>
+    /// <summary>Publishes the gauge for a single background task, until it is disposed of.</summary>
+    /// <param name="read">Returns why the task is failing now, or null if it is healthy.</param>
     public TroubleGauge(BackgroundWork work, Func<string?> read)
         : this([work], () => [.. Trouble.Of(work, read())])
     {
