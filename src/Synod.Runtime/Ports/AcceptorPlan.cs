@@ -3,9 +3,11 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>An acceptor of a store.</summary>
+/// <summary>The number and the location of one acceptor of a store.</summary>
 /// <param name="Number">Its number, from 1. No other acceptor of the store ever has it.</param>
-/// <param name="At">Its directory, node or table service; empty for the one that the store was opened with.</param>
+/// <param name="At">
+/// The acceptor's directory, node or table service. Empty means the location that the store itself was opened with.
+/// </param>
 public sealed record AcceptorPlace(int Number, string At);
 
 /// <summary>How far a change of the acceptors has come.</summary>
@@ -15,43 +17,59 @@ public enum ChangeStage
     /// <summary>No change is under way.</summary>
     None,
 
-    /// <summary>A person has asked for it, and its new acceptors are made.</summary>
+    /// <summary>An operator has requested the change, and the new acceptors have been created.</summary>
     Wished,
 
     /// <summary>The service copies the blocks to the new acceptors. The change can still be cancelled.</summary>
     Copying,
 
-    /// <summary>Chains may name the next set, so the change cannot be cancelled.</summary>
+    /// <summary>Some chains may already have switched to the next set of acceptors, so the change can no longer be cancelled.</summary>
     Binding,
 }
 
-/// <summary>The acceptors of a store, and the change of them that is under way (docs/operate/acceptors.md).</summary>
+/// <summary>
+/// A store's record of its acceptors: the current set, called the base set, and during a change the next set that will replace it
+/// (docs/operate/acceptors.md). A change goes through the stages of <see cref="ChangeStage"/>, and each step writes a new revision of the
+/// plan.
+/// </summary>
 /// <param name="Revision">Rises by one with each plan that is written; 0 for the one that a store begins with.</param>
-/// <param name="Set">The number of the base set: a majority of it has every block that an earlier set has chosen.</param>
-/// <param name="Acceptors">The base set, in the order of the numbers.</param>
+/// <param name="Set">
+/// The sequence number of the base set, which rises with each completed change. A majority of the base set has every block that an earlier
+/// set chose.
+/// </param>
+/// <param name="Acceptors">The base set, that is, the current acceptors, sorted by number.</param>
 /// <param name="Highest">The highest number that an acceptor of the store has had.</param>
 public sealed record AcceptorPlan(int Revision, int Set, IReadOnlyList<AcceptorPlace> Acceptors, int Highest)
 {
     /// <summary>The stage of the change.</summary>
     public ChangeStage Stage { get; init; }
 
-    /// <summary>The set with the next number; empty without a change.</summary>
+    /// <summary>The acceptors that the store will have after the change in progress; empty if there is no change.</summary>
     public IReadOnlyList<AcceptorPlace> Next { get; init; } = [];
 
-    /// <summary><see cref="Retired"/> as it is written; null if it follows from the numbers, and in plans of older programs.</summary>
+    /// <summary>
+    /// The serialized form of <see cref="Retired"/>. It is null if that list can be derived from the acceptor numbers, and in plans that
+    /// older versions wrote.
+    /// </summary>
     [JsonPropertyName("retired")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<AcceptorPlace>? NotedRetired { get; init; }
 
-    /// <summary>The acceptors that were replaced, removed or cancelled, and not forgotten. Their files may still exist.</summary>
+    /// <summary>
+    /// The acceptors that were replaced or removed, or that belonged to a cancelled change. Their files may still exist, so they are listed
+    /// until an operator calls <see cref="Forget"/>.
+    /// </summary>
     [JsonIgnore]
     public IReadOnlyList<AcceptorPlace> Retired => NotedRetired ?? [.. RetiredNumbers.Select(number => new AcceptorPlace(number, ""))];
 
-    /// <summary>The numbers that were used and never vote again, forgotten ones included.</summary>
+    /// <summary>
+    /// The numbers of all former acceptors, which never vote again. This includes those that <see cref="Forget"/> has removed from
+    /// <see cref="Retired"/>.
+    /// </summary>
     [JsonIgnore]
     public IEnumerable<int> RetiredNumbers => Enumerable.Range(1, Highest).Where(number => Find(number) is null);
 
-    /// <summary>The acceptors of both sets, in the order of the numbers.</summary>
+    /// <summary>The acceptors of the current set and of the next set, sorted by number.</summary>
     [JsonIgnore]
     public IReadOnlyList<AcceptorPlace> All => [.. Acceptors, .. Incoming];
 
@@ -59,11 +77,15 @@ public sealed record AcceptorPlan(int Revision, int Set, IReadOnlyList<AcceptorP
     [JsonIgnore]
     public IReadOnlyList<AcceptorPlace> Incoming => [.. Next.Except(Acceptors)];
 
-    /// <summary>The newest set that a chain may name.</summary>
+    /// <summary>
+    /// The newest set of acceptors that any chain may be using: the next set once the change is binding, and otherwise the current set.
+    /// </summary>
     [JsonIgnore]
     public IReadOnlyList<AcceptorPlace> Newest => Stage == ChangeStage.Binding ? Next : Acceptors;
 
-    /// <summary>False for a plan that no program has written, such as an edited one.</summary>
+    /// <summary>
+    /// True if the plan's fields are consistent. Synod writes only such plans, so false points to damage or a manual edit.
+    /// </summary>
     [JsonIgnore]
     public bool IsPlausible => Revision >= Set && Set >= 0 && Highest <= ushort.MaxValue && IsSet(Acceptors) && Enum.IsDefined(Stage)
         && (Stage == ChangeStage.None ? Next.Count == 0 : IsSet(Next)) && All.DistinctBy(place => place.Number).Count() == All.Count
@@ -71,29 +93,36 @@ public sealed record AcceptorPlan(int Revision, int Set, IReadOnlyList<AcceptorP
 
     internal string IsChanging => $"The acceptors are changing to {NumbersOf(Next)}. Wait until that is done, or cancel it.";
 
-    /// <summary>The plan that a store begins with: acceptors with the numbers from 1, at these places.</summary>
+    /// <summary>Creates a store's initial plan, with one acceptor at each location, numbered from 1.</summary>
     public static AcceptorPlan First(IEnumerable<string> places)
     {
         AcceptorPlace[] all = [.. places.Select((at, i) => new AcceptorPlace(i + 1, at))];
         return new AcceptorPlan(0, 0, all, all.Length);
     }
 
-    /// <summary>The plan that a store begins with: this many acceptors, which are where the store is.</summary>
+    /// <summary>Creates a store's initial plan, with this many acceptors that are all at the store's own location.</summary>
     public static AcceptorPlan First(int count) => First(Enumerable.Repeat("", count));
 
-    /// <summary>The acceptor of either set that has a number; null if there is none.</summary>
+    /// <summary>Finds an acceptor by its number in the current or the next set; null if neither set has it.</summary>
     public AcceptorPlace? Find(int number) => Acceptors.Concat(Next).FirstOrDefault(place => place.Number == number);
 
-    /// <summary>"Acceptor 2 of 3" while the acceptors are numbered from 1 without gaps; otherwise "Acceptor 8".</summary>
+    /// <summary>
+    /// Names an acceptor for messages: "Acceptor 2 of 3" while the acceptors are numbered from 1 without gaps, and otherwise "Acceptor 8".
+    /// </summary>
     public string NameOf(int number) =>
         number <= Acceptors.Count && Acceptors[^1].Number == Acceptors.Count
             ? $"Acceptor {number} of {Acceptors.Count}"
             : $"Acceptor {number}";
 
-    /// <summary>The plan that asks for a change. The new acceptors get numbers that were never used.</summary>
-    /// <param name="removed">The numbers of the acceptors that go.</param>
-    /// <param name="added">The places of the new ones.</param>
-    /// <exception cref="AcceptorChangeException">A change is under way, or the result is not a set.</exception>
+    /// <summary>
+    /// Returns the next revision of the plan, in which a change of the acceptors is requested. The new acceptors get numbers that were
+    /// never used.
+    /// </summary>
+    /// <param name="removed">The numbers of the acceptors to remove.</param>
+    /// <param name="added">The locations of the acceptors to add.</param>
+    /// <exception cref="AcceptorChangeException">
+    /// A change is already in progress, or the request is invalid: for example, it would not leave 1, 3, 5 or 7 acceptors.
+    /// </exception>
     public AcceptorPlan RequestChange(IReadOnlyCollection<int> removed, IReadOnlyList<string> added)
     {
         AcceptorPlace[] next =
@@ -113,7 +142,10 @@ public sealed record AcceptorPlan(int Revision, int Set, IReadOnlyList<AcceptorP
             : throw new AcceptorChangeException(fault);
     }
 
-    /// <summary>The plan without the change. The numbers of its new acceptors stay used.</summary>
+    /// <summary>
+    /// Returns the next revision of the plan, in which the change is cancelled. The acceptors that it added are retired, and their numbers
+    /// are never reused.
+    /// </summary>
     /// <exception cref="AcceptorChangeException">There is no change, or it is binding.</exception>
     public AcceptorPlan Cancel() => Stage is ChangeStage.Wished or ChangeStage.Copying
         ? new AcceptorPlan(Revision + 1, Set, Acceptors, Highest).WithRetired(Retired.Concat(Incoming))
@@ -121,21 +153,34 @@ public sealed record AcceptorPlan(int Revision, int Set, IReadOnlyList<AcceptorP
             ? "No change of the acceptors is under way."
             : $"It is too late to cancel: acceptors {NumbersOf(Next)} may have decided blocks. Wait until the change is done.");
 
-    /// <summary>The plan with the change at its next stage. After the last one, the next set is the base.</summary>
+    /// <summary>
+    /// Returns the next revision of the plan, in which the change has moved on by one stage. After the last stage, the next set becomes the
+    /// current set.
+    /// </summary>
     public AcceptorPlan Advance() => Stage == ChangeStage.Binding
         ? new AcceptorPlan(Revision + 1, Set + 1, Next, Highest).WithRetired(Retired.Concat(Acceptors.Except(Next)))
         : this with { Revision = Revision + 1, Stage = Stage + 1 };
 
-    /// <summary>The plan without some retired acceptors, which a person has destroyed.</summary>
-    /// <exception cref="AcceptorChangeException">One of them is not retired, or a change is under way.</exception>
+    /// <summary>
+    /// Returns the next revision of the plan, which no longer lists the given retired acceptors. It is for acceptors whose files an
+    /// operator has destroyed.
+    /// </summary>
+    /// <exception cref="AcceptorChangeException">
+    /// One of the numbers is not that of a retired acceptor, or a change is in progress.
+    /// </exception>
     public AcceptorPlan Forget(IReadOnlyCollection<int> numbers) =>
         Stage != ChangeStage.None ? throw new AcceptorChangeException(IsChanging)
         : numbers.Except(Retired.Select(place => place.Number)).ToArray() is [var other, ..]
             ? throw new AcceptorChangeException($"The store has no retired acceptor {other}.")
         : (this with { Revision = Revision + 1, NotedRetired = null }).WithRetired(Retired.Where(place => !numbers.Contains(place.Number)));
 
-    /// <summary>The plan in which some acceptors have new places. Retired acceptors that were beside them move along.</summary>
-    /// <exception cref="AcceptorChangeException">One of them does not exist, or two would get one place.</exception>
+    /// <summary>
+    /// Returns the next revision of the plan, in which the given acceptors have new locations. A retired acceptor that had the same
+    /// location as one of them gets the new location too.
+    /// </summary>
+    /// <exception cref="AcceptorChangeException">
+    /// One of the acceptors does not exist, or two acceptors would have the same location.
+    /// </exception>
     public AcceptorPlan Rename(IReadOnlyList<AcceptorPlace> renamed)
     {
         var moves = renamed.ToLookup(
@@ -152,10 +197,11 @@ public sealed record AcceptorPlan(int Revision, int Set, IReadOnlyList<AcceptorP
             [.. places.Select(place => place with { At = moves[place.At].FirstOrDefault(place.At) })];
     }
 
-    /// <summary>"1, 3, 4".</summary>
+    /// <summary>Formats the acceptors' numbers for a message, such as "1, 3, 4".</summary>
     public static string NumbersOf(IEnumerable<AcceptorPlace> places) => string.Join(", ", places.Select(place => place.Number));
 
-    // The list is written only if it cannot be derived from the numbers: an older program refuses a synod.json that has it.
+    // The list of retired acceptors is stored only if it cannot be derived from the numbers, because older versions refuse a synod.json
+    // that contains the list.
     private AcceptorPlan WithRetired(IEnumerable<AcceptorPlace> retired) =>
         retired.OrderBy(place => place.Number).ToArray() is var all && all.SequenceEqual(Retired) ? this : this with { NotedRetired = all };
 

@@ -22,7 +22,7 @@ internal sealed partial class AcceptorPresence
     // Guarded by _lock.
     private (ILogger Log, TimeProvider Time)? _output;
 
-    /// <summary>Logs from now on when an acceptor leaves, and when it is back.</summary>
+    /// <summary>Starts logging each time that an acceptor becomes absent or comes back.</summary>
     public void LogTo(ILogger log, TimeProvider time)
     {
         lock (_lock)
@@ -33,7 +33,10 @@ internal sealed partial class AcceptorPresence
 
     public bool IsAbsent(int number, bool isWrite) => BreakerOf(number).Of(isWrite).Failures == MaxFailures;
 
-    /// <summary>Admits the one request that an absent acceptor may have under way. The caller must call <see cref="EndProbe"/>.</summary>
+    /// <summary>
+    /// Claims the right to probe an absent acceptor. Only one probe may be in flight, so it returns false during another. After true, the
+    /// caller must call <see cref="EndProbe"/>.
+    /// </summary>
     public bool TryBeginProbe(int number, bool isWrite) => Interlocked.Exchange(ref BreakerOf(number).Of(isWrite).Probes, 1) == 0;
 
     public void EndProbe(int number, bool isWrite) => Volatile.Write(ref BreakerOf(number).Of(isWrite).Probes, 0);
@@ -55,7 +58,8 @@ internal sealed partial class AcceptorPresence
                 return;
             }
 
-            // An idle process writes nothing, so its reads must be able to end an outage of both kinds.
+            // The acceptor is back, so reset the failures of the other kind of request too. An idle process only reads, so its reads must
+            // be able to end an outage of both reads and writes.
             breaker.Of(!isWrite).Failures = 0;
             if (breaker.IsLoggedAbsent)
             {
@@ -77,13 +81,15 @@ internal sealed partial class AcceptorPresence
             if (IsAbsent(number, isWrite) && !breaker.IsLoggedAbsent && _output is var (log, time)
                 && (breaker.LoggedAt is not { } last || time.GetElapsedTime(last) >= LogPeriod))
             {
-                (breaker.IsLoggedAbsent, breaker.LoggedAt) = (true, time.GetTimestamp());
+                breaker.LoggedAt = time.GetTimestamp();
+                breaker.IsLoggedAbsent = true;
                 LogAbsent(log, number, Describe(failure));
             }
         }
     }
 
-    // A message may reach callers, so some leave their cause to the inner exception.
+    // Appends the inner exception's message for the log. Some store exceptions omit the cause from their own message, because clients may
+    // see that message.
     private static string Describe(StoreException failure) =>
         failure.InnerException is { Message: var cause } and not OperationCanceledException
         && !failure.Message.Contains(cause, StringComparison.Ordinal)

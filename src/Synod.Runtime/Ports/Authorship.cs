@@ -1,23 +1,24 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// The author of the present call. The gateway sets it once when it admits a caller, and it flows with the call to the shards, as a trace
-/// does. So no command can lack it.
+/// Tracks which caller is the author of the current request. The gateway sets the author once, when it admits the caller. The value then
+/// flows with the async call to the shards, like a trace context, so no command can be submitted without it.
 /// </summary>
 public static class Authorship
 {
-    private static readonly AsyncLocal<AuthorId> Asking = new();
+    private static readonly AsyncLocal<AuthorId> CurrentAuthor = new();
 
-    /// <summary>The author of all commands from here on, in this call and in all that it calls.</summary>
+    /// <summary>The author of all commands that the current async call and its callees submit after the value is set.</summary>
     public static AuthorId Current
     {
-        get => Asking.Value;
-        set => Asking.Value = value;
+        get => CurrentAuthor.Value;
+        set => CurrentAuthor.Value = value;
     }
 
     /// <summary>
-    /// The author of some commands. Steps that shards ask of each other have none: the decision names the transaction's author. The caller
-    /// that happens to resolve an old hold is not its author.
+    /// Returns the author to record for these commands. The internal steps of a cross-shard transaction get none, because its decision
+    /// already records the author. Otherwise an unrelated caller that happens to resolve an old prepared leg would be recorded as the
+    /// author.
     /// </summary>
     internal static AuthorId Of(IReadOnlyList<Command> commands) =>
         Current is var author && author != AuthorId.None

@@ -3,10 +3,10 @@ using System.Diagnostics.CodeAnalysis;
 namespace Synod.Runtime;
 
 /// <summary>
-/// The memory for blocks that were read back from the acceptors, shared by the shards of a process. The least recently used block goes
+/// A cache of blocks that were read back from the acceptors, shared by all shards of a process. It evicts the least recently used block
 /// first.
 /// </summary>
-/// <param name="maxBytes">Its size.</param>
+/// <param name="maxBytes">The cache's capacity in bytes.</param>
 [SuppressMessage("Reliability", "CA1001", Justification = "No wait handle of the semaphore is used.")]
 public sealed class BlockCache(long maxBytes)
 {
@@ -18,7 +18,10 @@ public sealed class BlockCache(long maxBytes)
 
     private BlockCache? _outlines;
 
-    /// <summary>A cache of up to 64 MiB. With its <see cref="Outlines"/> it stays within <see cref="HeapPlan.BlockCache"/>.</summary>
+    /// <summary>
+    /// Creates a cache of up to 64 MiB. It is smaller in a small heap, so that it fits into <see cref="HeapPlan.BlockCache"/> together with
+    /// its <see cref="Outlines"/>.
+    /// </summary>
     public BlockCache()
         : this(Math.Min(MaxDefaultBytes, HeapPlan.OfProcess.BlockCache / 4 * 3))
     {
@@ -31,17 +34,24 @@ public sealed class BlockCache(long maxBytes)
 
         bool IsExpired { get; }
 
-        /// <summary>Removes it from its shard's lookups.</summary>
+        /// <summary>Removes the item from the lookup tables through which its shard finds it.</summary>
         void Unlist();
     }
 
-    /// <summary>Guards the cache and the shards' lookups. Callers of all methods hold it.</summary>
+    /// <summary>
+    /// Guards the cache and each shard's lookup tables for cached items. A caller must hold this lock to call any method of the cache.
+    /// </summary>
     internal Lock Lock { get; } = new();
 
-    /// <summary>Limits the prefetches in flight, so that many readers cannot crowd out the votes.</summary>
+    /// <summary>
+    /// Limits the concurrent prefetches of blocks, so that many readers cannot keep the acceptors too busy to vote on new blocks.
+    /// </summary>
     internal SemaphoreSlim Prefetches { get; } = new(MaxPrefetches);
 
-    /// <summary>A cache of a third of this size for the outlines of large blocks. One scan of whole blocks would evict them here.</summary>
+    /// <summary>
+    /// A second cache, a third as large, for outlines: the offsets of the parts of large blocks. They are cached separately because one
+    /// scan of whole blocks would evict them from the main cache.
+    /// </summary>
     internal BlockCache Outlines => LazyInitializer.EnsureInitialized(ref _outlines, () => new BlockCache(maxBytes / 3));
 
     /// <summary>The memory in use.</summary>

@@ -4,19 +4,20 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// A read replica's votes with a write buffer, so that the blocks of a catch-up share their flushes. Reads find the buffered blocks. A
-/// crash loses them, and the read replica fetches them again.
+/// Adds a write buffer to a read replica's vote store, so that one disk flush covers many blocks while the replica catches up. Reads also
+/// see the buffered blocks. A crash loses those blocks, and the read replica fetches them again.
 /// </summary>
 /// <remarks>
-/// The blocks of all shards become durable in the order in which they were added, and before any later write. So the store is always a
-/// consistent cut. An index ahead of the votes stops its shard, so the host must flush a block before its index saves it.
+/// The blocks of all shards become durable in the order in which they were added, and before any later write. So the store always holds a
+/// state that the replica once had. A shard stops if its index has blocks that the votes lack, so the host must flush a block before the
+/// index saves that block.
 /// </remarks>
 /// <param name="store">The durable votes.</param>
 [SuppressMessage(
     "Reliability", "CA1001", Justification = "A SemaphoreSlim holds nothing to dispose of unless its wait handle is used.")]
 public sealed class BufferedVotes(ISlotStore store) : ISlotStore
 {
-    // No store issues this version, so a write that names it conflicts.
+    // The version that reads report for a buffered block. No store issues it, so a conditional write that expects it fails.
     private static readonly SlotVersion Unwritten = new("buffered");
 
     private readonly SemaphoreSlim _flushing = new(1);
@@ -32,18 +33,18 @@ public sealed class BufferedVotes(ISlotStore store) : ISlotStore
     public bool HasBoundedRanges => store.HasBoundedRanges;
 
     /// <summary>Makes all blocks durable that were added before the call.</summary>
-    /// <exception cref="StoreException">Some may not be. The next call tries again.</exception>
+    /// <exception cref="StoreException">Some blocks may not be durable. The next flush tries again.</exception>
     public ValueTask FlushAsync() => FlushIfAnyAsync(_ => true);
 
     /// <summary>Makes a shard's blocks up to a height durable. It does not wait for a flush that has only later blocks.</summary>
-    /// <exception cref="StoreException">Some may not be. The next call tries again.</exception>
+    /// <exception cref="StoreException">Some blocks may not be durable. The next flush tries again.</exception>
     public ValueTask FlushUpToAsync(ShardKey shard, ulong height) =>
         FlushIfAnyAsync(one => one.Slot.Number <= height && one.Shard == shard);
 
     /// <inheritdoc/>
     public async ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken)
     {
-        // The caller may need the version for a write.
+        // Flush first: the caller may need the record's real version for a conditional write, and a buffered block has none.
         await FlushAsync();
         return await store.ReadAsync(shard, slot, cancellationToken);
     }
@@ -90,11 +91,11 @@ public sealed class BufferedVotes(ISlotStore store) : ISlotStore
     {
         if (_flushing.Wait(0))
         {
-            _ = FlushBehindAsync();
+            _ = FlushInBackgroundAsync();
         }
     }
 
-    private async Task FlushBehindAsync()
+    private async Task FlushInBackgroundAsync()
     {
         try
         {
@@ -121,7 +122,10 @@ public sealed class BufferedVotes(ISlotStore store) : ISlotStore
         await _flushing.WaitAsync();
         try
         {
-            await (Has(isNeeded) ? WriteBufferAsync() : default);
+            if (Has(isNeeded))
+            {
+                await WriteBufferAsync();
+            }
         }
         finally
         {
@@ -164,13 +168,14 @@ public sealed class BufferedVotes(ISlotStore store) : ISlotStore
         }
     }
 
-    // Null if the first slot is not buffered.
+    // Returns a shard's buffered records from the first slot on; null if that slot is not in the buffer.
     private List<StoredSlot>? Range(ShardKey shard, Slot first, int limit) =>
         Buffered(one => one.Shard == shard && one.Slot.Number >= first.Number) is [var head, ..] found && head.Slot == first
             ? [.. found.Take(limit).Select(one => new StoredSlot(one.State, Unwritten))]
             : null;
 
-    // An earlier write whose outcome was unknown has taken the slot.
+    // Called when an insert finds its slot occupied, as happens after an earlier write with an unknown outcome. Throws unless the slot
+    // holds this same block.
     private async ValueTask RequireStoredAsync(NewSlot block)
     {
         if (await store.ReadAsync(block.Shard, block.Slot, CancellationToken.None) is not { State.Vote: { } stored }

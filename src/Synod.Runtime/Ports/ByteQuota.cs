@@ -1,6 +1,6 @@
 namespace Synod.Runtime;
 
-/// <summary>Memory that the shards of a process share for data that they can do without. Any thread may use it.</summary>
+/// <summary>A limit on the memory that all shards of a process together use for optional data. It is thread-safe.</summary>
 /// <param name="limit">The most bytes.</param>
 internal sealed class ByteQuota(long limit)
 {

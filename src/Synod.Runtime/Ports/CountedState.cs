@@ -1,6 +1,9 @@
 namespace Synod.Runtime;
 
-/// <summary>One chain's part of a <see cref="StateMemory"/>, or that of the API keys. One thread at a time may change it.</summary>
+/// <summary>
+/// Reports the memory of one shard's state, or of the API keys, to the process's <see cref="StateMemory"/>. Only one thread at a time may
+/// change it.
+/// </summary>
 internal sealed class CountedState(StateMemory memory, ShardKey shard) : IStateLimit
 {
     private StateSize _size;
@@ -10,10 +13,13 @@ internal sealed class CountedState(StateMemory memory, ShardKey shard) : IStateL
     /// <summary>True until the state has been read from the store.</summary>
     public bool IsLoading { get; set; } = true;
 
-    /// <summary>The bytes that loading the state needs at least: its size, or the most that it has reached while it loads.</summary>
+    /// <summary>
+    /// A lower bound for the memory that loading this state takes. During a load it is the largest size seen so far, and afterwards the
+    /// current size.
+    /// </summary>
     public long NeededBytes { get; private set; }
 
-    /// <summary>Notes the present size. A block of payments leaves it unchanged, and takes no lock.</summary>
+    /// <summary>Records the state's current size. If the size is unchanged, as after a block of plain payments, no lock is taken.</summary>
     public void Count(StateSize size)
     {
         if (size != _size && !_isReleased)
@@ -23,14 +29,14 @@ internal sealed class CountedState(StateMemory memory, ShardKey shard) : IStateL
         }
     }
 
-    /// <summary>Ends the counting permanently.</summary>
+    /// <summary>Subtracts this state from the process's total. Later calls of <see cref="Count"/> are ignored.</summary>
     public void Release()
     {
         Replace(default, 0);
         _isReleased = true;
     }
 
-    /// <exception cref="InsufficientMemoryException">The ledger must not be read on.</exception>
+    /// <exception cref="InsufficientMemoryException">The heap is nearly full, so loading the ledger must stop.</exception>
     public void RequireHeap()
     {
         if (memory.MustStopLoading(shard.Ledger))
@@ -41,7 +47,7 @@ internal sealed class CountedState(StateMemory memory, ShardKey shard) : IStateL
 
     public long FindRoom() => memory.FindRoom(shard, _size.Bytes);
 
-    // Version 1.8 knows this code, so its gateways and clients pass it on.
+    // Uses the existing code ShardFull, because gateways and clients of version 1.8 know that code and pass it on.
     public Refusal Refuse() => new(RefusalCode.ShardFull, memory.ExplainRefusal(shard, _size.Bytes));
 
     private void Replace(StateSize size, long loadedBytes)

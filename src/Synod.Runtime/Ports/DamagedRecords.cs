@@ -3,32 +3,32 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>A slot's record whose bytes are wrong.</summary>
-/// <param name="Version">Its version. A write that names it replaces the record.</param>
+/// <param name="Version">The record's version. A conditional write that expects this version replaces the record.</param>
 public sealed record DamagedRecord(ShardKey Shard, Slot Slot, SlotVersion Version);
 
-/// <summary>The damaged records that the reads of one store have met, for <see cref="ISlotStore.TakeDamaged"/>.</summary>
+/// <summary>Collects the damaged records that reads of one store have found, for <see cref="ISlotStore.TakeDamaged"/>.</summary>
 /// <remarks>Any thread may use it.</remarks>
 public sealed class DamagedRecords
 {
-    // Limits memory, since an audit never takes the records. A service finds further damage by its check of all records.
+    // Bounds the set's memory, because an audit never calls Take. A service finds any damage beyond this limit in its scrub of all records.
     private const int MaxRecords = 4 * VoteDigests.MaxSpan;
 
     private readonly Lock _lock = new();
 
     // Guarded by _lock.
-    private readonly HashSet<DamagedRecord> _met = [];
+    private readonly HashSet<DamagedRecord> _found = [];
 
-    /// <summary>Notes a damaged record.</summary>
+    /// <summary>Remembers a damaged record, and creates the exception that reports it.</summary>
     /// <param name="where">The beginning of the message: the store and the slot.</param>
     /// <param name="fault">What is wrong with the record's bytes.</param>
-    /// <returns>The exception for the reader.</returns>
+    /// <returns>The exception that the failed read should throw.</returns>
     public CorruptRecordException Note(DamagedRecord record, string where, FormatException fault)
     {
         lock (_lock)
         {
-            if (_met.Count < MaxRecords)
+            if (_found.Count < MaxRecords)
             {
-                _met.Add(record);
+                _found.Add(record);
             }
         }
 
@@ -40,8 +40,8 @@ public sealed class DamagedRecords
     {
         lock (_lock)
         {
-            DamagedRecord[] met = [.. _met];
-            _met.Clear();
+            DamagedRecord[] met = [.. _found];
+            _found.Clear();
             return met;
         }
     }

@@ -2,12 +2,19 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>The ports of a read replica (docs/operate/followers.md): all that it asks of its host.</summary>
-/// <param name="Sources">The services that it copies and compares, the preferred one first.</param>
-/// <param name="Votes">Its only acceptor, with alarms, which may be <see cref="BufferedVotes"/>. No other process may add blocks.</param>
-/// <param name="Index">Its lookups on disk.</param>
-/// <param name="Notes">Its checkpoints and its evidence.</param>
-/// <param name="Signer">The store's own key, which no chain names before a promotion.</param>
+/// <summary>Everything that a read replica needs from its host (docs/operate/followers.md).</summary>
+/// <param name="Sources">
+/// The services from which the replica copies blocks, and whose histories it compares with its own. The preferred source comes first.
+/// </param>
+/// <param name="Votes">
+/// The store of the replica's only acceptor, which may be a <see cref="BufferedVotes"/>. It must have an <see cref="IAlarmStore"/>. No
+/// other process may add blocks to it.
+/// </param>
+/// <param name="Index">The replica's index.</param>
+/// <param name="Notes">Stores the replica's checkpoints, and the evidence against sources that have lied.</param>
+/// <param name="Signer">
+/// The replica's own signing key. No chain uses it until the replica is promoted to a service that takes writes.
+/// </param>
 /// <param name="Entropy">Randomness.</param>
 /// <param name="Time">The clock.</param>
 public sealed record FollowerPorts(
@@ -20,25 +27,37 @@ public sealed record FollowerPorts(
     /// <inheritdoc cref="ShardPorts.Memory"/>
     internal StateMemory? Memory { get; init; }
 
-    /// <summary>Up to this number of shards, each keeps a request waiting at the source. A source reserves as many places.</summary>
+    /// <summary>
+    /// With up to this many shards, each shard long-polls the source for its next block. With more, the replica polls the source's list of
+    /// heads instead. A source reserves room for this many waiting requests.
+    /// </summary>
     internal int MaxPolledShards { get; init; } = 64;
 
-    /// <summary>With more shards, each is still fetched and compared once in this time.</summary>
+    /// <summary>
+    /// With more than <see cref="MaxPolledShards"/> shards, each shard is still fetched from the source and compared at least this often.
+    /// </summary>
     internal TimeSpan MaxUncompared { get; init; } = TimeSpan.FromHours(1);
 
-    /// <summary>Where ledgers sleep, all heads are compared once in this time.</summary>
+    /// <summary>If the source lets ledgers sleep, the replica compares the heads of all ledgers with the source's this often.</summary>
     internal TimeSpan MaxUncomparedAsleep { get; init; } = TimeSpan.FromDays(7);
 
-    /// <summary>Where ledgers sleep, the longest idle copies beyond this number are closed early.</summary>
+    /// <summary>
+    /// If the source lets ledgers sleep and the replica has more than this many ledgers open, it closes the longest idle ones early.
+    /// </summary>
     internal int MaxOpen { get; init; } = 1_000;
 
     /// <summary>The store's declared format; null for a store that declares none.</summary>
     public IStoreFormat? Format { get; init; }
 
-    /// <summary>The name under which it cosigns, and its notes; null for a read replica that is not a witness.</summary>
+    /// <summary>
+    /// If the read replica is a witness: the name under which it cosigns, and the storage for the checkpoints that it has cosigned.
+    /// Otherwise null.
+    /// </summary>
     public (string Name, ICosignedNotes Notes)? Witness { get; init; }
 
-    /// <summary>True to keep and serve its copies of deleted ledgers. A witness always does.</summary>
+    /// <summary>
+    /// True if the replica keeps and serves ledgers that the source has deleted. A replica that is a witness always keeps them.
+    /// </summary>
     public bool KeepsDeleted { get; init; }
 
     /// <summary>Warnings about the store, for operators.</summary>
@@ -57,71 +76,90 @@ public interface IBlockSource
     /// <summary>Reads a page of blocks with their checkpoints (docs/reference/formats.md, "Page of blocks").</summary>
     /// <param name="from">The height of the first block.</param>
     /// <param name="wait">How long the source may wait for that block. The page is empty if it does not come.</param>
-    /// <exception cref="SourceException">It does not answer, or refuses.</exception>
+    /// <exception cref="SourceException">The source does not answer, or refuses the request.</exception>
     ValueTask<ReadOnlyMemory<byte>> ReadBlocksAsync(ShardKey shard, ulong from, TimeSpan wait, CancellationToken cancellationToken);
 
     /// <summary>Reads a checkpoint with the proof that its tree continues an earlier one, as a file.</summary>
     /// <param name="oldSize">How many entries the earlier tree has.</param>
     /// <param name="height">The block whose checkpoint is wanted; null for the newest.</param>
-    /// <exception cref="SourceException">It does not answer, or refuses.</exception>
+    /// <exception cref="SourceException">The source does not answer, or refuses the request.</exception>
     ValueTask<ReadOnlyMemory<byte>> ProveAsync(ShardKey shard, ulong oldSize, ulong? height, CancellationToken cancellationToken);
 
     /// <summary>Reads the heights of the shards that have grown; null if the source does not list them.</summary>
-    /// <param name="since">A time of the source's clock; null for all shards.</param>
-    /// <exception cref="SourceException">It does not answer, or refuses.</exception>
+    /// <param name="since">Only shards with new blocks since this time, by the source's clock, are wanted; null for all shards.</param>
+    /// <exception cref="SourceException">The source does not answer, or refuses the request.</exception>
     ValueTask<ShardHeights?> ReadHeadsAsync(Timestamp? since, CancellationToken cancellationToken) => default;
 
-    /// <summary>Reads the heads of the shards that were awake after a time, or at least of those that have grown.</summary>
-    /// <exception cref="SourceException">It does not answer, or refuses.</exception>
+    /// <summary>
+    /// Reads the heads of the shards that were awake after a time. A source that cannot list those returns the shards that have new blocks.
+    /// </summary>
+    /// <exception cref="SourceException">The source does not answer, or refuses the request.</exception>
     ValueTask<ShardHeights?> ReadChangedHeadsAsync(Timestamp since, CancellationToken cancellationToken) =>
         ReadHeadsAsync(since, cancellationToken);
 
-    /// <summary>Reads a page of all heads, after a name or from the first on.</summary>
-    /// <exception cref="SourceException">It does not answer, or refuses.</exception>
+    /// <summary>
+    /// Reads one page of the heads of all ledgers. The page starts after the given ledger, or at the first ledger if that is null.
+    /// </summary>
+    /// <exception cref="SourceException">The source does not answer, or refuses the request.</exception>
     ValueTask<ShardHeights?> ReadHeadPageAsync(LedgerName? after, CancellationToken cancellationToken) =>
         ReadHeadsAsync(null, cancellationToken);
 
-    /// <summary>Reads a list with the heads of one ledger, without waking it.</summary>
-    /// <exception cref="SourceException">It does not answer, or refuses.</exception>
+    /// <summary>Reads the heads of one ledger's shards without waking the ledger. The result may include other ledgers.</summary>
+    /// <exception cref="SourceException">The source does not answer, or refuses the request.</exception>
     ValueTask<ShardHeights?> ReadHeadsOfAsync(LedgerName ledger, CancellationToken cancellationToken) =>
         ReadHeadsAsync(null, cancellationToken);
 }
 
 /// <summary>The heights of some shards of a service.</summary>
-/// <param name="Now">The service's clock, before it read them.</param>
-/// <param name="Heights">The newest block of each.</param>
+/// <param name="Now">The service's time just before it read the heights.</param>
+/// <param name="Heights">The height of each shard's newest block.</param>
 public sealed record ShardHeights(Timestamp Now, IReadOnlyDictionary<ShardKey, ulong> Heights)
 {
     /// <summary>True if the service lets idle ledgers sleep, so that a request for a shard may wake it.</summary>
     public bool Sleeps { get; init; }
 
-    /// <summary>The hashes of those blocks. Version 1.5 lists and stores none.</summary>
+    /// <summary>The hash of each shard's newest block. Version 1.5 neither lists nor stores these hashes, so some may be missing.</summary>
     public IReadOnlyDictionary<ShardKey, Hash256> Hashes { get; init; } = new Dictionary<ShardKey, Hash256>();
 
-    /// <summary>True if it has every shard that was awake since the time that was asked for, however old its newest block is.</summary>
+    /// <summary>
+    /// True if <see cref="Heights"/> includes every shard that was awake since the requested time, even if the shard's newest block is
+    /// older.
+    /// </summary>
     public bool HasAllChanges { get; init; }
 
-    /// <summary>The last ledger of a page, if more follow.</summary>
+    /// <summary>The cursor for the next page, which is the name of this page's last ledger; null if no page follows.</summary>
     public LedgerName? Next { get; init; }
 }
 
-/// <summary>A source cannot be used now. That is not proof of a lie. The message is a sentence for an operator.</summary>
+/// <summary>
+/// A read replica cannot use its source at the moment. Unlike a <see cref="Discrepancy"/>, this does not show that the source has lied. The
+/// message is written for an operator.
+/// </summary>
 public sealed class SourceException(string message, Exception? inner = null) : Exception(message, inner);
 
-/// <summary>The durable notes of a read replica, beside its votes.</summary>
+/// <summary>
+/// Durable storage for what a read replica keeps besides its blocks: signed checkpoints, evidence against sources, and whether it has
+/// caught up.
+/// </summary>
 public interface IFollowerNotes
 {
-    /// <summary>The evidence that was kept, by this process or an earlier one.</summary>
+    /// <summary>The evidence against sources that this process or an earlier one has stored.</summary>
     IReadOnlyList<Discrepancy> Evidence { get; }
 
-    /// <summary>False from the first start on an empty directory until <see cref="KeepCaughtUpAsync"/>, also after restarts.</summary>
+    /// <summary>
+    /// True once the replica has finished its initial catch-up. It is false from the first start on an empty directory until
+    /// <see cref="KeepCaughtUpAsync"/> is called, even across restarts.
+    /// </summary>
     bool HasCaughtUp => true;
 
-    /// <summary>Durably notes that the copy has reached the heights that its source had at its first start.</summary>
+    /// <summary>
+    /// Durably records that the replica has finished its initial catch-up: it has all blocks that its source had when the replica first
+    /// started.
+    /// </summary>
     /// <exception cref="StoreException">It may or may not have been noted.</exception>
     ValueTask KeepCaughtUpAsync() => default;
 
-    /// <summary>Adds to the <see cref="Evidence"/>, even if it throws.</summary>
+    /// <summary>Stores evidence against a source. The discrepancy appears in <see cref="Evidence"/> even if the write throws.</summary>
     /// <exception cref="StoreException">The evidence may not be durable.</exception>
     ValueTask KeepEvidenceAsync(Discrepancy discrepancy);
 
@@ -134,23 +172,23 @@ public interface IFollowerNotes
     ValueTask KeepCheckpointsAsync(ShardKey shard, IReadOnlyList<string> checkpoints);
 }
 
-/// <summary>The durable notes of a read replica that is a witness.</summary>
+/// <summary>Durably stores the newest checkpoint of each shard that a read replica has cosigned as a witness.</summary>
 public interface ICosignedNotes
 {
     /// <summary>The checkpoint of a shard that the read replica has cosigned last; null for none.</summary>
     /// <exception cref="StoreException">It cannot be read.</exception>
     ValueTask<SignedNote?> ReadCosignedAsync(ShardKey shard);
 
-    /// <summary>Replaces that checkpoint, atomically and durably.</summary>
+    /// <summary>Replaces a shard's stored cosigned checkpoint, atomically and durably.</summary>
     /// <exception cref="StoreException">It may or may not have been replaced.</exception>
     ValueTask KeepCosignedAsync(ShardKey shard, SignedNote checkpoint);
 }
 
-/// <summary>Evidence that a source has lied, or has another history than a read replica's copy.</summary>
+/// <summary>Evidence that a source has lied, or that its history differs from the one that the read replica has stored.</summary>
 /// <param name="Source">The source's address.</param>
 /// <param name="Shard">The shard, such as <c>bank/0</c>.</param>
-/// <param name="Fault">What does not fit, in sentences.</param>
-/// <param name="Ours">The signed checkpoint of the copy; empty if it has none.</param>
+/// <param name="Fault">A description of the mismatch, in full sentences.</param>
+/// <param name="Ours">The signed checkpoint that the read replica has stored; empty if it has none.</param>
 /// <param name="Theirs">The checkpoint that the source has shown; empty if it has shown none.</param>
 public sealed record Discrepancy(string Source, string Shard, string Fault, string Ours, string Theirs)
 {

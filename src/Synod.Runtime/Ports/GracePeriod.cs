@@ -6,7 +6,7 @@ public static class GracePeriod
     /// <summary>The valid periods, for messages.</summary>
     public const string Range = "from 0 to 3650 days";
 
-    /// <summary>The period of a service that names none.</summary>
+    /// <summary>The grace period that applies if none is configured.</summary>
     public static TimeSpan Default { get; } = TimeSpan.FromDays(30);
 
     private static TimeSpan Max => TimeSpan.FromDays(3650);

@@ -4,52 +4,61 @@ namespace Synod.Runtime;
 /// Divides a process's heap among its budgets (docs/reference/limits.md, "Memory"). All of them can be full at once, and the garbage
 /// collector still has more than an eighth of the heap.
 /// </summary>
-/// <param name="Heap">The most bytes of the heap.</param>
+/// <param name="Heap">The heap's maximum size in bytes.</param>
 public readonly record struct HeapPlan(long Heap)
 {
-    /// <summary>The plan of this process, by its heap limit or that of its container or machine.</summary>
+    /// <summary>
+    /// The budgets of this process. They follow from its heap limit, or else from the memory of its container or machine.
+    /// </summary>
     public static HeapPlan OfProcess { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
 
-    /// <summary>The default limit on accounts, pending transactions, grants, ledgers and API keys.</summary>
+    /// <summary>The default limit on the bytes of in-memory state: accounts, pending transactions, grants, ledgers and API keys.</summary>
     public long State => Percent(50);
 
-    /// <summary>The writes that this process has admitted, until they are answered.</summary>
+    /// <summary>The bytes for write requests that this process has admitted and not yet answered.</summary>
     public long Writes => Percent(9);
 
-    /// <summary>Calls over grains that wait for their turn. They may also borrow half of the <see cref="State"/> that is unused.</summary>
+    /// <summary>
+    /// The bytes for grain calls that are queued for admission. Those calls may also borrow half of the unused <see cref="State"/> budget.
+    /// </summary>
     public long WaitingCalls => Percent(1);
 
-    /// <summary>The pages that the gateway serializes.</summary>
+    /// <summary>The bytes for pages of query results that the gateway is serializing.</summary>
     public long Pages => Heap / 16;
 
-    /// <summary>The large blocks that the gateway shows as JSON.</summary>
+    /// <summary>The bytes for large blocks that the gateway is rendering as JSON.</summary>
     public long BlocksAsJson => Percent(1);
 
-    /// <summary>The commands that all silos have sent to the shards that this one leads.</summary>
+    /// <summary>The bytes for commands that any silo has sent to the shards that this silo leads.</summary>
     public long LeaderCommands => Percent(4);
 
-    /// <summary>The pages that those shards read for all silos.</summary>
+    /// <summary>The bytes for pages of query results that the shards led by this silo are reading, for any silo.</summary>
     public long LeaderPages => Percent(4);
 
-    /// <summary>The memtables of all shards' indexes, and the pool of their buffers.</summary>
+    /// <summary>The bytes for the memtables of all shards' indexes, and for the pool of their buffers.</summary>
     public long Memtables => Percent(5);
 
-    /// <summary>Blocks that were read back from the acceptors, or are kept for read replicas.</summary>
+    /// <summary>The bytes for cached blocks: those read back from the acceptors, and those kept for read replicas.</summary>
     public long BlockCache => Percent(3);
 
-    /// <summary>Pieces of an index on their way to blobs.</summary>
+    /// <summary>The bytes for pieces of index files that are being uploaded to blob storage.</summary>
     public long Uploads => Percent(2);
 
-    /// <summary>Blocks that wait for an acceptor that is slower than the majority.</summary>
+    /// <summary>The bytes for blocks that are queued for an acceptor that lags behind the majority.</summary>
     public long QueuedVotes => Percent(1);
 
-    /// <summary>Blocks that leaders have pushed to this silo's standbys.</summary>
+    /// <summary>The bytes for blocks that shard leaders have pushed to this silo as their standby.</summary>
     public long PushedBlocks => Percent(1);
 
-    /// <summary>Large bodies of requests and responses. They are outside the heap, where a container leaves a third of its size.</summary>
+    /// <summary>
+    /// The bytes for large request and response bodies. These are allocated outside the heap, where a container has further memory equal to
+    /// a third of the heap.
+    /// </summary>
     public long Bodies => Heap / 8;
 
-    /// <summary>The Bloom filters of the indexes' runs. They are outside the heap too.</summary>
+    /// <summary>
+    /// The bytes for the Bloom filters of the indexes' runs. Like <see cref="Bodies"/>, they are allocated outside the heap.
+    /// </summary>
     public long Filters => Heap / 8;
 
     private long Percent(int percent) => Heap * percent / 100;

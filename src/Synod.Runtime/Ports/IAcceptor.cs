@@ -3,11 +3,11 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// One of the 2f+1 voters on the slots of one shard, wherever it lives: in this process over a store, or a grain.
+/// A Paxos acceptor: one of the 2f+1 voters on the slots of one shard. It may run in this process on top of a store, or in a grain.
 /// </summary>
 /// <remarks>
-/// An answer is sent only after the state that it reports is durable. An exception is an unknown outcome. Calls may overlap and may be
-/// repeated.
+/// An acceptor responds only after the state that it reports is durable. After an exception, the request may or may not have taken effect.
+/// Calls may overlap and may be repeated.
 /// </remarks>
 public interface IAcceptor
 {
@@ -19,23 +19,24 @@ public interface IAcceptor
     ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Sends the accept requests of consecutive slots at once. The acceptor takes only leading ones in untouched slots, or none.
+    /// Sends the accept requests for consecutive slots in one call. The acceptor accepts only a prefix of them, which may be empty: it
+    /// stops no later than at the first slot that already has a record.
     /// </summary>
     /// <param name="votes">The ballot and value of each request.</param>
-    /// <returns>How many it has accepted.</returns>
+    /// <returns>The number of requests that were accepted, counted from the first.</returns>
     /// <exception cref="StoreException">The outcome is unknown.</exception>
     ValueTask<int> AcceptRangeAsync(Slot first, IReadOnlyList<Vote> votes, CancellationToken cancellationToken) => new(0);
 
     /// <summary>
-    /// The acceptor's durable votes from a slot on, in order and without gaps, at most <paramref name="limit"/> slots; empty if it has no
-    /// record of the first.
+    /// Reads the acceptor's durable state of up to <paramref name="limit"/> consecutive slots, starting at <paramref name="first"/>. The
+    /// result is empty if the acceptor has no record of that slot.
     /// </summary>
     /// <exception cref="StoreException">The store cannot be read now.</exception>
     ValueTask<IReadOnlyList<SlotState>> ReadAsync(Slot first, int limit, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Reads parts of the values of the acceptor's votes, without verifying them. Empty if a part is missing, or if reading parts is no
-    /// cheaper than reading whole values.
+    /// Reads byte ranges of the values that the acceptor has voted for, without verifying them. The result is empty if a range is missing,
+    /// or if this store cannot read ranges more cheaply than whole values.
     /// </summary>
     /// <exception cref="StoreException">The store cannot be read now.</exception>
     ValueTask<IReadOnlyList<byte[]>> ReadPartsAsync(IReadOnlyList<ValueParts> parts, CancellationToken cancellationToken) =>
@@ -45,12 +46,15 @@ public interface IAcceptor
     ValueTask DestroyReplacedAsync(CancellationToken cancellationToken) => default;
 }
 
-/// <summary>Two parts of the value of a slot's vote, which are read one after the other.</summary>
+/// <summary>Two byte ranges to read, one after the other, from the value that an acceptor has voted for in a slot.</summary>
 /// <param name="First">The first part.</param>
 /// <param name="Second">The second part.</param>
 public readonly record struct ValueParts(Slot Slot, Range First, Range Second);
 
-/// <summary>An acceptor showed another proposer's ballot on the slot that this leader was about to fill.</summary>
+/// <summary>
+/// Thrown when a leader learns that it was deposed: an acceptor reported another proposer's ballot in the slot that the leader was about to
+/// fill.
+/// </summary>
 /// <param name="blockCannotBeChosen">True if the block that was proposed is certain never to be chosen.</param>
 internal sealed class DeposedException(bool blockCannotBeChosen) : Exception("Another process leads this shard now.")
 {
@@ -61,7 +65,7 @@ internal sealed class DeposedException(bool blockCannotBeChosen) : Exception("An
 internal sealed class RetiredSetException() : StoreException("Another process has finished the change of the acceptors.");
 
 /// <summary>Too few acceptors answered. The request may still have taken effect.</summary>
-/// <param name="failures">The errors of the others.</param>
+/// <param name="failures">The errors of the acceptors that failed.</param>
 public sealed class NoQuorumException(IReadOnlyList<Exception> failures)
     : Exception(Describe(failures), failures.Count > 0 ? failures[0] : null)
 {
@@ -71,7 +75,7 @@ public sealed class NoQuorumException(IReadOnlyList<Exception> failures)
     /// <summary>True if the request that failed was a read of a majority's votes.</summary>
     internal bool IsOfRead { get; init; }
 
-    /// <summary>A damaged record, if a majority would have answered without damage; otherwise null.</summary>
+    /// <summary>The error for a damaged record, if damage alone prevented a majority; otherwise null.</summary>
     internal CorruptRecordException? Damage { get; init; }
 
     private static string Describe(IReadOnlyList<Exception> failures) =>

@@ -1,32 +1,44 @@
 namespace Synod.Runtime;
 
-/// <summary>Where a service keeps the text of its keys, beside its votes. Several processes may read and replace it.</summary>
+/// <summary>
+/// Stores the key document: the text that lists a service's API keys. It is kept next to the votes, and several processes may read and
+/// replace it.
+/// </summary>
 public interface IAccessStore
 {
-    /// <summary>How long a change by another process may stay unseen.</summary>
+    /// <summary>The longest time until this process notices that another process has changed the key document.</summary>
     TimeSpan Patience { get; }
 
-    /// <summary>The acceptors that keep the key log; null for a store whose keys stay in the text.</summary>
+    /// <summary>
+    /// The acceptors that store the key log, which is the chain of changes to the API keys; null if this store keeps its API keys only in
+    /// the key document.
+    /// </summary>
     IStoreAcceptors? Acceptors => null;
 
-    /// <summary>Reads the text; null if there has never been one.</summary>
+    /// <summary>Reads the key document; null if none was ever written.</summary>
     /// <exception cref="StoreException">It cannot be read now.</exception>
     ValueTask<string?> ReadAsync(CancellationToken cancellationToken);
 
-    /// <summary>Replaces the text, unless it has changed since the caller read it.</summary>
+    /// <summary>Replaces the key document with <paramref name="text"/>, but only if it still equals <paramref name="read"/>.</summary>
     /// <returns>True if it was replaced.</returns>
     /// <exception cref="StoreException">It may or may not have been replaced.</exception>
     ValueTask<bool> ReplaceAsync(string? read, string text, CancellationToken cancellationToken);
 
-    /// <summary>True if <see cref="LockAsync"/> was ever called, so that a missing text is a lost one.</summary>
+    /// <summary>
+    /// True if <see cref="LockAsync"/> was ever called. The store has then had API keys, so a missing key document was lost and does not
+    /// mean that there are no keys.
+    /// </summary>
     /// <exception cref="StoreException">It cannot be read now.</exception>
     ValueTask<bool> IsLockedAsync(CancellationToken cancellationToken) => new(false);
 
-    /// <summary>Records, apart from the text, that the store has had keys. A store whose text is replicated does nothing.</summary>
+    /// <summary>
+    /// Records that the store has had API keys. This record is separate from the key document, so that the loss of the document can be
+    /// detected. A store that replicates the document does nothing.
+    /// </summary>
     /// <exception cref="StoreException">It may or may not be recorded.</exception>
     ValueTask LockAsync(CancellationToken cancellationToken) => default;
 
-    /// <summary>Erases the texts that were replaced. A store that keeps none does nothing.</summary>
-    /// <exception cref="StoreException">Some may be left.</exception>
+    /// <summary>Erases the earlier versions of the key document. A store that keeps no earlier versions does nothing.</summary>
+    /// <exception cref="StoreException">Some earlier versions may remain.</exception>
     ValueTask EraseEarlierAsync(CancellationToken cancellationToken) => default;
 }

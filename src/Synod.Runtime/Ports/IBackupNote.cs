@@ -7,15 +7,20 @@ public interface IBackupNote
     /// <exception cref="StoreException">It cannot be read now.</exception>
     ValueTask<Timestamp?> ReadAsync(CancellationToken cancellationToken);
 
-    /// <summary>Notes a complete backup, which has everything that was acknowledged before it began.</summary>
+    /// <summary>
+    /// Records that a backup has completed. The backup contains everything that was acknowledged before <paramref name="began"/>.
+    /// </summary>
     /// <exception cref="StoreException">It may or may not have been noted.</exception>
     ValueTask WriteAsync(Timestamp began, CancellationToken cancellationToken);
 
-    /// <summary>The unfinished work of the last run that saved the ledgers; null for none.</summary>
+    /// <summary>
+    /// Reads the warning of the last backup run that saved the ledgers, which says what that run left unfinished; null if there is no
+    /// warning.
+    /// </summary>
     /// <exception cref="StoreException">It cannot be read now.</exception>
     ValueTask<string?> ReadWarningAsync(CancellationToken cancellationToken) => default;
 
-    /// <summary>Replaces that warning.</summary>
+    /// <summary>Replaces the warning about a backup run's unfinished work; null clears it.</summary>
     /// <exception cref="StoreException">It may or may not have been replaced.</exception>
     ValueTask WriteWarningAsync(string? warning, CancellationToken cancellationToken) => default;
 }

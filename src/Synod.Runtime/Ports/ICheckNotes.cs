@@ -1,19 +1,22 @@
 namespace Synod.Runtime;
 
-/// <summary>Keeps the progress of the weekly check across restarts (docs/operate/repair.md). If it is lost, all is checked again.</summary>
+/// <summary>
+/// Stores the progress of the scrub, the weekly verification of stored votes, across restarts (docs/operate/repair.md). If the progress is
+/// lost, the scrub starts over.
+/// </summary>
 public interface ICheckNotes
 {
-    /// <summary>Reads the notes; empty if there are none, or they cannot be read.</summary>
+    /// <summary>Reads each shard's progress. The result is empty if none is stored, or if it cannot be read.</summary>
     ValueTask<IReadOnlyDictionary<ShardKey, CheckNote>> ReadAsync();
 
-    /// <summary>Replaces the notes.</summary>
+    /// <summary>Replaces the stored progress of all shards.</summary>
     /// <exception cref="StoreException">They may or may not have been replaced.</exception>
     ValueTask WriteAsync(IReadOnlyDictionary<ShardKey, CheckNote> notes);
 }
 
-/// <summary>The progress of a shard's newest check.</summary>
-/// <param name="Began">When it began.</param>
-/// <param name="Last">The last slot that was known to be decided then.</param>
-/// <param name="Checked">The slot up to which it has read the records.</param>
-/// <param name="Whole">For each acceptor's number, the slot up to which it was found without gaps since then.</param>
+/// <summary>The progress of the newest scrub of a shard's stored votes.</summary>
+/// <param name="Began">When the scrub began.</param>
+/// <param name="Last">The last slot that was known to be decided when the scrub began.</param>
+/// <param name="Checked">The slot up to which the scrub has read the records.</param>
+/// <param name="Whole">By acceptor number: the slot up to which the acceptor was found to have every vote, since the scrub began.</param>
 public sealed record CheckNote(DateTimeOffset Began, ulong Last, ulong Checked, IReadOnlyDictionary<int, ulong> Whole);

@@ -1,8 +1,6 @@
 namespace Synod.Runtime;
 
-/// <summary>
-/// Signs checkpoints with ECDSA P-256. A port, so that the key can be a file, a key vault's, or the simulator's.
-/// </summary>
+/// <summary>Signs checkpoints with ECDSA P-256. The key may be in a file or a key vault, or belong to the simulator.</summary>
 public interface ICheckpointSigner
 {
     /// <summary>The public key: SubjectPublicKeyInfo (RFC 5280), DER.</summary>
@@ -33,11 +31,11 @@ public readonly record struct SigningKey(ReadOnlyMemory<byte> PublicKey, ICheckp
 /// <summary>
 /// The keys that a process has for a store's checkpoints: the current one, and former and future ones. Immutable.
 /// </summary>
-/// <param name="current">Signs from now on.</param>
+/// <param name="current">The signer for new checkpoints.</param>
 /// <param name="others">The other keys.</param>
 public sealed class SigningKeys(ICheckpointSigner current, IReadOnlyList<SigningKey> others)
 {
-    /// <summary>Signs from now on.</summary>
+    /// <summary>The signer for new checkpoints.</summary>
     public ICheckpointSigner Current => current;
 
     /// <summary>All keys, the current one first.</summary>
@@ -58,8 +56,8 @@ public sealed class SigningKeys(ICheckpointSigner current, IReadOnlyList<Signing
     }
 
     /// <summary>
-    /// Each key's secret for a purpose (<see cref="ICheckpointSigner.SecretFor"/>), the current key's first. During a change of keys,
-    /// others may still use the previous secret.
+    /// Derives the secret for a purpose (<see cref="ICheckpointSigner.SecretFor"/>) from each available private key, the current key's
+    /// first. All are returned because other processes may still use the previous key's secret during a key change.
     /// </summary>
     public IReadOnlyList<byte[]> SecretsFor(string purpose) =>
         [.. All.Select(key => key.Signer?.SecretFor(purpose)).OfType<byte[]>().DistinctBy(Convert.ToHexString)];

@@ -1,16 +1,22 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// An <see cref="IShardIndex"/> of one machine that remembers how far it has dropped the deleted ledgers, so that a start does not repeat
-/// it. The note is lost with the index, and never outlasts a drop that it covers.
+/// Implemented by a local <see cref="IShardIndex"/> that records up to which point it has removed the data of deleted ledgers, so that a
+/// restart does not repeat that work. The record is lost together with the index, and it never survives a crash that undoes one of the
+/// removals.
 /// </summary>
 public interface IDropNote
 {
-    /// <summary>The position in the directory's tree up to which all tombstones are dropped; 0 if none is noted for this origin.</summary>
+    /// <summary>
+    /// Reads the position in the ledger directory's Merkle tree up to which this index has removed all deleted ledgers; 0 if none is
+    /// recorded for this origin.
+    /// </summary>
     /// <exception cref="StoreException">The index cannot be read.</exception>
     ValueTask<ulong> ReadDroppedAsync(string origin, CancellationToken cancellationToken);
 
-    /// <summary>Replaces the note.</summary>
+    /// <summary>
+    /// Records the position in the ledger directory's Merkle tree up to which this index has removed all deleted ledgers.
+    /// </summary>
     /// <exception cref="StoreException">It may or may not have been written.</exception>
     ValueTask NoteDroppedAsync(string origin, ulong position, CancellationToken cancellationToken);
 }

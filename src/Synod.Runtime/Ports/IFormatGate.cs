@@ -1,27 +1,39 @@
 namespace Synod.Runtime;
 
-/// <summary>Raises the format of a store that is in use, and logs each raise with its cause.</summary>
+/// <summary>
+/// Raises the store format, the number that says which versions can open a store, while the store is in use. Each increase is logged with
+/// the feature that needed it.
+/// </summary>
 public interface IFormatGate
 {
     /// <summary>
-    /// Raises the format if every process reads and allows it. A store that has the format passes without a request to other processes:
-    /// payments and background work must not depend on every node responding, or on there being no standby server.
+    /// Raises the store format to the one that a feature needs, if every process can read that format and allows it. If the store already
+    /// has the format, no other process is contacted: payments and background work must not fail because a node is down or a standby server
+    /// exists.
     /// </summary>
     /// <exception cref="UpgradeIncompleteException">A process may be too old for the format, or forbids it.</exception>
     /// <exception cref="UnavailableException">The store does not answer. The format may have been raised.</exception>
     ValueTask RequireOnceAsync(StoreFeature feature, CancellationToken cancellationToken);
 
-    /// <summary>Throws as <see cref="RequireOnceAsync"/> would, and raises nothing.</summary>
+    /// <summary>
+    /// Checks whether the store format could be raised, and throws as <see cref="RequireOnceAsync"/> would. It does not change the format.
+    /// </summary>
     ValueTask CheckAsync(int format, CancellationToken cancellationToken);
 
-    /// <summary>Throws if this process's own limit forbids a format that it has not seen the store have. It makes no request.</summary>
+    /// <summary>
+    /// Throws if the given store format is above this process's <see cref="ShardOptions.MaxFormat"/>, unless the process has seen that the
+    /// store already has that format. It makes no request.
+    /// </summary>
     /// <exception cref="UpgradeIncompleteException">The limit forbids it.</exception>
     void CheckKnownLimit(int format);
 
-    /// <summary>True if this process has seen that the store has a format, and knows no process that is too old for it.</summary>
+    /// <summary>
+    /// True if this process has seen that the store has at least the given format, and knows of no process that is too old to read that
+    /// format.
+    /// </summary>
     bool IsKnown(int format) => false;
 
-    /// <summary>Raises the format without any check.</summary>
+    /// <summary>Raises the store format to the one that a feature needs, without checking that other processes can read it.</summary>
     /// <exception cref="StoreException">The format may or may not have been raised.</exception>
     ValueTask RaiseAsync(StoreFeature cause, CancellationToken cancellationToken);
 }

@@ -6,10 +6,16 @@ namespace Synod.Runtime;
 /// </summary>
 public interface ILateCheckpoints
 {
-    /// <summary>A leader signs each block whose height is a multiple of this. Rows that are saved together should end at one.</summary>
+    /// <summary>
+    /// A leader signs a block's checkpoint right away if the block's height is a multiple of this. An index that saves block rows in
+    /// batches should end each batch at such a height.
+    /// </summary>
     const int SignedEvery = 64;
 
-    /// <summary>Stores the checkpoint of an appended block, unless the block has one. The index never drops it.</summary>
+    /// <summary>
+    /// Stores the checkpoint of a block that is already in the index, unless the block has a checkpoint. The index never discards a
+    /// checkpoint that was stored this way.
+    /// </summary>
     /// <exception cref="StoreException">It may or may not have been stored.</exception>
     ValueTask KeepCheckpointAsync(ShardKey shard, ulong height, string checkpoint, CancellationToken cancellationToken);
 }

@@ -10,14 +10,17 @@ public interface INodeDisk
     /// <summary>Replaces the node's description.</summary>
     ValueTask DescribeAsync(NodeDescription description);
 
-    /// <summary>Makes the file of the described acceptor, unless it is there.</summary>
+    /// <summary>Creates the vote file of the acceptor that the description names, unless the file exists.</summary>
     ValueTask CreateVotesAsync(NodeDescription description, CancellationToken cancellationToken);
 
-    /// <summary>Opens the file of the described acceptor, and closes that of an earlier one. A missing file is not made.</summary>
+    /// <summary>
+    /// Opens the vote file of the acceptor that the description names, and closes the file of this node's previous acceptor. It does not
+    /// create a missing file.
+    /// </summary>
     /// <exception cref="CorruptRecordException">The file is missing or damaged.</exception>
     ValueTask<ISlotStore> OpenVotesAsync(NodeDescription description);
 
-    /// <summary>Deletes the files of an earlier acceptor, if it has any here.</summary>
+    /// <summary>Deletes the files of a former acceptor, if this node has any.</summary>
     ValueTask DeleteVotesAsync(int acceptor) => default;
 
     /// <summary>Reads the notes; null if there are none.</summary>
@@ -33,7 +36,7 @@ public interface INodePeers
     /// <summary>The node at an address.</summary>
     INodePeer At(string address);
 
-    /// <summary>Reads an address that a person typed, and returns it as a description has it.</summary>
+    /// <summary>Parses an address that an operator typed, and returns it in the form that a <see cref="NodeDescription"/> uses.</summary>
     /// <exception cref="AcceptorChangeException">It is not an address.</exception>
     string ReadAddress(string typed);
 }
@@ -45,25 +48,36 @@ public interface INodePeer
     /// <summary>Reads its description.</summary>
     ValueTask<NodeDescription> DescribeAsync(CancellationToken cancellationToken);
 
-    /// <summary>Reads the newest record in each shard that it has heard of an acceptor.</summary>
+    /// <summary>
+    /// Asks this peer how far it has seen the given acceptor vote: the acceptor's newest known record in each shard. A node compares the
+    /// response with its own file to detect that it has lost votes.
+    /// </summary>
     ValueTask<IReadOnlyDictionary<ShardKey, VoteMark>> HeardAsync(string store, int acceptor, CancellationToken cancellationToken);
 
-    /// <summary>As <see cref="HeardAsync"/>, but it may leave out the marks that an earlier answer had.</summary>
-    /// <param name="position">That answer's <see cref="HeardChanges.Position"/>; null for all marks.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <summary>
+    /// Like <see cref="HeardAsync"/>, but incremental: the peer may omit the shards whose <see cref="VoteMark"/> it already sent in an
+    /// earlier response.
+    /// </summary>
+    /// <param name="position">The <see cref="HeardChanges.Position"/> of the earlier response; null to get the marks of all shards.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     async ValueTask<HeardChanges> HeardAfterAsync(string store, int acceptor, string? position, CancellationToken cancellationToken) =>
         new(await HeardAsync(store, acceptor, cancellationToken), null);
 
-    /// <summary>Reads how far a change of the acceptors is; null unless this node carries it out.</summary>
+    /// <summary>Reads the progress of a change of the acceptors; null unless this peer is the node that carries out the change.</summary>
     ValueTask<CopyNote?> ReadProgressAsync(string store, CancellationToken cancellationToken) => default;
 
-    /// <summary>Its votes. Calls fail unless it has this acceptor of this store.</summary>
+    /// <summary>
+    /// Returns remote access to the peer's votes. Calls on the result fail unless the peer hosts the given acceptor of the given store.
+    /// </summary>
     ISlotStore VotesOf(string store, int acceptor);
 
-    /// <summary>Makes it take a decided plan into its description, and delete the earlier acceptors that the plan has retired.</summary>
+    /// <summary>
+    /// Tells the peer to save a decided plan in its <see cref="NodeDescription"/>, and to delete its former acceptors that the plan has
+    /// retired.
+    /// </summary>
     ValueTask KeepPlanAsync(string store, AcceptorPlan plan, CancellationToken cancellationToken);
 
-    /// <summary>Makes it create an empty acceptor for a requested plan that is not decided yet.</summary>
+    /// <summary>Tells the peer to create an empty acceptor for a requested plan that is not decided yet.</summary>
     ValueTask CreateAcceptorAsync(string store, int acceptor, AcceptorPlan requested, CancellationToken cancellationToken);
 }
 
@@ -72,7 +86,10 @@ public interface INodePeer
 /// </summary>
 public sealed record NodeDescription
 {
-    /// <summary>The <see cref="Timeline"/> that begins with this store. All nodes take its id from the store's.</summary>
+    /// <summary>
+    /// A placeholder for <see cref="Timeline"/>, which means that a new timeline begins with this store. All nodes derive that timeline's
+    /// id from the store's id.
+    /// </summary>
     public const string NewTimeline = "new";
 
     /// <summary>The format that the store's entries need: see <see cref="StoreFormats"/>.</summary>
@@ -81,7 +98,7 @@ public sealed record NodeDescription
     /// <summary>The addresses of the nodes that had the first acceptors, in the order of their numbers.</summary>
     public required IReadOnlyList<string> Machines { get; init; }
 
-    /// <summary>16 random bytes, in hex. They name this directory: an emptied one gets new ones.</summary>
+    /// <summary>The id of this node's data directory: 16 random bytes, in hex. A directory that was emptied gets a new id.</summary>
     public required string Id { get; init; }
 
     /// <summary>The path of the signing key on this node.</summary>
@@ -93,57 +110,80 @@ public sealed record NodeDescription
     /// <summary>The prefix of the shards' origins; null for the one that follows from the store's id.</summary>
     public string? Origin { get; init; }
 
-    /// <summary>The id of the store's timeline, or <see cref="NewTimeline"/>; null if it was never set back.</summary>
+    /// <summary>
+    /// The id of the store's timeline, or <see cref="NewTimeline"/>; null if the store has never been through a recovery with data loss.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Timeline { get; init; }
 
     /// <summary>The store's id, 32 hex digits; null until the first start is complete.</summary>
     public string? Store { get; init; }
 
-    /// <summary>The number of the node's acceptor, at first its place in the list; 0 if it has none, or no store yet.</summary>
+    /// <summary>
+    /// The number of the node's acceptor, which is initially the node's position in <see cref="Machines"/>; 0 if the node has no acceptor,
+    /// or no store yet.
+    /// </summary>
     public int Place { get; init; }
 
-    /// <summary>True if the acceptor of its place was made in this directory.</summary>
+    /// <summary>True if the acceptor with the number <see cref="Place"/> was created in this data directory.</summary>
     public bool HasAcceptor { get; init; }
 
-    /// <summary>The ids of the directories that the store began with; null if they are not known.</summary>
+    /// <summary>The <see cref="Id"/> of each data directory that the store began with; null if they are not known.</summary>
     public IReadOnlyList<string>? Founders { get; init; }
 
-    /// <summary>How many acceptors the store began with, if it began as a single server's. Its files name that number.</summary>
+    /// <summary>
+    /// If the store was converted from a single server's: the number of acceptors that it began with, which its vote files still record.
+    /// Otherwise null.
+    /// </summary>
     public int? FirstCount { get; init; }
 
-    /// <summary>The newest plan that this node knows to be decided; null while the acceptors are those of the list.</summary>
+    /// <summary>
+    /// The newest plan that this node knows to be decided; null while the store still has its initial acceptors, one on each of the
+    /// <see cref="Machines"/>.
+    /// </summary>
     public AcceptorPlan? Plan { get; init; }
 
-    /// <summary><see cref="Plan"/>, or the one that the list stands for.</summary>
+    /// <summary>
+    /// The plan in effect: <see cref="Plan"/>, or else the initial plan with one acceptor on each of the <see cref="Machines"/>.
+    /// </summary>
     [JsonIgnore]
     public AcceptorPlan Acceptors => Plan ?? AcceptorPlan.First(Machines);
 }
 
-/// <summary>How far an acceptor has come in a shard. Its marks never go back, unless it has lost records.</summary>
+/// <summary>
+/// An acceptor's progress in one shard: the slot and ballot of its newest record. This only moves forward, so a mark that goes back shows
+/// that the acceptor has lost records.
+/// </summary>
 /// <param name="Slot">The slot of its newest record.</param>
 /// <param name="Round">The round of the ballot that it promised there.</param>
 /// <param name="Proposer">The proposer of that ballot.</param>
 /// <param name="HasVoted">True if it has voted on that ballot.</param>
 public readonly record struct VoteMark(ulong Slot, uint Round, UInt128 Proposer, bool HasVoted)
 {
-    /// <summary>The mark of a record.</summary>
+    /// <summary>Returns the progress that an acceptor's record of a slot represents.</summary>
     public static VoteMark Of(Slot slot, SlotState state)
     {
         return new(slot.Number, state.Promised.Round, state.Promised.Proposer.Value, state.Vote?.Ballot == state.Promised);
     }
 
-    /// <summary>True if an acceptor reaches this mark before the other one.</summary>
+    /// <summary>True if this mark represents less progress than the other mark.</summary>
     public bool IsBefore(VoteMark other) =>
         (Slot, Round, Proposer, HasVoted).CompareTo((other.Slot, other.Round, other.Proposer, other.HasVoted)) < 0;
 }
 
-/// <summary>The marks that a node has heard of an acceptor since an earlier answer.</summary>
-/// <param name="Position">Names this answer in the next request; null from a node that always sends all marks.</param>
+/// <summary>
+/// A node's response to <see cref="INodePeer.HeardAfterAsync"/>: the progress of an acceptor that the node has seen since its earlier
+/// response.
+/// </summary>
+/// <param name="Position">The cursor to pass in the next request; null from a node that always sends the marks of all shards.</param>
 public sealed record HeardChanges(IReadOnlyDictionary<ShardKey, VoteMark> Marks, string? Position);
 
-/// <summary>The facts about votes that a node keeps across restarts. They may be a minute old.</summary>
-/// <param name="Heard">For each number that an acceptor has had, from 1, its newest known record in each shard.</param>
+/// <summary>
+/// What a node knows about the progress of all acceptors, saved across restarts. The saved values may be up to a minute out of date.
+/// </summary>
+/// <param name="Heard">
+/// One item for each acceptor number ever used, starting with 1: that acceptor's newest known record in each shard.
+/// </param>
 /// <param name="Whole">For each shard, the slot up to which this node's acceptor has every vote.</param>
 public sealed record NodeNotes(
     IReadOnlyList<IReadOnlyDictionary<ShardKey, VoteMark>> Heard, IReadOnlyDictionary<ShardKey, ulong> Whole);

@@ -3,8 +3,8 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// A shard's lookups on disk, so that memory does not grow with history: the places of transactions, statement lines and blocks, the tiles
-/// of its Merkle tree, its checkpoints and its snapshots. All of it is derived from the chain: it may be lost, and is then written again.
+/// The on-disk index of the shards, which keeps memory from growing with history. It locates transactions, statement lines and blocks, and
+/// stores Merkle tiles, checkpoints and snapshots. All of it is derived from the chain, so a lost index is rebuilt.
 /// </summary>
 /// <remarks>
 /// Blocks are appended in order. Appending a block that is there already changes nothing, so two processes may append the same chosen
@@ -14,24 +14,29 @@ namespace Synod.Runtime;
 /// </remarks>
 public interface IShardIndex
 {
-    /// <summary>The disk that it is on; null for none.</summary>
+    /// <summary>The free space of the disk that holds the index; null if the index is not on a disk.</summary>
     DiskSpace? Disk => null;
 
-    /// <summary>The trouble with its work in the background, for operators.</summary>
+    /// <summary>Warnings for operators about the index's background work.</summary>
     IReadOnlyList<string> Warnings => [];
 
-    /// <summary>Says whether it may split its runs; null for an index that has none.</summary>
+    /// <summary>Controls whether the index may split the sorted runs of large shards; null for an index that has no runs.</summary>
     IndexSplits? Splits => null;
 
-    /// <summary>True if a snapshot costs so much that a shard that stops should save one only after many new blocks.</summary>
+    /// <summary>
+    /// True if snapshots are expensive in this index. A stopping shard should then save one only if it has many blocks since the last
+    /// snapshot.
+    /// </summary>
     bool HasCostlySnapshots => false;
 
-    /// <summary>True if any process opens a shard quickly, however long its chain is, and whatever its own disk holds.</summary>
+    /// <summary>
+    /// True if every process can open a shard quickly, regardless of the chain's length and of what is on the process's local disk.
+    /// </summary>
     bool OpensAnywhere => false;
 
     /// <summary>
-    /// The height of the last block up to which the index is whole; 0 for none. It may have rows of blocks after it, if the
-    /// process that appended them ended before the rest was durable: they are appended again.
+    /// Returns the height up to which all blocks are completely indexed; 0 if none is. After a crash the index may also have some rows of
+    /// later blocks. The caller appends those blocks again.
     /// </summary>
     ValueTask<ulong> HeightAsync(ShardKey shard, CancellationToken cancellationToken);
 
@@ -51,9 +56,9 @@ public interface IShardIndex
     }
 
     /// <summary>
-    /// The places of the known transactions among <paramref name="ids"/>, which may have duplicates. The caller may pass the result back
-    /// with the block that creates the transactions (<see cref="IndexedBlock.LookUp"/>), so that the append reuses its work. Otherwise a
-    /// disposable result may be disposed of, and stays readable.
+    /// Looks up the entries of the transactions in <paramref name="ids"/>, which may contain duplicates. Unknown ids are omitted. The
+    /// caller may pass the result back with the block that creates the transactions (<see cref="IndexedBlock.LookUp"/>), so that the append
+    /// reuses the lookup's work. Otherwise the caller may dispose of a disposable result, which stays readable afterwards.
     /// </summary>
     ValueTask<IReadOnlyDictionary<TransactionId, TransactionPlace>> FindTransactionsAsync(
         ShardKey shard, IReadOnlyCollection<TransactionId> ids, CancellationToken cancellationToken);
@@ -74,13 +79,15 @@ public interface IShardIndex
     }
 
     /// <summary>
-    /// The position in the tree of the newest <see cref="TransactionFactKind.Aborted"/> of each of <paramref name="ids"/> that has one.
-    /// Such a transaction may or may not be known to <see cref="FindTransactionsAsync"/>.
+    /// For each of <paramref name="ids"/> that has an aborted attempt, finds the tree position of the newest
+    /// <see cref="TransactionFactKind.Aborted"/> entry. <see cref="FindTransactionsAsync"/> may or may not know such a transaction.
     /// </summary>
     ValueTask<IReadOnlyDictionary<TransactionId, ulong>> FindAbortsAsync(
         ShardKey shard, IReadOnlyCollection<TransactionId> ids, CancellationToken cancellationToken);
 
-    /// <summary>The newest entries that have a search term, each once, however often it was given the term.</summary>
+    /// <summary>
+    /// Finds the newest entries that have a search term. An entry is returned once, even if the term was added to it several times.
+    /// </summary>
     /// <param name="before">Only entries before this position, which is not after the end of the tree.</param>
     /// <param name="limit">The maximum number of results.</param>
     /// <param name="cancellationToken">Stops the reading.</param>
@@ -88,7 +95,10 @@ public interface IShardIndex
         ShardKey shard, SearchTerm term, ulong before, int limit, CancellationToken cancellationToken) =>
         new(new FoundEntries([], before));
 
-    /// <summary>The same among the entries from position <paramref name="from"/> on. The work grows with the range.</summary>
+    /// <summary>
+    /// Finds the newest entries that have a search term, but only from tree position <paramref name="from"/> on. The cost grows with the
+    /// size of the range that is searched.
+    /// </summary>
     async ValueTask<FoundEntries> FindEntriesAsync(
         ShardKey shard, SearchTerm term, ulong from, ulong before, int limit, CancellationToken cancellationToken)
     {
@@ -97,7 +107,7 @@ public interface IShardIndex
     }
 
     /// <summary>Permanently erases search terms, so that the index's files no longer show that the entries had them.</summary>
-    /// <exception cref="StoreException">Some may be left.</exception>
+    /// <exception cref="StoreException">Some of the data may remain.</exception>
     ValueTask EraseTermsAsync(ShardKey shard, IReadOnlyList<TermFact> terms, CancellationToken cancellationToken) => default;
 
     /// <summary>
@@ -107,15 +117,21 @@ public interface IShardIndex
     ValueTask<IReadOnlyList<StatementLine>> StatementAsync(
         ShardKey shard, AccountRef account, ulong before, int limit, CancellationToken cancellationToken);
 
-    /// <summary>The corrections of an account before a place in the order of dates (docs/reference/formats.md, "Additions").</summary>
-    /// <param name="before">The place.</param>
+    /// <summary>
+    /// Sums and lists an account's <see cref="Correction"/>s before a point in date order. They turn totals by time of recording into
+    /// totals by effective date (docs/reference/formats.md, "Additions").
+    /// </summary>
+    /// <param name="before">Only corrections that sort before this date and position are included.</param>
     /// <param name="size">Only corrections made by entries before this position in the tree.</param>
     /// <param name="limit">How many to list at most; 0 if only their sums are asked for.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     ValueTask<PastCorrections> CorrectionsAsync(
         ShardKey shard, AccountRef account, DatedPlace before, ulong size, int limit, CancellationToken cancellationToken);
 
-    /// <summary>The sums of the corrections of several accounts, in the order of the accounts, which are all different.</summary>
+    /// <summary>
+    /// Sums the <see cref="Correction"/>s of each account, and returns the sums in the order of <paramref name="accounts"/>, which must
+    /// have no duplicates.
+    /// </summary>
     async ValueTask<IReadOnlyList<PastCorrections>> SumCorrectionsAsync(
         ShardKey shard, IReadOnlyList<AccountRef> accounts, DatedPlace before, ulong size, CancellationToken cancellationToken)
     {
@@ -130,9 +146,9 @@ public interface IShardIndex
     }
 
     /// <summary>
-    /// Finds the end of a statement's page that has this many lines, and begins with the account's first line at or after position
-    /// <paramref name="from"/>. Returns the position after the entry of the page's last line. If there are fewer lines, returns any
-    /// position after all of them.
+    /// Finds where a page of an account's statement ends. The page has <paramref name="lines"/> lines, and begins with the account's first
+    /// line at or after tree position <paramref name="from"/>. Returns the position just after the entry of the page's last line. If the
+    /// account has fewer lines, returns some position after all of them.
     /// </summary>
     async ValueTask<ulong> StatementEndAsync(
         ShardKey shard, AccountRef account, ulong from, int lines, CancellationToken cancellationToken)
@@ -149,7 +165,10 @@ public interface IShardIndex
         return newer.Count > lines ? newer[^lines] + 1 : ulong.MaxValue;
     }
 
-    /// <summary>The totals of several accounts after the entries before position <paramref name="before"/>, in their order.</summary>
+    /// <summary>
+    /// Returns each account's totals as they were just before tree position <paramref name="before"/>, in the order of
+    /// <paramref name="accounts"/>.
+    /// </summary>
     async ValueTask<IReadOnlyList<Totals>> TotalsAsync(
         ShardKey shard, IReadOnlyList<AccountRef> accounts, ulong before, CancellationToken cancellationToken)
     {
@@ -163,10 +182,13 @@ public interface IShardIndex
         return totals;
     }
 
-    /// <summary>A block's row; null if it is not in the index.</summary>
+    /// <summary>Reads the row of the block at a height; null if the block is not in the index.</summary>
     ValueTask<BlockRow?> BlockAsync(ShardKey shard, ulong height, CancellationToken cancellationToken);
 
-    /// <summary>Prefetches the rows from a height on, without gaps. It may end anywhere: <see cref="BlockAsync"/> has the rest.</summary>
+    /// <summary>
+    /// Prefetches the rows of consecutive blocks from a height on. The result may be shorter than the limit, or empty: the caller then
+    /// reads the remaining rows with <see cref="BlockAsync"/>.
+    /// </summary>
     ValueTask<IReadOnlyList<BlockRow>> BlocksAsync(ShardKey shard, ulong first, int limit, CancellationToken cancellationToken) => new([]);
 
     /// <summary>The row of the block that holds the entry at a position of the tree; null if there is none.</summary>
@@ -189,8 +211,8 @@ public interface IShardIndex
 
     /// <summary>Saves a snapshot, replacing earlier ones, unless there is a newer one.</summary>
     /// <param name="height">The newest block in the snapshot.</param>
-    /// <param name="write">Writes its bytes. Runs once at most, before the call ends, and maybe on another thread.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <param name="write">Writes the snapshot's bytes. It runs at most once, before the call ends, and possibly on another thread.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="StoreException">It may or may not have been kept.</exception>
     ValueTask SaveSnapshotAsync(ShardKey shard, ulong height, Action<Stream> write, CancellationToken cancellationToken);
 
@@ -201,14 +223,19 @@ public interface IShardIndex
     /// <exception cref="StoreException">The shard is closed, and some of its data could not be written or deleted.</exception>
     ValueTask CloseAsync(ShardKey shard, CancellationToken cancellationToken) => default;
 
-    /// <summary>Destroys the rows and snapshots of a deleted shard. The call may be repeated, and late reads may follow it.</summary>
-    /// <exception cref="StoreException">Some may be left.</exception>
+    /// <summary>
+    /// Destroys the rows and snapshots of a deleted shard. The call is idempotent, and the index must tolerate reads of the shard that
+    /// arrive after it.
+    /// </summary>
+    /// <exception cref="StoreException">Some of the data may remain.</exception>
     ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken);
 }
 
 /// <summary>The records that one chosen block adds to the index.</summary>
 /// <param name="Row">The block itself.</param>
-/// <param name="Transactions">New transactions, and new facts of known ones: a later item about the same id adds to it.</param>
+/// <param name="Transactions">
+/// What the block's entries did to transactions. A later item with the same transaction id adds to the earlier items.
+/// </param>
 /// <param name="Lines">The statement lines, in the order of their entries.</param>
 /// <param name="Tiles">The Merkle hashes that the block completes, as runs to be written into tiles.</param>
 public sealed record IndexedBlock(
@@ -217,7 +244,7 @@ public sealed record IndexedBlock(
     IReadOnlyList<EntryLines> Lines,
     IReadOnlyList<TileRun> Tiles)
 {
-    /// <summary>The block's corrections of the past.</summary>
+    /// <summary>The <see cref="Correction"/>s for the block's postings whose effective date differs from their time of recording.</summary>
     public IReadOnlyList<Correction> Corrections { get; init; } = [];
 
     /// <summary>The result of <see cref="IShardIndex.FindTransactionsAsync"/> for the transactions; null if it was not called.</summary>
@@ -226,18 +253,26 @@ public sealed record IndexedBlock(
     /// <summary>The search terms of the block's transactions. Most transactions have none.</summary>
     public IReadOnlyList<TermFact> Terms { get; init; } = [];
 
-    /// <summary>True if another party has made the block. The index then checks its ids even where that takes reads of its disk.</summary>
+    /// <summary>
+    /// True if another party, such as a consortium member, has made the block. The index then checks the block's transaction ids even if
+    /// that needs disk reads.
+    /// </summary>
     public bool IsUntrusted { get; init; }
 
-    /// <summary>True if the index may drop the block's checkpoint, provided that the next block's is optional too.</summary>
+    /// <summary>
+    /// True if the index may discard this block's checkpoint. It may do so only if the next block's checkpoint is optional too.
+    /// </summary>
     public bool IsCheckpointOptional { get; init; }
 
-    /// <summary>True if the block has no checkpoint although it is the newest: see <see cref="ILateCheckpoints"/>.</summary>
+    /// <summary>
+    /// True if signing this block's checkpoint was postponed, although the block is the shard's newest: see <see cref="ILateCheckpoints"/>.
+    /// </summary>
     public bool IsCheckpointDeferred { get; init; }
 
     /// <summary>
-    /// Signs a deferred checkpoint, on any thread. An <see cref="ISharedIndex"/> calls it if the block ends a publication or its signer's
-    /// blocks. It returns an empty text if the key is gone, and may throw <see cref="StoreException"/>.
+    /// Signs the block's postponed checkpoint, and may be called on any thread. An <see cref="ISharedIndex"/> calls it if the block is the
+    /// last one that it publishes, or the last one under its signing key. It returns an empty string if the key is no longer available, and
+    /// may throw <see cref="StoreException"/>.
     /// </summary>
     public Func<ValueTask<string>>? SignLater { get; init; }
 
@@ -250,48 +285,53 @@ public sealed record IndexedBlock(
         (entry, account) => new AccountLine(new AccountRef(account.Id, account.Place), new StatementLine(entry.Index, account.Totals)));
 }
 
-/// <summary>A block, found by its height, an entry or a time.</summary>
-/// <param name="Hash">The hash of its header: any acceptor's copy is checked against it.</param>
+/// <summary>The index's record of one block. It can be looked up by height, by the position of an entry, or by time.</summary>
+/// <param name="Hash">The hash of the block's header. A block that is read from any acceptor is verified against this hash.</param>
 /// <param name="FirstIndex">The position in the tree of its first entry.</param>
 /// <param name="EntryCount">How many entries it has.</param>
-/// <param name="Checkpoint">The signed checkpoint of the tree after it, text; empty if none is stored.</param>
+/// <param name="Checkpoint">The signed checkpoint of the tree that ends with this block, as text; empty if none is stored.</param>
 public sealed record BlockRow(
     ulong Height, Hash256 Hash, ulong FirstIndex, int EntryCount, Timestamp Timestamp, string Checkpoint);
 
 /// <summary>Where a transaction's entries are in the shard's tree.</summary>
-/// <param name="Creation">The entry that gave it its id.</param>
-/// <param name="Resolution">The entry that ended its reservation; null for none.</param>
-/// <param name="ReversedBy">The entry of the newest transaction that reverses it, or a part of it; null for none.</param>
+/// <param name="Creation">The position of the entry that created the transaction.</param>
+/// <param name="Resolution">The position of the entry that ended the transaction's pending state; null if there is none.</param>
+/// <param name="ReversedBy">The position of the newest transaction that reverses this one fully or partly; null if there is none.</param>
 public sealed record TransactionPlace(ulong Creation, ulong? Resolution, ulong? ReversedBy)
 {
-    /// <summary>The entry of the newest change of its metadata; null for none.</summary>
+    /// <summary>The position of the newest entry that updated the transaction's metadata; null if there is none.</summary>
     public ulong? Changed { get; init; }
 }
 
-/// <summary>One fact of a block about a transaction.</summary>
+/// <summary>Records what one entry did to a transaction, such as creating or reversing it.</summary>
 /// <param name="Id">The transaction.</param>
 /// <param name="Kind">The kind of fact.</param>
 /// <param name="Index">The position of the fact's entry in the tree.</param>
 public readonly record struct TransactionFact(TransactionId Id, TransactionFactKind Kind, ulong Index);
 
-/// <summary>The kinds of facts: the fields of <see cref="TransactionPlace"/>, and aborts.</summary>
+/// <summary>
+/// What an entry can do to a transaction. Each kind but <see cref="Aborted"/> sets a field of <see cref="TransactionPlace"/>.
+/// </summary>
 public enum TransactionFactKind
 {
-    /// <summary>The entry gave it its id.</summary>
+    /// <summary>The entry created the transaction.</summary>
     Created,
 
-    /// <summary>The entry ended its reservation.</summary>
+    /// <summary>The entry ended the transaction's pending state: it was posted, was voided or expired.</summary>
     Resolved,
 
-    /// <summary>The entry's transaction reverses it, or a part of it. It may have several such facts: the newest counts.</summary>
+    /// <summary>
+    /// The entry reverses the transaction fully or partly. If there are several such entries, the index reports the newest.
+    /// </summary>
     Reversed,
 
     /// <summary>
-    /// The entry aborted an attempt at it. A transaction may have such facts before it has any other, and each replaces the previous one.
+    /// The entry aborted an attempt to execute the transaction. This can happen before the transaction has any other fact. Each abort
+    /// replaces the previous one in the index.
     /// </summary>
     Aborted,
 
-    /// <summary>The entry changed its metadata. It may have several such facts: the newest counts.</summary>
+    /// <summary>The entry updated the transaction's metadata. If there are several such entries, the index reports the newest.</summary>
     Changed,
 }
 
@@ -309,8 +349,8 @@ public readonly record struct EntryLines(ulong Index, ArraySegment<AccountTotals
 public readonly record struct AccountLine(AccountRef Account, StatementLine Line);
 
 /// <summary>
-/// An account's id and its number, by which an index finds it without a search. Each identifies the account, and both are the same in every
-/// replica, since the chain determines them.
+/// Identifies an account both by its id and by its number, with which an index finds the account without a search. The chain determines
+/// both, so they are the same in every replica.
 /// </summary>
 /// <param name="Place">Its number in the order in which the shard's accounts were opened, from 0.</param>
 public readonly record struct AccountRef(AccountId Id, int Place);
@@ -324,7 +364,7 @@ public readonly record struct TermFact(SearchTerm Term, ulong Index);
 /// <param name="From">The index has no terms of entries before this position.</param>
 public sealed record FoundEntries(IReadOnlyList<ulong> Entries, ulong From);
 
-/// <summary>The room that is left for files.</summary>
-/// <param name="Path">Where they are.</param>
+/// <summary>The free space on the disk that holds some files.</summary>
+/// <param name="Path">The path of the files.</param>
 /// <param name="FreeBytes">How much of the disk is free.</param>
 public sealed record DiskSpace(string Path, long FreeBytes);

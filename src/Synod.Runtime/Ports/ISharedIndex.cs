@@ -1,40 +1,51 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// An index whose home all processes of a store share (docs/internals/index-in-blobs.md). Saving a snapshot publishes it, and the snapshots
-/// and blocks of other processes appear in it. It may therefore be ahead of a shard's state.
+/// An index that is kept in blob storage, where all processes of a store share it (docs/internals/index-in-blobs.md). Saving a snapshot
+/// publishes the index there. Snapshots and blocks that other processes have published appear in it too, so the index may be ahead of this
+/// process's state of a shard.
 /// </summary>
-/// <remarks>A call that needs the home and cannot use it fails with <see cref="StoreException.IsOfBlobs"/>.</remarks>
+/// <remarks>
+/// If a call needs blob storage and cannot use it, the call throws an exception with <see cref="StoreException.IsOfBlobs"/> set.
+/// </remarks>
 public interface ISharedIndex : IShardIndex
 {
     /// <summary>A new process replays at most this many blocks after a crash, unless the shard has many accounts or ledgers.</summary>
     const int SnapshotEveryBlocks = 1_024;
 
-    /// <summary>For the index that a rebuild writes, the erasures that it has found; null for the index in use.</summary>
+    /// <summary>
+    /// If this instance is a new index that a rebuild is writing: the metadata erasures that the rebuild has found. It is null for the
+    /// index in use.
+    /// </summary>
     RebuildErasures? Erasures { get; }
 
-    /// <summary>Says whether this process only stands by for a shard. It then leaves publishing to the leader, if that publishes.</summary>
+    /// <summary>
+    /// Tells the index whether this process is a shard's standby. A standby does not publish the shard's index as long as the leader does.
+    /// </summary>
     void SetRole(ShardKey shard, bool isStandby);
 
-    /// <summary>Permanently erases search terms of a transaction whose texts are lost. It scans for them, which may take long.</summary>
+    /// <summary>
+    /// Permanently erases a transaction's search terms when their texts are no longer known. It has to scan the index for the terms, which
+    /// may take long.
+    /// </summary>
     /// <param name="creation">The transaction's id and entry.</param>
-    /// <param name="kept">Its terms that stay. All others are erased.</param>
-    /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <exception cref="StoreException">Some may be left.</exception>
+    /// <param name="kept">The transaction's terms to keep. All its other terms are erased.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="StoreException">Some of the terms may remain.</exception>
     ValueTask EraseOtherTermsAsync(
         ShardKey shard, TransactionFact creation, IReadOnlyList<SearchTerm> kept, CancellationToken cancellationToken);
 
-    /// <summary>What this process knows of a shard's home. Sends no request.</summary>
+    /// <summary>Returns what this process last learned about a shard's index in blob storage. It sends no request.</summary>
     SharedShard StateOf(ShardKey shard);
 
-    /// <summary>The time since a call for a shard last waited for the home; zero while one does.</summary>
+    /// <summary>Returns the time since a call for the shard last waited for blob storage; zero while a call is waiting.</summary>
     TimeSpan TimeSinceWait(ShardKey shard);
 }
 
-/// <summary>A shard in an <see cref="ISharedIndex"/>. The default value stands for one that is not open.</summary>
+/// <summary>The state of one shard in an <see cref="ISharedIndex"/>. The default value means that the shard is not open.</summary>
 /// <param name="Generation">Changes when the index is rebuilt.</param>
 /// <param name="SnapshotHeight">The newest block of the newest snapshot; 0 for none.</param>
 /// <param name="LacksBlocks">
-/// True if the home has lost blocks that this process once had. The index answers no query until they are appended again.
+/// True if blob storage has lost indexed blocks that this process once had. The index answers no query until they are appended again.
 /// </param>
 public readonly record struct SharedShard(string? Generation, ulong SnapshotHeight, bool LacksBlocks);

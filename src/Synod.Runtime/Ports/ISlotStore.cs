@@ -3,8 +3,8 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// The durable votes of one acceptor, for all shards: one record for each slot, written only on condition that it is
-/// still the version that was read.
+/// Stores the votes of one acceptor, for all shards, as one record for each slot. Every write is a compare-and-swap: it succeeds only if
+/// the record still has the version that the caller read.
 /// </summary>
 /// <remarks>
 /// <para>
@@ -21,7 +21,9 @@ namespace Synod.Runtime;
 /// </remarks>
 public interface ISlotStore
 {
-    /// <summary>The acceptor's alarms; null if it keeps none, so that its ledgers cannot sleep.</summary>
+    /// <summary>
+    /// The store for the rows that wake sleeping ledgers; null if this acceptor has none, in which case ledgers cannot sleep.
+    /// </summary>
     IAlarmStore? Alarms => null;
 
     /// <summary>True if <see cref="ReadRangeAsync"/> ends a range after a few megabytes, so that a high limit is safe.</summary>
@@ -54,7 +56,8 @@ public interface ISlotStore
         ShardKey shard, Slot slot, SlotState state, SlotVersion expected, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Writes new records in their order, up to the first slot that has one. A failure or a loss of power leaves a prefix of them.
+    /// Inserts records in order, and stops at the first slot that already has a record. After a failure or a power loss, some prefix of the
+    /// records is stored.
     /// </summary>
     /// <returns>How many were written. They are durable.</returns>
     /// <exception cref="StoreException">The outcome is unknown, or the store is full or gone.</exception>
@@ -71,8 +74,8 @@ public interface ISlotStore
     }
 
     /// <summary>
-    /// Writes new records into consecutive slots with one request. It ends at the first slot that has one, and may end early for its own
-    /// reasons. A store that has no such request writes none: parallel single writes are faster there.
+    /// Inserts records into consecutive slots with one request. It stops at the first slot that already has a record, and may stop earlier.
+    /// A store without such a bulk request writes nothing and returns 0, because parallel single writes are faster there.
     /// </summary>
     /// <returns>How many were written. They are durable.</returns>
     /// <exception cref="StoreException">The outcome is unknown, or the store is full or gone.</exception>
@@ -83,38 +86,41 @@ public interface ISlotStore
     /// Destroys the remains of replaced values, so that they cannot be recovered from the store's files. A store that keeps no such remains
     /// does nothing.
     /// </summary>
-    /// <exception cref="StoreException">Some may be left.</exception>
+    /// <exception cref="StoreException">Some replaced values may remain.</exception>
     ValueTask DestroyReplacedAsync(CancellationToken cancellationToken) => default;
 
     /// <summary>
-    /// Counts the records from <paramref name="first"/> on, up to the first slot that was never written, without reading them if the store
-    /// can. It may end early, but not before its first record unless that is damaged.
+    /// Counts the consecutive records from <paramref name="first"/> on, without reading their contents if the store can avoid it. The count
+    /// may fall short of the first unwritten slot, but it is 0 only if the first record is missing or damaged.
     /// </summary>
     /// <exception cref="StoreException">The store cannot be read now.</exception>
     async ValueTask<int> CountAsync(ShardKey shard, Slot first, int limit, CancellationToken cancellationToken) =>
         (await VoteDigests.ReadSoundAsync(this, shard, first, limit, cancellationToken)).Count;
 
-    /// <summary>The <see cref="VoteDigests"/> of a span of slots. A store on another node has them computed there.</summary>
+    /// <summary>
+    /// Computes the <see cref="VoteDigests"/> of a span of slots. If the store is on another node, that node computes them, so the votes
+    /// are not transferred.
+    /// </summary>
     /// <exception cref="StoreException">The store cannot be read now.</exception>
     ValueTask<byte[]> DigestsAsync(ShardKey shard, Slot first, int span, CancellationToken cancellationToken) =>
         VoteDigests.ReadAsync(this, shard, first, span, cancellationToken);
 
-    /// <summary>The damaged records that any read has found since the last call.</summary>
+    /// <summary>Returns the damaged records that any read has found since the previous call.</summary>
     IReadOnlyList<DamagedRecord> TakeDamaged() => [];
 }
 
-/// <summary>The first record of a slot.</summary>
+/// <summary>A record to insert into a slot that has none yet.</summary>
 /// <param name="Shard">The slot's shard.</param>
 /// <param name="State">The acceptor's promise and vote.</param>
 public readonly record struct NewSlot(ShardKey Shard, Slot Slot, SlotState State);
 
 /// <summary>A slot's record as a store holds it.</summary>
 /// <param name="State">The acceptor's promise and vote.</param>
-/// <param name="Version">The version to name in the next write.</param>
+/// <param name="Version">The record's version, to pass as the expected version in the next write.</param>
 public sealed record StoredSlot(SlotState State, SlotVersion Version);
 
 /// <summary>The version of a record, like the opaque ETag of an HTTP resource: it changes with every write.</summary>
-/// <param name="Value">The store's own text; null for "no record".</param>
+/// <param name="Value">An opaque value that the store chooses; null if there is no record.</param>
 public readonly record struct SlotVersion(string? Value)
 {
     /// <summary>The version of a record that is not there.</summary>
@@ -142,7 +148,10 @@ public class StoreException : Exception
     {
     }
 
-    /// <summary>True if the home of an <see cref="ISharedIndex"/> has failed. Another process would fare no better.</summary>
+    /// <summary>
+    /// True if the blob storage behind an <see cref="ISharedIndex"/> has failed. All processes use that storage, so a failover would not
+    /// help.
+    /// </summary>
     public bool IsOfBlobs { get; init; }
 }
 
@@ -152,14 +161,14 @@ public sealed class CorruptRecordException(string message, Exception? inner = nu
     /// <summary>The damaged record of a slot; null if the damage is elsewhere, such as in the structure of a file.</summary>
     public DamagedRecord? Record { get; init; }
 
-    /// <summary>True if the damage says nothing about the store's other shards, so that a server starts without this one.</summary>
+    /// <summary>True if the damage affects only one shard. A server can then start without that shard, and serve the others.</summary>
     internal bool IsOfOneShard { get; init; }
 
-    /// <summary>An acceptor's damaged record, if that is why a block was not found; otherwise null.</summary>
+    /// <summary>If a block could not be found because an acceptor's record is damaged: the error for that record. Otherwise null.</summary>
     internal CorruptRecordException? DamagedVote { get; init; }
 }
 
-/// <summary>Is told of a vote that an acceptor has stored. It must return at once.</summary>
+/// <summary>A callback for each vote that an acceptor has stored. It must not block.</summary>
 /// <param name="shard">The chain.</param>
 /// <param name="slot">The slot's number.</param>
 /// <param name="value">The value, which may never be chosen.</param>

@@ -12,27 +12,40 @@ public interface IStoreAcceptors
     /// <summary>The newest plan that this process has read. Its revision never goes back.</summary>
     AcceptorPlan Plan { get; }
 
-    /// <summary>True if the acceptors keep alarms. Leaders then write them, whether or not their own ledgers sleep.</summary>
+    /// <summary>
+    /// True if the acceptors can store the <see cref="Alarm"/> rows that wake sleeping ledgers. Leaders then write alarms even if their own
+    /// process does not let ledgers sleep.
+    /// </summary>
     bool KeepsAlarms => false;
 
-    /// <summary>True if one account has the plan and the keys' text, and acceptors may answer while it does not.</summary>
+    /// <summary>
+    /// True if the plan and the API key document are stored only in the primary storage account, and the acceptors in other accounts can
+    /// keep working while that account is down.
+    /// </summary>
     bool OutlivesHome => false;
 
-    /// <summary>Knows the acceptors that keep failing in this process; null if every request goes to all.</summary>
+    /// <summary>
+    /// The circuit breakers that track which acceptors keep failing in this process; null if every request is sent to all acceptors.
+    /// </summary>
     internal AcceptorPresence? Presence => null;
 
-    /// <summary>The alarms of an acceptor of the plan; null if it is lost.</summary>
+    /// <summary>Returns the alarm store of the acceptor with this number; null if the acceptor is lost.</summary>
     IAlarmStore? AlarmsOf(int number) => null;
 
     /// <summary>Opens an acceptor of the plan for a shard; null if it is lost.</summary>
     IAcceptor? Open(int number, ShardKey shard);
 
-    /// <summary>Reads the plan. Afterwards <see cref="Plan"/> is no older than this call.</summary>
+    /// <summary>
+    /// Reloads the plan from the store. Afterwards <see cref="Plan"/> has every change that was made before this call began.
+    /// </summary>
     /// <exception cref="StoreException">It cannot be read now.</exception>
-    /// <exception cref="NoQuorumException">It is kept by acceptors, and too few of them answer.</exception>
+    /// <exception cref="NoQuorumException">The plan is stored on the acceptors, and too few of them answer.</exception>
     ValueTask RefreshAsync(CancellationToken cancellationToken);
 
-    /// <summary>True if this set, as the base, has decided or settled every slot that was decided before the call.</summary>
+    /// <summary>
+    /// True if the given set of acceptors is still the store's base set, and no chain can have switched to a newer one. The set then has
+    /// every slot that was decided before this call, because it either decided the slot or received it in a change.
+    /// </summary>
     /// <inheritdoc cref="RefreshAsync" path="/exception"/>
     async ValueTask<bool> HasDecidedAllAsync(int set, CancellationToken cancellationToken)
     {
@@ -41,7 +54,7 @@ public interface IStoreAcceptors
     }
 
     /// <summary>Erases bytes from a chain's votes in the retired acceptors that can be reached.</summary>
-    /// <returns>A sentence about each one that may still have them.</returns>
+    /// <returns>A warning for each retired acceptor that may still hold the bytes.</returns>
     ValueTask<IReadOnlyList<string>> EraseRetiredAsync(ShardKey chain, IReadOnlyList<SlotErasure> slots) => new(Array.Empty<string>());
 }
 
@@ -49,7 +62,9 @@ public interface IStoreAcceptors
 /// <param name="Erase">Returns a vote's value without the erased bytes.</param>
 public sealed record SlotErasure(Slot Slot, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> Erase)
 {
-    /// <summary>The ballot of the erasure in the acceptors that are in use; none if it has made no round in the slot.</summary>
+    /// <summary>
+    /// The ballot with which the erasure rewrote this slot in the current acceptors; the default if it ran no Paxos round in the slot.
+    /// </summary>
     internal Ballot Ballot { get; init; }
 }
 
@@ -73,7 +88,9 @@ public sealed class FixedAcceptors(int count, Func<int, ShardKey, IAcceptor?> op
     public ValueTask RefreshAsync(CancellationToken cancellationToken) => default;
 }
 
-/// <summary>The acceptors of a store, reached in another way: through grains, or only to read them.</summary>
+/// <summary>
+/// Wraps a store's acceptors and replaces only the way in which one is opened: for example through a grain, or read-only.
+/// </summary>
 /// <param name="store">The acceptors.</param>
 /// <param name="open">Opens one by its number; returns null for one that is lost.</param>
 public sealed class AcceptorView(IStoreAcceptors store, Func<int, ShardKey, IAcceptor?> open) : IStoreAcceptors
@@ -106,13 +123,21 @@ public sealed class AcceptorView(IStoreAcceptors store, Func<int, ShardKey, IAcc
         store.EraseRetiredAsync(chain, slots);
 }
 
-/// <summary>A chain whose slots a change of the acceptors has to settle: a shard's, or that of a replicated value.</summary>
+/// <summary>
+/// A chain whose slots must be copied to the new acceptors when the set of acceptors changes. It is a shard's chain, or that of a
+/// <see cref="ReplicatedValue"/>.
+/// </summary>
 public interface IMovingChain
 {
-    /// <summary>The key of its votes.</summary>
+    /// <summary>The key under which the acceptors store the chain's votes.</summary>
     ShardKey Key { get; }
 
-    /// <summary>Finds the slots that a plan's base set has decided. If the plan is binding, the chain first names the next set.</summary>
-    /// <returns>The last of these slots, or 0; and the hash of its block, or null if the values are not blocks.</returns>
+    /// <summary>
+    /// Finds the last slot that the plan's base set has decided, which is how far the chain must be copied. If the change is binding, the
+    /// chain first switches to the next set of acceptors.
+    /// </summary>
+    /// <returns>
+    /// The last slot that the base set has decided, or 0; and the hash of that slot's block, or null if the chain's values are not blocks.
+    /// </returns>
     ValueTask<(ulong Slot, Hash256? Hash)> MoveAsync(AcceptorPlan plan, CancellationToken cancellationToken);
 }

@@ -4,17 +4,18 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// The witnesses of a service (docs/operate/witnesses.md): its policy, and the network. None of their answers is trusted.
+/// A service's access to its witnesses, the servers that cosign its checkpoints (docs/operate/witnesses.md). It provides the witness policy
+/// and sends the requests. No witness's answer is trusted.
 /// </summary>
 public interface IWitnesses
 {
-    /// <summary>The present policy: the same object until it changes.</summary>
+    /// <summary>The current witness policy. The same instance is returned until the policy changes.</summary>
     WitnessPolicy Policy { get; }
 
-    /// <summary>Why a changed policy is not in use, for operators; otherwise null.</summary>
+    /// <summary>If the policy was changed and the change could not be applied: the reason, for operators. Otherwise null.</summary>
     string? Trouble { get; }
 
-    /// <summary>Times the waits for witnesses. It runs also where a test has stopped the ledger's clock.</summary>
+    /// <summary>The clock that times the waits for witnesses. It keeps running even if a test has stopped the ledger's clock.</summary>
     TimeProvider Time { get; }
 
     /// <summary>Calls <c>add-checkpoint</c> of C2SP tlog-witness, for ten seconds at most. It never throws.</summary>

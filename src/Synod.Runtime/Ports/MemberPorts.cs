@@ -6,7 +6,9 @@ namespace Synod.Runtime;
 public interface IMemberships
 {
     /// <summary>Durably replaces this store's membership in a ledger.</summary>
-    /// <exception cref="RefusedException">The host does not have the key that one of the lists has for the member.</exception>
+    /// <exception cref="RefusedException">
+    /// The host lacks the signing key that the current or the next member list names for this member.
+    /// </exception>
     /// <exception cref="StoreException">It cannot be written.</exception>
     void Save(LedgerName ledger, Membership membership);
 
@@ -14,29 +16,38 @@ public interface IMemberships
     /// <exception cref="StoreException">It cannot be read.</exception>
     Membership? Read(LedgerName ledger);
 
-    /// <summary>The journal of a saved membership. The caller disposes of it.</summary>
+    /// <summary>Opens this member's journal for a ledger whose membership was saved. The caller disposes of the journal.</summary>
     IMemberJournal OpenJournal(LedgerName ledger);
 
-    /// <summary>The ports of a member of a list.</summary>
+    /// <summary>Returns the key and the network with which the named member takes part under a member list.</summary>
     /// <exception cref="StoreException">Its key cannot be read.</exception>
     MemberPorts Open(MemberList list, string name);
 }
 
-/// <summary>The lists that an operator has given a server for one ledger. The server takes part under no others.</summary>
-/// <param name="Name">The server's member.</param>
+/// <summary>
+/// The member lists that an operator has approved for this server in one consortium ledger. The server refuses to take part under any other
+/// list.
+/// </summary>
+/// <param name="Name">The name of the member that this server acts as.</param>
 /// <param name="List">The members, with their addresses.</param>
 public sealed record Membership(string Name, MemberList List)
 {
-    /// <summary>The list to change to; null for none. A member that leaves is not in it.</summary>
+    /// <summary>
+    /// The member list that is to replace the current one; null if no change is planned. A member that is leaving is not in this list.
+    /// </summary>
     public MemberList? Next { get; init; }
 
     /// <summary>The ledger's key history, as a file of trusted keys; null if <see cref="List"/> is the first list.</summary>
     public string? Trust { get; init; }
 
-    /// <summary>The lists that have the member.</summary>
+    /// <summary>
+    /// The member lists that include this server's member: <see cref="List"/>, and <see cref="Next"/> unless the member is leaving.
+    /// </summary>
     public IEnumerable<MemberList> OwnLists => Next?.NumberOf(Name) >= 0 ? [List, Next] : [List];
 
-    /// <summary>The lists of the key history as keys, beginning with that of block 1.</summary>
+    /// <summary>
+    /// Returns the ledger's successive member lists, each as a verifier key, beginning with the list that signed block 1.
+    /// </summary>
     /// <exception cref="FormatException">The history is malformed, or of another ledger.</exception>
     public IReadOnlyList<VerifierKey> ReadHistory()
     {
@@ -47,20 +58,26 @@ public sealed record Membership(string Name, MemberList List)
     }
 }
 
-/// <summary>The ports of a member under one list.</summary>
+/// <summary>What a consortium member needs to take part under one member list.</summary>
 /// <param name="List">The members, with their addresses.</param>
 /// <param name="Self">This member's number.</param>
 /// <param name="Key">This member's key.</param>
-/// <param name="Network">The way to the others.</param>
+/// <param name="Network">The transport to the other members.</param>
 public sealed record MemberPorts(MemberList List, int Self, ICheckpointSigner Key, IMemberNetwork Network);
 
-/// <summary>A member's durable memory of one ledger, beside the decided blocks. A member that forgets a ballot counts as faulty.</summary>
+/// <summary>
+/// A consortium member's durable records for one ledger, apart from the decided blocks. They must survive a crash, because a member that
+/// forgets a ballot that it has cast counts as faulty.
+/// </summary>
 /// <remarks>
 /// Every method throws <see cref="StoreException"/> if it fails. After a failure, <see cref="Recover"/> is the next call.
 /// </remarks>
 public interface IMemberJournal : IDisposable
 {
-    /// <summary>The document with the first slot in which the member may give ballots. If records are lost, so is it.</summary>
+    /// <summary>
+    /// The name of the document that holds the first slot in which the member may cast ballots. If the journal's records are lost, this
+    /// document is lost with them.
+    /// </summary>
     const string FirstSlot = "first-slot";
 
     /// <summary>Opens the journal for this process alone, and returns its records, all of them durable.</summary>
@@ -70,7 +87,7 @@ public interface IMemberJournal : IDisposable
     /// <summary>Appends records, all or none. They are durable when the call returns.</summary>
     void Append(IReadOnlyList<byte[]> records);
 
-    /// <summary>Drops all records. After a crash they may be back.</summary>
+    /// <summary>Deletes all records. The deletion need not be durable: the records may reappear after a crash.</summary>
     void Clear();
 
     /// <summary>Durably keeps the members' signature of a block.</summary>
@@ -93,7 +110,7 @@ public interface IMemberNetwork
     const int MaxMessageBytes = 4 << 20;
 
     /// <summary>Connects a member to the others, until the result is disposed of.</summary>
-    /// <param name="receive">Takes a sender's number and its message, on any thread. It does not block.</param>
+    /// <param name="receive">Called on any thread with the sender's member number and its message. It must not block.</param>
     IMemberLinks Connect(MemberPorts member, Action<int, byte[]> receive);
 }
 

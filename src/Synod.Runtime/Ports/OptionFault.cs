@@ -2,7 +2,10 @@ using System.Globalization;
 
 namespace Synod.Runtime;
 
-/// <summary>A value of <see cref="ShardOptions"/> that is out of range. Each host describes it with its own name for it.</summary>
+/// <summary>
+/// A value in <see cref="ShardOptions"/> that is out of range. Each host builds the error message with the option name that its own users
+/// type.
+/// </summary>
 public sealed class OptionFault
 {
     private readonly string _value;

@@ -2,9 +2,10 @@ namespace Synod.Runtime;
 
 /// <summary>Keeps the search terms of erased metadata out of a rebuilt index, although the votes may still have that metadata.</summary>
 /// <remarks>
-/// The chain records an erasure before any vote is changed, but after the entries that it names. So a rebuild that finds a record for
-/// metadata that it has indexed starts over, and then leaves those entries' terms out. The records of a large block are made in
-/// the background, while the loop makes those of the next small ones. So two threads may note entries at once, in either order.
+/// An erasure is recorded in the chain before any vote is rewritten, but that record comes after the entries that it names. So a rebuild
+/// may find that it has already indexed erased metadata. It then starts a new pass, which omits the terms of those entries. A large block
+/// is indexed in the background while the rebuild goes on with the next small blocks, so two threads may call this class at once, and out
+/// of chain order.
 /// </remarks>
 public sealed class RebuildErasures
 {
@@ -12,7 +13,7 @@ public sealed class RebuildErasures
 
     private readonly Lock _lock = new();
 
-    // The entries that records name, from all passes.
+    // The positions of all entries whose metadata an erasure record names. The set is kept from one pass to the next.
     private readonly HashSet<ulong> _erased = [];
 
     // One bit for each entry whose metadata this pass has indexed.
@@ -28,7 +29,10 @@ public sealed class RebuildErasures
         HasErasedTerms = false;
     }
 
-    /// <summary>Notes that an entry's metadata is indexed; false if it must not be.</summary>
+    /// <summary>
+    /// Marks an entry's metadata as indexed in this pass. Returns false instead if the metadata is known to be erased, and must not be
+    /// indexed.
+    /// </summary>
     internal bool TryIndex(ulong entry)
     {
         lock (_lock)
@@ -49,7 +53,10 @@ public sealed class RebuildErasures
         }
     }
 
-    /// <summary>Notes the record of an erasure.</summary>
+    /// <summary>
+    /// Remembers the entries that an erasure record names, and sets <see cref="HasErasedTerms"/> if this pass has already indexed one of
+    /// them.
+    /// </summary>
     internal void Add(MetadataErased record)
     {
         lock (_lock)

@@ -2,7 +2,10 @@ using System.Text;
 
 namespace Synod.Runtime;
 
-/// <summary>A search term of an entry. Different terms may have the same text: a search checks every entry that it finds.</summary>
+/// <summary>
+/// A text under which the index can find an entry. Different criteria may produce the same text, so a search checks every entry that the
+/// index returns.
+/// </summary>
 /// <param name="Utf8">Its text. The index stores a hash of it.</param>
 public readonly record struct SearchTerm(ReadOnlyMemory<byte> Utf8)
 {
@@ -15,20 +18,25 @@ public readonly record struct SearchTerm(ReadOnlyMemory<byte> Utf8)
     /// <summary>Its text.</summary>
     public string Text => Encoding.UTF8.GetString(Utf8.Span);
 
-    /// <summary>The client's own reference.</summary>
+    /// <summary>Returns the term that finds transactions by the reference that the client gave them.</summary>
     public static SearchTerm Of(Reference reference) => new TermTexts().OfReference(Encoding.UTF8.GetBytes(reference.Value));
 
-    /// <summary>A pair of the metadata.</summary>
+    /// <summary>Returns the term that finds transactions by one key and value of their metadata.</summary>
     public static SearchTerm Of(KeyValuePair<string, string> pair) =>
         new TermTexts().OfPair(Encoding.UTF8.GetBytes(pair.Key), Encoding.UTF8.GetBytes(pair.Value));
 
-    /// <summary>An account of another shard: those of the shard itself have statements.</summary>
+    /// <summary>
+    /// Returns the term that finds entries that involve an account of another shard. The shard's own accounts need no term, because their
+    /// statements list their entries.
+    /// </summary>
     public static SearchTerm Of(AccountId account) => new((byte[])[.. "account "u8, .. account.AsSpan()]);
 
-    /// <summary>An entry that states the balance of an account.</summary>
+    /// <summary>Returns the term that finds the entries that record an account's balance.</summary>
     public static SearchTerm OfBalance(AccountId account) => new("balance " + account.Value);
 
-    /// <summary>An entry that states the balance of an account at a date whose books are closed.</summary>
+    /// <summary>
+    /// Returns the term that finds the entry that records an account's balance at a date up to which the books are closed.
+    /// </summary>
     public static SearchTerm OfClosedBalance(AccountId account, Timestamp before) => new($"closed {account} {before}");
 
     /// <inheritdoc/>
@@ -43,7 +51,9 @@ public readonly record struct SearchTerm(ReadOnlyMemory<byte> Utf8)
     }
 }
 
-/// <summary>Makes the terms of a block, whose texts share a few arrays.</summary>
+/// <summary>
+/// Builds the search terms of a block. Their bytes are placed in a few shared arrays, to avoid an allocation for each term.
+/// </summary>
 internal sealed class TermTexts
 {
     private readonly BlockArena<byte> _texts = new(smallest: 128, largest: 64 * 1024);

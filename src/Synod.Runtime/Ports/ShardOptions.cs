@@ -9,7 +9,7 @@ public sealed record ShardOptions
     /// <summary>How long a submission may wait before it is answered "unknown" or "unavailable".</summary>
     public TimeSpan SubmitTimeout { get; init; } = Timeouts.Submit;
 
-    /// <summary>How long a silo reads history for one question. Its caller in another silo gives up after 30 s.</summary>
+    /// <summary>How long a silo may read history for one query. A caller in another silo times out after 30 s.</summary>
     public TimeSpan ReadTimeout { get; init; } = Timeouts.HistoryRead;
 
     /// <summary>
@@ -18,27 +18,33 @@ public sealed record ShardOptions
     /// </summary>
     public TimeSpan BackoffMin { get; init; } = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>The pause does not grow past this.</summary>
+    /// <summary>The upper limit for the pause after a failed leader recovery (see <see cref="BackoffMin"/>).</summary>
     public TimeSpan BackoffMax { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>How many commands may wait; more are answered "overloaded", except ends of reservations and cross-shard steps.</summary>
+    /// <summary>
+    /// How many commands may be queued in a shard. Further commands are refused as "overloaded", except those that end pending transactions
+    /// and the steps of cross-shard transactions.
+    /// </summary>
     public int MaxWaitingCommands { get; init; } = 8 * Block.MaxEntries;
 
     /// <summary>How many commands go into one block at most.</summary>
     public int CommandsPerBlock { get; init; } = Block.MaxEntries;
 
-    /// <summary>The most memory for the earlier transactions that an atomic batch names, or for the results of a preview.</summary>
+    /// <summary>
+    /// The memory limit for loading the existing transactions that an atomic batch refers to, and for the results of a preview.
+    /// </summary>
     internal long MaxBytesTogether { get; init; } = HeapPlan.OfProcess.Heap / 2;
 
     /// <summary>
-    /// How many due grants and reservations may expire at the start of a block. As many more reservations may expire when its commands need
-    /// that. A block with more commands has their number as its limit, up to half a block, so that they expire as fast as they are made.
+    /// How many due grants and pending transactions may expire at the start of a block. The same number of further pending transactions may
+    /// expire if the block's commands need that. In a block with more commands than this, the limit is the number of commands, up to half a
+    /// block, so that expiry keeps up with creation.
     /// </summary>
     public int ExpiriesPerBlock { get; init; } = Block.MaxEntries / 8;
 
     /// <summary>
-    /// This many commands are worth a block without waiting for more. If they are transactions without options, they are executed while the
-    /// previous block is still being decided.
+    /// Once this many commands are queued, the leader starts a block without waiting for more. If they are transactions without options, it
+    /// executes them while the previous block is still being decided.
     /// </summary>
     public int ManyCommands { get; init; } = Block.MaxEntries / 4;
 
@@ -55,47 +61,58 @@ public sealed record ShardOptions
     public long CatchUpBytes { get; init; } = 4 << 20;
 
     /// <summary>
-    /// How long a leg may be held without a decision of its home. After that, any process that finds the hold aborts the attempt, even if
-    /// its coordinator is alive. It must be longer than a transaction takes.
+    /// How long a prepared leg of a cross-shard transaction may wait for the coordinator shard's decision. After that, any process that
+    /// finds the leg aborts the attempt, even if the router that drives it is alive. This must be longer than a transaction takes.
     /// </summary>
     public TimeSpan HoldTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How often a shard checks its holds.</summary>
+    /// <summary>How often a shard checks its prepared legs of cross-shard transactions against <see cref="HoldTimeout"/>.</summary>
     public TimeSpan HoldCheckPeriod { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// A command that is sent to another process must get into a block within this time. If its answer is lost, its caller waits this long
-    /// before it answers "unknown".
+    /// A command that is sent to another process expires unless it gets into a block within this time. If the response is lost, the sender
+    /// waits this long before it reports "unknown", so that the command can no longer take effect afterwards.
     /// </summary>
     public TimeSpan CommandLifetime { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long a transaction id may be claimed for its home. After that the register of ids begins a new term.</summary>
+    /// <summary>
+    /// How long a transaction id may stay claimed for a coordinator shard in the register that keeps ids unique across shards. After that,
+    /// the register starts a new term (a fencing epoch), which ends all claims.
+    /// </summary>
     public TimeSpan ClaimTimeout { get; init; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>A page of a search by metadata covers at most this many entries: 256 keys of the index.</summary>
+    /// <summary>One page of a search by metadata scans at most this many entries, which corresponds to 256 keys of the index.</summary>
     internal ulong EntriesPerSearch { get; init; } = 1 << 26;
 
-    /// <summary>On several shards, a payment joins a group if so many others of its author are in progress.</summary>
+    /// <summary>
+    /// In a ledger with several shards, a single payment is batched with others once its author has this many other payments in progress.
+    /// </summary>
     internal int MaxLonePayments { get; init; } = 8;
 
-    /// <summary>How long after its seal a ledger cannot be purged.</summary>
+    /// <summary>
+    /// The minimum time between the two steps of deleting a ledger: the seal, which stops its writes, and the purge, which destroys its
+    /// blocks.
+    /// </summary>
     public TimeSpan DeletionGrace { get; init; } = GracePeriod.Default;
 
     /// <summary>How long after its last call a ledger falls asleep (docs/internals/sleeping.md); null if all ledgers stay awake.</summary>
     public TimeSpan? SleepAfter { get; init; }
 
     /// <summary>
-    /// The store's format is not raised above this one, which is at least <see cref="StoreFormats.MinLimit"/>; null for no limit.
+    /// The highest store format to which this process may raise the store; null for no limit. It must be at least
+    /// <see cref="StoreFormats.MinLimit"/>.
     /// </summary>
     public int? MaxFormat { get; init; }
 
     /// <summary>The most memory for the state of all ledgers of a process, in MiB; null for half of the heap, and 0 for no limit.</summary>
     public int? StateLimitMib { get; init; }
 
-    /// <summary>The most bytes of the process's heap.</summary>
+    /// <summary>The maximum size of the process's heap, in bytes.</summary>
     internal long Heap { get; init; } = HeapPlan.OfProcess.Heap;
 
-    /// <summary>Tells whether the heap holds more than so many bytes, without its garbage.</summary>
+    /// <summary>
+    /// Returns true if the live objects in the heap take more than the given bytes. It may force a full garbage collection to find out.
+    /// </summary>
     internal Func<long, bool> HasMoreLiveBytes { get; init; } =
         bytes => GC.GetTotalMemory(forceFullCollection: false) > bytes && GC.GetTotalMemory(forceFullCollection: true) > bytes;
 
@@ -137,12 +154,12 @@ public sealed record ShardOptions
 /// <summary>A leader's reaction when an acceptor shows it a higher ballot of another proposer.</summary>
 public enum WhenDeposed
 {
-    /// <summary>Stop permanently: on one machine the newer process is meant to lead.</summary>
+    /// <summary>Stop permanently. This suits a single machine, where the newer process is meant to take over.</summary>
     Retire,
 
     /// <summary>Run leader recovery again after a pause: in a cluster, the silo that serves a shard must lead it.</summary>
     WalkAgain,
 
-    /// <summary>Stop until the host opens the ledgers again, which it does when the newer process has ended.</summary>
+    /// <summary>Stop until the host reopens the ledgers, which it does once the process that took over has ended.</summary>
     StandBy,
 }

@@ -1,6 +1,6 @@
 namespace Synod.Runtime;
 
-/// <summary>The ports of a shard: all that it asks of its host.</summary>
+/// <summary>Everything that a shard needs from its host: storage, a signer, randomness and a clock.</summary>
 /// <remarks>
 /// The host's duties, in the order in which a shard relies on them, and what breaks without each:
 /// <list type="number">
@@ -27,14 +27,17 @@ namespace Synod.Runtime;
 /// The index may be lost at any time: it is written again from the votes.
 /// </remarks>
 /// <param name="Acceptors">Its acceptors, in the order of their numbers; null for one whose store is lost.</param>
-/// <param name="Index">Its lookups on disk.</param>
+/// <param name="Index">The shard's index.</param>
 /// <param name="Signer">The signer of checkpoints.</param>
 /// <param name="Entropy">Randomness.</param>
 /// <param name="Time">The clock.</param>
 public sealed record ShardPorts(
     IReadOnlyList<IAcceptor?> Acceptors, IShardIndex Index, ICheckpointSigner Signer, IEntropy Entropy, TimeProvider Time)
 {
-    /// <summary>The ports of a shard whose acceptors may change. <see cref="Acceptors"/> is then empty.</summary>
+    /// <summary>
+    /// Creates the ports of a shard whose acceptors may change. The shard then uses <see cref="Store"/>, and <see cref="Acceptors"/> is
+    /// empty.
+    /// </summary>
     public ShardPorts(IStoreAcceptors store, IShardIndex index, ICheckpointSigner signer, IEntropy entropy, TimeProvider time)
         : this([], index, signer, entropy, time) => Store = store;
 
@@ -45,16 +48,19 @@ public sealed record ShardPorts(
         private init;
     }
 
-    /// <summary>The <see cref="LedgerInfo.FirstSet"/> of its ledger.</summary>
+    /// <summary>The set of acceptors that decides the shard's first slots: see <see cref="LedgerInfo.FirstSet"/>.</summary>
     public AcceptorSetId FirstSet { get; init; }
 
-    /// <summary>Its ledger's deletion in the directory; null for none. The shard takes that step before its first command.</summary>
+    /// <summary>
+    /// The newest deletion step that the ledger directory records for this shard's ledger; null if there is none. The shard applies that
+    /// step before it executes any command.
+    /// </summary>
     public LedgerDeletion? Deletion { get; init; }
 
     /// <summary>Raises the store's format; null for a store that declares none. A host gives all its shards the same one.</summary>
     public IFormatGate? Format { get; init; }
 
-    /// <summary>The newest checkpoints beside the votes; null for a store that keeps none.</summary>
+    /// <summary>Stores each shard's newest checkpoint next to the votes; null for a store that keeps no checkpoints there.</summary>
     public ICheckpointLog? Checkpoints { get; init; }
 
     /// <summary>The consortia that its store is a member of; null if this process only reads their ledgers.</summary>
@@ -66,13 +72,20 @@ public sealed record ShardPorts(
     /// <summary>The cache of blocks. A host gives all its shards the same one.</summary>
     public BlockCache Cache { get; init; } = new();
 
-    /// <summary>Counts and limits state; null for no limit. A host gives all its shards and standbys the same one.</summary>
+    /// <summary>
+    /// Tracks and limits the memory that ledger state takes; null for no limit. A host gives all its shards and standbys the same instance.
+    /// </summary>
     public StateMemory? Memory { get; init; }
 
-    /// <summary>The time of the process. A host gives all its shards and standbys the same one.</summary>
+    /// <summary>
+    /// The process's clock, from which each shard's ledger time starts. A host gives all its shards and standbys the same instance.
+    /// </summary>
     public ProcessClock Clock { get; init; } = new(Time);
 
-    /// <summary>Times the wait of riders; null for <see cref="Time"/>. A host sets it if a user's test may stop that clock.</summary>
+    /// <summary>
+    /// The clock that limits how long a rider waits; null to use <see cref="Time"/>. A rider is a cross-shard commit that waits to share a
+    /// block with other commands. A host sets this clock if a user's test may stop <see cref="Time"/>.
+    /// </summary>
     public TimeProvider? RiderTime { get; init; }
 
     /// <summary>In a read replica, finds the source's signature of a block's checkpoint by its height; otherwise null.</summary>
@@ -81,7 +94,9 @@ public sealed record ShardPorts(
     /// <summary>The memory for blocks that leaders have pushed. A host gives all its standbys the same one.</summary>
     internal ByteQuota PushedBlocks { get; init; } = new(HeapPlan.OfProcess.PushedBlocks);
 
-    /// <summary>A new chain's part of the <see cref="Memory"/>.</summary>
+    /// <summary>
+    /// Creates the counter through which a shard reports the size of its state to <see cref="Memory"/>; null if there is no such limit.
+    /// </summary>
     internal CountedState? CountStateOf(ShardKey shard) => Memory is null ? null : new CountedState(Memory, shard);
 }
 
@@ -92,16 +107,25 @@ public interface IEntropy
     void Fill(Span<byte> buffer);
 }
 
-/// <summary>A store's declared format. A program that reads only older ones refuses the store, and says why.</summary>
+/// <summary>
+/// Reads and raises the format number that a store declares. A version of Synod that knows only older formats refuses to open the store,
+/// and says why.
+/// </summary>
 public interface IStoreFormat
 {
-    /// <summary>A format that the store had when this process opened it. It needs no request.</summary>
+    /// <summary>A lower bound for the store's format at the time when this process opened the store. Reading it sends no request.</summary>
     int FormatAtOpening => StoreFormats.First;
 
-    /// <summary>A format that this process has seen the store declare, at the opening or since. It needs no request.</summary>
+    /// <summary>
+    /// A lower bound for the store's current format, from what this process saw when it opened the store or later. Reading it sends no
+    /// request.
+    /// </summary>
     int KnownFormat => FormatAtOpening;
 
-    /// <summary>The newest format of the program that created the store; 0 before format 10, and for a restored store.</summary>
+    /// <summary>
+    /// The newest format that the version of Synod which created the store supported. It is 0 if that version predates format 10, and for a
+    /// restored store.
+    /// </summary>
     int CreatorFormat => 0;
 
     /// <summary>Durably raises the store's declared format to at least this one.</summary>
@@ -112,7 +136,10 @@ public interface IStoreFormat
     /// <exception cref="StoreException">The store cannot be read now.</exception>
     ValueTask<int> ReadAsync(CancellationToken cancellationToken);
 
-    /// <summary>The nodes with acceptors that do not confirm that they read a format. Other stores have none.</summary>
+    /// <summary>
+    /// Lists the nodes that host an acceptor and do not confirm that they can read the given format. The list is empty for a store that is
+    /// not on cluster nodes.
+    /// </summary>
     ValueTask<IReadOnlyList<string>> FindOlderMachinesAsync(int format, CancellationToken cancellationToken) => new([]);
 }
 
@@ -121,16 +148,18 @@ public interface IStoreFormat
 /// <param name="Origin">The first line of its checkpoints.</param>
 public sealed record ShardIdentity(int Shards, string Origin)
 {
-    /// <summary>The <see cref="ShardLayout.Together"/> of its ledger.</summary>
+    /// <summary>
+    /// Says whether the ledger keeps accounts with the same id prefix on one shard: see <see cref="ShardLayout.Together"/>.
+    /// </summary>
     public int? Together { get; init; }
 
     /// <summary>The hash of its first member list, if a consortium decides its blocks; otherwise null.</summary>
     public Proofs.Hash256? Members { get; init; }
 
-    /// <summary>The time zone of its ledger's days.</summary>
+    /// <summary>The time zone in which the ledger's days begin and end.</summary>
     public string TimeZone { get; init; } = LedgerCalendar.Utc;
 
-    /// <summary>Where its ledger's accounts are.</summary>
+    /// <summary>How the ledger's accounts are distributed over its shards.</summary>
     public ShardLayout Layout => new(Shards, Together);
 }
 

@@ -4,7 +4,9 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>The spans of a shard: the block that a request's commands are in, and the vote of each acceptor on it.</summary>
+/// <summary>
+/// Creates a shard's tracing spans: one for the block that contains a request's commands, and one for each acceptor's vote on that block.
+/// </summary>
 /// <remarks>
 /// A shard's loop runs outside of any request, so commands carry their caller's activity. A block's span is a child of the first traced
 /// command, and has links to the others.
@@ -19,7 +21,10 @@ public static class ShardTracing
     /// <summary>The caller's current activity; null if tracing is off.</summary>
     internal static Activity? Caller => Source.HasListeners() ? Activity.Current : null;
 
-    /// <summary>Starts the span of commands that came in a message of many callers; null if their caller is not traced.</summary>
+    /// <summary>
+    /// Starts the span for one caller's commands that arrived in a batched message with those of other callers; null if that caller is not
+    /// traced.
+    /// </summary>
     /// <param name="caller">The id of the caller's activity; null for none.</param>
     /// <param name="state">Its trace state.</param>
     public static Activity? StartSubmission(string? caller, string? state) =>
@@ -55,7 +60,7 @@ public static class ShardTracing
             .SetTag("synod.ballot", request.Ballot.ToString()).SetTag("synod.phase", request is PrepareRequest ? "prepare" : "accept");
     }
 
-    /// <summary>Adds the outcome to the span of a vote. Without an answer, the span has failed.</summary>
+    /// <summary>Tags the span of a vote with the acceptor's response. If there was no response, the span is marked as failed.</summary>
     internal static void NoteOutcome(Activity? vote, SlotAnswer? answer) =>
         vote?.SetStatus(answer is null ? ActivityStatusCode.Error : ActivityStatusCode.Unset).SetTag("synod.outcome", answer switch
         {
@@ -90,13 +95,13 @@ internal static class ShardMetrics
     private static readonly Counter<long> Gathered = Meter.CreateCounter<long>(
         "synod.payments.gathered", "{payment}", "Single payments that shared their steps with others, in ledgers of several shards.");
 
-    /// <summary>Counts the payments of a group, unless it has only one.</summary>
+    /// <summary>Counts the single payments that were batched into one group. A group of one payment is not counted.</summary>
     public static void CountGroup(int payments) => Gathered.Add(payments > 1 ? payments : 0);
 
     /// <summary>Counts a block that was decided.</summary>
     public static void CountBlock(int commands, TimeSpan took)
     {
-        // A counter has no series before its first measurement.
+        // Adding 0 makes the counter appear in the exported metrics even if no payments have been grouped yet.
         Gathered.Add(0);
         Sizes.Record(commands);
         Decisions.Record(took.TotalSeconds);

@@ -6,7 +6,7 @@ namespace Synod.Runtime;
 /// <summary>Computes the checksums of many <see cref="SlotRecord"/>s together, which is several times faster for small ones.</summary>
 public static class SlotRecords
 {
-    /// <summary>The bytes of each record, in order.</summary>
+    /// <summary>Serializes each state as a record with its checksum, and returns the records in the same order.</summary>
     public static byte[][] Encode(IEnumerable<SlotState> states)
     {
         var records = states.Select(SlotRecord.EncodeWithoutChecksum).ToArray();
@@ -23,7 +23,7 @@ public static class SlotRecords
     /// <exception cref="FormatException">One is not a valid record: the message says what is wrong.</exception>
     public static SlotState[] DecodeAll(IReadOnlyList<ReadOnlyMemory<byte>> records) => [.. records.Zip(ChecksumsOf(records), Decode)];
 
-    /// <summary>The checksum that each record must have, for <see cref="Decode"/>.</summary>
+    /// <summary>Computes the expected checksum of each record, to pass to <see cref="Decode"/>.</summary>
     public static Hash256[] ChecksumsOf(IEnumerable<ReadOnlyMemory<byte>> records) =>
         Hash256.OfEach([.. records.Select(record => record[..Math.Max(0, record.Length - Hash256.Size)])]);
 

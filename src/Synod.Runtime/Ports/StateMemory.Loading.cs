@@ -1,61 +1,75 @@
 namespace Synod.Runtime;
 
-/// <content>Keeps a ledger that is being loaded from exhausting the heap. Unlike the limit, this measures all of the heap.</content>
+/// <content>
+/// Keeps a ledger that is being loaded from exhausting the heap. The state limit counts only estimated state, whereas these checks measure
+/// the whole heap.
+/// </content>
 public sealed partial class StateMemory
 {
-    // A small ledger needs only the room for a few large requests, even in a large heap.
+    // The most free heap that loading a small ledger requires beyond its state. That is room for a few large requests, and does not grow
+    // with the heap.
     private const long MaxHeadroomOfSmallLedger = 32 << 20;
 
-    // A measurement that has found too little room also answers for shards that need up to this much less.
+    // After a measurement has found too little free heap for one shard, its result is reused for shards that need up to this many bytes
+    // less.
     private const long SimilarBytes = 1 << 20;
 
     private static readonly TimeSpan MeasurementLifetime = TimeSpan.FromSeconds(5);
 
-    // Guarded by _lock: the count at which a loading shard measures the heap next. Null until a shard has run out of memory.
-    private long? _watchAt;
+    // Guarded by _lock: the total of counted state bytes at which a loading shard next measures the heap. Null until a shard has run out of
+    // memory.
+    private long? _loadMeasureAt;
 
-    // Guarded by _lock: the last measurement that has found too little room.
-    private (long Bytes, long Timestamp)? _lacking;
+    // Guarded by _lock: the bytes that were needed at the last measurement that found too little free heap, and the time of that
+    // measurement.
+    private (long Bytes, long Timestamp)? _lastShortfall;
 
     /// <summary>The message of a shard that has run out of memory while it was loaded.</summary>
     internal static string DoesNotFit(LedgerName ledger) =>
         $"The ledger '{ledger}' does not fit into the memory of this process now, and opens as soon as there is room. "
         + "If this lasts, give the process more memory, and restart it.";
 
-    /// <summary>Notes that a shard has run out of memory. From now on, loads measure the heap below the limit too.</summary>
+    /// <summary>
+    /// Records that a shard has run out of memory. From then on, loading ledgers measure the heap even while the counted state is below the
+    /// default limit.
+    /// </summary>
     internal void NoteShortage()
     {
         lock (_lock)
         {
-            _watchAt ??= 0;
+            _loadMeasureAt ??= 0;
         }
     }
 
-    /// <summary>True if a ledger must not be read on, since the heap is nearly full and the ledger is not a small one.</summary>
+    /// <summary>
+    /// True if loading a ledger must stop because the heap is nearly full. Small ledgers and the ledger directory are never stopped.
+    /// </summary>
     internal bool MustStopLoading(LedgerName ledger)
     {
         lock (_lock)
         {
-            var isWatched = _bytes >= _measureAt || _watchAt is not null;
+            var isWatched = _bytes >= _measureAt || _loadMeasureAt is not null;
             if (!isWatched || ledger == LedgerName.Directory || _ledgers.GetValueOrDefault(ledger).Bytes <= Step)
             {
                 return false;
             }
 
-            return _watchAt is null ? FindsHeapFull() : FindsHeapFullAfterShortage();
+            return _loadMeasureAt is null ? FindsHeapFull() : FindsHeapFullAfterShortage();
         }
     }
 
-    /// <summary>True if the heap has room for a state of this size, and for requests beside it. It may take a full collection.</summary>
+    /// <summary>
+    /// True if the heap has room for a state of this size plus a reserve for requests. The check may force a full garbage collection.
+    /// </summary>
     /// <param name="stateBytes">The size of the state.</param>
-    /// <param name="time">The clock by which measurements age.</param>
+    /// <param name="time">The clock that decides when an earlier measurement is too old to reuse.</param>
     internal bool HasRoomFor(long stateBytes, TimeProvider time)
     {
         var needed = stateBytes + (stateBytes > Step ? Reserve : Math.Min(Reserve, MaxHeadroomOfSmallLedger));
         lock (_lock)
         {
-            // Otherwise thousands of waiting shards would each force a collection.
-            if (_lacking is var (bytes, at) && needed >= bytes - SimilarBytes && time.GetElapsedTime(at) < MeasurementLifetime)
+            // Reuse a recent negative result. Otherwise thousands of waiting shards would each force a garbage collection.
+            if (_lastShortfall is var (bytes, at) && needed >= bytes - SimilarBytes && time.GetElapsedTime(at) < MeasurementLifetime)
             {
                 return false;
             }
@@ -68,22 +82,22 @@ public sealed partial class StateMemory
 
         lock (_lock)
         {
-            _lacking = (needed, time.GetTimestamp());
+            _lastShortfall = (needed, time.GetTimestamp());
         }
 
         return false;
     }
 
-    // Measures once for each step of growth.
+    // Measures the heap only each time that the counted state has grown by Step bytes, and returns false in between.
     private bool FindsHeapFullAfterShortage()
     {
-        _watchAt = Math.Min(_watchAt!.Value, _bytes + Step);
-        if (_bytes < _watchAt)
+        _loadMeasureAt = Math.Min(_loadMeasureAt!.Value, _bytes + Step);
+        if (_bytes < _loadMeasureAt)
         {
             return false;
         }
 
-        _watchAt = _bytes + Step;
+        _loadMeasureAt = _bytes + Step;
         return options.HasMoreLiveBytes(options.Heap - Reserve);
     }
 }

@@ -3,20 +3,22 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Counts the state that the shards of a process hold in memory, and limits it (docs/reference/limits.md, "State in memory"). It counts by
-/// <see cref="StateSize"/>, so an application's own memory causes no refusal. Any thread may call it.
+/// Adds up the memory that the state of a process's shards takes, and limits it, so that growing ledgers are refused before the process
+/// runs out of memory (docs/reference/limits.md, "State in memory"). The limit applies to the estimates of <see cref="StateSize"/>, so the
+/// memory of a hosting application does not count against it. The class is thread-safe.
 /// </summary>
 public sealed partial class StateMemory(ShardOptions options, ILogger log)
 {
     private const double WarningShare = 0.7;
 
-    // The format of version 1.9, which is the first with a limit.
+    // The store format of version 1.9, which is the first version that limits state in memory.
     private const int FirstLimitedFormat = 10;
 
-    // A ledger grows only while this fraction of its own size stays free. So the largest is refused first, and smaller ones go on.
+    // A ledger may grow only while one byte stays free for every 8 bytes of its own state. So the largest ledger is refused first, and
+    // smaller ledgers can still grow.
     private const int OwnBytesPerFreeByte = 8;
 
-    private const string WayOut = "End pending transactions or grants, give the process more memory, or raise --state-limit-mib "
+    private const string Remedy = "End pending transactions or grants, give the process more memory, or raise --state-limit-mib "
         + "(StateLimitMib in .NET).";
 
     private readonly Lock _lock = new();
@@ -28,11 +30,12 @@ public sealed partial class StateMemory(ShardOptions options, ILogger log)
     private bool _hasWarned;
     private bool _wasAlwaysLimited;
 
-    // Guarded by _lock: the count at which the heap is measured next, and the limit since a measurement found it nearly full.
+    // Guarded by _lock. _measureAt is the value of _bytes at which the heap is measured next. _ceiling is an extra limit on _bytes, which
+    // is set once a measurement has found the heap nearly full.
     private long _measureAt = new HeapPlan(options.Heap).State;
     private long? _ceiling;
 
-    /// <summary>The counted bytes as a share of their limit, or of the heap if the limit is lifted.</summary>
+    /// <summary>The estimated bytes of state as a fraction of the state limit, or of the heap if the limit is switched off.</summary>
     public double Share => Read(() => (double)_bytes / Scale);
 
     /// <summary>A warning if the state is near its limit.</summary>
@@ -41,20 +44,21 @@ public sealed partial class StateMemory(ShardOptions options, ILogger log)
     /// <summary>False for a read replica, which takes no commands.</summary>
     internal bool TakesCommands { get; init; } = true;
 
-    /// <summary>Finds the last report of the silo that stands by for a shard; null for none.</summary>
+    /// <summary>Returns the latest memory report from a shard's standby silo; null if there is none.</summary>
     internal Func<ShardKey, MemoryReport?> FindStandby { get; set; } = _ => null;
 
-    /// <summary>Finds the last report of the other silo that leads a shard; null for none.</summary>
+    /// <summary>Returns the latest memory report from a shard's leader, if that is another silo; otherwise null.</summary>
     internal Func<ShardKey, MemoryReport?> FindLeader { get; set; } = _ => null;
 
-    /// <summary>True while the status warns.</summary>
+    /// <summary>True while the state is so near its limit that the service's status shows a warning.</summary>
     internal bool IsTight => Read(() => IsNearLimit);
 
     private bool IsNearLimit => _bytes >= WarningShare * Scale;
 
     private long DefaultLimit => new HeapPlan(options.Heap).State;
 
-    // An earlier release had no limit. Its stores must go on working until an operator sets one.
+    // True if the default limit is not enforced. Releases before 1.9 had no limit, so their stores may already exceed it when they are
+    // loaded. Such a store must keep working until an operator sets a limit.
     private bool OnlyWarns => options.StateLimitMib is null && !_wasAlwaysLimited && _loadedBytes > DefaultLimit;
 
     private long Scale => options.StateLimitMib switch
@@ -66,12 +70,15 @@ public sealed partial class StateMemory(ShardOptions options, ILogger log)
 
     private long? Limit => OnlyWarns || options.StateLimitMib == 0 ? _ceiling : Math.Min(Scale, _ceiling ?? long.MaxValue);
 
-    // The heap that requests and the index need, whatever the limit is.
+    // The bytes of heap that must stay free for requests and the index, whatever the state limit is.
     private long Reserve => Math.Max(Math.Min(32 << 20, options.Heap / 4), options.Heap / 16);
 
     private long Step => Reserve / 4;
 
-    /// <summary>Enforces the default limit whatever is loaded, if no release without a limit has created the store.</summary>
+    /// <summary>
+    /// Records whether the store was created by a release that limits state (1.9 or later). If so, the default limit is enforced even if
+    /// the loaded state already exceeds it.
+    /// </summary>
     internal void NoteStore(IStoreFormat? store)
     {
         var isLimited = store?.CreatorFormat >= FirstLimitedFormat;
@@ -81,14 +88,22 @@ public sealed partial class StateMemory(ShardOptions options, ILogger log)
         }
     }
 
-    /// <summary>This silo's report for the leaders that it stands by for; null if it has no limit, and is not short of memory.</summary>
+    /// <summary>
+    /// Builds the memory report that this silo sends, as a standby, to the shards' leaders; null if the silo has no state limit and is not
+    /// short of memory.
+    /// </summary>
     /// <param name="silo">Its address.</param>
     /// <param name="isShort">See <see cref="MemoryReport.IsShort"/>.</param>
     internal MemoryReport? ReportAs(string silo, bool isShort = false) =>
         Read(() => Limit is not null || isShort ? new MemoryReport(silo, Limit ?? long.MaxValue, _bytes) { IsShort = isShort } : null);
 
-    /// <summary>Replaces a part of a ledger's size.</summary>
-    /// <param name="loadedBytes">The change of the bytes that were read from the store, and not added since.</param>
+    /// <summary>
+    /// Updates the totals after one of a ledger's shards has changed its size from <paramref name="before"/> to <paramref name="after"/>,
+    /// and logs a warning when the state nears its limit.
+    /// </summary>
+    /// <param name="loadedBytes">
+    /// The change in the bytes of state that came from loading the store, as opposed to state that was added afterwards.
+    /// </param>
     internal void Replace(LedgerName ledger, StateSize before, StateSize after, long loadedBytes)
     {
         string? warning;
@@ -105,7 +120,8 @@ public sealed partial class StateMemory(ShardOptions options, ILogger log)
             _measureAt = Math.Max(DefaultLimit, Math.Min(_measureAt, _bytes + Step));
             warning = IsNearLimit && !_hasWarned ? Describe() : null;
 
-            // A count that hovers around the threshold is logged once.
+            // Warn again only after the state has fallen to half of the limit, so that a size that hovers around the threshold is logged
+            // once.
             _hasWarned = IsNearLimit || (_hasWarned && _bytes > Scale / 2);
         }
 
@@ -132,7 +148,7 @@ public sealed partial class StateMemory(ShardOptions options, ILogger log)
         }
     }
 
-    /// <summary>Says why a ledger cannot grow. It names no other ledger, since a tenant reads it.</summary>
+    /// <summary>Builds the message that explains why a ledger cannot grow. It names no other ledger, because a tenant reads it.</summary>
     internal string ExplainRefusal(ShardKey shard, long shardBytes)
     {
         var standby = FindStandby(shard);
@@ -142,7 +158,7 @@ public sealed partial class StateMemory(ShardOptions options, ILogger log)
             var (place, limit) = isOfStandby ? ("its standby silo", standby!.Limit) : ("its process", Limit ?? Scale);
             var own = _ledgers.GetValueOrDefault(shard.Ledger);
             return $"There is no room for more state of {NameOf(shard.Ledger)} in the memory of {place}. It takes {Mib(own.Bytes)}, "
-                + $"mostly {own.LargestPart}, and all ledgers there share {Mib(limit)}. {WayOut}";
+                + $"mostly {own.LargestPart}, and all ledgers there share {Mib(limit)}. {Remedy}";
         }
     }
 
@@ -150,8 +166,8 @@ public sealed partial class StateMemory(ShardOptions options, ILogger log)
 
     private static string Mib(long bytes) => bytes < 1 << 20 ? "less than 1 MiB" : $"{bytes >> 20} MiB";
 
-    // Estimates must not stop a ledger that fits, so this measures. That may take a full collection, and happens only above the default
-    // limit, once for each step of growth.
+    // Measures the real heap, because an estimate alone must not stop a ledger that fits. A measurement may force a full garbage
+    // collection, so it is made only above the default limit, and only once for every Step bytes of growth.
     private bool FindsHeapFull()
     {
         if (_bytes < _measureAt)
@@ -167,8 +183,8 @@ public sealed partial class StateMemory(ShardOptions options, ILogger log)
     {
         var (largest, size) = _ledgers.MaxBy(ledger => ledger.Value.Bytes);
         var advice = !TakesCommands ? "Give the process more memory."
-            : OnlyWarns ? $"It was above the default limit when it was loaded, so only --state-limit-mib enforces one. {WayOut}"
-            : $"Commands that add state are refused when it is nearly full. {WayOut}";
+            : OnlyWarns ? $"It was above the default limit when it was loaded, so only --state-limit-mib enforces one. {Remedy}"
+            : $"Commands that add state are refused when it is nearly full. {Remedy}";
         return $"State takes {Mib(_bytes)} of this process's memory, {100 * _bytes / Scale}% of the {Mib(Scale)} that it may take. "
             + $"The largest part is {NameOf(largest)} with {Mib(size.Bytes)}, mostly {size.LargestPart}. {advice}";
     }
@@ -191,9 +207,14 @@ public sealed partial class StateMemory(ShardOptions options, ILogger log)
 /// <param name="Silo">Its address.</param>
 internal sealed record MemoryReport(string Silo, long Limit, long Bytes)
 {
-    /// <summary>Its free bytes. The report and the standby may both lag, so it holds at least the shard as its leader has it.</summary>
+    /// <summary>
+    /// Returns the bytes that the standby silo has left under its limit. The report and the standby may both be out of date, so the
+    /// standby's use is taken to be at least the shard's current size on the leader.
+    /// </summary>
     public long FreeBeside(long shardBytes) => Limit - Math.Max(Bytes, shardBytes);
 
-    /// <summary>True while a shard that it leads or stands by for has run out of memory. A silo of version 1.9 never says so.</summary>
+    /// <summary>
+    /// True while a shard that the silo leads or stands by for has run out of memory. A silo of version 1.9 never sets this.
+    /// </summary>
     public bool IsShort { get; init; }
 }

@@ -5,25 +5,27 @@ using System.Runtime.CompilerServices;
 namespace Synod.Runtime;
 
 /// <summary>
-/// An account's totals as four <c>amount</c>s (docs/reference/formats.md, "Primitives"): most of them are a few bytes, not sixteen.
-/// Every index keeps them so.
+/// Encodes an account's totals as four variable-length <c>amount</c>s (docs/reference/formats.md, "Primitives"), so that most amounts take
+/// a few bytes instead of sixteen. Every index stores totals in this encoding.
 /// </summary>
 public static class TotalsBytes
 {
     private const int AmountSize = 16;
 
-    /// <summary>The largest totals, in bytes.</summary>
+    /// <summary>The maximum length of encoded totals, in bytes.</summary>
     public const int MaxSize = 4 * (1 + AmountSize);
 
-    /// <summary>The bytes of totals: 4 to 68 of them.</summary>
+    /// <summary>Encodes totals into a new array of 4 to 68 bytes.</summary>
     public static byte[] Encode(in Totals totals)
     {
         Span<byte> bytes = stackalloc byte[MaxSize];
         return bytes[..Write(bytes, totals)].ToArray();
     }
 
-    /// <summary>Writes the bytes of totals, and returns their number.</summary>
-    /// <param name="destination">At least <see cref="MaxSize"/> bytes. Those after the totals are changed, too.</param>
+    /// <summary>Encodes totals into a buffer, and returns the encoded length.</summary>
+    /// <param name="destination">
+    /// A buffer of at least <see cref="MaxSize"/> bytes. Bytes after the encoded totals may be overwritten too.
+    /// </param>
     public static int Write(Span<byte> destination, in Totals totals)
     {
         var end = Write(destination, 0, totals.DebitsPosted);
@@ -44,7 +46,7 @@ public static class TotalsBytes
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int Write(Span<byte> destination, int at, Amount amount)
     {
-        // Leading zero bytes are left out. In most amounts they are the majority.
+        // Leading zero bytes are omitted. Most amounts are small, so most of their 16 bytes are such zeros.
         var value = amount.Value;
         if (value > ulong.MaxValue)
         {

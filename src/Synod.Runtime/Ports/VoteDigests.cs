@@ -5,8 +5,9 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// SHA-256 over the values of each sixteenth of a span of slots, by which two acceptors compare their votes without sending them
-/// (docs/reference/formats.md, "Protocol between nodes"). Ballots are left out, since equal blocks on different ballots need no repair.
+/// Lets acceptors compare their votes without transferring them (docs/reference/formats.md, "Protocol between nodes"). A span of slots is
+/// divided into up to 16 parts, and the values in each part are hashed with SHA-256. Ballots are not hashed, because the same block under
+/// different ballots needs no repair.
 /// </summary>
 public static class VoteDigests
 {
@@ -16,7 +17,7 @@ public static class VoteDigests
     private const int Parts = 16;
     private const int NoVote = -1;
 
-    /// <summary>Reads a span of a store, and returns its digests one after the other.</summary>
+    /// <summary>Reads the votes in a span of slots, and returns the digests of the span's parts, concatenated.</summary>
     /// <exception cref="StoreException">The store cannot be read now.</exception>
     public static async ValueTask<byte[]> ReadAsync(
         ISlotStore votes, ShardKey shard, Slot first, int span, CancellationToken cancellationToken)
@@ -49,7 +50,9 @@ public static class VoteDigests
         return digests.Bytes;
     }
 
-    /// <summary>Reads a range of records, which also ends before a damaged one.</summary>
+    /// <summary>
+    /// Reads consecutive records like <see cref="ISlotStore.ReadRangeAsync"/>, but stops before a damaged record instead of throwing.
+    /// </summary>
     /// <exception cref="StoreException">The store cannot be read now, or is damaged outside of its records.</exception>
     internal static async ValueTask<IReadOnlyList<StoredSlot>> ReadSoundAsync(
         ISlotStore votes, ShardKey shard, Slot first, int limit, CancellationToken cancellationToken)

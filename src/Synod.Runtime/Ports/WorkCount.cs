@@ -1,6 +1,9 @@
 namespace Synod.Runtime;
 
-/// <summary>Counts work that may go on after its caller has been answered, so that its end can be awaited.</summary>
+/// <summary>
+/// Counts operations in progress, so that one can wait until all have ended, including those that continue after their caller has got its
+/// response.
+/// </summary>
 internal sealed class WorkCount
 {
     private readonly Lock _lock = new();
@@ -29,7 +32,7 @@ internal sealed class WorkCount
         }
     }
 
-    /// <summary>Completes at the next moment without work.</summary>
+    /// <summary>Completes as soon as no operation is in progress.</summary>
     public Task WhenIdleAsync()
     {
         lock (_lock)
