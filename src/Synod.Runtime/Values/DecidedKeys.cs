@@ -1,10 +1,12 @@
 namespace Synod.Runtime;
 
-/// <summary>The keys of callers as a <see cref="ReplicatedValue"/>.</summary>
-/// <param name="keys">The text.</param>
+/// <summary>
+/// Stores the document of API keys as a <see cref="ReplicatedValue"/>, so that a majority of acceptors decides each change.
+/// </summary>
+/// <param name="keys">The replicated value that holds the key document.</param>
 public sealed class DecidedKeys(ReplicatedValue keys) : IAccessStore
 {
-    private volatile bool _isWhole;
+    private volatile bool _isCheckedForLoss;
 
     /// <inheritdoc/>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(1);
@@ -12,8 +14,9 @@ public sealed class DecidedKeys(ReplicatedValue keys) : IAccessStore
     /// <inheritdoc/>
     public IStoreAcceptors Acceptors => keys.Store;
 
-    // One lost row would then bring back revoked keys, or open the service to all.
-    private bool HasOneCopy => Acceptors.Plan.Acceptors.Count == 1;
+    // With a single acceptor, losing the newest row would bring back revoked API keys, or open the service to everybody. So reads and
+    // writes then take extra steps to detect a lost row.
+    private bool HasSingleAcceptor => Acceptors.Plan.Acceptors.Count == 1;
 
     /// <inheritdoc/>
     public ValueTask<string?> ReadAsync(CancellationToken cancellationToken) =>
@@ -28,7 +31,7 @@ public sealed class DecidedKeys(ReplicatedValue keys) : IAccessStore
             return false;
         }
 
-        if (HasOneCopy)
+        if (HasSingleAcceptor)
         {
             await keys.MarkEndAsync(newest with { Number = newest.Number + 1 }, cancellationToken);
         }
@@ -49,10 +52,10 @@ public sealed class DecidedKeys(ReplicatedValue keys) : IAccessStore
     private async Task<TextVersion> ReadNewestAsync(CancellationToken cancellationToken)
     {
         var newest = await keys.ReadAsync(cancellationToken);
-        if (HasOneCopy && !_isWhole)
+        if (HasSingleAcceptor && !_isCheckedForLoss)
         {
             newest = await keys.ReadWholeAsync(newest, _ => { }, cancellationToken);
-            _isWhole = true;
+            _isCheckedForLoss = true;
         }
 
         return newest;

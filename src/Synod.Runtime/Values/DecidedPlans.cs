@@ -3,14 +3,18 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>The plans of a store whose acceptors decide them.</summary>
+/// <summary>
+/// Reads and writes the <see cref="AcceptorPlan"/> of a store that keeps the plan on the acceptors themselves. Each revision is decided by
+/// Paxos, so all processes agree on the acceptors without depending on any single one.
+/// </summary>
 /// <remarks>
-/// Revision n is slot n of a chain of its own, decided by the newest set of revision n - 1. Its slots are never settled. Instead each
-/// acceptor has a copy of the plan in its description, and a reader whose set is gone takes a newer plan from there.
+/// Revision n is slot n of a dedicated chain, and is decided by the <see cref="AcceptorPlan.Newest"/> set of revision n - 1. Unlike other
+/// chains, this one is never copied to new acceptors. Instead, each acceptor's description contains the plan. A reader that cannot reach a
+/// majority of the acceptors that it knows looks for a newer plan in those descriptions.
 /// </remarks>
-/// <param name="store">Gets each plan that is read.</param>
+/// <param name="store">The store's acceptors, which are updated with each newer plan that is read.</param>
 /// <param name="open">Opens an acceptor for <see cref="Chain"/>; returns null for one that is lost.</param>
-/// <param name="readCopies">Reads the descriptions that can be reached with a plan.</param>
+/// <param name="readCopies">Returns the plans in the descriptions of the given plan's acceptors, as far as those can be reached.</param>
 /// <param name="tell">Writes a plan to the descriptions of a majority of its next set, or throws.</param>
 public sealed class DecidedPlans(
     StoreAcceptors store, Func<AcceptorPlace, IAcceptor?> open,
@@ -22,10 +26,13 @@ public sealed class DecidedPlans(
     private readonly ValueSlots _slots = new(entropy, time);
     private readonly AcceptorPlan _first = store.Plan;
 
-    /// <summary>The chain of the plans.</summary>
+    /// <summary>The key of the chain in which the plan's revisions are decided.</summary>
     public static ShardKey Chain { get; } = new(LedgerName.Directory, 103);
 
-    /// <summary>True if a read must not write. Its plan may then be only proposed, so the next read does not build on it.</summary>
+    /// <summary>
+    /// True if reads must not write to the acceptors. A read then cannot complete an undecided slot, and may return a plan that was only
+    /// proposed. So each read starts again from the initial plan.
+    /// </summary>
     public bool ReadsOnly { get; init; }
 
     /// <summary>Reads the newest plan.</summary>
@@ -50,7 +57,10 @@ public sealed class DecidedPlans(
         return known;
     }
 
-    /// <summary>Decides a plan, if the newest one has the revision before it.</summary>
+    /// <summary>
+    /// Proposes a plan as the next revision. Returns false if it does not directly follow the newest known revision, or if another plan was
+    /// decided instead.
+    /// </summary>
     /// <exception cref="NoQuorumException">Too few acceptors answer: it may or may not be decided.</exception>
     public async ValueTask<bool> TryWriteAsync(AcceptorPlan plan, CancellationToken cancellationToken)
     {
@@ -60,7 +70,8 @@ public sealed class DecidedPlans(
             return false;
         }
 
-        // Sends the binding plan to the next set. Only the old set has voted on it, and that set may be switched off after the change.
+        // Before a change completes, send its binding plan to the next set of acceptors. Only the old set has voted on that plan, and the
+        // old set may be switched off after the change.
         if (known.Stage == ChangeStage.Binding)
         {
             await tell(known, cancellationToken);

@@ -2,10 +2,13 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>Paxos in slots that are decided already, for erasure and repair.</summary>
+/// <summary>Runs further Paxos rounds in slots that are already decided. Erasure and repair use this to rewrite votes safely.</summary>
 internal static class DecidedSlots
 {
-    /// <summary>Makes one more attempt in a decided slot, which finds the value and offers a copy of it to every acceptor.</summary>
+    /// <summary>
+    /// Runs one more Paxos round in a decided slot. It learns the chosen value, passes it through <paramref name="copy"/>, and proposes the
+    /// result to every acceptor.
+    /// </summary>
     /// <returns>The acceptors' answers by their numbers; null if another proposer has a higher ballot.</returns>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
     /// <exception cref="CorruptRecordException">A majority has no vote in the slot.</exception>

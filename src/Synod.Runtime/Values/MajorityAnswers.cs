@@ -2,11 +2,14 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>Requests to the nodes or accounts of a set of acceptors, of which a majority is enough.</summary>
+/// <summary>Sends a request to the nodes or storage accounts of a set of acceptors, and waits only for a majority.</summary>
 public static class MajorityAnswers
 {
     /// <summary>Asks all at once, and returns when a majority has answered, or all have answered or failed.</summary>
-    /// <returns>The answers, and why they are no majority; null if they are one.</returns>
+    /// <returns>
+    /// The responses so far, and the failures' messages if those responses are not a majority. The failure is null if a majority has
+    /// responded.
+    /// </returns>
     public static async Task<(IReadOnlyList<T> Answers, string? Failure)> AskAsync<T>(
         IReadOnlyList<AcceptorPlace> places, Func<AcceptorPlace, Task<T>> ask)
     {

@@ -1,22 +1,25 @@
 namespace Synod.Runtime;
 
-/// <summary>The format of a store that declares it in the descriptions of a majority of its acceptors.</summary>
+/// <summary>
+/// Reads and raises the store format where each acceptor's description records it separately. An increase must reach a majority, and a read
+/// takes the highest format among a majority, so every read sees every completed increase.
+/// </summary>
 /// <param name="set">Returns the newest set of acceptors.</param>
-/// <param name="first">The format that every description has at least.</param>
-/// <param name="holders">"nodes" or "accounts", for messages.</param>
-/// <param name="read">Reads the format of one description.</param>
-/// <param name="raise">Raises the format of one description.</param>
+/// <param name="first">The initial store format. No acceptor's description has a lower one.</param>
+/// <param name="holders">The word for the acceptors' hosts in error messages: "nodes" or "accounts".</param>
+/// <param name="read">Reads the store format from one acceptor's description.</param>
+/// <param name="raise">Raises the store format in one acceptor's description.</param>
 public sealed class MajorityFormat(
     Func<IReadOnlyList<AcceptorPlace>> set, int first, string holders, Func<AcceptorPlace, CancellationToken, Task<int>> read,
     Func<AcceptorPlace, int, CancellationToken, Task> raise)
 {
-    // A majority is known to have this format.
-    private volatile int _raised = first;
+    // The highest store format that a majority of the acceptors is known to have.
+    private volatile int _confirmedFormat = first;
 
     /// <inheritdoc cref="IStoreFormat.RaiseAsync"/>
     public async ValueTask RaiseAsync(int format, CancellationToken cancellationToken)
     {
-        if (format <= _raised)
+        if (format <= _confirmedFormat)
         {
             return;
         }
@@ -26,8 +29,8 @@ public sealed class MajorityFormat(
             await raise(place, format, cancellationToken);
             return place;
         });
-        _raised = failure is null
-            ? Math.Max(_raised, format)
+        _confirmedFormat = failure is null
+            ? Math.Max(_confirmedFormat, format)
             : throw new StoreException($"No majority of the {holders} has format {format}. {failure}");
     }
 

@@ -3,23 +3,26 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <content>The use as a log, in which every version counts.</content>
+/// <content>Uses the value as an append-only log, such as the key log: readers need every version, and not only the newest.</content>
 public sealed partial class ReplicatedValue
 {
     private const int SlotsAtOnce = 512;
 
-    /// <summary>The chain of the key log.</summary>
+    /// <summary>The key of the chain that records each change of an API key.</summary>
     internal static ShardKey KeyLog { get; } = new(LedgerName.Directory, 104);
 
-    /// <summary>The distances from the first slot without a vote at which a record shows that slot to be lost.</summary>
+    /// <summary>
+    /// The slots to probe beyond the apparent end of the chain, as distances from the first slot without a vote. A record in any of them
+    /// shows that this slot was lost, and is not the end.
+    /// </summary>
     internal static IReadOnlyList<ulong> GapProbes { get; } = [1, 2, 3, 4, 8, 16, 32, 64];
 
-    /// <summary>Reads the versions after one, in pages, up to the newest.</summary>
+    /// <summary>Reads all versions after <paramref name="last"/>, and passes them to <paramref name="take"/> a page at a time.</summary>
     /// <returns>The newest version.</returns>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
     internal async Task<TextVersion> ReadAfterAsync(TextVersion last, Action<List<TextVersion>> take, CancellationToken cancellationToken)
     {
-        // Most calls find nothing, and on tables one slot is cheaper to read than a range.
+        // Read a single slot first: most calls find no new version, and in Azure tables one slot is cheaper to read than a range.
         for (var limit = 1; await ReadPageAsync(last, limit, cancellationToken) is [.., var end] page; limit = SlotsAtOnce)
         {
             take(page);
@@ -29,7 +32,10 @@ public sealed partial class ReplicatedValue
         return last;
     }
 
-    /// <summary>As <see cref="ReadAfterAsync"/>, but does not take a lost slot for the end.</summary>
+    /// <summary>
+    /// Like <see cref="ReadAfterAsync"/>, but it also probes beyond the first empty slot, so that a lost slot is not mistaken for the end
+    /// of the chain.
+    /// </summary>
     /// <exception cref="CorruptRecordException">A slot has no vote, and a later one has a record.</exception>
     internal async Task<TextVersion> ReadWholeAsync(TextVersion last, Action<List<TextVersion>> take, CancellationToken cancellationToken)
     {
@@ -39,40 +45,48 @@ public sealed partial class ReplicatedValue
             return last;
         }
 
-        // A slot is used only when those before it are decided. They may have been decided since the first read.
+        // A slot is written only after all earlier slots are decided, so the later record suggests a loss. But other writers may have
+        // filled those slots since the first read, so read again before reporting it.
         last = await ReadAfterAsync(last, take, cancellationToken);
         var (name, remedy) = chain == KeyLog ? ("key log", "Run 'synod mend'") : ("key document", "Put its row back, or restore a backup");
         return last.Number + 1 >= later ? last : throw new CorruptRecordException(
             $"Slot {last.Number + 1} of the {name} is lost: it has no vote, and slot {later} has a record. {remedy}.");
     }
 
-    /// <summary>Leaves a promise in the slot after a decided version, so that the loss of that version is a gap.</summary>
+    /// <summary>
+    /// Writes a Paxos promise into the slot after the newest version. If that version is later lost, <see cref="ReadWholeAsync"/> finds a
+    /// record after an empty slot, and reports the loss instead of returning an older version.
+    /// </summary>
     internal async Task MarkEndAsync(TextVersion newest, CancellationToken cancellationToken)
     {
         try
         {
-            // This proposer never asks for a vote, and the first ballot of any other is higher.
+            // A fixed, low proposer id is safe here: this proposer only prepares and never proposes a value, and any other proposer's first
+            // ballot is higher.
             var acceptors = await SetAfterAsync(newest, cancellationToken);
             var proposer = new SlotProposer(new Slot(newest.Number + 1), new ProposerId(1), acceptors.Count);
             await acceptors.RunAsync(proposer, proposer.Prepare(), cancellationToken);
         }
         catch (NoQuorumException)
         {
-            // The version is decided, so its caller must not be told that it failed.
+            // Ignored: the version itself is already decided, so the caller must not be told that its write failed.
         }
     }
 
-    /// <summary>Erases a part of some versions, from the acceptors that answer.</summary>
-    /// <param name="versions">Versions that have the part, or may have had it before an interrupted call.</param>
-    /// <param name="last">The last version that may have it.</param>
-    /// <param name="erase">Returns a text without the part.</param>
-    /// <param name="missing">Gets the numbers of the other acceptors.</param>
+    /// <summary>Rewrites versions of the log so that some of their text is erased, on all acceptors that answer.</summary>
+    /// <param name="versions">
+    /// The versions that contain the text to erase, or that may have contained it before an earlier, interrupted erasure.
+    /// </param>
+    /// <param name="last">The number of the last version that may contain the text to erase.</param>
+    /// <param name="erase">Returns a version's text with the erasure applied.</param>
+    /// <param name="missing">Receives the numbers of the acceptors that did not answer, and may still hold the text.</param>
     /// <param name="cancellationToken">Cancels at any point.</param>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
     internal async Task EraseAsync(
         IReadOnlyList<TextVersion> versions, ulong last, Func<string, string> erase, ISet<int> missing, CancellationToken cancellationToken)
     {
-        // A single acceptor may also have the part in a vote that lost, or that an earlier call did not reach.
+        // Also search each acceptor separately. One may hold the text in a vote that was not chosen, or in a vote that an earlier erasure
+        // missed.
         var slots = new SortedSet<ulong>(versions.Where(one => erase(one.Text!) != one.Text).Select(one => one.Number));
         foreach (var place in store.Plan.All)
         {
@@ -85,7 +99,8 @@ public sealed partial class ReplicatedValue
             TextOf(value) is { } text ? (byte[])[.. value.Span[..HeadBytes], .. Encoding.UTF8.GetBytes(erase(text))] : value;
     }
 
-    // The highest probed slot in which an acceptor has a record; null for none.
+    // Probes the GapProbes slots beyond the apparent end of the chain. Returns the highest one in which an acceptor has a record; null if
+    // all are empty.
     private async Task<ulong?> FindLaterRecordAsync(TextVersion last, CancellationToken cancellationToken)
     {
         var acceptors = await SetAfterAsync(last, cancellationToken);

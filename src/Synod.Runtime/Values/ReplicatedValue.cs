@@ -7,22 +7,27 @@ namespace Synod.Runtime;
 
 /// <summary>A version of a <see cref="ReplicatedValue"/>.</summary>
 /// <param name="Number">Its number, from 1; 0 before the first one.</param>
-/// <param name="Text">Its text; null until a version has one.</param>
+/// <param name="Text">The version's text; null if it is empty or erased, or if there is no version yet.</param>
 public sealed record TextVersion(ulong Number, string? Text)
 {
     /// <summary>The number of the set of acceptors that decides the next version, unless the store's base set is newer.</summary>
     internal int Set { get; init; }
 
-    /// <summary>The first version that has named that set, if it is newer than the base set.</summary>
+    /// <summary>
+    /// The number of the version that switched the chain to the acceptor set <see cref="Set"/>. It matters only while that set is newer
+    /// than the store's base set.
+    /// </summary>
     internal ulong Since { get; init; }
 }
 
 /// <summary>
-/// A text of which a majority of acceptors decides every version: version n is slot n of a chain of its own. Reads and replacements are
+/// A text that is replicated on the acceptors, for data outside the ledgers that all processes must agree on, such as the membership table
+/// and the API keys. It has no leader: version n is slot n of a dedicated chain, and any process may propose it. Reads and replacements are
 /// linearizable, from any number of processes and threads.
 /// </summary>
 /// <remarks>
-/// Each slot is ordinary Paxos. A version is replaced only after it was read, so a vote says that all lower slots are decided.
+/// Each slot is decided by single-decree Paxos. A writer proposes version n + 1 only after it has read version n, so a vote in a slot
+/// proves that all lower slots are decided.
 /// </remarks>
 /// <param name="chain">The key of its chain.</param>
 /// <param name="store">The acceptors.</param>
@@ -30,7 +35,7 @@ public sealed record TextVersion(ulong Number, string? Text)
 /// <param name="time">The clock for timeouts and pauses.</param>
 public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors store, IEntropy entropy, TimeProvider time) : IMovingChain
 {
-    // A value is the number of the set of acceptors (u32), 16 random bytes, and the text.
+    // A slot's value consists of the number of the acceptor set that decides the next slot (u32), 16 random bytes, and the text.
     private const int SetBytes = 4;
     private const int HeadBytes = SetBytes + 16;
 
@@ -41,19 +46,22 @@ public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors stor
     // Guarded by _lock: the newest version that a read has returned.
     private TextVersion _known = new(0, null);
 
-    /// <summary>The chain of the list of silos.</summary>
+    /// <summary>The key of the chain that stores Orleans' membership table.</summary>
     public static ShardKey Silos { get; } = new(LedgerName.Directory, 101);
 
-    /// <summary>The chain of the keys of callers.</summary>
+    /// <summary>The key of the chain that stores the document of API keys.</summary>
     public static ShardKey Keys { get; } = new(LedgerName.Directory, 102);
 
-    /// <summary>The chain whose versions number the servers of a store on tables.</summary>
+    /// <summary>The key of the chain that stores the last number issued to a server process, in a store on Azure tables.</summary>
     public static ShardKey Servers { get; } = new(LedgerName.Directory, 105);
 
     /// <inheritdoc/>
     public ShardKey Key => chain;
 
-    /// <summary>True if a read must not write. It may then return a version that is only proposed.</summary>
+    /// <summary>
+    /// True if reads must not write to the acceptors. A read then cannot complete an undecided slot, and may return a version that was only
+    /// proposed.
+    /// </summary>
     public bool ReadsOnly { get; init; }
 
     internal IStoreAcceptors Store => store;
@@ -70,14 +78,14 @@ public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors stor
         }
     }
 
-    /// <summary>Reads the newest version: none after it was decided when the call began.</summary>
+    /// <summary>Reads the newest version. The result is at least as new as every version that was decided before the call began.</summary>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
     public async Task<TextVersion> ReadAsync(CancellationToken cancellationToken)
     {
         var newest = Known;
         if (newest.Number == 0)
         {
-            newest = new TextVersion(await SkipAsync(cancellationToken), null);
+            newest = new TextVersion(await SkipOldVersionsAsync(cancellationToken), null);
         }
 
         while (await _slots.FindAsync(
@@ -88,7 +96,7 @@ public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors stor
 
         if (chain == KeyLog)
         {
-            // The caller may write the next slot, which would hide a gap.
+            // Check the key log for a lost slot now. The caller may write the next version into that slot, which would hide the loss.
             newest = await ReadWholeAsync(newest, _ => { }, cancellationToken);
         }
 
@@ -103,20 +111,25 @@ public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors stor
         return newest;
     }
 
-    /// <summary>Decides the version after one that was read. Of several callers that replace the same version, one succeeds.</summary>
-    /// <returns>False if another text was decided there.</returns>
+    /// <summary>
+    /// Compare-and-swap: proposes a text as the version after <paramref name="read"/>. If several callers try to replace the same version,
+    /// only one succeeds.
+    /// </summary>
+    /// <returns>True if this call's text was decided; false if another writer's was.</returns>
     /// <exception cref="NoQuorumException">Too few acceptors answer: the text may or may not be decided.</exception>
     public Task<bool> TryReplaceAsync(TextVersion read, string text, CancellationToken cancellationToken)
     {
         return TryReplaceAsync(read, text, read.Set, cancellationToken);
     }
 
-    /// <summary>Erases the texts of all versions but the newest, from the acceptors that answer. No read returns those any more.</summary>
+    /// <summary>
+    /// Erases the texts of all versions except the newest, on the acceptors that answer. Readers do not need the earlier versions any more.
+    /// </summary>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
     public Task EraseEarlierAsync(CancellationToken cancellationToken) => EraseEarlierAsync(new HashSet<int>(), cancellationToken);
 
     /// <inheritdoc cref="EraseEarlierAsync(CancellationToken)"/>
-    /// <param name="missing">Gets the numbers of the other acceptors.</param>
+    /// <param name="missing">Receives the numbers of the acceptors that did not answer, and may still hold the texts.</param>
     internal async Task EraseEarlierAsync(ISet<int> missing, CancellationToken cancellationToken)
     {
         await EraseSlotsAsync(Earlier, alsoInRetired: [], Cut, missing, cancellationToken);
@@ -133,7 +146,8 @@ public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors stor
         var newest = await ReadAsync(cancellationToken);
         while (plan.Stage == ChangeStage.Binding && newest.Set <= plan.Set && store.Plan.Set == plan.Set)
         {
-            // A log must not repeat its last record.
+            // Write a version that switches to the next set of acceptors. It repeats the current text, except in the key log, where that
+            // would duplicate the last record.
             await TryReplaceAsync(newest, chain == KeyLog ? "" : newest.Text ?? "", plan.Set + 1, cancellationToken);
             newest = await ReadAsync(cancellationToken);
         }
@@ -141,13 +155,13 @@ public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors stor
         return (store.Plan.Set > plan.Set ? 0 : newest.Set > plan.Set ? newest.Since : newest.Number, null);
     }
 
-    /// <summary>A slot's value with a text, and the number of the set of acceptors that decides the next slot.</summary>
+    /// <summary>Encodes a slot's value from a text and the number of the acceptor set that decides the next slot.</summary>
     internal static byte[] ValueOf(string text, int set, IEntropy entropy)
     {
         byte[] value = [.. new byte[HeadBytes], .. Encoding.UTF8.GetBytes(text)];
         BinaryPrimitives.WriteInt32BigEndian(value, set);
 
-        // The random bytes tell this value from another one with an equal text.
+        // The random bytes let a writer recognize its own value, even if another writer proposed the same text.
         entropy.Fill(value.AsSpan(SetBytes..HeadBytes));
         return value;
     }
@@ -169,7 +183,8 @@ public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors stor
     {
         var ballots = new SortedDictionary<ulong, Ballot>();
 
-        // Repeats if the plan has new acceptors: a change that this process did not know of may have copied the texts to them.
+        // Repeat if the refreshed plan has new acceptors: a change of the acceptors that this process did not know of may have copied the
+        // unerased texts to them.
         for (var highest = 0; highest < store.Plan.Highest; await store.RefreshAsync(cancellationToken))
         {
             highest = store.Plan.Highest;
@@ -205,8 +220,9 @@ public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors stor
         return decided!.Value.Span[..HeadBytes].SequenceEqual(own.AsSpan(..HeadBytes));
     }
 
-    // Finds the end of the base set's slots in steps that double. Returns a number below that of a decided version, or 0.
-    private async Task<ulong> SkipAsync(CancellationToken cancellationToken)
+    // Lets the first read skip old versions. An exponential search finds the last slot with a vote that does not name a newer acceptor set.
+    // That slot may be undecided, so the result is two less (or 0): the version after the result is then certainly decided.
+    private async Task<ulong> SkipOldVersionsAsync(CancellationToken cancellationToken)
     {
         var acceptors = _acceptors.Of(0);
         var voted = 0UL;

@@ -2,17 +2,27 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>Slots in which any number of processes decide values, each by ordinary Paxos and without a leader.</summary>
+/// <summary>
+/// Runs single-decree Paxos in individual slots. There is no leader, so any number of processes may propose values concurrently.
+/// </summary>
 /// <param name="entropy">Randomness.</param>
 /// <param name="time">The clock for pauses.</param>
 internal sealed class ValueSlots(IEntropy entropy, TimeProvider time)
 {
-    /// <summary>The states of a slot; null for an acceptor without a record, or without an answer. A majority has answered.</summary>
+    /// <summary>
+    /// Reads each acceptor's state of a slot, and waits for at least a majority. An item is null if its acceptor has no record of the slot,
+    /// or has not answered.
+    /// </summary>
     public static async Task<SlotState?[]> StatesAsync(AcceptorSet acceptors, Slot slot, CancellationToken cancellationToken) =>
         [.. (await acceptors.ReadAsync(slot, 1, cancellationToken)).Select(states => states is [var first, ..] ? first : null)];
 
-    /// <summary>The value that is decided in a slot; null if none was when the call began.</summary>
-    /// <param name="readsOnly">True to write nothing. The value may then be only proposed.</param>
+    /// <summary>
+    /// Returns the value that is decided in a slot; null if none was decided when the call began. If the votes leave that open, it runs a
+    /// Paxos round to finish the slot.
+    /// </summary>
+    /// <param name="readsOnly">
+    /// True to write nothing, so an undecided slot is not finished. The result may then be a value that was proposed and not decided.
+    /// </param>
     public async Task<ReadOnlyMemory<byte>?> FindAsync(
         AcceptorSet acceptors, Slot slot, bool readsOnly, CancellationToken cancellationToken)
     {
@@ -24,14 +34,17 @@ internal sealed class ValueSlots(IEntropy entropy, TimeProvider time)
 
         if (readsOnly)
         {
-            // In a decided slot, the vote on the highest ballot of a majority is for the chosen value.
+            // If the slot is decided, then the vote with the highest ballot in any majority is for the chosen value.
             return states.MaxBy(state => state?.Vote?.Ballot)!.Vote!.Value;
         }
 
         return Quorum.FindChosen(states)?.Value ?? await DecideAsync(acceptors, slot, null, cancellationToken);
     }
 
-    /// <summary>Decides a slot, and returns its value. Without a value of its own, it returns null if a majority has not voted.</summary>
+    /// <summary>
+    /// Runs Paxos until a value is chosen in the slot, and returns that value. It proposes <paramref name="own"/> unless it finds an
+    /// earlier vote. If <paramref name="own"/> is null and a majority has no vote, it returns null.
+    /// </summary>
     public async Task<ReadOnlyMemory<byte>?> DecideAsync(AcceptorSet acceptors, Slot slot, byte[]? own, CancellationToken cancellationToken)
     {
         var proposer = NewProposer(acceptors, slot);
@@ -56,7 +69,7 @@ internal sealed class ValueSlots(IEntropy entropy, TimeProvider time)
     }
 
     /// <summary>Replaces the value of a decided slot with an equivalent one, in all acceptors that answer.</summary>
-    /// <param name="missing">Gets the numbers of the other acceptors.</param>
+    /// <param name="missing">Receives the numbers of the acceptors that did not answer.</param>
     /// <returns>The ballot of the new votes.</returns>
     public async ValueTask<Ballot> RewriteAsync(
         AcceptorSet acceptors, Slot slot, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> rewrite, ISet<int> missing,
@@ -77,7 +90,7 @@ internal sealed class ValueSlots(IEntropy entropy, TimeProvider time)
 
     private SlotProposer NewProposer(AcceptorSet acceptors, Slot slot) => new(slot, Shard.DrawProposerId(entropy), acceptors.Count);
 
-    // Random and growing, up to a second, so that two proposers stop preempting each other.
+    // Randomized exponential backoff, up to about a second, so that two proposers stop preempting each other.
     private Task PauseAsync(int attempt, CancellationToken cancellationToken)
     {
         Span<byte> random = stackalloc byte[1];
