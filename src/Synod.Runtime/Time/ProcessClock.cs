@@ -1,15 +1,17 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// The time of a process, from which each of its shards starts. It judges the wall clock by the newest block of any shard, since a quiet
-/// shard cannot tell a long pause from a wrong clock. Any thread may use it.
+/// Decides whether the wall clock can be trusted, and provides the time from which each shard of the process starts. It compares the wall
+/// clock with the newest block of any shard, because a single idle shard cannot tell whether much time has passed or the clock is wrong.
+/// The class is thread-safe.
 /// </summary>
 /// <param name="time">This machine's clocks.</param>
 public sealed class ProcessClock(TimeProvider time)
 {
     private readonly Lock _lock = new();
 
-    // All guarded by _lock. There is no clock while the wall clock is too far ahead of every block.
+    // All guarded by _lock. _clock stays null while the wall clock is more than ShardClock.FarAhead past the newest block, until an
+    // operator accepts it.
     private ShardClock? _clock;
     private TimeSpan _settlesAt;
     private DateTimeOffset? _firstWall;
@@ -17,7 +19,7 @@ public sealed class ProcessClock(TimeProvider time)
     private DateTimeOffset _certain = DateTimeOffset.UnixEpoch;
     private Timestamp _newest;
 
-    /// <summary>Tells this process's steady clock from those of the other silos.</summary>
+    /// <summary>Identifies this process, so that readings of its monotonic clock are never compared with those of another silo.</summary>
     public Guid Id { get; init; }
 
     /// <summary>The time of the newest block that was noted; the default before the first.</summary>
@@ -32,7 +34,7 @@ public sealed class ProcessClock(TimeProvider time)
         }
     }
 
-    /// <summary>Notes the time of a block of any shard. The default, which an empty chain has, is ignored.</summary>
+    /// <summary>Records the time of a block of any shard. The default value, which an empty chain reports, is ignored.</summary>
     public void Note(Timestamp block)
     {
         if (block != default)
@@ -41,17 +43,18 @@ public sealed class ProcessClock(TimeProvider time)
         }
     }
 
-    /// <summary>Takes the wall clock as right, however far ahead it is of the blocks that are noted later.</summary>
+    /// <summary>Trusts the wall clock from now on, however far it is ahead of the blocks that are recorded later.</summary>
     public void Accept() => Read(default, accepts: true);
 
     /// <summary>Notes the time of a shard's newest block, and reads the clocks.</summary>
-    /// <param name="block">The default for an empty chain.</param>
-    /// <param name="accepts">True if a person says that the wall clock is right.</param>
+    /// <param name="block">The time of the shard's newest block; the default value if the chain is empty.</param>
+    /// <param name="accepts">True if an operator has confirmed that the wall clock is right.</param>
     internal ProcessTime Read(Timestamp block, bool accepts)
     {
         lock (_lock)
         {
-            // In this order: a pause between the two then looks like a step of the wall clock, which the next reading undoes.
+            // Read the monotonic clock first. If the thread pauses between the two reads, the wall clock then only seems to jump ahead, and
+            // the next reading corrects that.
             var steady = time.GetElapsedTime(0);
             var wall = time.GetUtcNow();
             _certain += steady - (_steady ?? steady);
@@ -62,7 +65,8 @@ public sealed class ProcessClock(TimeProvider time)
                 _newest = block;
             }
 
-            // A block from after the start may have its time from this very wall clock, so it does not confirm that clock.
+            // Only blocks from before this process started count as independent evidence of the time. A later block may have been stamped
+            // by the very wall clock that is being checked.
             if (block.ToDateTimeOffset() is var written && written < _firstWall && written > _certain)
             {
                 _certain = written;
@@ -83,9 +87,18 @@ public sealed class ProcessClock(TimeProvider time)
 
 /// <summary>A reading of a <see cref="ProcessClock"/>.</summary>
 /// <param name="Wall">The wall clock.</param>
-/// <param name="Steady">The steady clock, which only measures elapsed time.</param>
-/// <param name="Certain">The newest block from before the process started, plus the time since. It owes nothing to the wall clock.</param>
-/// <param name="Trusted">The wall clock without the steps that are not followed yet; null if only a person can confirm it.</param>
-/// <param name="IsSettled">True once the wall clock of the start has had time to be corrected, or was accepted.</param>
+/// <param name="Steady">The monotonic clock, which only measures elapsed time.</param>
+/// <param name="Certain">
+/// A lower bound for the true time that does not rely on the wall clock: the time of the newest block from before the process started, plus
+/// the monotonic time that has elapsed since the process saw that block.
+/// </param>
+/// <param name="Trusted">
+/// The wall clock's time, minus any forward jump that is not trusted yet; null if the wall clock is so far ahead that an operator must
+/// confirm it.
+/// </param>
+/// <param name="IsSettled">
+/// True once the process has run for <see cref="ShardClock.CorrectionTimeout"/>, in which a wall clock that was wrong at startup is usually
+/// corrected, or once an operator has accepted the clock.
+/// </param>
 internal readonly record struct ProcessTime(
     DateTimeOffset Wall, TimeSpan Steady, DateTimeOffset Certain, DateTimeOffset? Trusted, bool IsSettled);

@@ -1,8 +1,9 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// A shard's time. It advances with the steady clock and converges on the wall clock. So a wrong step of the wall clock neither expires
-/// reservations early nor keeps them too long (docs/concepts/time.md).
+/// Computes a shard's ledger time, which stamps its blocks and decides expiries (docs/concepts/time.md). This time advances with the
+/// monotonic clock, and converges on the wall clock instead of jumping with it. So a wrong jump of the wall clock neither expires pending
+/// transactions early nor keeps them pending too long.
 /// </summary>
 /// <param name="start">A time that is known to be right (<see cref="ProcessClock"/>).</param>
 internal sealed class ShardClock(DateTimeOffset start)
@@ -10,23 +11,28 @@ internal sealed class ShardClock(DateTimeOffset start)
     /// <summary>The wall clock is followed at once if it is at most this far ahead.</summary>
     public static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(10);
 
-    /// <summary>Most wrong steps are corrected within this time.</summary>
+    /// <summary>
+    /// How long the shard waits before it follows a forward jump of the wall clock. Most accidental jumps are reverted within this time.
+    /// </summary>
     public static readonly TimeSpan CorrectionTimeout = TimeSpan.FromMinutes(10);
 
-    /// <summary>A larger step needs an operator's confirmation, since a block's time is permanent.</summary>
+    /// <summary>
+    /// A forward jump of the wall clock beyond this is followed only after an operator confirms it, because a block's time can never be
+    /// taken back.
+    /// </summary>
     public static readonly TimeSpan FarAhead = TimeSpan.FromDays(365);
 
     private DateTimeOffset _time = start;
     private TimeSpan? _steady;
 
-    // A forward step of the wall clock that is not followed yet: its size, and when it was first seen.
+    // A forward jump of the wall clock that the shard has not followed yet: its size, and the monotonic time at which it was first seen.
     private (TimeSpan Ahead, TimeSpan Since)? _step;
 
-    /// <summary>The shard's time.</summary>
+    /// <summary>Advances the shard's time according to the given clock readings, and returns it.</summary>
     /// <param name="wall">The wall clock.</param>
-    /// <param name="steady">The steady clock, which only measures elapsed time.</param>
+    /// <param name="steady">The monotonic clock, which only measures elapsed time.</param>
     /// <param name="newest">The time of the newest block.</param>
-    /// <param name="accepts">True if a person says that the wall clock is right.</param>
+    /// <param name="accepts">True if an operator has confirmed that the wall clock is right.</param>
     public ClockReading Read(DateTimeOffset wall, TimeSpan steady, DateTimeOffset newest, bool accepts = false)
     {
         var passed = Max(steady - (_steady ?? steady), TimeSpan.Zero);
@@ -41,7 +47,8 @@ internal sealed class ShardClock(DateTimeOffset start)
                 Timestamp.From(time), -ahead, ahead > FarAhead ? ClockState.WaitsForPerson : ClockState.Waits, RefusesWrites: false);
         }
 
-        // While the wall clock is behind, the shard's time runs at nine tenths of its speed, so that it never stands still.
+        // If the wall clock is behind, the shard's time runs at 90% speed. The wall clock then catches up, and the shard's time never stops
+        // or goes back.
         _time = Max(wall, Max(newest, _time + (passed * 0.9)));
         _step = null;
         return new ClockReading(
@@ -69,9 +76,12 @@ internal sealed class ShardClock(DateTimeOffset start)
 
 /// <summary>A reading of a shard's clock.</summary>
 /// <param name="Time">The shard's time.</param>
-/// <param name="Ahead">How far it is ahead of the wall clock; less than 0 if it is behind.</param>
+/// <param name="Ahead">How far the shard's time is ahead of the wall clock; negative if it is behind.</param>
 /// <param name="State">How the clock handles that offset.</param>
-/// <param name="RefusesWrites">True if either following or ignoring the wall clock could cost a reservation.</param>
+/// <param name="RefusesWrites">
+/// True if the shard must refuse writes because the right time is in doubt after a start. Following a wrong wall clock, or ignoring a right
+/// one, could then make a pending transaction expire at the wrong time.
+/// </param>
 internal readonly record struct ClockReading(Timestamp Time, TimeSpan Ahead, ClockState State, bool RefusesWrites)
 {
     /// <summary>Describes the problem; null while the clocks agree.</summary>
@@ -87,7 +97,9 @@ internal readonly record struct ClockReading(Timestamp Time, TimeSpan Ahead, Clo
             $"This host's clock is {Difference} ahead of the ledger's time. If the clock is right, run `synod clock accept`.",
     };
 
-    /// <summary>The wall clock's time, or the newest block's if that is later.</summary>
+    /// <summary>
+    /// Returns a reading without protection against clock jumps: the wall clock's time, or the newest block's time if that is later.
+    /// </summary>
     public static ClockReading Unguarded(TimeProvider clock, Timestamp newest)
     {
         var wall = Timestamp.From(clock.GetUtcNow());
@@ -95,22 +107,22 @@ internal readonly record struct ClockReading(Timestamp Time, TimeSpan Ahead, Clo
         return new ClockReading(time, time.ToDateTimeOffset() - wall.ToDateTimeOffset(), ClockState.Together, RefusesWrites: false);
     }
 
-    // 01:00:00, or 30.00:00:00 with days.
+    // The offset from the wall clock in whole seconds, formatted as 01:00:00, or as 30.00:00:00 if it has days.
     private string Difference => TimeSpan.FromSeconds(Math.Round(Ahead.Duration().TotalSeconds)).ToString("c");
 }
 
 /// <summary>The relation of a shard's time to the wall clock.</summary>
 internal enum ClockState
 {
-    /// <summary>It equals the wall clock, or the difference is negligible.</summary>
+    /// <summary>The shard's time equals the wall clock, or the difference is negligible.</summary>
     Together,
 
-    /// <summary>It runs slower, since the wall clock is behind.</summary>
+    /// <summary>The wall clock is behind, so the shard's time runs slower until they meet.</summary>
     Slow,
 
-    /// <summary>It follows the wall clock, which is ahead, after a while.</summary>
+    /// <summary>The wall clock is ahead. The shard's time will follow it after <see cref="ShardClock.CorrectionTimeout"/>.</summary>
     Waits,
 
-    /// <summary>It follows the wall clock, which is far ahead, only if a person says so.</summary>
+    /// <summary>The wall clock is far ahead. The shard's time will follow it only if an operator confirms it.</summary>
     WaitsForPerson,
 }

@@ -3,8 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Lets the periodic loops of a process wake together. Waking the timer thread and a thread of the pool costs more than a round of most of
-/// them, and requests that leave together share their writes to a socket.
+/// Aligns the periodic loops of a process, so that they wake at the same moments. This saves CPU time: waking the timer thread and a pool
+/// thread costs more than one iteration of most loops, and requests that are sent together can share a socket write.
 /// </summary>
 [SuppressMessage("ApiDesign", "RS0030", Justification = "Only the system's clock has threads to wake. A simulated one is left alone.")]
 public static class SharedTimer
@@ -15,10 +15,13 @@ public static class SharedTimer
     private static readonly long Origin = TimeProvider.System.GetTimestamp();
     private static readonly Lock Gate = new();
 
-    // Guarded by Gate: the running timers, by their time since Origin.
+    // Guarded by Gate: the running timers, keyed by their due time, which is measured from Origin.
     private static readonly Dictionary<TimeSpan, Task> Running = [];
 
-    /// <summary>Waits for the next multiple of a period on the system's clock, and for a whole period on any other.</summary>
+    /// <summary>
+    /// Waits until the next multiple of the period, so that callers wake together. With any clock but the system's, such as a simulated
+    /// one, it simply waits for one whole period.
+    /// </summary>
     public static Task NextAsync(TimeSpan period, TimeProvider time, CancellationToken cancellationToken)
     {
         if (time != TimeProvider.System || period <= Resolution)
@@ -37,7 +40,10 @@ public static class SharedTimer
         return NextAfter(now, period) - now;
     }
 
-    /// <summary>The first multiple of a period after a time, leaving out one for which a timer may just have fired.</summary>
+    /// <summary>
+    /// Returns the first multiple of the period that is more than <see cref="Resolution"/> after <paramref name="now"/>. A nearer multiple
+    /// is skipped, because its timer may have just fired early.
+    /// </summary>
     internal static TimeSpan NextAfter(TimeSpan now, TimeSpan period) =>
         new((((now + Resolution).Ticks / period.Ticks) + 1) * period.Ticks);
 

@@ -5,7 +5,7 @@ namespace Synod.Runtime;
 /// <summary>Estimates the time that long work still needs.</summary>
 internal static class TimeLeft
 {
-    /// <summary>Words such as <c>about 3 min left</c>, for work that has done some items in a time.</summary>
+    /// <summary>Extrapolates the remaining time from the items done so far, and formats it like <c>about 3 min left</c>.</summary>
     public static string Describe(TimeSpan taken, ulong done, ulong left)
     {
         var seconds = taken.TotalSeconds * left / done;

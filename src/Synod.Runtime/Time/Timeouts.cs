@@ -1,116 +1,155 @@
 namespace Synod.Runtime;
 
-/// <summary>The deadlines that turn a slow answer into a failure. Pauses and timers that start a recovery are not among them.</summary>
+/// <summary>
+/// The timeouts after which a slow response counts as a failure. Retry pauses, and timers that start a recovery, are defined elsewhere.
+/// </summary>
 /// <remarks>
-/// Synod's integration tests lift them for their whole process, so that no result depends on the node's speed. The switch is in a
-/// program's runtime configuration, which child processes do not inherit.
+/// Synod's integration tests disable these timeouts for their whole process, so that no result depends on the machine's speed. The switch
+/// is in the test program's runtime configuration, which child processes do not inherit.
 /// </remarks>
 public static class Timeouts
 {
     private static readonly bool AreLifted = AppContext.TryGetSwitch("Synod.Tests.LiftTimeouts", out var isOn) && isOn;
 
-    /// <summary>One request to an acceptor, or to the node that has it.</summary>
+    /// <summary>The timeout for one request to an acceptor, or to the node that hosts the acceptor.</summary>
     public static TimeSpan Acceptor => Seconds(5);
 
-    /// <summary>A command, or a read that needs a leader.</summary>
+    /// <summary>The timeout for a command, or for a read that needs the shard's leader.</summary>
     public static TimeSpan Submit => Seconds(20);
 
-    /// <summary>A silo's read of history for one query.</summary>
+    /// <summary>How long a silo may read history for one query.</summary>
     public static TimeSpan HistoryRead => Seconds(25);
 
-    /// <summary>Reading a page or a manifest of an index in blobs. Payments may wait behind it.</summary>
+    /// <summary>
+    /// The timeout for reading a page or a manifest of an index in blob storage. It is short because payments may be waiting for the read.
+    /// </summary>
     public static TimeSpan IndexPage => Seconds(2);
 
-    /// <summary>The first try of a write, list or deletion of those blobs, without the time for its bytes.</summary>
+    /// <summary>
+    /// The timeout for the first attempt to write, list or delete index blobs. Time for transferring the bytes is added to it.
+    /// </summary>
     public static TimeSpan IndexChange => Seconds(10);
 
-    /// <summary>The second try of a request for those blobs. It is the service's own limit.</summary>
+    /// <summary>The timeout for the second attempt at a request for index blobs. It equals Blob Storage's own limit.</summary>
     public static TimeSpan IndexTransfer => Seconds(30);
 
-    /// <summary>One try of a request to a backup's bucket, without the time for its bytes. Blob Storage has the same limit.</summary>
+    /// <summary>
+    /// The timeout for one attempt at a request to a backup's bucket, which equals Blob Storage's own limit. Time for transferring the
+    /// bytes is added to it.
+    /// </summary>
     public static TimeSpan BucketRequest => Seconds(30);
 
-    /// <summary>A new leader's request for the stored checkpoint, where there are several acceptors. A failover waits for it.</summary>
+    /// <summary>
+    /// How long a new leader waits for the shard's stored checkpoint, if the store has several acceptors. It is short because it delays a
+    /// failover.
+    /// </summary>
     public static TimeSpan StoredCheckpoint => Seconds(1);
 
-    /// <summary>The wait for one of several storage accounts, where the others are enough.</summary>
+    /// <summary>How long to wait for a slow storage account when enough other accounts have already answered.</summary>
     public static TimeSpan SpareAccount => Seconds(1);
 
-    /// <summary>An operator's wait for one acceptor's record of a slot.</summary>
+    /// <summary>How long to wait for one acceptor's record when an operator inspects the votes in a slot.</summary>
     internal static TimeSpan InspectedVote => Seconds(1);
 
-    /// <summary>One request to PostgreSQL. It ends before <see cref="Acceptor"/>, so that callers learn the cause.</summary>
+    /// <summary>
+    /// The timeout for one request to PostgreSQL. It is shorter than <see cref="Acceptor"/>, so that callers get the database's error
+    /// instead of a generic timeout.
+    /// </summary>
     public static TimeSpan Database => Seconds(4);
 
-    /// <summary>How long each step of a start waits for a store that has an outage.</summary>
+    /// <summary>How long each step of a process's startup waits for a store that is unavailable.</summary>
     public static TimeSpan DatabaseStart => Seconds(60);
 
-    /// <summary>How long after its last read of the keys from a majority a process accepts them.</summary>
+    /// <summary>How long a process keeps accepting API keys after it last read them from a majority of the acceptors.</summary>
     public static TimeSpan KeyLog => Seconds(60);
 
-    /// <summary>The wait for the lock of a data directory.</summary>
+    /// <summary>How long to wait for the lock on a data directory.</summary>
     public static TimeSpan DirectoryLock => Seconds(10);
 
-    /// <summary>An exchange of signs of life. They only delay a joining silo, so a slow node is not waited for.</summary>
+    /// <summary>
+    /// The timeout for exchanging silo heartbeats with another node. Missed heartbeats only delay a joining silo, so a slow node is not
+    /// worth waiting for.
+    /// </summary>
     public static TimeSpan SignOfLife => Seconds(1);
 
-    /// <summary>The TLS handshake on a node's port for votes.</summary>
+    /// <summary>The timeout for the TLS handshake on the port where a node serves its votes.</summary>
     public static TimeSpan MachineHandshake => Seconds(10);
 
-    /// <summary>Silence on a command's connection to a node. A silo derives its own limit from <see cref="FailoverLimit"/>.</summary>
+    /// <summary>
+    /// How long a CLI command's connection to a node may stay silent before it counts as broken. A silo derives its own limit from
+    /// <see cref="FailoverLimit"/> instead.
+    /// </summary>
     public static TimeSpan MachineSilence => Seconds(12);
 
-    /// <summary>A pause after which a silo is not ready. Shorter than the time that others may take to declare it dead.</summary>
+    /// <summary>
+    /// A silo whose process stalls for longer than this reports that it is not ready. This is shorter than the time that other silos may
+    /// take to declare it dead.
+    /// </summary>
     public static TimeSpan Standstill => Seconds(2.5);
 
-    /// <summary>A starting silo's rehearsal.</summary>
+    /// <summary>The time limit for a starting silo's warm-up, in which it runs payments in a scratch cluster.</summary>
     public static TimeSpan Rehearsal => Seconds(30);
 
-    /// <summary>A joining silo's exchange of the list of demoted silos. A silo that misses it gets it with a later heartbeat.</summary>
+    /// <summary>
+    /// How long a joining silo waits to exchange the list of demoted silos with the others. A silo that misses the exchange gets the list
+    /// with a later heartbeat.
+    /// </summary>
     public static TimeSpan Announcement => Seconds(1);
 
-    /// <summary>Another silo's part of a health check. Shorter than a load balancer's timeout.</summary>
+    /// <summary>How long a health check waits for another silo's report. This is shorter than a load balancer's timeout.</summary>
     public static TimeSpan SiloReport => Seconds(0.5);
 
-    /// <summary>A client app's probe. A node that is ready answers within <see cref="SiloReport"/>.</summary>
+    /// <summary>
+    /// The timeout for a client application's readiness probe of a node. A node that is ready answers within <see cref="SiloReport"/>.
+    /// </summary>
     public static TimeSpan MachineProbe => Seconds(1);
 
-    /// <summary>Reading the note of the last backup. The status must answer while a storage hangs.</summary>
+    /// <summary>
+    /// The timeout for reading the record of the last backup. It lets a status request finish even while the storage hangs.
+    /// </summary>
     public static TimeSpan BackupNote => Seconds(5);
 
-    /// <summary>A server's question to a read replica.</summary>
+    /// <summary>How long a server waits when it asks a read replica for its role.</summary>
     public static TimeSpan FollowerProbe => Seconds(3);
 
-    /// <summary>A command's question to a read replica, which is asked only once.</summary>
+    /// <summary>
+    /// How long a CLI command waits when it asks a read replica for its role. This is longer than <see cref="FollowerProbe"/>, because a
+    /// command asks only once.
+    /// </summary>
     public static TimeSpan CommandFollowerProbe => Seconds(10);
 
-    /// <summary>A read replica's attempt to connect to its source.</summary>
+    /// <summary>The timeout for a read replica's attempt to connect to its source.</summary>
     public static TimeSpan SourceConnect => Seconds(5);
 
-    /// <summary>The source's answer, beyond the time that the read replica asks it to wait.</summary>
+    /// <summary>How long a read replica waits for its source's response, in addition to the long-poll time that it requested.</summary>
     public static TimeSpan SourceAnswer => Seconds(30);
 
-    /// <summary>A request to a witness, on either side.</summary>
+    /// <summary>The timeout for a request to a witness. Both the sender and the witness apply it.</summary>
     public static TimeSpan Witness => Seconds(10);
 
-    /// <summary>Connecting to a webhook. With the pause between attempts, delivery resumes within eight seconds of an outage.</summary>
+    /// <summary>
+    /// The timeout for connecting to a webhook. Together with the pause between attempts, it lets delivery resume within eight seconds
+    /// after an outage ends.
+    /// </summary>
     public static TimeSpan WebhookConnect => Seconds(4);
 
-    /// <summary>A webhook's answer.</summary>
+    /// <summary>How long to wait for a webhook's response.</summary>
     public static TimeSpan WebhookAnswer => Seconds(15);
 
-    /// <summary>A request for a token provider's keys.</summary>
+    /// <summary>The timeout for fetching a token provider's public keys.</summary>
     public static TimeSpan TokenProvider => Seconds(5);
 
-    /// <summary>Reading a file for the preview of an import.</summary>
+    /// <summary>The time limit for reading a file in order to preview its import.</summary>
     public static TimeSpan ImportPreview => Seconds(20);
 
-    /// <summary>The request of <c>synod health</c>.</summary>
+    /// <summary>The timeout for the request that <c>synod health</c> sends.</summary>
     public static TimeSpan HealthCommand => Seconds(5);
 
-    /// <summary>The CLI's lookup of assets or of a time zone. After that it prints minor units, or UTC.</summary>
+    /// <summary>
+    /// How long the CLI waits for a ledger's assets or time zone. After that it prints amounts in minor units, or times in UTC.
+    /// </summary>
     public static TimeSpan DisplayLookUp => Seconds(5);
 
-    // A day, since callers add and compare deadlines, and an infinite TimeSpan is negative.
+    // A disabled timeout is one day and not infinite, because callers add and compare timeouts, and Timeout.InfiniteTimeSpan is negative.
     private static TimeSpan Seconds(double seconds) => AreLifted ? TimeSpan.FromDays(1) : TimeSpan.FromSeconds(seconds);
 }

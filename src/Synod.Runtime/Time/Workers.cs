@@ -1,9 +1,14 @@
 namespace Synod.Runtime;
 
-/// <summary>Limits concurrent work without the thread pool, so that it stays on the caller's scheduler.</summary>
+/// <summary>
+/// Runs asynchronous work with limited concurrency. It does not use the thread pool, so the work stays on the caller's scheduler.
+/// </summary>
 internal static class Workers
 {
-    /// <summary>Begins the work on items in their order, some at a time, and returns the results in that order.</summary>
+    /// <summary>
+    /// Starts the work for the items in their order, with at most <paramref name="atOnce"/> running at a time. Returns the results in the
+    /// order of the items.
+    /// </summary>
     public static async Task<TResult[]> RunAsync<T, TResult>(
         IReadOnlyList<T> items, int atOnce, Func<T, Task<TResult>> work, CancellationToken stop)
     {
