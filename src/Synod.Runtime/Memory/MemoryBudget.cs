@@ -1,46 +1,59 @@
 namespace Synod.Runtime;
 
-/// <summary>Divides some of a process's memory among the requests under way (docs/internals/architecture.md, "Memory").</summary>
+/// <summary>
+/// Bounds the memory that requests in progress take, and divides it among ledgers so that one ledger cannot starve the others
+/// (docs/internals/architecture.md, "Memory"). Each request reserves its bytes through a <see cref="MemoryLease"/>.
+/// </summary>
 /// <remarks>
-/// A ledger may take half of the memory that the other ledgers leave, so some is always free for one more ledger. One lease at a time may
-/// exceed that share, by any amount. So a request of any size is served, and leases that wait to grow cannot deadlock.
-/// A request gives that place up when its response begins, since the client decides how long that takes.
+/// A ledger's share is half of the memory that the other ledgers leave free, so there is always room for one more ledger. One lease at a
+/// time, the oversized lease, may exceed its ledger's share by any amount. So a request of any size can be served, and leases that wait to
+/// grow cannot deadlock. A lease stops being the oversized one when its response begins, because the client decides how long reading the
+/// response takes.
 /// </remarks>
 /// <param name="limit">The bytes to divide.</param>
-/// <param name="time">Ends waits.</param>
+/// <param name="time">The clock that times out waits for memory.</param>
 public sealed class MemoryBudget(long limit, TimeProvider time)
 {
     /// <summary>A lease of up to this many bytes is not counted, and never waits.</summary>
     public const int Uncounted = 16 << 10;
 
-    /// <summary>How long a request waits for memory. It is well below the clients' time for one attempt.</summary>
+    /// <summary>
+    /// How long a request waits for memory before it is refused. This is well below the clients' timeout for one attempt.
+    /// </summary>
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
 
     // All guarded by _lock.
-    private readonly Dictionary<LedgerName, long> _ofLedger = [];
-    private readonly Dictionary<LedgerName, long> _unread = [];
+    private readonly Dictionary<LedgerName, long> _countedByLedger = [];
+    private readonly Dictionary<LedgerName, long> _unreadByLedger = [];
     private readonly LinkedList<Waiter> _waiters = new();
     private long _total;
     private MemoryLease? _oversized;
 
-    /// <summary>The most memory of this process's heap: its own limit, or that of its container or machine.</summary>
+    /// <summary>The maximum size of this process's heap: its configured limit, or else that of its container or machine.</summary>
     public static long Heap => HeapPlan.OfProcess.Heap;
 
-    /// <summary>The refusal of a request that does not fit.</summary>
+    /// <summary>Creates the "overloaded" exception for a request that does not fit into the budget.</summary>
     public UnavailableException Exhausted => new(
         UnavailableReason.Overloaded,
         $"Large requests of this or other ledgers leave too small a share of {limit >> 20} MiB of memory. Try again, or send fewer items.");
 
-    /// <summary>A lease up to this size gets the larger share of <see cref="MemoryLease.TryGrowPastShareTo"/>.</summary>
-    private long Modest { get; init; }
+    /// <summary>
+    /// A lease of up to this many bytes may use four fifths of the memory that other ledgers leave free, instead of half, as in
+    /// <see cref="MemoryLease.TryGrowPastShareTo"/>.
+    /// </summary>
+    private long MaxSmallLease { get; init; }
 
     /// <summary>The budget for the writes of a process with a heap of this size.</summary>
     public static MemoryBudget ForWrites(long heap, TimeProvider time) => ForCommands(new HeapPlan(heap).Writes, time);
 
-    /// <summary>A budget of this size in which large batches leave room for single captures and refunds.</summary>
-    internal static MemoryBudget ForCommands(long limit, TimeProvider time) => new(limit, time) { Modest = MemoryCosts.OfSingleAction };
+    /// <summary>
+    /// Creates a budget for commands. Small requests, such as a single capture or refund, may exceed their ledger's normal share, so that
+    /// large batches cannot crowd them out.
+    /// </summary>
+    internal static MemoryBudget ForCommands(long limit, TimeProvider time) =>
+        new(limit, time) { MaxSmallLease = MemoryCosts.OfSingleAction };
 
     /// <summary>Creates an empty lease.</summary>
     public MemoryLease Lease(LedgerName ledger) => new(this, ledger);
@@ -49,15 +62,17 @@ public sealed class MemoryBudget(long limit, TimeProvider time)
     {
         lock (_lock)
         {
-            var own = _ofLedger.GetValueOrDefault(lease.Ledger);
+            var own = _countedByLedger.GetValueOrDefault(lease.Ledger);
             var left = limit - (_total - own);
 
-            // A full share and the oversized lease take three quarters.
-            var share = isPastShare || bytes <= Modest ? left / 5 * 4 : left / 2;
+            // A ledger's normal share (half) and the oversized lease (counted as a quarter) together take three quarters. So the larger
+            // share is four fifths, which still leaves room.
+            var share = isPastShare || bytes <= MaxSmallLease ? left / 5 * 4 : left / 2;
             if (own - lease.Counted + bytes > share)
             {
-                // Otherwise one ledger could fill the budget with unread responses, one after another.
-                if (_unread.GetValueOrDefault(lease.Ledger) <= limit / 8)
+                // A ledger gets the oversized lease only while its clients have few unread response bytes. Otherwise it could fill the
+                // budget with one large unread response after another.
+                if (_unreadByLedger.GetValueOrDefault(lease.Ledger) <= limit / 8)
                 {
                     _oversized ??= lease;
                 }
@@ -89,7 +104,7 @@ public sealed class MemoryBudget(long limit, TimeProvider time)
                 throw Exhausted;
             }
 
-            // A request that holds memory goes first, since its end frees that memory too.
+            // A request that already holds memory goes to the front of the queue, because finishing it frees that memory too.
             place = lease.Bytes > 0 ? _waiters.AddFirst(waiter) : _waiters.AddLast(waiter);
         }
 
@@ -114,9 +129,9 @@ public sealed class MemoryBudget(long limit, TimeProvider time)
     {
         lock (_lock)
         {
-            // The oversized lease counts as half a share at most. Otherwise it would shut out all other requests.
+            // The oversized lease is counted as at most a quarter of the budget. Its full size could shut out all other requests.
             var counted = lease == _oversized ? Math.Min(bytes, limit / 4) : bytes;
-            Add(_ofLedger, lease.Ledger, counted - lease.Counted);
+            Add(_countedByLedger, lease.Ledger, counted - lease.Counted);
             _total += counted - lease.Counted;
             lease.Bytes = bytes;
             lease.Counted = counted;
@@ -127,17 +142,18 @@ public sealed class MemoryBudget(long limit, TimeProvider time)
     {
         lock (_lock)
         {
-            // A response that the budget cannot hold keeps the place, so that there is only one such.
+            // Free the oversized role, unless the response is too large for the budget. Such a response keeps the role, so that only one of
+            // them exists at a time.
             if (_oversized == lease && (unread == 0 || _total - lease.Counted + unread <= limit))
             {
                 _oversized = null;
             }
 
             Resize(lease, unread);
-            Add(_unread, lease.Ledger, unread - lease.Unread);
+            Add(_unreadByLedger, lease.Ledger, unread - lease.Unread);
             lease.Unread = unread;
 
-            // Other ledgers first, so that ledgers take turns at the oversized lease.
+            // Admit the waiters of other ledgers first, so that one ledger cannot get the oversized lease again and again.
             AdmitWaiters(except: lease.Ledger);
             AdmitWaiters(except: null);
         }
@@ -152,8 +168,9 @@ public sealed class MemoryBudget(long limit, TimeProvider time)
         }
     }
 
-    // The content of a loaded request is in memory uncounted, and takes at most a quarter of the bytes that the request asks for.
-    // Each ledger may have one such waiter, and all together may ask for twice the budget.
+    // Limits the waiting requests whose content is already in memory. The budget does not count that content, which takes up to a quarter
+    // of the bytes that the request asks for. Each ledger may always have one such waiter. Further ones may wait only while all together
+    // ask for at most twice the budget.
     private bool MayWaitLoaded(LedgerName ledger, long bytes)
     {
         var loaded = _waiters.Where(waiter => waiter.IsLoaded).ToArray();

@@ -1,36 +1,43 @@
 namespace Synod.Runtime;
 
-/// <summary>Estimates the most bytes that a request holds until it is answered. The benchmark <c>neighbours</c> tests them.</summary>
+/// <summary>
+/// Estimates the peak memory that a request takes until it is answered. The benchmark <c>neighbours</c> tests these estimates.
+/// </summary>
 public static class MemoryCosts
 {
-    /// <summary>The most cross-shard work of one request at a time, by <see cref="AcrossShards"/>.</summary>
+    /// <summary>
+    /// The most bytes of cross-shard work, as <see cref="AcrossShards"/> estimates them, that one request may have in progress at a time.
+    /// </summary>
     internal const long MaxAcrossShards = 32 << 20;
 
-    /// <summary>The most for a single capture, void or refund in a small body, also across shards.</summary>
+    /// <summary>
+    /// The highest estimate, in bytes, for a request with a small body and a single capture, void or refund, even if it spans shards.
+    /// </summary>
     internal const long OfSingleAction = (2 * PerEarlierTransaction) + (Copies * MemoryBudget.Uncounted);
 
-    // An item's objects, its result, and its part of the response, which may be a refusal.
+    // The bytes for each item of a request: its objects, its result, and its part of the response, which may be a refusal.
     private const int PerItem = 1 << 10;
 
-    // The bytes of a short item in a body.
+    // The size of a short item in a request body. It is used to estimate the number of items from the body's length.
     private const int ShortItem = 64;
 
-    // The buffers of a parser double, and a block has another copy.
+    // How many times a request's bytes may be in memory at once: the parser's buffers grow by doubling, and the block holds the data again.
     private const int Copies = 4;
 
-    // A transfer in a response, with the balances of its accounts.
+    // The bytes for one transfer that a response shows, with the balances of its accounts.
     private const int PerShownTransfer = 1 << 10;
 
-    // The size of an earlier transaction is not known yet. This covers 1,000 transfers.
+    // The bytes for an existing transaction that a command refers to. Its real size is not known before it is loaded, so this allows for
+    // 1,000 transfers.
     private const int PerEarlierTransaction = 256 << 10;
 
-    // Any transfer may become a leg with steps and tasks of its own.
+    // The extra bytes for each transfer in a ledger with several shards, where any transfer may become a leg with its own steps and tasks.
     private const int PerLeg = 2 << 10;
 
     /// <summary>The memory for parsing a body, whose items are not known yet.</summary>
     public static long OfBody(long length) => (Copies * length) + (PerItem * Math.Min(length / ShortItem, Block.MaxEntries));
 
-    /// <summary>The memory for one shard's part of a page, and for its message.</summary>
+    /// <summary>Estimates the memory for one shard's part of a page of query results, and for the message that carries it.</summary>
     public static long OfPage(int shards) => 2L * PageSize.OfShard(shards);
 
     /// <summary>The memory for executing and answering commands.</summary>
@@ -59,7 +66,7 @@ public static class MemoryCosts
         ? columns.PredecessorOf(index) is not null
         : commands[index] is SubmitTransaction { Replaces: not null };
 
-    /// <summary>The further memory of one of the commands, if it spans shards.</summary>
+    /// <summary>Estimates the extra memory that the command at <paramref name="index"/> takes if it spans shards.</summary>
     internal static long AcrossShards(IReadOnlyList<Command> commands, int index) => Footprint.TransfersOf(commands, index) switch
     {
         null => PerEarlierTransaction,

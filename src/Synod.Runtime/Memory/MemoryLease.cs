@@ -1,6 +1,6 @@
 namespace Synod.Runtime;
 
-/// <summary>One request's part of a <see cref="MemoryBudget"/>. It takes one call at a time.</summary>
+/// <summary>The memory that one request has reserved in a <see cref="MemoryBudget"/>. Calls on a lease must not overlap.</summary>
 public sealed class MemoryLease : IDisposable
 {
     private readonly MemoryBudget _budget;
@@ -19,13 +19,18 @@ public sealed class MemoryLease : IDisposable
     /// <summary>The bytes that count against its ledger's share.</summary>
     internal long Counted { get; set; }
 
-    /// <summary>The bytes of its response, once that has begun.</summary>
+    /// <summary>
+    /// The bytes that are reserved for a response that the client has not finished reading; 0 before the response begins.
+    /// </summary>
     internal long Unread { get; set; }
 
     /// <summary>Grows to at least this many bytes; false, with no change, if they do not fit now.</summary>
     public bool TryGrowTo(long bytes) => bytes <= Math.Max(Bytes, MemoryBudget.Uncounted) || _budget.TryGrow(this, bytes);
 
-    /// <summary>The same with a larger share, for a modest response that large requests must not crowd out.</summary>
+    /// <summary>
+    /// Like <see cref="TryGrowTo"/>, but the ledger may use a larger share of the budget. This is for a medium-sized response that large
+    /// requests must not crowd out.
+    /// </summary>
     public bool TryGrowPastShareTo(long bytes) =>
         bytes <= Math.Max(Bytes, MemoryBudget.Uncounted) || _budget.TryGrow(this, bytes, isPastShare: true);
 
@@ -44,7 +49,10 @@ public sealed class MemoryLease : IDisposable
     public Task GrowToAsync(long bytes, CancellationToken cancellationToken) =>
         TryGrowTo(bytes) ? Task.CompletedTask : _budget.GrowAsync(this, bytes, isLoaded: false, cancellationToken);
 
-    /// <summary>The same for a request that is in memory already. Only a limited amount of those may wait.</summary>
+    /// <summary>
+    /// Like <see cref="GrowToAsync"/>, for a request whose content is already in memory. Such requests use memory while they wait, so the
+    /// budget lets only a limited amount of them wait.
+    /// </summary>
     /// <exception cref="UnavailableException">They did not fit in time, or too many such requests wait.</exception>
     public Task GrowLoadedToAsync(long bytes, CancellationToken cancellationToken) =>
         TryGrowTo(bytes) ? Task.CompletedTask : _budget.GrowAsync(this, bytes, isLoaded: true, cancellationToken);
@@ -58,7 +66,7 @@ public sealed class MemoryLease : IDisposable
         }
     }
 
-    /// <summary>Keeps only the memory of a response that waits for its client.</summary>
+    /// <summary>Shrinks the lease to the size of the response, which stays in memory until the client has read it.</summary>
     public void ShrinkToResponse(long bytes)
     {
         if (Bytes > 0)
