@@ -3,20 +3,25 @@ using System.Numerics;
 namespace Synod.Runtime;
 
 /// <summary>A filter for accounts.</summary>
-/// <param name="Prefix">The prefix of their ids; empty for all.</param>
-/// <param name="Asset">Their asset; null for any.</param>
+/// <param name="Prefix">Only accounts whose ids begin with this; empty for all.</param>
+/// <param name="Asset">Only accounts of this asset; null for any.</param>
 public sealed record AccountFilter(string Prefix, Asset? Asset)
 {
-    /// <summary>A text that their ids contain, ignoring case; empty for any.</summary>
+    /// <summary>Only accounts whose id contains this text, ignoring case; empty for any.</summary>
     public string Search { get; init; } = "";
 
-    /// <summary>A text that their ids or a value of their newest metadata contain, ignoring case; empty for any.</summary>
+    /// <summary>
+    /// Only accounts that contain this text in their id or in a value of their newest metadata, ignoring case; empty for any.
+    /// </summary>
     public string Text { get; init; } = "";
 
-    /// <summary>Pairs that their newest metadata has, maybe among others.</summary>
+    /// <summary>Only accounts whose newest metadata includes all of these key-value pairs.</summary>
     public Metadata Metadata { get; init; } = Metadata.None;
 
-    /// <summary>The <see cref="AccountList.Heights"/> of the page before, so that all pages have the same accounts; null for now.</summary>
+    /// <summary>
+    /// The <see cref="AccountList.Heights"/> of the previous page, so that accounts opened since then are left out of all pages; null to
+    /// list the accounts that exist now.
+    /// </summary>
     public ValueList<ulong>? Heights { get; init; }
 }
 
@@ -28,10 +33,10 @@ public sealed record AccountList(IReadOnlyList<ListedAccount> Accounts, AccountI
     private static readonly Comparer<AccountId> ById = Comparer<AccountId>.Create(
         (one, other) => string.CompareOrdinal(one.Value, other.Value));
 
-    /// <summary>For each shard, the newest block whose accounts the list includes.</summary>
+    /// <summary>For each shard, the height of the block as of which the list was made. Accounts opened later are left out.</summary>
     public ValueList<ulong>? Heights { get; init; }
 
-    /// <summary>Joins the pages of a ledger's shards.</summary>
+    /// <summary>Merges one page from each of a ledger's shards into one page, sorted by id.</summary>
     internal static AccountList Merge(IReadOnlyList<AccountList> pages, int limit)
     {
         var sorted = pages.Select(page => new SortedPage<ListedAccount, AccountId>(page.Accounts, page.Next)).ToArray();
@@ -43,17 +48,19 @@ public sealed record AccountList(IReadOnlyList<ListedAccount> Accounts, AccountI
 /// <summary>An account in a list.</summary>
 /// <param name="Shard">The number of its shard.</param>
 /// <param name="Account">The account with its totals.</param>
-/// <param name="Holds">Its holds for transactions that other shards decide. They are not in its totals.</param>
+/// <param name="Holds">
+/// Its prepared legs: amounts set aside for transactions that another shard decides. They are not in its totals.
+/// </param>
 public sealed record ListedAccount(int Shard, Account Account, IReadOnlyList<Hold> Holds)
 {
-    /// <summary>Its newest metadata, if the list was filtered by text or metadata; null in other lists, and if it was erased.</summary>
+    /// <summary>The account's newest metadata. Null unless the list was filtered by text or metadata, and null if it was erased.</summary>
     public Metadata? Metadata { get; init; }
 
-    /// <summary>Its debit limits with their use, if the list was filtered by them; null in other lists.</summary>
+    /// <summary>The account's debit limits and how much of each is used. Null unless the list was filtered by the use of limits.</summary>
     public IReadOnlyList<DebitLimitUsage>? DebitLimits { get; init; }
 
     /// <summary>
-    /// The balance, less the amounts that reservations and transactions of other shards may still take. The overdraft is not included.
+    /// The balance, less the amounts that pending transactions and prepared legs may still take. The overdraft is not included.
     /// </summary>
     public BigInteger Available
     {
@@ -67,7 +74,10 @@ public sealed record ListedAccount(int Shard, Account Account, IReadOnlyList<Hol
         }
     }
 
-    /// <summary>The account, with its reserved holds counted as pending.</summary>
+    /// <summary>
+    /// Returns the account with the given prepared legs moved from <see cref="Holds"/> into its pending totals. The caller passes the legs
+    /// that their coordinator shards have confirmed as pending transactions.
+    /// </summary>
     internal ListedAccount WithReserved(IReadOnlySet<(int Shard, ulong Position)> reserved)
     {
         var mine = Holds.Where(hold => reserved.Contains((Shard, hold.Position))).ToArray();

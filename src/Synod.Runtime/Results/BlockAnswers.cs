@@ -2,12 +2,16 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>The new entries of one block, as the answers to their commands describe them.</summary>
-/// <param name="first">Where the first of them is.</param>
-/// <param name="leaves">Their leaf hashes.</param>
+/// <summary>
+/// The position and leaf hashes of the entries that one block added. The result of each command is built from them on demand.
+/// </summary>
+/// <param name="first">Where the first entry is.</param>
+/// <param name="leaves">The leaf hashes of the entries, in order.</param>
 internal class NewEntries(EntryPlace first, IReadOnlyList<Hash256> leaves)
 {
-    /// <summary>The same entries with only their places and hashes.</summary>
+    /// <summary>
+    /// A plain <see cref="NewEntries"/> for the same entries. Unlike a <see cref="BlockAnswers"/>, it does not keep the block in memory.
+    /// </summary>
     public NewEntries Places => field ??= new NewEntries(first, leaves);
 
     /// <summary>Where an entry is.</summary>
@@ -18,40 +22,48 @@ internal class NewEntries(EntryPlace first, IReadOnlyList<Hash256> leaves)
     /// <param name="index">Its position in the shard's tree.</param>
     public Hash256 LeafOf(ulong index) => leaves[(int)(index - first.Index)];
 
-    /// <summary>The result of a command.</summary>
-    /// <param name="index">The position in the shard's tree of its entry.</param>
+    /// <summary>Builds the result of the command that wrote an entry.</summary>
+    /// <param name="index">The entry's position in the shard's tree.</param>
     public virtual CommandResult.Done Done(ulong index) => new(PlaceOf(index), IsRepeat: false) { Leaf = LeafOf(index) };
 }
 
-/// <summary>Returns the current state of those given accounts that are on a shard.</summary>
+/// <summary>Returns the current state of the given accounts, leaving out those that the shard does not have.</summary>
 internal delegate IReadOnlyList<ListedAccount> AccountsOf(IEnumerable<AccountId> ids);
 
-/// <summary>The new entries of a block that this process has made.</summary>
+/// <summary>
+/// The new entries of a block that this process built, together with the block itself. A response can then show a new transaction without a
+/// lookup.
+/// </summary>
 /// <param name="shard">The number of its shard.</param>
-/// <param name="draft">The block, sealed. A retained answer keeps the block alive, but not the draft.</param>
-/// <param name="accountsOf">Returns the current state of those given accounts that are on the shard.</param>
+/// <param name="draft">
+/// The sealed draft of the block. Only its block and hashes are kept, so a retained result does not keep the draft alive.
+/// </param>
+/// <param name="accountsOf">Returns the current state of the given accounts, leaving out those that the shard does not have.</param>
 internal sealed class BlockAnswers(int shard, BlockDraft draft, AccountsOf accountsOf)
     : NewEntries(new EntryPlace(shard, draft.Height, draft.FirstIndex, draft.Block.Header.Timestamp), draft.LeafHashes)
 {
-    // Made once for all answers of a block. A race is harmless, since both threads compute the same value.
+    // Built on first use, and shared by all results of the block. A race is harmless, since both threads compute the same value.
     private HashSet<TransactionId>? _changed;
     private Dictionary<int, Attachment>? _attachments;
 
     /// <summary>The block.</summary>
     public Block Block { get; } = draft.Block;
 
-    /// <summary>The block that answers name as the one that was read.</summary>
+    /// <summary>This block's height and hash, which responses report as the block that they were read from.</summary>
     public Seen Seen { get; } = new(shard, draft.Height, draft.BlockHash);
 
     /// <summary>The accounts of a transaction that are on this shard, as they are now.</summary>
     public IReadOnlyList<ListedAccount> AccountsOf(TransferList transfers) => accountsOf(IdsOf(transfers));
 
-    /// <summary>The accounts of transfers, each once.</summary>
+    /// <summary>Returns the distinct ids of the accounts that the transfers debit or credit.</summary>
     public static IEnumerable<AccountId> IdsOf(TransferList transfers) => transfers is [var (debit, credit, _)]
         ? [debit, credit]
         : transfers.SelectMany(transfer => new[] { transfer.Debit, transfer.Credit }).Distinct();
 
-    /// <summary>True if a later entry of the block has changed the status of a transaction.</summary>
+    /// <summary>
+    /// True if an entry of this block changes the given transaction: it posts, voids, expires, captures or refunds it, or changes its
+    /// metadata.
+    /// </summary>
     public bool Changes(TransactionId id) => (_changed ??= FindChanged()).Contains(id);
 
     /// <summary>The metadata of the entry at a position in the block; null for none.</summary>
@@ -89,9 +101,10 @@ internal sealed class BlockAnswers(int shard, BlockDraft draft, AccountsOf accou
 public static class FreshTransaction
 {
     /// <summary>
-    /// The transaction that came with the answer, or else its state after its own block. Null for a repeat, for a block that another
-    /// process made, for an entry that creates no transaction, and if a later entry of the block changed the transaction.
-    /// Null also for a capture or a refund, whose answer has the reference of its original.
+    /// Returns the transaction that the result carries, or else builds the transaction as it was after its own block. Returns null if the
+    /// caller must look it up instead: for an idempotent retry, a block that another process built, an entry that creates no transaction,
+    /// and a transaction that a later entry of the block changed. A capture or a refund also gives null, because its response needs the
+    /// reference of the original transaction.
     /// </summary>
     public static TransactionView? Find(CommandResult.Done done)
     {

@@ -5,13 +5,13 @@ namespace Synod.Runtime;
 
 /// <summary>A block's bytes, and its signed checkpoint.</summary>
 /// <param name="Bytes">The block.</param>
-/// <param name="Checkpoint">The signed note; empty if only a later block's checkpoint covers it.</param>
+/// <param name="Checkpoint">The signed checkpoint as text; empty if only a later block's checkpoint covers this block.</param>
 public readonly record struct SignedBlock(ReadOnlyMemory<byte> Bytes, string Checkpoint);
 
 /// <summary>Consecutive blocks as a read replica gets them (docs/reference/formats.md, "Page of blocks").</summary>
 public static class BlockPage
 {
-    /// <summary>The most blocks of a page.</summary>
+    /// <summary>The maximum number of blocks in a page.</summary>
     public const int MaxBlocks = 256;
 
     /// <summary>A page ends with the block that brings it to this size.</summary>
@@ -20,7 +20,7 @@ public static class BlockPage
     /// <summary>True if a page has reached a limit, so that more blocks may be waiting.</summary>
     public static bool IsFull(IReadOnlyCollection<SignedBlock> page) => IsFull(page.Count, page.Sum(block => block.Bytes.Length));
 
-    /// <summary>The bytes of a page.</summary>
+    /// <summary>Encodes a page: each block and each checkpoint, preceded by its length.</summary>
     public static ReadOnlyMemory<byte> Encode(IReadOnlyCollection<SignedBlock> page)
     {
         var size = page.Sum(block => (2 * sizeof(int)) + block.Bytes.Length + Encoding.UTF8.GetByteCount(block.Checkpoint));

@@ -1,16 +1,18 @@
 namespace Synod.Runtime;
 
-/// <summary>The acceptors' stored records of one slot.</summary>
-/// <param name="Majority">How many acceptors choose a block.</param>
-/// <param name="IsChosen">True if the records prove that the block is chosen. Otherwise it is the block of the highest ballot.</param>
-/// <param name="Bytes">The size of that block; 0 if no record has it.</param>
+/// <summary>What each acceptor has stored for one slot, which is one height of a shard's chain.</summary>
+/// <param name="Majority">How many acceptors must vote for a block to choose it.</param>
+/// <param name="IsChosen">
+/// True if the votes prove that a block is chosen. If false, this record describes the block that has the highest ballot.
+/// </param>
+/// <param name="Bytes">The size of the described block in bytes; 0 if no acceptor's record contains the block.</param>
 /// <param name="Votes">One for each acceptor, in the order of their numbers.</param>
 public sealed record BlockVotes(int Majority, bool IsChosen, int Bytes, IReadOnlyList<AcceptorVote> Votes);
 
 /// <summary>One acceptor's record of a slot.</summary>
 /// <param name="Acceptor">Its number.</param>
 /// <param name="State">How the record relates to the slot's block.</param>
-/// <param name="Ballot">The ballot of its vote, or else of its promise; null without either.</param>
+/// <param name="Ballot">The ballot of the acceptor's vote, or of its promise if it has not voted; null if it has neither.</param>
 /// <param name="Reason">Why the record cannot be read; null if it can.</param>
 public sealed record AcceptorVote(int Acceptor, VoteState State, (uint Round, UInt128 Proposer)? Ballot, string? Reason);
 
@@ -20,13 +22,13 @@ public enum VoteState
     /// <summary>There is no record.</summary>
     None,
 
-    /// <summary>It has a promise and no vote.</summary>
+    /// <summary>The acceptor has promised a ballot, and has not voted.</summary>
     Promised,
 
-    /// <summary>It has a vote for the block.</summary>
+    /// <summary>The acceptor has voted for the block.</summary>
     Accepted,
 
-    /// <summary>It has a vote for another block.</summary>
+    /// <summary>The acceptor has voted for a different block.</summary>
     OtherBlock,
 
     /// <summary>The acceptor does not answer, or the record is damaged.</summary>

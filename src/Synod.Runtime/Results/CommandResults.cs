@@ -20,40 +20,45 @@ public abstract record CommandResult
         public Hash256 Leaf { get; init; }
 
         /// <summary>
-        /// The command's transaction at the time of the answer; null if it is not included, as in batches.
+        /// The command's transaction as it was when the result was made; null if the result does not carry it, as in batches.
         /// </summary>
         public TransactionView? Transaction { get; init; }
 
         /// <summary>
-        /// The block with its new entry, if this process made that block; null for a repeat, and for a result from another process.
+        /// The block that contains the command's new entry, if this process built that block. Null for an idempotent retry, and for a
+        /// result from another process.
         /// </summary>
         internal BlockAnswers? NewIn { get; init; }
     }
 
     /// <summary>The command would be accepted. It was only previewed, and nothing changed.</summary>
-    /// <param name="Transfers">The amounts that it would post or reserve; none for an opening or a void.</param>
-    /// <param name="Accounts">Its accounts on its home shard, as they would be after it.</param>
+    /// <param name="Transfers">
+    /// The amounts that the command would post or reserve; empty if it opens an account or voids a transaction.
+    /// </param>
+    /// <param name="Accounts">The command's accounts on the shard that would decide it, as they would be after the command.</param>
     /// <param name="IsRepeat">True if it repeats an earlier command of the same preview.</param>
     public sealed record Previewed(IReadOnlyList<Transfer> Transfers, IReadOnlyList<ListedAccount> Accounts, bool IsRepeat) : CommandResult
     {
-        /// <summary>The effects that it would have on grants; null for none, and from an older silo.</summary>
+        /// <summary>The effects that the command would have on grants; null if it has none, or if an older silo responded.</summary>
         public IReadOnlyList<GrantChange>? GrantChanges { get; init; }
 
-        /// <summary>True if it would make a pending transaction, so that its draws are only reserved.</summary>
+        /// <summary>
+        /// True if the command would create a pending transaction. The amounts that it draws from grants are then only reserved.
+        /// </summary>
         public bool Reserves { get; init; }
 
         /// <summary>
-        /// The expired grants to which it would return an amount. <see cref="Accounts"/> still counts the amount left of each, which would
-        /// lapse at once. Null for none, and from an older silo.
+        /// The expired grants to which the command would return an amount. What is left of such a grant would lapse at once, but
+        /// <see cref="Accounts"/> still includes it. Null if there are none, or if an older silo responded.
         /// </summary>
         public IReadOnlyList<ListedGrant>? Lapses { get; init; }
     }
 
-    /// <summary>A rule refused it, and nothing changed.</summary>
+    /// <summary>A rule of the ledger refused the command, and nothing changed.</summary>
     /// <param name="Why">The rule, and the details.</param>
     public sealed record Refused(Refusal Why) : CommandResult;
 
-    /// <summary>It was not executed, or its outcome is unknown: see the exception's type.</summary>
+    /// <summary>The command was not executed, or its outcome is unknown. The exception's type says which.</summary>
     /// <param name="Why">
     /// <see cref="OutcomeUnknownException"/>, or one that means "not executed": <see cref="UnavailableException"/>, or rarely
     /// <see cref="UpgradeIncompleteException"/>.
@@ -63,14 +68,14 @@ public abstract record CommandResult
 
 /// <summary>Where an entry is.</summary>
 /// <param name="Shard">The shard's number.</param>
-/// <param name="Height">Its block.</param>
+/// <param name="Height">The height of the entry's block.</param>
 /// <param name="Index">Its position in the shard's tree.</param>
-/// <param name="Timestamp">When, in block time.</param>
+/// <param name="Timestamp">The timestamp of the entry's block.</param>
 public readonly record struct EntryPlace(int Shard, ulong Height, ulong Index, Timestamp Timestamp);
 
 /// <summary>
-/// The results of commands. Nearly all commands become entries, whose results are stored without objects. As a list, it creates such a
-/// result at each access.
+/// The results of a list of commands, in the same order. Nearly all commands succeed, so a success is stored only as a reference to its
+/// block and a position. The indexer allocates a new <see cref="CommandResult.Done"/> for it at each access.
 /// </summary>
 public sealed class CommandResults : IReadOnlyList<CommandResult>
 {
@@ -91,10 +96,12 @@ public sealed class CommandResults : IReadOnlyList<CommandResult>
         var other => (CommandResult)other.From!,
     };
 
-    /// <summary>True if a command is new in the chain. Gives the place that its <see cref="CommandResult.Done"/> would have.</summary>
+    /// <summary>
+    /// True if a command wrote a new entry: it succeeded, and was not an idempotent retry. Unlike the indexer, this allocates no result.
+    /// </summary>
     /// <param name="results">The results of commands.</param>
-    /// <param name="index">Which of them.</param>
-    /// <param name="place">Where its entry is.</param>
+    /// <param name="index">The command's index in the list.</param>
+    /// <param name="place">Where the command's entry is; the default value if the command has no entry.</param>
     public static bool IsNew(IReadOnlyList<CommandResult> results, int index, out EntryPlace place)
     {
         ArgumentNullException.ThrowIfNull(results);
@@ -120,7 +127,7 @@ public sealed class CommandResults : IReadOnlyList<CommandResult>
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    /// <summary>The results in the form in which they travel to another process.</summary>
+    /// <summary>Packs the results for sending to another process. Consecutive new entries of one block become one run.</summary>
     public IReadOnlyList<ResultRun> ToRuns()
     {
         var runs = new List<ResultRun>();
@@ -134,7 +141,7 @@ public sealed class CommandResults : IReadOnlyList<CommandResult>
         return runs;
     }
 
-    /// <summary>Restores results that came from another process.</summary>
+    /// <summary>Unpacks results that another process packed with <see cref="ToRuns"/>.</summary>
     public static CommandResults Of(IReadOnlyList<ResultRun> runs)
     {
         ArgumentNullException.ThrowIfNull(runs);
@@ -152,7 +159,7 @@ public sealed class CommandResults : IReadOnlyList<CommandResult>
         return results;
     }
 
-    // The leaf hashes of the run of answers whose entries are consecutive in the block.
+    // Returns the leaf hashes of the results from index start on, for as long as their entries are consecutive in the block.
     private byte[] LeavesFrom(int start, NewEntries block, ulong first)
     {
         var end = start + 1;
@@ -170,7 +177,7 @@ public sealed class CommandResults : IReadOnlyList<CommandResult>
         return MemoryMarshal.AsBytes(leaves.AsSpan()).ToArray();
     }
 
-    /// <summary>The result of one of several commands.</summary>
+    /// <summary>Returns one result of a list in its compact form, without allocating a <see cref="CommandResult"/>.</summary>
     internal static Answer AnswerOf(IReadOnlyList<CommandResult> results, int index) =>
         results is CommandResults { _answers: var answers } ? answers[index] : new Answer(results[index]);
 
@@ -188,19 +195,26 @@ public sealed class CommandResults : IReadOnlyList<CommandResult>
     }
 }
 
-/// <summary>The result of one command.</summary>
-/// <param name="From">The result, or the <see cref="NewEntries"/> that create it.</param>
-/// <param name="Index">The position in the shard's tree of its new entry, if a block makes the result.</param>
+/// <summary>The result of one command in compact form, which needs no allocation for a new entry.</summary>
+/// <param name="From">
+/// Either a <see cref="CommandResult"/>, or the <see cref="NewEntries"/> of the block that contains the command's new entry.
+/// </param>
+/// <param name="Index">
+/// The new entry's position in the shard's tree; used only if <paramref name="From"/> is a <see cref="NewEntries"/>.
+/// </param>
 internal readonly record struct Answer(object? From, ulong Index = 0)
 {
-    /// <summary>The place of a done command's entry.</summary>
+    /// <summary>Where the command's entry is. Valid only if the command succeeded.</summary>
     public EntryPlace Place => From is NewEntries block ? block.PlaceOf(Index) : ((CommandResult.Done)From!).Place;
 
-    /// <summary>A reference to that entry, for other shards.</summary>
+    /// <summary>The position and leaf hash of the command's entry, by which other shards refer to it. Valid only after a success.</summary>
     public EntryReference Reference =>
         From is NewEntries block ? new(Index, block.LeafOf(Index)) : new(Place.Index, ((CommandResult.Done)From!).Leaf);
 
-    /// <summary>The same result, which does not keep its block in memory. The results of a batch can span hundreds of blocks.</summary>
+    /// <summary>
+    /// Returns the same result without its reference to the block, so that the block can be freed. The results of a batch can span hundreds
+    /// of blocks.
+    /// </summary>
     public Answer WithoutBlock() => From switch
     {
         BlockAnswers block => new(block.Places, Index),

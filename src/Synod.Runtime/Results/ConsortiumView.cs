@@ -8,43 +8,51 @@ namespace Synod.Runtime;
 /// <param name="Members">The members, in the order of the list.</param>
 public sealed record ConsortiumView(MemberList List, int? Self, IReadOnlyList<MemberView> Members)
 {
-    /// <summary>How many more members could be away without halting the ledger; less than 0 if it stands still.</summary>
+    /// <summary>How many more members could fail before the ledger loses its quorum; negative if it has already lost the quorum.</summary>
     public int Spare => Members.Count(member => member is { IsConnected: true, TakesPart: true }) - List.Quorum;
 
-    /// <summary>The change of the members that is under way; null for none.</summary>
+    /// <summary>The change of the member list that is in progress; null for none.</summary>
     public NextListView? Next { get; init; }
 }
 
-/// <summary>A change of the members as one of them sees it.</summary>
-/// <param name="List">The hash of the new list.</param>
-/// <param name="Agreed">The members that have asked for it; after a stop, those that report this member's newest block.</param>
-/// <param name="Missing">The members of the new list that this one waits for.</param>
+/// <summary>A change of a consortium's member list that is in progress, as one member sees it.</summary>
+/// <param name="List">The hash of the new member list.</param>
+/// <param name="Agreed">
+/// The members that have asked for the change. If the change follows a halt of the ledger, the members that report the same newest block as
+/// this member.
+/// </param>
+/// <param name="Missing">The members on the new list that this member is still waiting for.</param>
 public sealed record NextListView(Hash256 List, IReadOnlyList<string> Agreed, IReadOnlyList<string> Missing);
 
-/// <summary>A member as another one sees it. All but the evidence rests on that member's own word.</summary>
+/// <summary>
+/// The status of a consortium member, as seen by the local member. Except for <see cref="Evidence"/>, it relies on what the described
+/// member reports, and is not verified.
+/// </summary>
 public sealed record MemberView(Member Member)
 {
-    /// <summary>True if it has answered in the last seconds.</summary>
+    /// <summary>True if the member has responded in the last few seconds.</summary>
     public bool IsConnected { get; init; }
 
-    /// <summary>False while a member with a new journal may not give ballots yet.</summary>
+    /// <summary>True if the member votes. False while a member whose journal of ballots is new is not yet allowed to vote.</summary>
     public bool TakesPart { get; init; }
 
-    /// <summary>Its newest block; null if it has said nothing since this process started.</summary>
+    /// <summary>The height of the member's newest block; null if the member has sent nothing since this process started.</summary>
     public ulong? Height { get; init; }
 
-    /// <summary>When its last vote came; null for none since this process started.</summary>
+    /// <summary>When the member's last vote arrived; null if none has arrived since this process started.</summary>
     public Timestamp? LastVote { get; init; }
 
-    /// <summary>How long its last answer took.</summary>
+    /// <summary>How long the member's last response took.</summary>
     public TimeSpan? AnswersIn { get; init; }
 
-    /// <summary>How far the time of its last proposal was ahead of this member's clock; null if that is not known.</summary>
+    /// <summary>How far the timestamp of the member's last proposal was ahead of the local clock; null if that is not known.</summary>
     public TimeSpan? ClockAhead { get; init; }
 
-    /// <summary>True if it has sent a block 2 that does not follow this member's block 1.</summary>
+    /// <summary>
+    /// True if the member has sent a block 2 that does not follow the local block 1, so its chain has a different first block.
+    /// </summary>
     public bool HasOtherFirstBlock { get; init; }
 
-    /// <summary>The proof that it has lied; null for none.</summary>
+    /// <summary>Proof that the member has broken the consensus protocol; null for none.</summary>
     public Evidence? Evidence { get; init; }
 }

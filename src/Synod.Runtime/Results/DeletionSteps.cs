@@ -1,12 +1,12 @@
 namespace Synod.Runtime;
 
-/// <summary>A page of the deletions in one process's state of the directory.</summary>
-/// <param name="Origin">The directory's origin. Positions of different origins are not comparable.</param>
-/// <param name="Size">The size of the directory's tree.</param>
-/// <param name="Page">The deletions whose newest steps follow a position, in the order of those steps.</param>
+/// <summary>A page of ledger deletions, read from one process's state of the ledger directory (the list of ledgers).</summary>
+/// <param name="Origin">The name of the directory's log. Positions in logs with different names cannot be compared.</param>
+/// <param name="Size">How many entries the directory's chain has.</param>
+/// <param name="Page">The deletions whose latest step was recorded after the requested position, in the order of those steps.</param>
 public sealed record DeletionSteps(string Origin, ulong Size, IReadOnlyList<LedgerDeletion> Page)
 {
-    /// <summary>A shorter page is the last one.</summary>
+    /// <summary>The maximum number of deletions in a page. A page with fewer is the last one.</summary>
     public const int MaxPerPage = 1_000;
 
     internal static DeletionSteps In(ShardState state, ulong after) =>

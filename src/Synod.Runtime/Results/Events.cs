@@ -20,43 +20,53 @@ public enum EventKinds
     /// <summary>A transaction reserved its amounts.</summary>
     Reserved = 4,
 
-    /// <summary>A reservation was posted, maybe in part.</summary>
+    /// <summary>A pending transaction was posted, in full or in part.</summary>
     PendingPosted = 8,
 
-    /// <summary>A reservation was released by a client.</summary>
+    /// <summary>A client voided a pending transaction.</summary>
     PendingVoided = 16,
 
-    /// <summary>A reservation was released by its timeout.</summary>
+    /// <summary>A pending transaction expired.</summary>
     PendingExpired = 32,
 
-    /// <summary>All of these.</summary>
+    /// <summary>All of the kinds above. The kinds below are not included.</summary>
     All = 63,
 
     /// <summary>A transaction's metadata was changed. It is not in <see cref="All"/>, since older readers do not know it.</summary>
     MetadataChanged = 64,
 
-    /// <summary>A shard posted its leg of a transaction that another shard decided. Readers of balances get these events.</summary>
+    /// <summary>
+    /// A shard posted its leg of a transaction that another shard decided. Only readers that ask for balances get these events.
+    /// </summary>
     Committed = 128,
 
-    /// <summary>A debit limit has reached its warning. It is not in <see cref="All"/>, since older readers do not know it.</summary>
+    /// <summary>
+    /// The use of a debit limit has reached its warning threshold. It is not in <see cref="All"/>, since older readers do not know it.
+    /// </summary>
     LimitWarning = 256,
 }
 
 /// <summary>A filter for events.</summary>
 /// <param name="Prefix">A prefix that the id of one of the event's accounts must have; empty for any account.</param>
-/// <param name="Kinds">Their kinds.</param>
+/// <param name="Kinds">Only events of these kinds.</param>
 [DataContract]
 public sealed record EventFilter([property: DataMember] string Prefix, [property: DataMember] EventKinds Kinds)
 {
-    /// <summary>True if events have <see cref="LedgerEvent.Balances"/>. Posted legs then come too, whatever the kinds.</summary>
+    /// <summary>
+    /// True to include <see cref="LedgerEvent.Balances"/> in the events. The reader then also gets <see cref="EventKinds.Committed"/>
+    /// events, even if <see cref="Kinds"/> does not list them.
+    /// </summary>
     [DataMember]
     public bool HasBalances { get; private init; }
 
-    /// <summary>Only events that take the balance of an account with the prefix below this, or back; null for any.</summary>
+    /// <summary>
+    /// A balance threshold; null for none. If set, only events match that move the balance of an account with the prefix across the
+    /// threshold, in either direction.
+    /// </summary>
     [DataMember]
     public BigInteger? Crosses { get; private init; }
 
-    /// <summary>Sets <see cref="HasBalances"/> and <see cref="Crosses"/>, which implies balances.</summary>
+    /// <summary>Returns a copy with <see cref="HasBalances"/> and <see cref="Crosses"/> set. A threshold turns on balances too.</summary>
     public EventFilter WithBalances(bool balances, BigInteger? crosses) =>
         this with { HasBalances = balances || crosses is not null, Crosses = crosses };
 
@@ -64,7 +74,8 @@ public sealed record EventFilter([property: DataMember] string Prefix, [property
 
     internal bool Fits(LedgerEvent happened) => Prefix.Length == 0 || happened.Accounts.Any(HasPrefix);
 
-    // A leg is an event only for the accounts of its own shard: the home's event has reported the transaction.
+    // A posted leg matches only through the accounts of its own shard, because the coordinator shard's event has already reported the whole
+    // transaction.
     internal bool Fits(EventKinds kind, IEnumerable<BalanceChange> balances) => Crosses is { } limit
         ? balances.Any(change => HasPrefix(change.Account) && change.Crosses(limit))
         : kind != EventKinds.Committed || balances.Any(change => HasPrefix(change.Account));
@@ -77,23 +88,34 @@ public sealed record EventFilter([property: DataMember] string Prefix, [property
 /// <param name="Asset">Its asset.</param>
 /// <param name="Before">The posted balance before the entry.</param>
 /// <param name="Balance">The posted balance after it.</param>
-/// <param name="Available">That balance less reserved amounts. Holds do not count, since statements do not have them.</param>
+/// <param name="Available">
+/// The posted balance after the entry, less the amounts of pending transactions. Prepared legs are not subtracted, because the figure comes
+/// from the account's statement, which does not show them.
+/// </param>
 public sealed record BalanceChange(AccountId Account, Asset Asset, BigInteger Before, BigInteger Balance, BigInteger Available)
 {
     internal bool Crosses(BigInteger limit) => (Before < limit) != (Balance < limit);
 }
 
 /// <summary>
-/// An event: an entry that a client has caused, or a timeout. A transaction across shards has one at its home, and for readers of balances
-/// one for each posted leg.
+/// An entry that a client's command or a timeout caused, as readers of events get it. A cross-shard transaction has one event, on its
+/// coordinator shard. Readers that ask for balances also get one event for each leg that another shard posts.
 /// </summary>
 /// <param name="Place">Where the entry is.</param>
 /// <param name="Entry">The entry.</param>
-/// <param name="Creation">The entry that made the transaction, maybe the same; null for an account, a warning and a leg.</param>
-/// <param name="Metadata">The metadata of the account or the transaction as the entry left it; null if erased, and for a leg.</param>
+/// <param name="Creation">
+/// The entry that created the transaction, which may be <paramref name="Entry"/> itself. Null for an opened account, a limit warning and a
+/// posted leg.
+/// </param>
+/// <param name="Metadata">
+/// The metadata of the account or transaction just after the entry; null if it was erased, and for a posted leg.
+/// </param>
 public sealed record LedgerEvent(EntryPlace Place, Entry Entry, TransactionEntry? Creation, Metadata? Metadata)
 {
-    /// <summary>The entry's timeline. It identifies the event together with the place, which a setback gives to another entry.</summary>
+    /// <summary>
+    /// The entry's timeline. Only the timeline and the place together identify an event, because a recovery with data loss can put a
+    /// different entry at the same place.
+    /// </summary>
     public Timeline Timeline { get; init; }
 
     /// <summary>The event's kind.</summary>
@@ -108,22 +130,30 @@ public sealed record LedgerEvent(EntryPlace Place, Entry Entry, TransactionEntry
         _ => new TransferList([]),
     };
 
-    /// <summary>For a void or an expiry after captures, the amounts that they left; else null, as from a silo of 1.3.</summary>
+    /// <summary>
+    /// For a transaction that was voided or expired after partial captures, the amounts that were not captured. Null otherwise, and if a
+    /// silo of version 1.3 responded.
+    /// </summary>
     public TransferList? Rest { get; init; }
 
-    /// <summary>For a void by a replacement, its accounts that the successor does not name; else null, as from a silo of 1.8.</summary>
+    /// <summary>
+    /// If a replacement voided the transaction, the transaction's accounts that the replacement does not use. Null otherwise, and if a silo
+    /// of version 1.8 responded.
+    /// </summary>
     public ValueList<AccountId>? DroppedAccounts { get; init; }
 
     /// <summary>The asset of each of the <see cref="Transfers"/>; null if there are none, and from a silo of an older version.</summary>
     public ValueList<Asset>? Assets { get; init; }
 
-    /// <summary>For a capture or a refund, the reference of the first transaction; null for all other transactions.</summary>
+    /// <summary>For a capture or a refund, the reference of the original transaction; null for all other transactions.</summary>
     public Reference? OriginalReference { get; init; }
 
-    /// <summary>The accounts of its shard that the entry touched; null unless the filter asks for balances.</summary>
+    /// <summary>
+    /// The entry's effect on each of its accounts that are on the entry's shard; null unless the filter asks for balances.
+    /// </summary>
     public ValueList<BalanceChange>? Balances { get; init; }
 
-    /// <summary>The accounts that it is about.</summary>
+    /// <summary>The accounts that the event concerns.</summary>
     internal IEnumerable<AccountId> Accounts => Entry switch
     {
         AccountOpened opened => [opened.Id],
@@ -131,7 +161,9 @@ public sealed record LedgerEvent(EntryPlace Place, Entry Entry, TransactionEntry
         _ => (Creation?.Transfers ?? Transfers).SelectMany(transfer => new[] { transfer.Debit, transfer.Credit }),
     };
 
-    /// <summary>The kind of event that an entry is; <see cref="EventKinds.None"/> for one that only the ledger itself needs.</summary>
+    /// <summary>
+    /// Returns the kind of event for an entry; <see cref="EventKinds.None"/> for an internal entry, which is not an event.
+    /// </summary>
     internal static EventKinds KindOf(Entry entry) => entry switch
     {
         AccountOpened => EventKinds.AccountOpened,
@@ -148,30 +180,34 @@ public sealed record LedgerEvent(EntryPlace Place, Entry Entry, TransactionEntry
 }
 
 /// <summary>Events of all shards of a ledger, by the time of their blocks.</summary>
-/// <param name="From">The <see cref="ShardPositions"/> at which the reading began.</param>
+/// <param name="From">The cursor at which this page began, in the format of <see cref="ShardPositions"/>.</param>
 /// <param name="Events">The events. Those of one shard are in the order of its chain.</param>
-/// <param name="Next">Those at which the next page begins. Keep the whole list.</param>
+/// <param name="Next">The cursor for the next page. Store the whole list of numbers, and send it back unchanged.</param>
 public sealed record EventPage(IReadOnlyList<ulong> From, IReadOnlyList<LedgerEvent> Events, IReadOnlyList<ulong> Next)
 {
     /// <summary>
-    /// Tells the ledger from those of the same name in other stores. Restores and read replicas keep it. Null for a consortium ledger,
-    /// which each member creates at its own time, and in a page from <c>ILedgerGrain</c>.
+    /// When the ledger was created, which distinguishes it from ledgers of the same name in other stores. Restores and read replicas
+    /// preserve this time. Null for a consortium ledger, which each member creates at a different time, and in a page from
+    /// <c>ILedgerGrain</c>.
     /// </summary>
     public Timestamp? LedgerCreatedAt { get; init; }
 
-    /// <summary>True if this process has read every shard to its end for the page.</summary>
+    /// <summary>True if this process reached the end of every shard's chain while it read the page.</summary>
     internal bool IsAtEnd { get; init; }
 }
 
 /// <summary>Events of one shard, in the order of its chain.</summary>
 /// <param name="Next">The position in the tree at which the next page begins.</param>
-/// <param name="Last">The place of the last entry that was read; null if there is no entry after it.</param>
+/// <param name="Last">The place of the last entry that was examined; null if the shard has no later entry.</param>
 public sealed record ShardEvents(IReadOnlyList<LedgerEvent> Events, ulong Next, ChainPlace? Last)
 {
     /// <summary>The timeline of the entry before <see cref="Next"/>.</summary>
     public Timeline Timeline { get; init; }
 
-    /// <summary>True if the reader's position was lost. <see cref="Next"/> is then the last position that both histories have.</summary>
+    /// <summary>
+    /// True if a recovery with data loss removed the reader's position from the chain. <see cref="Next"/> is then the last position that
+    /// the reader's history shares with the shard's.
+    /// </summary>
     public bool IsLost { get; init; }
 
     internal ShardPosition Position => new(Next, Timeline);

@@ -4,10 +4,10 @@ using System.Security.Cryptography;
 namespace Synod.Runtime;
 
 /// <summary>A filter for grants. A grant must match all conditions that are set.</summary>
-/// <param name="Prefix">The beginning of its holder's id; empty for any account.</param>
+/// <param name="Prefix">Only grants of accounts whose ids begin with this; empty for any account.</param>
 /// <param name="Asset">Its asset; null for any.</param>
-/// <param name="ExpiresFrom">Only this expiry and later ones; null for all.</param>
-/// <param name="ExpiresBefore">Only earlier expiries; null for all.</param>
+/// <param name="ExpiresFrom">Only grants that expire at this time or later; null for no lower bound.</param>
+/// <param name="ExpiresBefore">Only grants that expire before this time; null for no upper bound.</param>
 public sealed record GrantFilter(string Prefix = "", Asset? Asset = null, Timestamp? ExpiresFrom = null, Timestamp? ExpiresBefore = null);
 
 /// <summary>A grant in a list.</summary>
@@ -21,11 +21,18 @@ public sealed record ListedGrant(AccountId Account, Asset Asset, Grant Grant);
 /// <param name="Next">The place after which the next page begins; null at the end.</param>
 public sealed record GrantList(IReadOnlyList<ListedGrant> Grants, GrantPlace? Next);
 
-/// <summary>A place in a list of grants. It becomes a cursor, so it names neither a giver nor an account outside the filter.</summary>
+/// <summary>
+/// A position in a list of grants. Clients receive it as a cursor, so it must not reveal a grant's giver, or any account outside the
+/// filter.
+/// </summary>
 /// <param name="ExpiresAt">The expiry.</param>
-/// <param name="Account">The holder; null for the place after all grants of that expiry.</param>
-/// <param name="Transaction">The transaction that gave the grant; null for the place after all of that expiry and holder.</param>
-/// <param name="Rank">A hash of the giver and the original expiry, which orders the grants that the other fields do not.</param>
+/// <param name="Account">The account that holds the grant; null for the position after all grants with that expiry.</param>
+/// <param name="Transaction">
+/// The transaction that gave the grant; null for the position after all grants with that expiry and account.
+/// </param>
+/// <param name="Rank">
+/// A hash of the giver and the original expiry. It breaks ties between grants that are equal in the other fields.
+/// </param>
 public readonly record struct GrantPlace(Timestamp ExpiresAt, AccountId? Account = null, TransactionId? Transaction = null, ulong Rank = 0)
 {
     internal static Comparer<GrantPlace> Order { get; } = Comparer<GrantPlace>.Create(Compare);

@@ -1,9 +1,12 @@
 namespace Synod.Runtime;
 
-/// <summary>Compares prepared legs with the commits that their homes send.</summary>
+/// <summary>Matches a shard's prepared legs with the commit commands that it receives for them.</summary>
 internal static class HoldCommits
 {
-    /// <summary>True if the commit is for this leg, which has not recorded it yet.</summary>
+    /// <summary>
+    /// True if the commit is for this prepared leg and has not been applied to it yet. A leg that is captured in parts gets several
+    /// commits, so the commit must be newer than the leg's last capture.
+    /// </summary>
     public static bool Awaits(this Hold hold, CommitHold commit) =>
         hold.Position == commit.Position && (hold.LastCapture is not { } last || last < commit.Decision.Position);
 }

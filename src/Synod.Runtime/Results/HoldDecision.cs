@@ -1,16 +1,21 @@
 namespace Synod.Runtime;
 
-/// <summary>A home's answer about a leg that another shard holds.</summary>
+/// <summary>A coordinator shard's response when asked about a leg that another shard has prepared.</summary>
 /// <param name="Outcome">The outcome of the transaction.</param>
-/// <param name="Decision">The home's entry with the decision; empty while it is undecided or only reserved.</param>
-/// <param name="Posted">The transfers that the participant has to post, if it is committed; else null.</param>
+/// <param name="Decision">
+/// The coordinator shard's entry that records the decision; empty while the transaction is undecided or pending.
+/// </param>
+/// <param name="Posted">
+/// The transfers that the shard with the leg must post; null unless the outcome is <see cref="HoldOutcome.Committed"/>.
+/// </param>
 public sealed record HoldDecision(HoldOutcome Outcome, EntryReference Decision, TransferList? Posted)
 {
     /// <summary>The decision's effective date, if it is committed; else null.</summary>
     public Timestamp? EffectiveAt { get; init; }
 
     /// <summary>
-    /// The posted part of a reservation, after which more parts may follow; null if the reservation is not posted in parts.
+    /// The partial capture that this decision posts, which more captures may follow; null if the pending transaction is not captured in
+    /// parts.
     /// </summary>
     public CapturedPart? Part { get; init; }
 }
@@ -18,15 +23,15 @@ public sealed record HoldDecision(HoldOutcome Outcome, EntryReference Decision, 
 /// <summary>The outcome of a transaction, for one of its legs.</summary>
 public enum HoldOutcome
 {
-    /// <summary>Its home has not decided.</summary>
+    /// <summary>The coordinator shard has not decided yet.</summary>
     Undecided,
 
-    /// <summary>It is pending: the leg is to be held until it is posted, voided or expired.</summary>
+    /// <summary>The transaction is pending: the leg must stay prepared until the transaction is posted, is voided or expires.</summary>
     Reserved,
 
-    /// <summary>It is posted: the leg is to be committed.</summary>
+    /// <summary>The transaction is posted: the leg must be committed.</summary>
     Committed,
 
-    /// <summary>It will never be posted, or not with this leg: the leg is to be released.</summary>
+    /// <summary>The transaction will never be posted, or only with another leg: this leg must be released.</summary>
     Released,
 }

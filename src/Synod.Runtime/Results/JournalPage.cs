@@ -3,13 +3,13 @@ namespace Synod.Runtime;
 /// <summary>A page of the journal: postings, the oldest date first.</summary>
 /// <param name="Entries">The postings.</param>
 /// <param name="Next">The place after which the next page begins; null at the end.</param>
-/// <param name="Heights">For each shard, the newest block that counts.</param>
+/// <param name="Heights">For each shard, the height of the newest block whose postings are included.</param>
 public sealed record JournalPage(IReadOnlyList<JournalEntry> Entries, ChainPlace? Next, IReadOnlyList<ulong> Heights)
 {
     private static readonly Comparer<ChainPlace> OldestFirst = Comparer<ChainPlace>.Create(
         (one, other) => (one.Time, one.Shard, one.Index).CompareTo((other.Time, other.Shard, other.Index)));
 
-    /// <summary>Joins the pages of a ledger's shards.</summary>
+    /// <summary>Merges one page from each of a ledger's shards into one page, the oldest date first.</summary>
     internal static JournalPage Merge(IReadOnlyList<JournalPage> pages, int limit)
     {
         var sorted = pages.Select(page => new SortedPage<JournalEntry, ChainPlace>(page.Entries, page.Next)).ToArray();
@@ -19,11 +19,13 @@ public sealed record JournalPage(IReadOnlyList<JournalEntry> Entries, ChainPlace
 }
 
 /// <summary>The posting of a transaction.</summary>
-/// <param name="Place">Its effective date, and the entry that posted it in the chain of its home.</param>
+/// <param name="Place">The posting's effective date, and the position of its entry in the shard that decided the transaction.</param>
 /// <param name="Id">The transaction.</param>
-/// <param name="Transfers">The posted amounts. A transfer that a reservation's part or a formula left out has 0.</param>
+/// <param name="Transfers">The posted amounts. A transfer that a partial capture or a formula left out has the amount 0.</param>
 /// <param name="Assets">The asset of each transfer.</param>
-/// <param name="Reference">The transaction's reference. A capture has that of the first transaction.</param>
-/// <param name="Metadata">Its metadata, as a read of it shows; null if it was erased.</param>
+/// <param name="Reference">
+/// The transaction's reference. A capture without a reference of its own has that of the original transaction.
+/// </param>
+/// <param name="Metadata">The transaction's metadata, the same as a read of the transaction returns; null if it was erased.</param>
 public sealed record JournalEntry(
     ChainPlace Place, TransactionId Id, TransferList Transfers, ValueList<Asset> Assets, Reference Reference, Metadata? Metadata);

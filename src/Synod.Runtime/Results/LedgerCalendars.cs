@@ -3,7 +3,10 @@ namespace Synod.Runtime;
 /// <summary>Finds the calendars of ledgers.</summary>
 public static class LedgerCalendars
 {
-    /// <summary>The calendar of a ledger; UTC if it is not listed, since the next request to that ledger reports the error.</summary>
+    /// <summary>
+    /// Returns the calendar of the named ledger. For an unknown ledger it returns UTC and does not throw, because the caller's next request
+    /// to that ledger reports the error.
+    /// </summary>
     /// <exception cref="UnavailableException">This machine does not know the ledger's time zone.</exception>
     public static LedgerCalendar Of(LedgerName name, IEnumerable<LedgerInfo> ledgers)
     {
@@ -14,7 +17,9 @@ public static class LedgerCalendars
                 UnavailableReason.Stopped, $"This host does not know the time zone {zone}. {MissingTimeZone.Advice}");
     }
 
-    /// <summary>The failure of a debit or a read of a limited account, if it needs a calendar that this machine lacks.</summary>
+    /// <summary>
+    /// Creates the error for a debit or a read of an account with debit limits, when this machine does not know the ledger's time zone.
+    /// </summary>
     internal static UnavailableException MissingForLimits() => new(
         UnavailableReason.Clock,
         $"Debit limits need the ledger's time zone, which its host does not know. {MissingTimeZone.Advice}");

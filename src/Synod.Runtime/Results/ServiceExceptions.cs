@@ -15,25 +15,31 @@ public enum UnavailableReason
     /// <summary>The service is shutting down.</summary>
     Draining,
 
-    /// <summary>Too much is waiting: slow down.</summary>
+    /// <summary>Too many requests are queued. The caller should slow down.</summary>
     Overloaded,
 
     /// <summary>A store is full, gone, read-only or corrupt, or replicas differ; it needs an operator.</summary>
     Stopped,
 
-    /// <summary>The machine's clock may be wrong, and reservations could be lost by it: nothing is written.</summary>
+    /// <summary>The machine's clock may be wrong, which could expire pending transactions too early. So nothing is written.</summary>
     Clock,
 
-    /// <summary>A process that was started later leads now. This one answers again when that one has ended.</summary>
+    /// <summary>A process that started later has taken over. This process serves requests again once the other one has ended.</summary>
     Standby,
 
-    /// <summary>The command's id was claimed in a term that is over. A ledger tries again, and says this only after many tries.</summary>
+    /// <summary>
+    /// The command's transaction id was claimed from the register of unique ids in a term that has since ended. The ledger retries with a
+    /// new claim, and reports this reason only after many attempts.
+    /// </summary>
     TermOver,
 
-    /// <summary>The command's turn came after its time. Its sender tries again, unless a part of the batch was executed.</summary>
+    /// <summary>
+    /// The command's deadline (<see cref="Validity.NotAfter"/>) passed before the shard could execute it. The sender retries, unless a part
+    /// of the batch was executed.
+    /// </summary>
     TooLate,
 
-    /// <summary>This process is a read replica: it writes nothing, and cannot tell whether its copy is current.</summary>
+    /// <summary>This process is a read replica: it accepts no writes, and cannot confirm that its data is current.</summary>
     Follower,
 
     /// <summary>Too few witnesses have cosigned an entry in time.</summary>
@@ -47,10 +53,10 @@ public enum UnavailableReason
 public sealed class UnavailableException(UnavailableReason reason, string message, Exception? inner = null)
     : Exception(message, inner)
 {
-    /// <summary>Why.</summary>
+    /// <summary>Why the service cannot answer.</summary>
     public UnavailableReason Reason { get; } = reason;
 
-    /// <summary>The answer of a deleted ledger's shard.</summary>
+    /// <summary>Creates the error with which the shards of a deleted ledger refuse requests.</summary>
     public static UnavailableException Deleted(LedgerName ledger) => new(UnavailableReason.Deleted, $"The ledger '{ledger}' was deleted.");
 }
 
@@ -60,7 +66,7 @@ public sealed class UnavailableException(UnavailableReason reason, string messag
 /// </summary>
 public sealed class OutcomeUnknownException(string message, Exception? inner = null) : Exception(message, inner);
 
-/// <summary>A rule has refused a request that has no result to say so in. Nothing happened.</summary>
+/// <summary>A rule of the ledger refused a request whose return type cannot express a refusal. The request had no effect.</summary>
 public sealed class RefusedException(Refusal why) : Exception(why.Detail)
 {
     /// <summary>The rule.</summary>
@@ -71,7 +77,7 @@ public sealed class RefusedException(Refusal why) : Exception(why.Detail)
 public sealed class UpgradeIncompleteException(int format, IReadOnlyList<string> processes, int? maxFormat)
     : Exception(Describe(format, string.Join(", ", processes), maxFormat))
 {
-    /// <summary>The processes may be too old.</summary>
+    /// <summary>Creates the error for processes whose version may be too old for the store format.</summary>
     public UpgradeIncompleteException(int format, IReadOnlyList<string> processes)
         : this(format, processes, maxFormat: null)
     {
@@ -80,7 +86,7 @@ public sealed class UpgradeIncompleteException(int format, IReadOnlyList<string>
     /// <summary>The store format that is needed; 0 if the feature needs none.</summary>
     public int Format { get; } = format;
 
-    /// <summary>The processes.</summary>
+    /// <summary>The names of the processes that prevent the feature's use.</summary>
     public IReadOnlyList<string> Processes { get; } = processes;
 
     /// <summary>The lowest <see cref="ShardOptions.MaxFormat"/> of the processes; null if their versions are the cause.</summary>
@@ -92,12 +98,12 @@ public sealed class UpgradeIncompleteException(int format, IReadOnlyList<string>
     /// <summary>The name of the feature that needs the format; null if it is not known.</summary>
     public string? Feature { get; init; }
 
-    /// <summary>A silo has refused <see cref="SubmitTransaction.IfRemaining"/>, which it does not know.</summary>
+    /// <summary>Creates the error for a silo that is too old to know <see cref="SubmitTransaction.IfRemaining"/>.</summary>
     /// <param name="silo">Names that silo for an operator.</param>
     public static UpgradeIncompleteException OfIfRemaining(string silo) =>
         new(0, [silo]) { Feature = "the condition of a replacement (ifRemaining)" };
 
-    /// <summary>A silo has refused a command with a feature that it does not know.</summary>
+    /// <summary>Creates the error for a silo that refused a command because it is too old to know one of the command's features.</summary>
     /// <param name="feature">The feature.</param>
     /// <param name="silo">Names that silo for an operator.</param>
     public static UpgradeIncompleteException Of(StoreFeature feature, string silo) =>
@@ -118,20 +124,22 @@ public sealed class LedgerNotFoundException(string name, bool isDeleted) : Excep
     ? $"The ledger '{name}' was deleted."
     : $"There is no ledger '{name}'." + (LedgerName.TryParse(name, out _) ? "" : " " + LedgerName.Rule))
 {
-    /// <summary>There never was one.</summary>
+    /// <summary>Creates the error for a ledger that never existed.</summary>
     public LedgerNotFoundException(string name)
         : this(name, isDeleted: false)
     {
     }
 
-    /// <summary>True if there was one, which is deleted.</summary>
+    /// <summary>True if the ledger existed and was deleted.</summary>
     public bool IsDeleted { get; } = isDeleted;
 
-    /// <summary>The name.</summary>
+    /// <summary>The name of the requested ledger.</summary>
     public string Name { get; } = name;
 }
 
-/// <summary>An account was asked for as of a block or a time that has not come yet. The message names the newest block.</summary>
+/// <summary>
+/// A read asked for a block, a tree size or a time that the ledger has not reached yet. The message says how far the ledger is.
+/// </summary>
 public sealed class NotYetException(string message) : Exception(message)
 {
     /// <summary>True if the time is an effective date.</summary>
@@ -145,8 +153,11 @@ public static class ServiceAnswer
     internal static CommandResult.Failed NotExecuted(Exception why) =>
         new(why as UnavailableException ?? new UnavailableException(UnavailableReason.NoQuorum, why.Message, why));
 
-    /// <summary>Runs the rest of a request after its first write. "Unavailable" would now wrongly claim that nothing happened.</summary>
-    /// <param name="advice">What has happened, and how to complete it, in sentences.</param>
+    /// <summary>
+    /// Runs the part of a request that follows its first write. An <see cref="UnavailableException"/> would wrongly tell the caller that
+    /// nothing happened, so it is rethrown as an <see cref="OutcomeUnknownException"/>.
+    /// </summary>
+    /// <param name="advice">The start of the error message: what has been written already, and how to complete the request.</param>
     internal static async ValueTask<T> AfterWriteAsync<T>(string advice, Func<ValueTask<T>> rest)
     {
         try
@@ -178,7 +189,7 @@ public static class ServiceAnswer
         }
         catch (ObjectDisposedException e)
         {
-            // A host that gives its ledgers up does not wait for readers.
+            // A host closes its ledgers without waiting for the reads that are in progress.
             throw new UnavailableException(UnavailableReason.Draining, "The ledgers were closed in the meantime.", e);
         }
     }

@@ -7,40 +7,51 @@ namespace Synod.Runtime;
 /// <param name="Processes">The processes, by name.</param>
 public sealed record ServiceStatus(IReadOnlyList<ProcessStatus> Processes)
 {
-    /// <summary>A service that is one process.</summary>
+    /// <summary>Creates the status of a service that consists of a single process.</summary>
     public ServiceStatus(UnavailableException? unavailable)
         : this([new ProcessStatus(ProcessStatus.Server, unavailable)])
     {
     }
 
-    /// <summary>The store's declared format; null if unknown.</summary>
+    /// <summary>The store format that the store declares, which says which versions can open it; null if unknown.</summary>
     public int? Format { get; init; }
 
-    /// <summary>How many ledgers sleep; null unless they do. <see cref="Shards"/> leaves those out.</summary>
+    /// <summary>
+    /// Counts of the sleeping and awake ledgers; null if the service does not let ledgers sleep. <see cref="Shards"/> leaves out sleeping
+    /// ledgers.
+    /// </summary>
     public SleepStatus? Sleep { get; init; }
 
     /// <summary>Warnings about its storage, for operators. With several processes, each warning names its process.</summary>
     public IReadOnlyList<string> Warnings { get; } = LinesOf(Processes, process => process.Warnings);
 
-    /// <summary>The faulty votes that its processes have found, named like the warnings.</summary>
+    /// <summary>
+    /// Messages about the faulty votes that the processes have found. With several processes, each message names its process.
+    /// </summary>
     public IReadOnlyList<string> Mending { get; } = LinesOf(Processes, process => process.Mending);
 
-    /// <summary>Why an acceptor may lack votes, named like the warnings; empty if none does, and null if no process says.</summary>
+    /// <summary>
+    /// The reasons why an acceptor may be missing votes. With several processes, each reason names its process. Empty if no acceptor is
+    /// missing votes, and null if no process reports on this.
+    /// </summary>
     public IReadOnlyList<string>? MissingVotes => Processes.All(process => process.MissingVotes is null) ? null :
     [
         .. LinesOf(Processes, process => process.MissingVotes ?? ["It does not report on its votes."]),
         .. Shards.Where(shard => shard.Led is null).Take(1).Select(shard => $"No leader reports on the votes of {shard.Key}."),
     ];
 
-    /// <summary>How far the witnesses are, named like the warnings.</summary>
+    /// <summary>Messages about how far the witnesses have cosigned. With several processes, each message names its process.</summary>
     public IReadOnlyList<string> Witnessed { get; } = LinesOf(Processes, process => process.Witnessed);
 
-    /// <summary>The copies, as the ready process that misses most of them sees them; null if no process says.</summary>
+    /// <summary>
+    /// The health of the acceptors, from the most pessimistic report: that of the process which fails to reach the most acceptors.
+    /// Processes that serve requests are preferred. Null if no process reports on the acceptors.
+    /// </summary>
     public Copies? Copies { get; } = Processes.Where(process => process.Copies is not null)
         .OrderBy(process => process.Unavailable is not null).ThenByDescending(process => process.Acceptors.Count(why => why is not null))
         .FirstOrDefault()?.Copies;
 
-    /// <summary>All shards that a process leads or follows, by ledger and number.</summary>
+    /// <summary>All shards for which a process is the leader or a standby, sorted by ledger and number.</summary>
     public IReadOnlyList<ShardStatus> Shards { get; } = ShardsOf(Processes);
 
     private static IReadOnlyList<string> LinesOf(IReadOnlyList<ProcessStatus> processes, Func<ProcessStatus, IReadOnlyList<string>> read) =>
@@ -54,7 +65,8 @@ public sealed record ServiceStatus(IReadOnlyList<ProcessStatus> Processes)
         return [.. leaders.Select(shard => shard.Key).Union(followers.Select(shard => shard.Key))
             .OrderBy(key => key.Ledger.Value, StringComparer.Ordinal).ThenBy(key => key.Number).Select(StatusOf)];
 
-        // While a shard moves, two processes may lead it for a moment. The one with the higher block counts.
+        // While a shard moves, two processes may both report that they lead it. Prefer an available one, and then the one with the higher
+        // block.
         ShardStatus StatusOf(ShardKey key)
         {
             var (leader, led) = leaders[key]
@@ -65,11 +77,13 @@ public sealed record ServiceStatus(IReadOnlyList<ProcessStatus> Processes)
     }
 }
 
-/// <summary>The ledgers of a service that lets them sleep.</summary>
+/// <summary>Counts of the ledgers in a service that lets idle ledgers sleep.</summary>
 /// <param name="Awake">How many are awake.</param>
 /// <param name="Asleep">How many sleep.</param>
 /// <param name="Overdue">How many sleep although their timed work was due over a minute ago.</param>
-/// <param name="SweptKey">The id of the signing key that every ledger has changed to; null while a sweep is under way.</param>
+/// <param name="SweptKey">
+/// The id of the signing key that every ledger has changed to; null while the sweep that wakes each ledger once is still running.
+/// </param>
 public sealed record SleepStatus(int Awake, int Asleep, int Overdue, string? SweptKey);
 
 /// <summary>A process's report of its own status.</summary>
@@ -80,63 +94,74 @@ public sealed record ProcessStatus(string Name, UnavailableException? Unavailabl
     /// <summary>The name of a process that is the whole service.</summary>
     public const string Server = "server";
 
-    /// <summary>The version of this program.</summary>
+    /// <summary>The version of the running Synod build.</summary>
     public static string? OwnVersion { get; } =
         typeof(ProcessStatus).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion;
 
-    /// <summary>The version of its program, by default of this one; null if unknown.</summary>
+    /// <summary>The Synod version that the reporting process runs; null if unknown. It defaults to <see cref="OwnVersion"/>.</summary>
     public string? Version { get; init; } = OwnVersion;
 
-    /// <summary>A silo's name for people; null for another process, and for a silo that does not say.</summary>
+    /// <summary>The silo's human-readable name; null if the process is not a silo, or reports no name.</summary>
     public string? Label { get; init; }
 
-    /// <summary>Why each acceptor does not answer it, in the order of their numbers; null for one that does.</summary>
+    /// <summary>
+    /// For each acceptor, in the order of their numbers, why this process cannot reach it; null for an acceptor that responds.
+    /// </summary>
     public IReadOnlyList<string?> Acceptors
     {
         get => field ?? [.. Copies?.Acceptors.Select(acceptor => acceptor.Problem) ?? []];
         init;
     }
 
-    /// <summary>The copies of the ledgers as it reaches them; null if it does not say.</summary>
+    /// <summary>The health of the acceptors as this process sees it; null if the process does not report it.</summary>
     public Copies? Copies { get; init; }
 
     /// <summary>Warnings about its storage, for operators.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>A line for each of its acceptors in which it has found faulty votes since its start (docs/operate/repair.md).</summary>
+    /// <summary>
+    /// One message for each acceptor in which this process has found faulty votes since it started (docs/operate/repair.md).
+    /// </summary>
     public IReadOnlyList<string> Mending { get; init; } = [];
 
-    /// <summary>Why an acceptor may lack votes that it repairs; empty if none does, and null if it does not say.</summary>
+    /// <summary>
+    /// The reasons why an acceptor may be missing votes that this process is responsible for repairing. Empty if no acceptor is missing
+    /// votes, and null if the process does not report on this.
+    /// </summary>
     public IReadOnlyList<string>? MissingVotes { get; init; }
 
-    /// <summary>How far the witnesses are in the shards that it leads (docs/operate/witnesses.md).</summary>
+    /// <summary>
+    /// Messages about how far the witnesses have cosigned the shards that this process leads (docs/operate/witnesses.md).
+    /// </summary>
     public IReadOnlyList<string> Witnessed { get; init; } = [];
 
-    /// <summary>The disk of its index; null if unknown.</summary>
+    /// <summary>The space on the disk that holds this process's index; null if unknown.</summary>
     public DiskSpace? Disk { get; init; }
 
     /// <summary>The shards that it leads.</summary>
     public IReadOnlyList<LedShard> Led { get; init; } = [];
 
-    /// <summary>The shards that it follows, ready to take over.</summary>
+    /// <summary>The shards for which this process is a standby, each with the height that it has read.</summary>
     public IReadOnlyList<(ShardKey Key, ulong Height)> Followed { get; init; } = [];
 
-    /// <summary>The followed shards that it cannot read to their ends until a vote is repaired, or it has the memory.</summary>
+    /// <summary>
+    /// The shards that this standby cannot read to the end of their chains, until a vote is repaired or enough memory is free.
+    /// </summary>
     public IReadOnlyList<ShardKey> AwaitingRepair { get; init; } = [];
 }
 
-/// <summary>The copies of a store's ledgers, as one process reaches them.</summary>
-/// <param name="Acceptors">The number of each acceptor, and why it does not answer; null if it does.</param>
-/// <param name="SurviveALoss">True if a majority would be left without one more acceptor.</param>
-/// <param name="Verdict">The same in one sentence, with the command that helps.</param>
+/// <summary>The health of a store's acceptors, each of which holds a copy of the ledgers, as one process sees it.</summary>
+/// <param name="Acceptors">Each acceptor's number, and why it does not respond. The problem is null for an acceptor that responds.</param>
+/// <param name="SurviveALoss">True if a majority would still respond after one more acceptor failed.</param>
+/// <param name="Verdict">A summary for operators, with the command that fixes any problem.</param>
 public sealed record Copies(IReadOnlyList<(int Number, string? Problem)> Acceptors, bool SurviveALoss, string Verdict);
 
 /// <summary>The status of a shard, as reported by its leader.</summary>
 /// <param name="Key">Which shard.</param>
-/// <param name="Unavailable">Why it does not answer, or takes no writes; null if it does both.</param>
+/// <param name="Unavailable">Why the shard refuses reads or writes; null if it serves both.</param>
 /// <param name="Height">Its newest block.</param>
 /// <param name="Timestamp">That block's time.</param>
-/// <param name="AheadOfClock">How far its time is ahead of its machine's clock; less than 0 if it is behind.</param>
+/// <param name="AheadOfClock">How far the shard's ledger time is ahead of its machine's clock; negative if it is behind.</param>
 /// <param name="Waiting">How many commands are not answered yet.</param>
 public sealed record LedShard(
     ShardKey Key, UnavailableException? Unavailable, ulong Height, Timestamp Timestamp, TimeSpan AheadOfClock, int Waiting)
@@ -144,14 +169,15 @@ public sealed record LedShard(
     /// <summary>True for a shard that has woken so recently that it may have no standby yet.</summary>
     public bool HasJustWoken { get; init; }
 
-    /// <summary>The hash of its newest block; null if it has none, or version 1.5 reports or has stored it.</summary>
+    /// <summary>The hash of the shard's newest block; null if it has no block, or if version 1.5 sent or stored this report.</summary>
     public Hash256? Hash { get; init; }
 
-    /// <summary>The beginning of its leader's term; null during the first recovery, or if a version before 1.7 reports it.</summary>
+    /// <summary>When the current leader took over; null during its first recovery, or if a version before 1.7 sent this report.</summary>
     public LeaderTerm? Term { get; init; }
 
     /// <summary>
-    /// Why no ledger takes writes; null if one does, or is starting. If there are no ledgers, the directory's shard decides.
+    /// Returns a reason if all shards of all ledgers refuse writes; null if any shard accepts writes or is still starting. Deleted ledgers
+    /// are ignored. If there are no ledgers, the shard of the ledger directory is checked instead.
     /// </summary>
     public static UnavailableException? WhyNoWrites(IEnumerable<LedShard> shards)
     {
@@ -162,25 +188,25 @@ public sealed record LedShard(
     }
 }
 
-/// <summary>The beginning of a leader's term.</summary>
-/// <param name="Since">When its first recovery ended.</param>
-/// <param name="FirstSlot">The first slot that was open then.</param>
+/// <summary>When a shard's current leader took over.</summary>
+/// <param name="Since">When the leader finished its first recovery of the shard.</param>
+/// <param name="FirstSlot">The first slot that had no chosen block at that time.</param>
 public sealed record LeaderTerm(Timestamp Since, ulong FirstSlot);
 
 /// <summary>The status of a shard, combined from all processes.</summary>
 /// <param name="Key">Which shard.</param>
 /// <param name="Leader">The process that leads it; null if no reachable process does.</param>
 /// <param name="Led">The leader's report; null without a leader.</param>
-/// <param name="Followers">The processes that follow it.</param>
+/// <param name="Followers">The standby processes, which follow the shard in order to take it over.</param>
 public sealed record ShardStatus(ShardKey Key, string? Leader, LedShard? Led, IReadOnlyList<FollowerStatus> Followers)
 {
-    /// <summary>Why it does not answer, or takes no writes; null if it does both.</summary>
+    /// <summary>Why the shard refuses reads or writes; null if it serves both.</summary>
     public UnavailableException? Unavailable { get; } =
         Led is null ? new(UnavailableReason.Starting, "No reachable process leads it.") : Led.Unavailable;
 }
 
-/// <summary>A process that follows a shard.</summary>
+/// <summary>A standby process, which follows a shard in order to take it over.</summary>
 /// <param name="Name">The process.</param>
 /// <param name="Height">The newest block that it has read.</param>
-/// <param name="Behind">How many blocks it lacks.</param>
+/// <param name="Behind">How many blocks it is behind the leader.</param>
 public sealed record FollowerStatus(string Name, ulong Height, ulong Behind);

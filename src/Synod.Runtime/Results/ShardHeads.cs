@@ -5,7 +5,9 @@ namespace Synod.Runtime;
 /// <param name="Led">The leaders' reports. A shard that is moving may have none, or two.</param>
 public sealed record ShardHeads(Timestamp Now, IReadOnlyList<LedShard> Led)
 {
-    /// <summary>Sleeping shards whose newest block is not after this time may be missing; null if none is.</summary>
+    /// <summary>
+    /// The report may omit sleeping shards whose newest block is at or before this time. Null if the report omits no shard.
+    /// </summary>
     public Timestamp? CompleteAfter { get; init; }
 
     /// <inheritdoc cref="ShardHeights.Sleeps"/>
@@ -14,10 +16,14 @@ public sealed record ShardHeads(Timestamp Now, IReadOnlyList<LedShard> Led)
     /// <inheritdoc cref="ShardHeights.HasAllChanges"/>
     public bool HasAllChanges { get; init; }
 
-    /// <summary>True if <see cref="Since"/> misses no sleeping shard for this time.</summary>
+    /// <summary>
+    /// True if this report includes every sleeping shard that <see cref="Since"/> would have to return for the given time.
+    /// </summary>
     public bool Covers(Timestamp? time) => CompleteAfter is null || time >= CompleteAfter;
 
-    /// <summary>The heights of the shards whose newest block is later than a time; of all, for null.</summary>
+    /// <summary>
+    /// Returns the heights of the shards whose newest block is later than <paramref name="time"/>, or of all shards if it is null.
+    /// </summary>
     public ShardHeights Since(Timestamp? time)
     {
         var heads = Led.Where(led => time is null || led.Timestamp > time).GroupBy(led => led.Key)
@@ -29,10 +35,13 @@ public sealed record ShardHeads(Timestamp Now, IReadOnlyList<LedShard> Led)
         };
     }
 
-    /// <summary>All these heads, as the list of the shards that may have changed.</summary>
+    /// <summary>Returns the heights of all shards in this report, for a caller that asked which shards may have changed.</summary>
     public ShardHeights AsChanges() => Since(null) with { HasAllChanges = HasAllChanges };
 
-    /// <summary>The heads of so many ledgers after a name, or from the first on, and the last of these ledgers if more follow.</summary>
+    /// <summary>
+    /// Returns one page of the report: the shards of up to <paramref name="ledgers"/> ledgers whose names follow <paramref name="after"/>
+    /// (null for the first page). <c>Next</c> is the page's last ledger, or null if no more follow.
+    /// </summary>
     public (ShardHeads Heads, LedgerName? Next) Page(LedgerName? after, int ledgers)
     {
         var found = Led.Where(led => string.CompareOrdinal(led.Key.Ledger.Value, after?.Value) > 0).GroupBy(led => led.Key.Ledger)

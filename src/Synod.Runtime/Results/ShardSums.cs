@@ -8,45 +8,46 @@ namespace Synod.Runtime;
 public sealed record SumFilter(string Prefix = "", int Parts = 0, Timestamp? At = null, Timestamp? EffectiveBefore = null)
 {
     /// <summary>
-    /// The beginning of a period, which ends at <see cref="EffectiveBefore"/> and need not be over; null for none. Earlier postings are in
-    /// <see cref="AccountSum.Opening"/>, and not in the debits and credits. Not together with <see cref="At"/>.
+    /// If set, the sums cover the period from this date to <see cref="EffectiveBefore"/>, which may be in the future. Earlier postings are
+    /// then in <see cref="AccountSum.Opening"/>, and not in the debits and credits. It cannot be combined with <see cref="At"/>.
     /// </summary>
     public Timestamp? EffectiveFrom { get; init; }
 
     /// <summary>
-    /// Prefixes of ids that each form one group; null for none. An account belongs to the longest matching prefix, or else is grouped by
-    /// its parts.
+    /// Prefixes of account ids that each form one group; null for none. An account belongs to the longest prefix that matches. An account
+    /// that matches no prefix is grouped according to <see cref="Parts"/>.
     /// </summary>
     public ValueList<string>? Under { get; init; }
 
     /// <summary>
-    /// A limit for the number of sums; null for none. If there are more, the answer exceeds the limit too, but may be incomplete.
+    /// The number of sums beyond which the computation may stop early; null for no limit. A result with more sums than this may be
+    /// incomplete.
     /// </summary>
     public int? MostSums { get; init; }
 
     /// <summary>
-    /// The pattern of <see cref="SumAccounts.Match"/>, within a shard. It travels in the query instead, because an older silo would drop
-    /// it from a filter and add up all accounts.
+    /// The pattern of <see cref="SumAccounts.Match"/>, set only inside a shard's process. Between silos the pattern is sent as a field of
+    /// the query, because an older silo would ignore an unknown field of the filter and add up all accounts.
     /// </summary>
     internal string? Match { get; private init; }
 
-    /// <summary>The filter for only those of its accounts that fit a pattern; null for all.</summary>
+    /// <summary>Returns this filter restricted to the accounts that match a pattern. A null pattern matches all accounts.</summary>
     internal SumFilter Matching(string? pattern) => this with { Prefix = IdPattern.Narrow(Prefix, pattern), Match = pattern };
 }
 
-/// <summary>A shard's answer to the first step of sums of one instant.</summary>
+/// <summary>A shard's response to <see cref="MeasureShard"/>, the first step of adding up all shards at one instant.</summary>
 /// <param name="Entries">How many entries the shard's tree had.</param>
-/// <param name="Pause">The number of the pause that the step has begun; 0 for none.</param>
+/// <param name="Pause">Identifies the pause of the shard's writes that this step began, so that step 2 can end it; 0 for no pause.</param>
 public sealed record ShardSize(ulong Entries, ulong Pause);
 
-/// <summary>Accounts of one shard, added up after one of its blocks.</summary>
+/// <summary>The sums of one shard's accounts, as of one of its blocks.</summary>
 /// <param name="Size">How many entries the shard's tree had then.</param>
 public sealed record ShardSums(ulong Size, IReadOnlyList<AccountSum> Sums);
 
-/// <summary>A leg that a participant has posted, following the home's decision.</summary>
+/// <summary>A shard's leg of a cross-shard transaction, which the shard has posted after the coordinator shard's decision.</summary>
 /// <param name="Position">The position in the shard's tree of the <see cref="HoldCommitted"/>.</param>
-/// <param name="Home">The number of the shard that decided.</param>
-/// <param name="Decision">The position in the home's tree of the decision.</param>
+/// <param name="Home">The number of the coordinator shard.</param>
+/// <param name="Decision">The position of the decision in the coordinator shard's tree.</param>
 /// <param name="Transfers">The leg's transfers. They were posted only to this shard's accounts.</param>
 /// <param name="Assets">The asset of each transfer.</param>
 /// <param name="EffectiveAt">Its effective date.</param>

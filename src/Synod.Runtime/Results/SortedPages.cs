@@ -8,7 +8,10 @@ namespace Synod.Runtime;
 internal sealed record SortedPage<T, TPlace>(IReadOnlyList<T> Items, TPlace? Next)
     where TPlace : struct
 {
-    /// <summary>Merges one page of each shard, all beginning at the same place. Each page is complete only up to its own end.</summary>
+    /// <summary>
+    /// Merges one page from each shard into one page. All pages must begin at the same place. The result stops where the earliest
+    /// unfinished page ends, because that shard may have unread items from there on.
+    /// </summary>
     /// <param name="placeOf">The place of an item.</param>
     /// <param name="order">The order of places.</param>
     /// <param name="limit">The maximum number of results.</param>
@@ -36,7 +39,9 @@ internal sealed record SortedPage<T, TPlace>(IReadOnlyList<T> Items, TPlace? Nex
 /// <summary>The blocks as of which a list is read: one height for each shard, in the order of the shards.</summary>
 internal static class ListedBlocks
 {
-    /// <summary>The heights of all shards; null if one is missing, as in the answer of a silo of an older version.</summary>
+    /// <summary>
+    /// Concatenates the heights that the shards reported; null if a shard reported none, as a silo of an older version does.
+    /// </summary>
     public static ValueList<ulong>? Of(IReadOnlyList<ValueList<ulong>?> shards) =>
         shards.Any(heights => heights is null) ? null : new([.. shards.SelectMany(heights => heights!)]);
 }

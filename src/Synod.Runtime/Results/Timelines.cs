@@ -2,20 +2,21 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>The beginning of a timeline in a ledger (docs/operate/timelines.md).</summary>
-/// <param name="Timeline">The timeline.</param>
-/// <param name="Began">The time of its first block.</param>
-/// <param name="KeptEntries">How many entries each shard had before it.</param>
+/// <summary>A recovery with data loss, which began a new timeline in a ledger (docs/operate/timelines.md).</summary>
+/// <param name="Timeline">The new timeline.</param>
+/// <param name="Began">The time of the new timeline's first block.</param>
+/// <param name="KeptEntries">For each shard, how many entries survived the recovery.</param>
 public sealed record Setback(Timeline Timeline, Timestamp Began, ValueList<ulong> KeptEntries);
 
-/// <summary>How far a reader has come in a shard, and in which history.</summary>
+/// <summary>A reader's position in one shard's chain, with the timeline in which it read up to there.</summary>
 /// <param name="Entries">How many entries are before the position.</param>
-/// <param name="Timeline">The timeline of the last of them.</param>
+/// <param name="Timeline">The timeline of the last entry before the position.</param>
 public readonly record struct ShardPosition(ulong Entries, Timeline Timeline);
 
 /// <summary>
-/// A position in each shard as one list of numbers, which readers keep and send back: the entries of each shard, and after a setback a
-/// separator and the timeline of each shard. So a program that only keeps the list learns of a setback too.
+/// Encodes a reader's position in every shard as one list of numbers, which the reader stores and sends back as a cursor. The list has the
+/// number of entries read from each shard. After a recovery with data loss, a separator and each shard's timeline follow. So lost history
+/// is detected even for a client that knows nothing of timelines.
 /// </summary>
 /// <remarks>A list may end with the time of its ledger's creation, after the timelines. Versions before 1.10 ignore that number.</remarks>
 public static class ShardPositions
@@ -38,7 +39,10 @@ public static class ShardPositions
         return [.. entries.Select((one, i) => new ShardPosition(one, new Timeline((uint)list.ElementAtOrDefault(entries.Length + 1 + i))))];
     }
 
-    /// <summary>Adds the <see cref="EventPage.LedgerCreatedAt"/> to a list, so that a ledger of another store refuses it.</summary>
+    /// <summary>
+    /// Appends the <see cref="EventPage.LedgerCreatedAt"/> to a cursor, so that a ledger of the same name in another store refuses the
+    /// cursor.
+    /// </summary>
     public static ulong[] Bind(IReadOnlyList<ulong> list, Timestamp ledgerCreatedAt)
     {
         var positions = Split(list);
@@ -58,8 +62,8 @@ public static class ShardPositions
         return index < list.Count && list[index] != (ulong)ledgerCreatedAt.Microseconds;
     }
 
-    /// <summary>The list with which to go on after an event.</summary>
-    /// <param name="before">The list before the event: at first the <see cref="EventPage.From"/> of its page.</param>
+    /// <summary>Returns the cursor from which to continue reading after an event.</summary>
+    /// <param name="before">The cursor before the event. For a page's first event, that is <see cref="EventPage.From"/>.</param>
     /// <param name="happened">The event.</param>
     public static ulong[] After(IReadOnlyList<ulong> before, LedgerEvent happened)
     {
@@ -70,9 +74,13 @@ public static class ShardPositions
     }
 }
 
-/// <summary>A reader has named history that the ledger lost in a setback, or that is another store's. Asking again does not help.</summary>
+/// <summary>
+/// A reader's cursor refers to history that the ledger lost in a recovery with data loss, or to another store. A retry does not help.
+/// </summary>
 public sealed class HistoryLostException(string message) : Exception(message)
 {
-    /// <summary>For events, the positions after the last entries that both histories have; otherwise null.</summary>
+    /// <summary>
+    /// For a read of events, a cursor at the last point that the reader's history shares with the ledger's; otherwise null.
+    /// </summary>
     public IReadOnlyList<ulong>? After { get; init; }
 }

@@ -5,16 +5,16 @@ namespace Synod.Runtime;
 /// <summary>The status of a transaction.</summary>
 public enum TransactionStatus
 {
-    /// <summary>It moved its amounts.</summary>
+    /// <summary>The transaction has moved its amounts.</summary>
     Posted,
 
-    /// <summary>It reserves its amounts.</summary>
+    /// <summary>The transaction reserves its amounts until it is posted, is voided or expires.</summary>
     Pending,
 
-    /// <summary>Its reservation was released by a client.</summary>
+    /// <summary>The transaction was pending, and a client voided it.</summary>
     Voided,
 
-    /// <summary>Its reservation was released by its timeout.</summary>
+    /// <summary>The transaction was pending, and its timeout passed.</summary>
     Expired,
 }
 
@@ -30,22 +30,25 @@ public sealed record TransactionFilter
     /// <summary>Only the transactions with these ids; null for any. An unknown id finds nothing.</summary>
     public ValueList<TransactionId>? Ids { get; init; }
 
-    /// <summary>A text that the id, the reference or a value of the newest metadata contains, in any case; empty for any.</summary>
+    /// <summary>
+    /// Only transactions that contain this text in their id, their reference or a value of their newest metadata, ignoring case; empty for
+    /// any.
+    /// </summary>
     public string Search { get; init; } = "";
 
-    /// <summary>The client's own reference; empty for any.</summary>
+    /// <summary>Only transactions with this reference, which the client gave them; empty for any.</summary>
     public Reference Reference { get; init; }
 
-    /// <summary>Only captures and refunds whose first transaction has this reference; empty for any transaction.</summary>
+    /// <summary>Only captures and refunds whose original transaction has this reference; empty for any transaction.</summary>
     public Reference OriginalReference { get; init; }
 
-    /// <summary>Pairs that the newest metadata has, maybe among others.</summary>
+    /// <summary>Only transactions whose newest metadata includes all of these key-value pairs.</summary>
     public Metadata Metadata { get; init; } = Metadata.None;
 
-    /// <summary>The allowed authors of the entry that created it; null for any.</summary>
+    /// <summary>Only transactions that one of these authors created; null for any.</summary>
     public ValueList<AuthorId>? Authors { get; init; }
 
-    /// <summary>Keys that the newest metadata lacks. Erased metadata lacks all.</summary>
+    /// <summary>Only transactions whose newest metadata has none of these keys. Erased metadata counts as having no keys.</summary>
     public ValueList<string> Without { get; init; } = new([]);
 
     /// <summary>Its status; null for any.</summary>
@@ -55,11 +58,12 @@ public sealed record TransactionFilter
     public bool? Reversed { get; init; }
 
     /// <summary>
-    /// An account that it debits or credits; null for any. A single transfer must match the account, the asset and the amounts.
+    /// Only transactions that debit or credit this account; null for any. The conditions on the account, the asset and the minimum and
+    /// maximum amount must all hold for the same transfer.
     /// </summary>
     public AccountId? Account { get; init; }
 
-    /// <summary>The transfer's asset; null for any.</summary>
+    /// <summary>Only transactions with a transfer of this asset; null for any.</summary>
     public Asset? Asset { get; init; }
 
     /// <summary>The minimum amount that the transfer moves, or originally reserved; null for any.</summary>
@@ -68,25 +72,34 @@ public sealed record TransactionFilter
     /// <summary>The maximum amount that the transfer moves, or originally reserved; null for any.</summary>
     public Amount? MaxAmount { get; init; }
 
-    /// <summary>Its total in the <see cref="Asset"/>, which must be set: its accounts' net debits above zero. Null for any.</summary>
+    /// <summary>
+    /// Only transactions that move exactly this total in <see cref="Asset"/>, which must be set; null for any. The total is the sum of the
+    /// net debits of the accounts that lose money, so money that only passes through an account counts once.
+    /// </summary>
     public Amount? Sum { get; init; }
 
     /// <summary>
     /// Only transactions effective in this range, the newest date first; null for all, in the order of recording. Only posted transactions
-    /// have a date. For a reservation that was posted in parts, only the parts have one.
+    /// have an effective date. If a pending transaction was captured in parts, only its captures have one.
     /// </summary>
     public DateRange? Dates { get; init; }
 
-    /// <summary>The <see cref="TransactionList.Heights"/> of the page before, so that all pages are of one moment; null for now.</summary>
+    /// <summary>
+    /// The <see cref="TransactionList.Heights"/> of the previous page, so that all pages show the same moment; null to read the current
+    /// state.
+    /// </summary>
     public ValueList<ulong>? Heights { get; init; }
 
     /// <summary>
-    /// Only the captures of this pending transaction. It travels beside the filter, so that an older silo refuses the query instead of
-    /// ignoring the condition.
+    /// Only the captures of this pending transaction. Between silos it is sent as a field of the query and not of the filter, so that an
+    /// older silo refuses the query instead of ignoring the condition.
     /// </summary>
     internal TransactionId? PartOf { get; init; }
 
-    /// <summary>True to match <see cref="TransactionView.PostedOrReserved"/>. It travels beside the filter too.</summary>
+    /// <summary>
+    /// True to compare amounts with <see cref="TransactionView.PostedOrReserved"/> instead of the original amounts. Like
+    /// <see cref="PartOf"/>, it is sent between silos as a field of the query.
+    /// </summary>
     internal bool PostedAmounts { get; init; }
 
     /// <summary>The search term by which the index can find the transactions; null for none.</summary>
@@ -95,8 +108,8 @@ public sealed record TransactionFilter
         : Metadata.IsEmpty ? null
         : SearchTerm.Of(Metadata.Pairs[0]);
 
-    /// <summary>True if a transaction matches, as far as its first entry shows.</summary>
-    /// <param name="entry">The entry that made it.</param>
+    /// <summary>Checks the conditions that can be decided from the entry that created a transaction. True if they all match.</summary>
+    /// <param name="entry">The entry that created the transaction.</param>
     /// <param name="assets">The asset of each of its transfers; null if the filter has no asset.</param>
     internal bool Fits(TransactionEntry entry, ValueList<Asset>? assets) =>
         (Reference == default || entry.Reference == Reference)
@@ -114,7 +127,7 @@ public sealed record TransactionFilter
         && (Search.Length == 0 || HasSearch(view.Creation.Id.Value) || HasSearch(view.Creation.Reference.Value)
             || view.Metadata?.Pairs.Any(pair => HasSearch(pair.Value)) == true);
 
-    // Money that only passes through an account counts once.
+    // Adds up the net debits of the accounts that lose money, so money that only passes through an account counts once.
     private static BigInteger SumOf(IEnumerable<Transfer> transfers)
     {
         var debits = new Dictionary<AccountId, BigInteger>();
@@ -134,7 +147,7 @@ public sealed record TransactionFilter
             || Enumerable.Range(0, transfers.Count).Any(i => Fits(transfers[i], assets?[i])))
         && (Sum is not { } sum || SumOf(transfers.Where((_, i) => assets?[i] == Asset)) == sum.Value);
 
-    // A part of a reservation lists the transfers that it leaves out with the amount 0.
+    // A partial capture lists the transfers that it leaves out with the amount 0. Those transfers never match.
     private bool Fits(Transfer transfer, Asset? asset) =>
         !transfer.Amount.IsZero
         && (Account is null || transfer.Debit == Account || transfer.Credit == Account)
@@ -148,11 +161,11 @@ public sealed record TransactionFilter
 /// <param name="Next">The place after which the next page begins; null at the end.</param>
 public sealed record TransactionList(IReadOnlyList<TransactionView> Transactions, ChainPlace? Next)
 {
-    /// <summary>For each shard, the block after which the transactions are shown.</summary>
+    /// <summary>For each shard, the height of the block as of which the transactions are shown.</summary>
     public ValueList<ulong>? Heights { get; init; }
 
-    /// <summary>Joins the pages of a ledger's shards.</summary>
-    /// <param name="isByDate">True if they are in the order of dates.</param>
+    /// <summary>Merges one page from each of a ledger's shards into one page, newest first.</summary>
+    /// <param name="isByDate">True if the pages are sorted by effective date, and false if by time of recording.</param>
     /// <param name="limit">The maximum number of transactions.</param>
     internal static TransactionList Merge(IReadOnlyList<TransactionList> pages, bool isByDate, int limit)
     {
@@ -165,16 +178,19 @@ public sealed record TransactionList(IReadOnlyList<TransactionView> Transactions
 }
 
 /// <summary>
-/// A place in a ledger's chains, for lists that begin with the newest entry. Places of one time are in the order of their shards.
+/// An entry's position in a list that spans all shards of a ledger. Places sort newest first. Places with the same time sort by shard
+/// number, and within a shard the later entry comes first.
 /// </summary>
-/// <param name="Time">The block's time, or in a list by dates the date.</param>
+/// <param name="Time">The time of the entry's block, or the effective date in a list that is sorted by date.</param>
 /// <param name="Shard">The number of the shard.</param>
 /// <param name="Index">The entry's position in the shard's tree.</param>
 public readonly record struct ChainPlace(Timestamp Time, int Shard, ulong Index) : IComparable<ChainPlace>
 {
     internal static ChainPlace Of(EntryPlace entry) => new(entry.Timestamp, entry.Shard, entry.Index);
 
-    /// <summary>The place of a posted transaction in a list by dates: that of the entry that posted it.</summary>
+    /// <summary>
+    /// Returns a posted transaction's place in a list sorted by effective date, which is the place of the entry that posted it.
+    /// </summary>
     internal static ChainPlace DatedOf(TransactionView view) => view is { Resolution: { } end, ResolvedIn: { } place }
         ? new(end.EffectiveAt, place.Shard, place.Index)
         : new(view.Creation.EffectiveAt, view.CreatedIn.Shard, view.CreatedIn.Index);

@@ -1,34 +1,47 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// The conditions under which a shard still executes commands that were sent to it. The shard checks them at each execution, so a copy that
-/// was delayed anywhere, in the network or behind a block in doubt, cannot take effect later.
+/// The conditions that are sent to a shard together with commands. The shard checks them each time it executes the commands. So a request
+/// that was delayed, in the network or behind a block whose outcome is unknown, cannot take effect after its sender has given up on it.
 /// </summary>
 /// <param name="Term">
-/// The term in which the commands' new ids were claimed (docs/internals/cross-shard.md, "Unique ids"); 0 if none was claimed.
+/// The term of the register of unique ids in which the commands' new transaction ids were claimed (docs/internals/cross-shard.md, "Unique
+/// ids"); 0 if no id was claimed. A shard that knows a newer term refuses the commands.
 /// </param>
-/// <param name="NotAfter">The latest time of a block that may have them, in the shard's own time; null for any.</param>
+/// <param name="NotAfter">
+/// The deadline: the latest timestamp of a block that may contain the commands, by the shard's clock; null for none.
+/// </param>
 public readonly record struct Validity(long Term, Timestamp? NotAfter = null)
 {
     /// <summary>True if all of the commands get their entries in one block, or none does.</summary>
     public bool IsAtomic { get; init; }
 
-    /// <summary>True if the commands are executed in a draft that is dropped.</summary>
+    /// <summary>True if the commands are only previewed: they are executed in a draft block that is then discarded.</summary>
     public bool IsPreview { get; init; }
 
     /// <summary>
-    /// True if no client waits for the commands, so that they may ride in the shard's next block (docs/internals/cross-shard.md, "Riders").
-    /// A remote shard may return an empty list of results once it has queued them.
+    /// True if no client waits for the commands, so that they can wait for the shard's next block instead of starting one
+    /// (docs/internals/cross-shard.md, "Riders"). A remote shard may return an empty list of results once it has queued them.
     /// </summary>
     public bool IsRider { get; init; }
 
-    /// <summary>The reading from which <see cref="NotAfter"/> was estimated, if it may be of another shard.</summary>
+    /// <summary>
+    /// The clock reading from which <see cref="NotAfter"/> was estimated, if the reading may come from another shard. The receiving shard
+    /// refuses the commands unless its own clock agrees with the reading.
+    /// </summary>
     public LeaderTime? BorrowedTime { get; init; }
 
-    /// <summary>True if each command is the payment of another caller, whose response shows the transaction.</summary>
+    /// <summary>
+    /// True if the commands are single payments of different callers that were batched. Each result must then carry its transaction, which
+    /// the caller's response shows.
+    /// </summary>
     internal bool IsGathered { get; init; }
 
-    /// <summary>Gets each final result and its index, if the call must wait for a lost copy. It stays in this process.</summary>
+    /// <summary>
+    /// An optional callback for a call that had to be resent, and must now wait until its lost first attempt can no longer take effect.
+    /// Before that wait, the callback receives the index and result of each command whose outcome is already certain. It is not sent to
+    /// other processes.
+    /// </summary>
     internal Action<int, CommandResult>? OnFinal { get; init; }
 
     /// <summary>True if the commands must be executed together, in one draft.</summary>

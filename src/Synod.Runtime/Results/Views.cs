@@ -3,13 +3,13 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>The block that a read saw.</summary>
+/// <summary>Identifies the newest block of a shard that a read included.</summary>
 /// <param name="Shard">The shard's number.</param>
 /// <param name="Height">The height of its newest block; 0 before the first.</param>
 /// <param name="Hash">The hash of that block's header.</param>
 public readonly record struct Seen(int Shard, ulong Height, Hash256 Hash);
 
-/// <summary>A ledger by name.</summary>
+/// <summary>A ledger's name and properties, as the ledger directory (the list of ledgers) records them.</summary>
 /// <param name="Name">Its name.</param>
 /// <param name="Shards">How many shards it has.</param>
 /// <param name="CreatedAt">When it was created.</param>
@@ -24,33 +24,41 @@ public sealed record LedgerInfo(LedgerName Name, int Shards, Timestamp CreatedAt
     /// <summary>The hash of its member list, if a consortium decides its blocks; otherwise null.</summary>
     public Hash256? Members { get; init; }
 
-    /// <summary>The set of acceptors that decides the first slots of its shards, unless the store's base set is newer.</summary>
+    /// <summary>
+    /// The set of acceptors on which the chains of this ledger's shards begin. If the store's base set of acceptors is newer, that set
+    /// applies instead.
+    /// </summary>
     public AcceptorSetId FirstSet { get; init; }
 
-    /// <summary>Where its accounts are.</summary>
+    /// <summary>The rule that assigns the ledger's accounts to its shards.</summary>
     public ShardLayout Layout => new(Shards, Together);
 
-    /// <summary>Its deletion when it was listed; null if it was never sealed.</summary>
+    /// <summary>
+    /// How far the ledger's deletion had progressed when this record was read; null if the ledger was never sealed for deletion.
+    /// </summary>
     public LedgerDeletion? Deletion { get; init; }
 
-    /// <summary>Its state when it was listed.</summary>
+    /// <summary>The ledger's state when this record was read.</summary>
     public LedgerState State => Deletion?.State ?? LedgerState.Open;
 
-    /// <summary>True if it has a tombstone. It must never be opened then: a shard without votes would begin anew.</summary>
+    /// <summary>
+    /// True if the ledger is deleted, and only its tombstone remains. It must never be opened, because a shard that finds no stored blocks
+    /// would start a new chain.
+    /// </summary>
     public bool IsDeleted => Deletion is { IsDeleted: true };
 
-    /// <summary>The ledgers that a shard lists, by name, deleted ones included.</summary>
+    /// <summary>Returns all ledgers in the state of the ledger directory, sorted by name, including deleted ones.</summary>
     internal static IReadOnlyList<LedgerInfo> ListedIn(ShardState state) =>
         [.. state.LedgerNamesFrom("").Select(name => Of(state.Ledgers[LedgerName.Parse(name)], state))];
 
-    /// <summary>The ledger of a name that a shard lists; null for none.</summary>
+    /// <summary>Finds a ledger by name in the state of the ledger directory; null if there is none.</summary>
     internal static LedgerInfo? FindIn(ShardState state, LedgerName name) =>
         state.Ledgers.TryGetValue(name, out var entry) ? Of(entry, state) : null;
 
-    /// <summary>One of the ledgers that a shard lists.</summary>
+    /// <summary>Builds a ledger's record from the entry that created it and the state of the ledger directory.</summary>
     internal static LedgerInfo Of(LedgerCreated entry, ShardState state) => new(entry.Name, entry.Shards, entry.Timestamp)
     {
-        // Older versions stored other spellings, which clients may not know.
+        // Use the canonical name of the time zone. Older versions stored other spellings, which clients may not know.
         TimeZone = LedgerCalendar.TryFind(entry.TimeZone, out var calendar) ? calendar.TimeZone : entry.TimeZone,
         Together = entry.Layout.Together,
         Members = entry.Additions?.Members,
@@ -64,7 +72,7 @@ public sealed record LedgerInfo(LedgerName Name, int Shards, Timestamp CreatedAt
 /// <param name="Heads">Its shards in order.</param>
 public sealed record LedgerView(LedgerInfo Info, IReadOnlyList<ShardHead> Heads)
 {
-    /// <summary>The timelines that it has begun, the oldest first; null if it has none.</summary>
+    /// <summary>The ledger's recoveries with data loss, oldest first; null if it has had none.</summary>
     public IReadOnlyList<Setback>? Setbacks { get; init; }
 
     /// <summary>The date before which the books of all shards are closed and settled; null if they were never closed.</summary>
@@ -84,33 +92,33 @@ public sealed record ShardHead(
     /// <summary>The dates before which the shard's books are closed.</summary>
     public Closing Closing { get; init; }
 
-    /// <summary>The shard's state in the deletion of its ledger.</summary>
+    /// <summary>How far the shard has progressed in the deletion of its ledger, if at all.</summary>
     public LedgerState State { get; init; }
 
     /// <summary>The block's timeline.</summary>
     public Timeline Timeline { get; init; }
 
-    /// <summary>The shard's time.</summary>
+    /// <summary>The current ledger time of the shard, which never goes back.</summary>
     public Timestamp Now { get; init; }
 
-    /// <summary>How far that is ahead of the clock of the node that leads the shard; less than 0 if it is behind.</summary>
+    /// <summary>How far <see cref="Now"/> is ahead of the clock of the machine that leads the shard; negative if it is behind.</summary>
     public TimeSpan AheadOfClock { get; init; }
 }
 
 /// <summary>The past point at which an account is read: a height or a time. The answer for it never changes.</summary>
-/// <param name="Height">After the block of this height; null if a time is given.</param>
-/// <param name="Time">After the newest block that is not after this time; null if a height is given.</param>
+/// <param name="Height">Read the state after the block of this height; null if a time is given.</param>
+/// <param name="Time">Read the state after the last block at or before this time; null if a height is given.</param>
 public sealed record AsOf(ulong? Height, Timestamp? Time);
 
-/// <summary>Effective dates that are asked for.</summary>
-/// <param name="From">Only these and later ones; null for all.</param>
-/// <param name="Before">Only earlier ones; null for all.</param>
+/// <summary>A range of effective dates.</summary>
+/// <param name="From">The start of the range, inclusive; null for no lower bound.</param>
+/// <param name="Before">The end of the range, exclusive; null for no upper bound.</param>
 public readonly record struct DateRange(Timestamp? From, Timestamp? Before)
 {
-    /// <summary>The first place in the order of dates that is within the range.</summary>
+    /// <summary>The inclusive start of the range, as a position in the order of effective dates.</summary>
     internal DatedPlace Start => new(From ?? default, 0);
 
-    /// <summary>The place after the last one.</summary>
+    /// <summary>The exclusive end of the range, as a position in the order of effective dates.</summary>
     internal DatedPlace End => Before is { } date ? new(date, 0) : DatedPlace.End;
 }
 
@@ -118,7 +126,9 @@ public readonly record struct DateRange(Timestamp? From, Timestamp? Before)
 /// <param name="Account">The account with its totals.</param>
 /// <param name="OpenedAt">When it was opened.</param>
 /// <param name="Metadata">Its metadata; null if erased.</param>
-/// <param name="MetadataSalt">The salt of the commitment in its leaf, 32 bytes; null if there is none.</param>
+/// <param name="MetadataSalt">
+/// The 32-byte salt of the metadata hash that the chain stores in place of the metadata; null if there is none.
+/// </param>
 /// <param name="Seen">The block as of which the totals were read.</param>
 public sealed record AccountView(
     Account Account, Timestamp OpenedAt, Metadata? Metadata, ReadOnlyMemory<byte>? MetadataSalt, Seen Seen)
@@ -127,24 +137,27 @@ public sealed record AccountView(
     public BigInteger Balance => Account.Totals.Balance(Account.NormalSide);
 
     /// <summary>
-    /// Its holds for transactions that other shards decide, which are not in its totals (docs/internals/cross-shard.md). None in a read of
-    /// the past.
+    /// The account's prepared legs: amounts set aside for transactions that another shard decides (docs/internals/cross-shard.md). They are
+    /// not in its totals. Empty in a read of the past.
     /// </summary>
     public IReadOnlyList<Hold> Holds { get; init; } = [];
 
     /// <summary>
-    /// The legs of pending transactions of other shards, which a strong read has counted as pending. A local read cannot distinguish them
-    /// from other holds.
+    /// The prepared legs that belong to pending transactions of other shards. A strong read learns this from their coordinator shards, and
+    /// counts the legs in the pending totals. A local read does not ask, and leaves the legs in <see cref="Holds"/>.
     /// </summary>
     public IReadOnlyList<Hold> Reserved { get; init; } = [];
 
     /// <summary>Its credits that expire, in the order in which debits draw from them. None in a read of the past.</summary>
     public IReadOnlyList<Grant> Grants { get; init; } = [];
 
-    /// <summary>Its debit limits, that of the day first. None in a read of the past.</summary>
+    /// <summary>The account's debit limits with their use, the daily limit first. Empty in a read of the past.</summary>
     public IReadOnlyList<DebitLimitUsage> DebitLimits { get; init; } = [];
 
-    /// <summary>The account, with its reserved holds counted as pending.</summary>
+    /// <summary>
+    /// Returns the account with the given prepared legs moved from <see cref="Holds"/> to <see cref="Reserved"/>, and added to its pending
+    /// totals.
+    /// </summary>
     internal AccountView WithReserved(IReadOnlySet<(int Shard, ulong Position)> reserved)
     {
         var (_, account, open) = new ListedAccount(Seen.Shard, Account, Holds).WithReserved(reserved);
@@ -164,10 +177,10 @@ public sealed record AccountView(
 public sealed record StatementPage(
     Account Account, IReadOnlyList<StatementEntry> Lines, ulong? Next, Seen Seen)
 {
-    /// <summary>The account's holds, which have no line yet.</summary>
+    /// <summary>The account's prepared legs. They get a statement line only when they are posted.</summary>
     public IReadOnlyList<Hold> Holds { get; init; } = [];
 
-    /// <summary>The totals at both ends of the dates that were asked for; null if the dates have neither end.</summary>
+    /// <summary>The totals at the start and at the end of the requested range of dates; null if the range has no bounds.</summary>
     public StatementPeriod? Period { get; init; }
 }
 
@@ -188,35 +201,36 @@ public sealed record StatementPeriod(Totals Opening, Totals Closing)
 /// <param name="Problem">Why the requested beginning is invalid; null if it is valid.</param>
 public sealed record BalanceProof(string? File, string? Problem);
 
-/// <summary>The effective date at which accounts are read, and how much of the chains is included.</summary>
+/// <summary>The point at which to read past balances: an effective date, and how much of each shard's chain to include.</summary>
 /// <param name="Before">Only postings effective before this date count.</param>
 /// <param name="Known">
 /// The <see cref="PastAccounts.Known"/> of an earlier answer, to repeat that answer; empty to include everything recorded so far.
 /// </param>
 public sealed record Past(Timestamp Before, IReadOnlyList<ShardCut> Known);
 
-/// <summary>Accounts at a date.</summary>
+/// <summary>Accounts with their totals as of an effective date.</summary>
 /// <param name="Accounts">The accounts, without pending amounts; null for one that does not exist.</param>
-/// <param name="Known">How much of each shard's chain counts, in the order of the shards' numbers.</param>
+/// <param name="Known">How much of each shard's chain was included, in the order of the shards' numbers.</param>
 public sealed record PastAccounts(IReadOnlyList<AccountView?> Accounts, IReadOnlyList<ShardCut> Known);
 
 /// <summary>
-/// How much of a shard's chain counts. A transaction counts on all shards if its home has decided it before <paramref name="Size"/>, and on
-/// none otherwise.
+/// How much of one shard's chain a read of past balances includes. A transaction that this shard coordinates is included, on all shards,
+/// exactly if its decision is before <paramref name="Size"/>. This shard posts other shards' decisions with a delay, so its legs between
+/// <paramref name="First"/> and <paramref name="Last"/> must be checked one by one.
 /// </summary>
-/// <param name="First">All postings before this position count.</param>
-/// <param name="Size">Decisions before this position in the shard's tree count.</param>
-/// <param name="Last">No posting from this position on counts.</param>
+/// <param name="First">All postings before this position are included.</param>
+/// <param name="Size">This shard's decisions before this position in its tree are included.</param>
+/// <param name="Last">No posting at or after this position is included.</param>
 public readonly record struct ShardCut(ulong First, ulong Size, ulong Last)
 {
     /// <summary>The timeline of the entry before <see cref="Last"/>.</summary>
     public Timeline Timeline { get; init; }
 
-    /// <summary>The cut in which all entries up to a block count.</summary>
+    /// <summary>Returns the cut that includes exactly the entries up to and including the given block.</summary>
     internal static ShardCut After(ShardHead head) => new(head.Entries, head.Entries, head.Entries) { Timeline = head.Timeline };
 }
 
-/// <summary>An account in a read of several, with a version that shows whether it has changed.</summary>
+/// <summary>An account with a version number. A read of several accounts compares the versions to detect a change in between.</summary>
 /// <param name="View">The account; null if it does not exist.</param>
 /// <param name="LastEntry">The position in the shard's tree of the last entry that changed it.</param>
 public sealed record AccountVersion(AccountView? View, ulong LastEntry);
@@ -228,16 +242,22 @@ public sealed record AccountVersion(AccountView? View, ulong LastEntry);
 /// <param name="After">The account's totals after it.</param>
 public sealed record StatementEntry(EntryPlace Place, Entry Entry, Totals Before, Totals After)
 {
-    /// <summary>The transaction's reference. A capture has that of the first transaction.</summary>
+    /// <summary>The transaction's reference. A capture without a reference of its own has that of the original transaction.</summary>
     public Reference Reference { get; init; }
 
     /// <summary>The accounts that the transaction moves money to or from, as seen from the statement's account.</summary>
     public IReadOnlyList<AccountId> OtherSide { get; init; } = [];
 
-    /// <summary>For a void by a replacement, its accounts that the successor does not name; else null, as from a silo of 1.8.</summary>
+    /// <summary>
+    /// If a replacement voided the transaction, the transaction's accounts that the replacement does not use. Null otherwise, and if a silo
+    /// of version 1.8 responded.
+    /// </summary>
     public ValueList<AccountId>? DroppedAccounts { get; init; }
 
-    /// <summary>The number of the shard that decided the transaction, and has its reference; null if it is the account's own.</summary>
+    /// <summary>
+    /// The number of the coordinator shard, which decided the transaction and stores its reference; null if that is the account's own
+    /// shard.
+    /// </summary>
     public int? Home { get; init; }
 
     /// <summary>True if the entry posted something to the account, and did not only reserve or release.</summary>
@@ -245,13 +265,15 @@ public sealed record StatementEntry(EntryPlace Place, Entry Entry, Totals Before
 }
 
 /// <summary>A transaction as a reader sees it.</summary>
-/// <param name="Creation">The entry that gave it its id.</param>
+/// <param name="Creation">The entry that created the transaction.</param>
 /// <param name="CreatedIn">Where that entry is.</param>
-/// <param name="Resolution">The entry that ended its reservation; null for none.</param>
+/// <param name="Resolution">The entry that posted, voided or expired the pending transaction; null for none.</param>
 /// <param name="ResolvedIn">Where that entry is.</param>
 /// <param name="ReversedBy">The reversal that undid the last remaining amount; null while some amount is not reversed.</param>
 /// <param name="Metadata">Its newest metadata; null if erased.</param>
-/// <param name="MetadataSalt">The salt of the commitment to that, 32 bytes; null if there is none.</param>
+/// <param name="MetadataSalt">
+/// The 32-byte salt of the newest metadata's hash, which the chain stores in place of the metadata; null if there is none.
+/// </param>
 /// <param name="Seen">The block that the read saw.</param>
 public sealed record TransactionView(
     TransactionEntry Creation,
@@ -266,26 +288,34 @@ public sealed record TransactionView(
     /// <summary>How often its metadata was changed.</summary>
     public int Revision { get; init; }
 
-    /// <summary>All transactions that reverse it or a part of it, the oldest first: posted ones, and those still reserved.</summary>
+    /// <summary>
+    /// All transactions that reverse this one in full or in part, oldest first. Refunds that are still pending are included.
+    /// </summary>
     public IReadOnlyList<TransactionId> Reversals { get; init; } = [];
 
     /// <summary>Its newest partial refund; null for none.</summary>
     public Refund? Refunded { get; init; }
 
-    /// <summary>How much of each transfer counts as refunded, if it has a partial or reserved refund; otherwise null.</summary>
+    /// <summary>How much of each transfer counts as refunded, if the transaction has a partial or pending refund; otherwise null.</summary>
     public ValueList<Amount>? RefundedAmounts { get; init; }
 
-    /// <summary>While it is pending, the amount of each transfer that captures have left. Otherwise null, as from an older silo.</summary>
+    /// <summary>
+    /// The amount of each transfer that has not been captured yet. Null unless the transaction is pending, and null if an older silo
+    /// responded.
+    /// </summary>
     public ValueList<Amount>? Remaining { get; init; }
 
-    /// <summary>For a void by a replacement, its accounts that the successor does not name; else null, as from a silo of 1.8.</summary>
+    /// <summary>
+    /// If a replacement voided the transaction, the transaction's accounts that the replacement does not use. Null otherwise, and if a silo
+    /// of version 1.8 responded.
+    /// </summary>
     public ValueList<AccountId>? DroppedAccounts { get; init; }
 
-    /// <summary>For a capture or a refund, the reference of the first transaction; null for all other transactions.</summary>
+    /// <summary>For a capture or a refund, the reference of the original transaction; null for all other transactions.</summary>
     public Reference? OriginalReference { get; init; }
 
     /// <summary>
-    /// The accounts that it moves money between, as they are now, if they are on its shard; null if they were not looked up.
+    /// The current state of the transaction's accounts that are on the same shard as the transaction; null if they were not looked up.
     /// </summary>
     public IReadOnlyList<ListedAccount>? Accounts { get; init; }
 
@@ -301,15 +331,20 @@ public sealed record TransactionView(
         _ => TransactionStatus.Posted,
     };
 
-    /// <summary>If it is posted, the amounts that it posted itself, without its captures. Otherwise the amounts that it reserved.</summary>
+    /// <summary>
+    /// Returns the transfers that the transaction finally posted, not counting separate captures. For a pending, voided or expired
+    /// transaction it returns the transfers that were reserved.
+    /// </summary>
     public TransferList PostedOrReserved() => Resolution is PendingPosted posted ? posted.Transfers : Creation.Transfers;
 }
 
-/// <summary>A version of a transaction's metadata. It stood from its entry's time to that of the next version.</summary>
+/// <summary>A version of a transaction's metadata. It was current from the time of its entry until the next version.</summary>
 /// <param name="Revision">0 for the metadata that the transaction was made with, then the number of the change.</param>
 /// <param name="Place">Where its entry is.</param>
 /// <param name="Metadata">All of the metadata; null if erased.</param>
-/// <param name="MetadataSalt">The salt of the entry's commitment, 32 bytes; null if there is none.</param>
+/// <param name="MetadataSalt">
+/// The 32-byte salt of the metadata hash that the entry stores in place of the metadata; null if there is none.
+/// </param>
 /// <param name="Author">The author of the entry.</param>
 public sealed record MetadataVersion(
     int Revision, EntryPlace Place, Metadata? Metadata, ReadOnlyMemory<byte>? MetadataSalt, AuthorId Author);
@@ -327,19 +362,23 @@ public enum ReadConsistency
 /// <summary>Which of a transaction's entries a receipt is for.</summary>
 public enum ReceiptOf
 {
-    /// <summary>The entry that gave it its current status: the end of its reservation, or else its creation.</summary>
+    /// <summary>
+    /// The entry that gave the transaction its current status: the one that posted, voided or expired it, or else its creation.
+    /// </summary>
     Latest,
 
-    /// <summary>The entry that gave it its id.</summary>
+    /// <summary>The entry that created the transaction.</summary>
     Creation,
 
-    /// <summary>The entries that changed its metadata, newest first, and then the one that gave it its id.</summary>
+    /// <summary>The entries that changed the transaction's metadata, newest first, and then the entry that created it.</summary>
     Metadata,
 }
 
 /// <summary>The result of <see cref="ILedgerService.CreateLedgerAsync"/>.</summary>
 /// <param name="Ledger">The ledger as it is.</param>
-/// <param name="Result">New, a repeat, or refused since it exists with other settings.</param>
+/// <param name="Result">
+/// Whether the ledger is new, already existed with the same settings, or was refused because it exists with other settings.
+/// </param>
 public sealed record LedgerCreation(LedgerInfo? Ledger, CommandResult Result);
 
 /// <summary>An erasure of metadata (docs/operate/erasure.md).</summary>
