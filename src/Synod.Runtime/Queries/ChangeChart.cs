@@ -1,10 +1,12 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Changes a ledger's chart of accounts: first on shard 0, which orders all changes, then on the others. The same rules again complete a
-/// change that a failure interrupted. A refusal is a <see cref="RefusedException"/>.
+/// Changes a ledger's chart of accounts: first on shard 0, which orders all changes, then on the other shards. If a failure interrupts the
+/// change, sending the same rules again completes it. A refusal throws a <see cref="RefusedException"/>.
 /// </summary>
-/// <param name="Revision">The revision that the caller has read; null for any.</param>
+/// <param name="Revision">
+/// The revision on which the caller based the change, which is refused if the chart has changed since; null for any.
+/// </param>
 public sealed record ChangeChart(IReadOnlyList<ChartRule> Rules, int? Revision) : ILedgerQuestion<ChartView>
 {
     /// <inheritdoc/>
@@ -30,7 +32,7 @@ public sealed record ChangeChart(IReadOnlyList<ChartRule> Rules, int? Revision) 
                     throw failed.Why;
             }
 
-            // A shard that refuses has a later revision.
+            // A refusal from another shard is ignored: it means that the shard already has a later revision.
             var others = await Task.WhenAll(ledger.Shards.Skip(1).Select(SetAsync));
             return others.OfType<CommandResult.Failed>().FirstOrDefault() is { Why: var why }
                 ? throw new OutcomeUnknownException("The chart has not reached every shard. Send the same rules again.", why)
@@ -42,11 +44,12 @@ public sealed record ChangeChart(IReadOnlyList<ChartRule> Rules, int? Revision) 
 
     private async Task<Chart> NextAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
-        // Shard 0 is read last. So another shard is ahead of it only after a restore, and the next revision then passes that one's too.
+        // Shard 0 gets each change first and is read last, so another shard can have a higher revision only after a restore. The next
+        // revision is therefore chosen above those of all shards.
         var others = await Task.WhenAll(ledger.Shards.Skip(1).Select(shard => shard.AskAsync(new FindChart(), cancellationToken).AsTask()));
         var current = await ledger.Shards[0].AskAsync(new FindChart(), cancellationToken);
 
-        // A retry names the revision from before its own change.
+        // A retry still names the revision from before its own change, so an older revision is accepted if the rules are the same.
         var isSame = current.Equals(Chart.Create(current.Revision, Rules));
         if (Revision is { } read && (isSame ? read > current.Revision : read != current.Revision))
         {

@@ -2,9 +2,12 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>Gives a member of a consortium the list to change to (docs/operate/members.md). Repeating it is harmless.</summary>
-/// <param name="Members">The text of the list, with addresses; null to cancel a planned change.</param>
-/// <param name="IsAfterStop">True if the present members cannot decide any more.</param>
+/// <summary>
+/// Tells this consortium member which member list the consortium should change to (docs/operate/members.md). Repeating the request is
+/// harmless.
+/// </summary>
+/// <param name="Members">The new member list as text, with addresses; null to cancel a planned change.</param>
+/// <param name="IsAfterStop">True if the ledger has halted because the current members can no longer decide blocks.</param>
 public sealed record ChangeMembers(string? Members, bool IsAfterStop = false) : ILedgerQuestion<ConsortiumView?>
 {
     /// <inheritdoc/>

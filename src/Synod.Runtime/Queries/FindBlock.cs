@@ -1,6 +1,6 @@
 namespace Synod.Runtime;
 
-/// <summary>A chosen block's bytes; null if there is none at that height, or no such shard.</summary>
+/// <summary>Reads the bytes of a committed block; null if the shard has no block at that height, or there is no such shard.</summary>
 /// <param name="Shard">The shard's number.</param>
 /// <param name="Height">The block's height.</param>
 public sealed record FindBlock(int Shard, ulong Height) : ShardQuestion<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
@@ -8,7 +8,7 @@ public sealed record FindBlock(int Shard, ulong Height) : ShardQuestion<ReadOnly
     /// <inheritdoc/>
     public string Kind => "find-block";
 
-    /// <summary>False, since an audit asks it of every ledger.</summary>
+    /// <summary>False: an audit sends this query to every ledger, and that must not keep idle ledgers awake.</summary>
     public override bool IsUse => false;
 
     async ValueTask<ReadOnlyMemory<byte>?> ILedgerQuestion<ReadOnlyMemory<byte>?>.AnswerAsync(

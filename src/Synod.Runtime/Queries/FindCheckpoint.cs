@@ -4,13 +4,16 @@ namespace Synod.Runtime;
 
 /// <summary>The newest signed checkpoint of a shard; null if the ledger has no such shard.</summary>
 /// <param name="Shard">The shard's number.</param>
-/// <param name="Log">The timeline that it must be of, or the answer is a <see cref="HistoryLostException"/>; null for any.</param>
+/// <param name="Log">
+/// The timeline that the checkpoint must belong to; null for any. If that timeline has ended, the query throws a
+/// <see cref="HistoryLostException"/>.
+/// </param>
 public sealed record FindCheckpoint(int Shard, Timeline? Log = null) : ShardQuestion<string?>, ILedgerQuestion<string?>
 {
     /// <inheritdoc/>
     public string Kind => "find-checkpoint";
 
-    /// <summary>False, since an audit asks it of every ledger.</summary>
+    /// <summary>False: an audit sends this query to every ledger, and that must not keep idle ledgers awake.</summary>
     public override bool IsUse => false;
 
     async ValueTask<string?> ILedgerQuestion<string?>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken) =>

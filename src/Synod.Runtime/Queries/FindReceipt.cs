@@ -3,11 +3,11 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// A transaction's receipt, one tlog-proof or, if it is on several shards, one for each (docs/reference/formats.md, "Receipt"); null if
-/// there is no such transaction.
+/// Builds a transaction's receipt (docs/reference/formats.md, "Receipt"); null if there is no such transaction. The receipt consists of
+/// inclusion proofs in the tlog-proof format. A cross-shard transaction has a proof from each of its shards.
 /// </summary>
 /// <param name="Id">The transaction.</param>
-/// <param name="Of">Which of its entries.</param>
+/// <param name="Of">Which of the transaction's entries to prove.</param>
 public sealed record FindReceipt(TransactionId Id, ReceiptOf Of = ReceiptOf.Latest) : ShardQuestion<string?>, ILedgerQuestion<string?>
 {
     /// <inheritdoc/>
@@ -15,7 +15,7 @@ public sealed record FindReceipt(TransactionId Id, ReceiptOf Of = ReceiptOf.Late
 
     async ValueTask<string?> ILedgerQuestion<string?>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
-        // A receipt of metadata ends with the newest version, which only a confirmed leader knows.
+        // A receipt of metadata must include the newest version, so it skips this shortcut and always confirms leadership first.
         if (Of != ReceiptOf.Metadata && await FindPartsAsync(ledger, cancellationToken) is { } found)
         {
             return found;
@@ -57,7 +57,8 @@ public sealed record FindReceipt(TransactionId Id, ReceiptOf Of = ReceiptOf.Late
             return first;
         }
 
-        // Only the reservation's own entry names the legs. The entry that ends it does not even say whether there are any.
+        // Only the entry that created a pending transaction names its legs on other shards. So if this receipt is for the entry that ended
+        // the transaction, the creating entry is needed too.
         var parts = new List<string> { first };
         var entry = EntryCodec.Decode(ReceiptBundle.Parse(first).Parts[^1].Entry);
         if (entry is ResolutionEntry && await home.AskAsync(new FindReceipt(Id, ReceiptOf.Creation), cancellationToken) is { } reservation)
@@ -93,11 +94,13 @@ public sealed record FindOpeningReceipt(AccountId Id) : ILedgerQuestion<string?>
             : null;
 }
 
-/// <summary>The receipt of an entry, a tlog-proof; null if there is none as far as the shard's process knows.</summary>
+/// <summary>Builds the receipt of one entry, a tlog-proof; null if the shard's local state does not have that entry yet.</summary>
 /// <param name="Position">The entry's position in the shard's tree.</param>
 internal sealed record FindEntryReceipt(ulong Position) : ShardQuestion<string?>
 {
-    /// <summary>The receipt of an entry that another entry, or the shard's own answer, has named.</summary>
+    /// <summary>
+    /// Returns the receipt of an entry that is known to be committed, because another entry or a response of the shard refers to it.
+    /// </summary>
     public static async Task<string> OfChosenAsync(IShard shard, ulong position, CancellationToken cancellationToken)
     {
         if (await shard.AskAsync(new FindEntryReceipt(position), cancellationToken) is { } found)
@@ -105,7 +108,7 @@ internal sealed record FindEntryReceipt(ulong Position) : ShardQuestion<string?>
             return found;
         }
 
-        // The entry was chosen before it was named, so the shard has it once leadership is confirmed.
+        // The shard's local state may be stale. The entry is committed, so the shard must have it after confirming its leadership.
         await shard.ConfirmAsync(cancellationToken);
         return await shard.AskAsync(new FindEntryReceipt(position), cancellationToken) ?? throw new CorruptRecordException(
             $"{shard.Key} has no entry {position}, which was chosen.");

@@ -4,12 +4,18 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>The bytes of a tile's first hashes (C2SP tlog-tiles); null if the tree lacks one, or there is no such shard.</summary>
+/// <summary>
+/// Reads the first <paramref name="Width"/> hashes of a tile of a shard's Merkle tree (C2SP tlog-tiles). Null if the tree does not have
+/// that many yet, or there is no such shard.
+/// </summary>
 /// <param name="Shard">The shard's number.</param>
 /// <param name="Level">The tile's level.</param>
 /// <param name="Number">Its number within the level.</param>
 /// <param name="Width">How many hashes, 1 to 256.</param>
-/// <param name="Log">The timeline whose log is read. Beyond its end the answer is a <see cref="HistoryLostException"/>.</param>
+/// <param name="Log">
+/// The timeline whose log is read. If that timeline ended before the requested hashes, the query throws a
+/// <see cref="HistoryLostException"/>.
+/// </param>
 public sealed record FindTile(int Shard, int Level, ulong Number, int Width, Timeline Log = default)
     : ShardQuestion<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
 {
@@ -47,13 +53,17 @@ public sealed record FindTile(int Shard, int Level, ulong Number, int Width, Tim
 }
 
 /// <summary>
-/// The entries of the first hashes of a tile at level 0, each after its length as a <c>u16</c> (C2SP tlog-tiles). Null if the tree lacks
-/// one, or there is no such shard. Empty if one is too long for such a length.
+/// Reads an entry bundle (C2SP tlog-tiles): the entries behind the first <paramref name="Width"/> hashes of a level-0 tile, each preceded
+/// by its length as a <c>u16</c>. Null if the tree does not have that many entries yet, or there is no such shard. Empty if an entry is too
+/// long for a <c>u16</c>.
 /// </summary>
 /// <param name="Shard">The shard's number.</param>
 /// <param name="Number">The tile's number.</param>
 /// <param name="Width">How many entries, 1 to 256.</param>
-/// <param name="Log">The timeline whose log is read. Beyond its end the answer is a <see cref="HistoryLostException"/>.</param>
+/// <param name="Log">
+/// The timeline whose log is read. If that timeline ended before the requested entries, the query throws a
+/// <see cref="HistoryLostException"/>.
+/// </param>
 public sealed record FindEntryBundle(int Shard, ulong Number, int Width, Timeline Log = default)
     : ShardQuestion<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
 {

@@ -14,7 +14,8 @@ public sealed record FindTransaction(TransactionId Id, ReadConsistency Consisten
     {
         if (Consistency == ReadConsistency.Strong)
         {
-            // Finding the shard is a read too: the transaction may be in a block that this process has not seen.
+            // Confirm leadership before looking for the transaction's shard, since the transaction may be in a block that this process has
+            // not seen.
             await ledger.ConfirmAsync(cancellationToken);
         }
 

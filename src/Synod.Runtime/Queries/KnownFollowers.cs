@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Synod.Runtime;
 
-/// <summary>The read replicas that a ledger has noted, by address.</summary>
+/// <summary>Lists the read replicas that are registered with a ledger, sorted by address.</summary>
 /// <param name="OnlyRecent">True for only those that were seen in the last month.</param>
 public sealed record ListFollowers(bool OnlyRecent = false) : ILedgerQuestion<IReadOnlyList<KnownFollower>>
 {
@@ -22,16 +22,22 @@ public sealed record ListFollowers(bool OnlyRecent = false) : ILedgerQuestion<IR
 }
 
 /// <summary>
-/// Notes a read replica in a setting of the ledger, at most once a day; false if it cannot be noted now. The chain is the one place that
-/// all kinds of stores and all their processes share.
+/// Registers a read replica in a configuration entry of the ledger, and refreshes that entry at most once a day. Returns false if the
+/// replica cannot be registered now. The registration is stored in the chain, because that is the only place that all processes share with
+/// every kind of store.
 /// </summary>
 /// <param name="Address">Where the read replica listens, without blanks.</param>
 public sealed record NoteFollower(string Address) : ILedgerQuestion<bool>
 {
-    /// <summary>How many places each caller has. So no caller can crowd out another one's read replica.</summary>
+    /// <summary>
+    /// How many read replicas each caller may register. The limit is per caller, so that one cannot crowd out another's replicas.
+    /// </summary>
     public const int Most = 32;
 
-    /// <summary>How many addresses a caller may replace in a day. It bounds the entries that a mere reader can cause.</summary>
+    /// <summary>
+    /// How many of its registered addresses a caller may replace in a day. This bounds the entries that a caller with only read access can
+    /// add to the chain.
+    /// </summary>
     public const int MostReplacements = 256;
 
     /// <inheritdoc/>
@@ -42,22 +48,22 @@ public sealed record NoteFollower(string Address) : ILedgerQuestion<bool>
 
     async ValueTask<bool> ILedgerQuestion<bool>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
-        // The list of ledgers has no settings, and a consortium's settings are shared with the other members.
+        // The ledger directory has no configuration entries, and those of a consortium ledger are shared with the other members.
         if (ledger.Info.Name == LedgerName.Directory || ledger.Info.Members is not null)
         {
             return false;
         }
 
-        if (await PlanAsync(ledger, cancellationToken) is var planned && planned is null or [])
+        if (await BuildChangesAsync(ledger, cancellationToken) is var planned && planned is null or [])
         {
             return planned is not null;
         }
 
-        // One at a time, since the limits are counted in the settings that were read.
+        // Register one replica at a time. The limits are checked against the entries that were read, so concurrent calls could exceed them.
         await ledger.NotingFollower.WaitAsync(cancellationToken);
         try
         {
-            return await PlanAsync(ledger, cancellationToken) is { } changes
+            return await BuildChangesAsync(ledger, cancellationToken) is { } changes
                 && (await ledger.Shards[0].SubmitAsync(changes, CancellationToken.None)).All(result => result is CommandResult.Done);
         }
         finally
@@ -66,8 +72,11 @@ public sealed record NoteFollower(string Address) : ILedgerQuestion<bool>
         }
     }
 
-    /// <summary>The changes that note the read replica: none if it is noted for today, and null if there is no room.</summary>
-    private async Task<Command[]?> PlanAsync(LedgerShards ledger, CancellationToken cancellationToken)
+    /// <summary>
+    /// Returns the commands that register the read replica: an empty list if it is already registered for today, and null if a limit
+    /// forbids the registration.
+    /// </summary>
+    private async Task<Command[]?> BuildChangesAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         var settings = await ledger.Shards[0].SettingsAsync(cancellationToken);
         var now = ledger.Time.GetUtcNow();
@@ -94,7 +103,7 @@ public sealed record NoteFollower(string Address) : ILedgerQuestion<bool>
 
     private static ChangeSetting Remove(Setting setting) => new(setting.Name, "", setting.Position);
 
-    // Null if the caller has had all its replacements of the day.
+    // Returns the command that increments the caller's count of replaced addresses for today; null if the count is at its limit.
     private static ChangeSetting? CountReplacement(IReadOnlyList<Setting> settings, AuthorId caller, DateOnly today)
     {
         var name = $"follower-changes/{caller}";

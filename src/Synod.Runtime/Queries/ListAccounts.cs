@@ -1,14 +1,17 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Accounts in the order of their ids, each as it was at some time after the question. Accounts that are opened meanwhile do not shift the
-/// pages. There may be fewer than <paramref name="Limit"/> on a page, or none, and more on the next.
+/// Lists accounts in the order of their ids. Each account is read at some moment after the query arrived, and not all at the same moment.
+/// Accounts that are opened meanwhile do not shift the pages. A page may have fewer than <paramref name="Limit"/> accounts, or none, even
+/// if more pages follow.
 /// </summary>
-/// <param name="Filter">Which accounts. From the second page on with <see cref="AccountList.Heights"/>.</param>
+/// <param name="Filter">
+/// Which accounts to list. For each page after the first, it must carry the previous page's <see cref="AccountList.Heights"/>.
+/// </param>
 /// <param name="After">The <see cref="AccountList.Next"/> of the page before; null for the first.</param>
 /// <param name="Limit">At most this many accounts, 1 to 1,000.</param>
 /// <param name="Match">Only accounts that fit this <see cref="IdPattern"/>; null for all.</param>
-/// <param name="LimitUsedPercent">Only accounts that have used at least this share of a debit limit, 0 to 100; null for all.</param>
+/// <param name="LimitUsedPercent">Only accounts that have used at least this percentage of a debit limit, 0 to 100; null for all.</param>
 public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Limit, string? Match = null, int? LimitUsedPercent = null)
     : ShardQuestion<AccountList>, ILedgerQuestion<AccountList>
 {
@@ -28,11 +31,14 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
         return AccountList.Merge(pages, Limit);
     }
 
-    // At the first read, every transaction decided before this call is in the totals or among the holds. A hold that appears only at the
-    // second was decided later, or is undecided. But it may succeed a reservation that was just released, so then its home is asked too.
+    // Reads one shard's page, resolves its prepared legs with their coordinator shards, and reads again if any leg was settled. In the
+    // first read, every transaction decided before this call is either in the totals or a prepared leg. A leg that appears only in a later
+    // read was decided after the call began, or is undecided, so it can normally be ignored. But it may replace a pending transaction that
+    // was just released, so another round follows whenever a pending leg has ended.
     private async Task<AccountList> AskAsync(IShard shard, CrossShardLedger across, CancellationToken cancellationToken)
     {
-        // A busy shard must not starve the list. A successor that is newer than the last round shows as held.
+        // The rounds are limited, so that a busy shard cannot delay the list forever. A replacement that is prepared after the last round
+        // shows as a prepared leg.
         const int MaxRounds = 3;
 
         var page = await shard.AskAsync(this, cancellationToken);
@@ -59,7 +65,7 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
         }
     }
 
-    // The shard's loop is only held up for as long as one account is read.
+    // The state is read one account at a time, so that a long list does not block the shard's writes.
     internal override async ValueTask<AccountList> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
@@ -88,7 +94,7 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
             }
 
             last = place;
-            searched = searched + 1;
+            searched++;
             if (!accounts.Fits(place, pattern) || !accounts.IdContains(place, Filter.Search))
             {
                 continue;

@@ -1,15 +1,15 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// The grants that have an amount left, by expiry and then by account, each as it was at some time after the question. There may be fewer
-/// than <paramref name="Limit"/> on a page, or none, and more on the next.
+/// Lists the grants that have an amount left, by expiry and then by account. Each grant is read at some moment after the query arrived. A
+/// page may have fewer than <paramref name="Limit"/> grants, or none, even if more pages follow.
 /// </summary>
 /// <param name="Filter">Which grants.</param>
 /// <param name="After">The <see cref="GrantList.Next"/> of the page before; null for the first.</param>
 /// <param name="Limit">At most this many grants, 1 to 1,000.</param>
 public sealed record ListGrants(GrantFilter Filter, GrantPlace? After, int Limit) : ShardQuestion<GrantList>, ILedgerQuestion<GrantList>
 {
-    /// <summary>The most holders that a page reads on each shard.</summary>
+    /// <summary>The maximum number of accounts with grants that one page examines on each shard.</summary>
     internal const int MaxHolders = 10_000;
 
     /// <inheritdoc/>
@@ -34,7 +34,7 @@ public sealed record ListGrants(GrantFilter Filter, GrantPlace? After, int Limit
         return new GrantList(merged.Items, merged.Next);
     }
 
-    // The shard's loop is only held up for as long as one holder is read.
+    // The state is read one account at a time, so that a long list does not block the shard's writes.
     internal override async ValueTask<GrantList> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
@@ -52,7 +52,8 @@ public sealed record ListGrants(GrantFilter Filter, GrantPlace? After, int Limit
 
             if (!holder.AsSpan().StartsWith(first.AsSpan()))
             {
-                // Skips to the prefix's accounts at this expiry, or past this expiry.
+                // The account is outside the prefix. If it sorts before the prefix, skip ahead to the prefix within this expiry. Otherwise
+                // skip to the next expiry.
                 last = new GrantPlace(holder.AsSpan().SequenceCompareTo(first.AsSpan()) < 0 ? JustBefore(expiry) : expiry);
                 continue;
             }
@@ -72,8 +73,8 @@ public sealed record ListGrants(GrantFilter Filter, GrantPlace? After, int Limit
 
     private static Timestamp JustBefore(Timestamp time) => new(time.Microseconds - 1);
 
-    /// <summary>The first expiry and holder that may have a grant after a place; null for none.</summary>
-    /// <param name="first">The account with which each expiry's search begins.</param>
+    /// <summary>Returns the next pair of expiry and account that may have a grant after the given place; null if there is none.</summary>
+    /// <param name="first">The lowest account id to consider when the search moves on to a new expiry.</param>
     private static (Timestamp Expiry, AccountId Holder)? NextHolder(ShardState state, GrantPlace after, AccountId first)
     {
         var holders = after.Account is { } account

@@ -1,8 +1,8 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// The signed notes that lead from each earlier key of a shard to the next one, shard by shard in order (docs/reference/formats.md,
-/// "Change of key").
+/// Lists the signed statements that link each former signing key of a shard to the next key, shard by shard in order
+/// (docs/reference/formats.md, "Change of key").
 /// </summary>
 public sealed record ListKeyChanges : ShardQuestion<IReadOnlyList<string>>, ILedgerQuestion<IReadOnlyList<string>>
 {

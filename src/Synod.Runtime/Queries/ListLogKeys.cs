@@ -1,8 +1,8 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// The ledger's <c>log</c> lines for a policy of witnesses: one for each shard and signing key. For a consortium ledger the answer is a
-/// <see cref="RefusedException"/>.
+/// Returns the <c>log</c> lines that a witness policy file needs for this ledger: one for each shard and signing key. For a consortium
+/// ledger the query throws a <see cref="RefusedException"/>.
 /// </summary>
 public sealed record ListLogKeys : ShardQuestion<string>, ILedgerQuestion<string>
 {

@@ -1,8 +1,8 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// A page of the entries that state an account's balance, newest first; null if there is no such account. A proven statement can begin
-/// with each of them (<see cref="ProveBalance.From"/>).
+/// Lists the entries that record an account's balance in the chain, newest first; null if there is no such account. Each of them can be the
+/// start of a balance proof with history (<see cref="ProveBalance.From"/>).
 /// </summary>
 /// <param name="Id">The account.</param>
 /// <param name="Before">The <see cref="StatementPage.Next"/> of the page before; null for the first page.</param>

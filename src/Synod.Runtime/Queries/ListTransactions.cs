@@ -1,10 +1,12 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Transactions, newest first by block time, or by their dates if the filter has some. A long search is cut short: the page then has fewer
-/// than <paramref name="Limit"/>, or none, and the next page continues.
+/// Lists transactions, newest first: by block time, or by effective date if the filter has a range of dates. A long search is cut short.
+/// The page then has fewer than <paramref name="Limit"/> transactions, or none, and the next page continues the search.
 /// </summary>
-/// <param name="Filter">Which transactions. From the second page on with <see cref="TransactionList.Heights"/>.</param>
+/// <param name="Filter">
+/// Which transactions to list. For each page after the first, it must carry the previous page's <see cref="TransactionList.Heights"/>.
+/// </param>
 /// <param name="After">The <see cref="TransactionList.Next"/> of the page before; null for the first.</param>
 /// <param name="Limit">At most this many transactions, 1 to 1,000.</param>
 /// <param name="PartOf">Only the captures of this pending transaction; null for any transaction.</param>

@@ -8,7 +8,7 @@ public sealed record ListVerifierKeys : ShardQuestion<string>, ILedgerQuestion<I
     /// <inheritdoc/>
     public string Kind => "list-keys";
 
-    /// <summary>False, since an audit asks it of every ledger.</summary>
+    /// <summary>False: an audit sends this query to every ledger, and that must not keep idle ledgers awake.</summary>
     public override bool IsUse => false;
 
     async ValueTask<IReadOnlyList<string>> ILedgerQuestion<IReadOnlyList<string>>.AnswerAsync(

@@ -4,19 +4,21 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// A proof of an account's balance, and of all postings that led to it (docs/reference/formats.md, "Statement"); null if there is no such
-/// account. The balance is recorded in the chain for this purpose, unless an entry of the same day has it.
+/// Proves an account's balance, and optionally all postings that led to it (docs/reference/formats.md, "Statement"); null if there is no
+/// such account. Only entries can be proved, so the query first writes an entry that records the balance, unless an entry from today
+/// already has the current balance.
 /// </summary>
 /// <param name="Id">The account.</param>
 /// <param name="From">
-/// The position in the shard's tree of an earlier balance that was proved, or 0 for the account's opening; null for the balance alone.
+/// Where the proof's history starts: the position in the shard's tree of an earlier recorded balance, or 0 for the account's opening. Null
+/// proves the balance alone.
 /// </param>
 public sealed record ProveBalance(AccountId Id, ulong? From) : ILedgerQuestion<BalanceProof?>
 {
     private const int LinesAtOnce = 1_000;
     private const int ReceiptsAtOnce = 64;
 
-    // In characters.
+    // A proof with more characters than this counts as long. A ledger builds only one long proof at a time, to bound its memory.
     private const int LongStatement = 1 << 20;
 
     /// <inheritdoc/>
@@ -47,7 +49,7 @@ public sealed record ProveBalance(AccountId Id, ulong? From) : ILedgerQuestion<B
             ?? await StateAsync(shard, cancellationToken);
         if (end == begin)
         {
-            // Nothing has happened since: the one receipt is both ends of the statement.
+            // The starting entry is still the current balance, so its receipt is the whole proof.
             return new BalanceProof(file.ToString(), null);
         }
 
@@ -72,7 +74,10 @@ public sealed record ProveBalance(AccountId Id, ulong? From) : ILedgerQuestion<B
         }
         finally
         {
-            _ = isLong ? ledger.LongStatements.Release() : 0;
+            if (isLong)
+            {
+                ledger.LongStatements.Release();
+            }
         }
     }
 
@@ -101,7 +106,9 @@ public sealed record ProveBalance(AccountId Id, ulong? From) : ILedgerQuestion<B
                 (other as CommandResult.Failed)?.Why),
         };
 
-    /// <summary>Appends the receipts of the account's postings, a page of its statement at a time.</summary>
+    /// <summary>
+    /// Reads one page of the account's statement, and appends the receipts of its postings before position <paramref name="end"/>.
+    /// </summary>
     /// <returns>Where the next page begins; null if there is none.</returns>
     private async Task<ulong?> AppendPostingsAsync(
         StringBuilder file, IShard shard, ulong from, ulong end, CancellationToken cancellationToken)
@@ -117,9 +124,11 @@ public sealed record ProveBalance(AccountId Id, ulong? From) : ILedgerQuestion<B
     }
 }
 
-/// <summary>The position of the newest entry that states an account's balance, if it is still current; else null.</summary>
+/// <summary>
+/// Finds the position of the newest entry that records an account's balance; null if there is none that is still current.
+/// </summary>
 /// <param name="Id">The account.</param>
-/// <param name="Since">An older entry does not count.</param>
+/// <param name="Since">An entry from before this time is ignored.</param>
 internal sealed record FindStatedBalance(AccountId Id, Timestamp Since) : ShardQuestion<ulong?>
 {
     internal override async ValueTask<ulong?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)

@@ -7,14 +7,19 @@ namespace Synod.Runtime;
 /// <see cref="CheckpointProof"/>; null if the ledger has no such shard.
 /// </summary>
 /// <param name="Shard">The shard's number.</param>
-/// <param name="OldSize">How many entries the earlier tree has. More than the shard has is a <see cref="NotYetException"/>.</param>
-/// <param name="Height">The block whose checkpoint is wanted; null for the newest. A later one is a <see cref="NotYetException"/>.</param>
+/// <param name="OldSize">
+/// How many entries the earlier tree has. If the checkpoint has fewer, the query throws a <see cref="NotYetException"/>.
+/// </param>
+/// <param name="Height">
+/// The block whose checkpoint is wanted; null for the newest. If the shard has no such block yet, the query throws a
+/// <see cref="NotYetException"/>.
+/// </param>
 public sealed record ProveCheckpoint(int Shard, ulong OldSize, ulong? Height = null) : ShardQuestion<string?>, ILedgerQuestion<string?>
 {
     /// <inheritdoc/>
     public string Kind => "prove-checkpoint";
 
-    /// <summary>False, since a read replica asks it of every ledger.</summary>
+    /// <summary>False: a read replica sends this query to every ledger, and that must not keep idle ledgers awake.</summary>
     public override bool IsUse => false;
 
     async ValueTask<string?> ILedgerQuestion<string?>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
@@ -22,7 +27,7 @@ public sealed record ProveCheckpoint(int Shard, ulong OldSize, ulong? Height = n
 
     internal override async ValueTask<string?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {
-        // A deposed leader may have a smaller tree than the caller has seen, which would look like a loss of entries.
+        // Confirm leadership first: a deposed leader may have a smaller tree than the caller has seen, which would look like lost entries.
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
         var note = SignedNote.Parse(
             await (Height is { } height ? shard.CheckpointAsync(height, cancellationToken) : shard.CheckpointAsync(cancellationToken)));

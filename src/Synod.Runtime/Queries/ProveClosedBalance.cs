@@ -1,12 +1,14 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// The receipt of an entry that states an account's balance at a date whose books are closed; null if there is none. A missing account and
-/// open books are a <see cref="RefusedException"/>.
+/// Proves an account's balance at a date for which the books are closed, with the receipt of an entry that records that balance; null if
+/// there is no such entry. If the account does not exist or the books are still open, the query throws a <see cref="RefusedException"/>.
 /// </summary>
 /// <param name="Id">The account.</param>
-/// <param name="Before">The date.</param>
-/// <param name="MayState">True to write the entry, unless there is one under the present signing key.</param>
+/// <param name="Before">The balance includes the postings that are effective before this date.</param>
+/// <param name="MayState">
+/// True to write the entry that records the balance, unless one was already written under the current signing key.
+/// </param>
 public sealed record ProveClosedBalance(AccountId Id, Timestamp Before, bool MayState) : ILedgerQuestion<ClosedBalanceProof?>
 {
     /// <inheritdoc/>
@@ -22,7 +24,7 @@ public sealed record ProveClosedBalance(AccountId Id, Timestamp Before, bool May
             throw new RefusedException(new(RefusalCode.BooksOpen, $"The books are not closed before {Before}: close them first."));
         }
 
-        // A settled shard has recorded all legs before the date, so its own chain is enough.
+        // After the books are closed, each shard has posted all its legs dated before the closing, so only the account's shard is read.
         var shard = ledger.ShardOf(Id);
         var past = new Past(Before, Array.ConvertAll(heads, ShardCut.After));
         if (await shard.AskAsync(new ReadPast(new[] { Id }, past), cancellationToken) is not [{ Account.Totals: var totals }])
@@ -56,12 +58,12 @@ public sealed record ProveClosedBalance(AccountId Id, Timestamp Before, bool May
     }
 }
 
-/// <summary>The proof of a closed balance.</summary>
-/// <param name="Receipt">The receipt of its entry.</param>
+/// <summary>The proof of an account's balance at a date for which the books are closed.</summary>
+/// <param name="Receipt">The receipt of the entry that records the balance.</param>
 /// <param name="IsNew">True if the entry was written for this request.</param>
 public sealed record ClosedBalanceProof(string Receipt, bool IsNew);
 
-/// <summary>The position of the newest entry that states a closed balance; null for none.</summary>
+/// <summary>Finds the position of the newest entry that records an account's balance at a closed date; null for none.</summary>
 internal sealed record FindClosedBalance(AccountId Id, Timestamp Before, bool OfPresentKey) : ShardQuestion<ulong?>
 {
     internal override async ValueTask<ulong?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)

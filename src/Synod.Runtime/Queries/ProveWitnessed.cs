@@ -4,7 +4,8 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// A receipt or a statement again, with each part proved against a checkpoint that a quorum of witnesses has cosigned. It waits for them.
+/// Rebuilds a receipt or a balance proof so that each of its entries is proved against a checkpoint that a quorum of witnesses has
+/// cosigned. The query waits for those cosignatures.
 /// </summary>
 public sealed class ProveWitnessed : ILedgerQuestion<WitnessedProof>
 {
@@ -17,14 +18,19 @@ public sealed class ProveWitnessed : ILedgerQuestion<WitnessedProof>
     /// <inheritdoc/>
     public string Kind => "prove-witnessed";
 
-    /// <summary>How many parts the answer has.</summary>
+    /// <summary>How many entries the query proves.</summary>
     public int Count => _parts.Length;
 
-    /// <summary>The question for the entries of a file that this ledger has made. It keeps only their positions.</summary>
+    /// <summary>
+    /// Creates the query for the entries of a receipt or balance proof that this ledger issued. Only their positions are kept.
+    /// </summary>
     public static ProveWitnessed Of(string file) => new(ReceiptBundle.Parse(file).Parts.Select(
         part => (ShardOrigin.TryParse(Checkpoint.Parse(part.Note.Text).Origin, out var origin) ? origin.Shard.Number : 0, part.Index)));
 
-    /// <summary>The question for each shard's newest part. Once that is answered, this one need not wait.</summary>
+    /// <summary>
+    /// Returns a query for only the newest of these entries on each shard. Once that query has completed, the witnesses have cosigned all
+    /// the entries, so the full query does not have to wait.
+    /// </summary>
     public ProveWitnessed Newest() => new(_parts.GroupBy(part => part.Shard).Select(parts => parts.Max()));
 
     async ValueTask<WitnessedProof> ILedgerQuestion<WitnessedProof>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
@@ -59,10 +65,10 @@ public sealed class ProveWitnessed : ILedgerQuestion<WitnessedProof>
 
 /// <summary>A witnessed receipt or statement, or why there is none.</summary>
 /// <param name="File">Its text; null if there is a problem.</param>
-/// <param name="Problem">Why the ledger cannot give it, a sentence; otherwise null.</param>
+/// <param name="Problem">A sentence that says why the ledger cannot give the proof; null on success.</param>
 public sealed record WitnessedProof(string? File, string? Problem);
 
-/// <summary>The witnessed receipt of a chosen entry; null if the shard has no witnesses.</summary>
+/// <summary>Builds the receipt of a committed entry, with the witnesses' cosignatures; null if the shard has no witnesses.</summary>
 internal sealed record FindWitnessedReceipt(ulong Position) : ShardQuestion<string?>
 {
     internal override ValueTask<string?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>

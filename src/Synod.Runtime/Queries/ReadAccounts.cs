@@ -1,12 +1,13 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Several accounts, on whatever shards, as they were together at one moment after the question; null for one that does not exist.
+/// Reads a consistent snapshot of several accounts, which may be on different shards. All are shown as of one moment after the query
+/// arrived. The result has null for each account that does not exist.
 /// </summary>
 /// <param name="Ids">The accounts.</param>
 public sealed record ReadAccounts(IReadOnlyList<AccountId> Ids) : ILedgerQuestion<IReadOnlyList<AccountView?>>
 {
-    /// <summary>The most accounts at once over HTTP.</summary>
+    /// <summary>The maximum number of accounts in one HTTP request.</summary>
     public const int MaxIds = 100;
 
     /// <inheritdoc/>
@@ -18,9 +19,9 @@ public sealed record ReadAccounts(IReadOnlyList<AccountId> Ids) : ILedgerQuestio
         var contention = ledger.Across.NewContention();
         while (true)
         {
-            // One shard answers from one block, which is one moment. Several shards are read twice, and the homes are asked about holds in
-            // between. An unchanged account then had its state during the whole interval, and its holds were undecided at some moment in
-            // it.
+            // Accounts on one shard are read from one block, which is already a snapshot. Accounts on several shards are read twice, and in
+            // between the coordinator shards are asked about their prepared legs. If no account changed, all had these states during the
+            // whole interval, and their remaining legs were undecided at some moment in it.
             var (first, reserved) = await ledger.Across.ReadAsync(
                 () => ReadOnceAsync(ledger, cancellationToken),
                 read => read.Select(r => (r.Shard, r.Version.View?.Holds ?? [])), cancellationToken);

@@ -3,12 +3,14 @@ using System.Globalization;
 namespace Synod.Runtime;
 
 /// <summary>
-/// An account's balance at the end of each day or month in which something was posted to it, by effective date and newest first; null if
-/// the account does not exist. The cost depends on the number of these, and not on the number of postings.
+/// Reads an account's balance at the end of each day or month in which something was posted to it, by effective date and newest first; null
+/// if the account does not exist. The cost depends on the number of such days or months, and not on the number of postings.
 /// </summary>
 /// <param name="Id">The account.</param>
 /// <param name="IsByMonth">True for months, false for days.</param>
-/// <param name="Dates">Only postings effective in this range make a step. Balances include all earlier postings.</param>
+/// <param name="Dates">
+/// Only days or months with a posting effective in this range are listed. Balances include all earlier postings.
+/// </param>
 /// <param name="Limit">At most this many steps, 1 to <see cref="ReadStatement.MaxLimit"/>.</param>
 /// <param name="TimeZone">The time zone in which days begin. This machine must know it.</param>
 /// <param name="Before">The <see cref="BalanceHistory.Next"/> of the page before; null for the first page.</param>
@@ -42,7 +44,7 @@ public sealed record ReadBalanceHistory(
         var calendar = LedgerCalendar.TryFind(TimeZone, out var found) ? found : throw new UnavailableException(
             UnavailableReason.Stopped, $"This host does not know the time zone {TimeZone}. {MissingTimeZone.Advice}");
 
-        // Includes the step after the current one: a leg gets its date from another shard, whose clock may be ahead.
+        // Search one day or month beyond the current one, because a leg gets its date from another shard, whose clock may be ahead.
         var end = (int)Math.Min(Before ?? ulong.MaxValue, (ulong)NumberOf(calendar.DayOf(shard.Read(state => state.HeadTimestamp))) + 2);
         var steps = new List<(int Number, StatementPeriod Totals)>();
         await AddAsync(0, end, new StatementPeriod(await TotalsAsync(0), await TotalsAsync(end)));
@@ -50,7 +52,8 @@ public sealed record ReadBalanceHistory(
             head.Account, [.. steps.Take(Limit).Select(step => new BalanceStep(NameOf(step.Number), step.Totals))],
             steps.Count > Limit ? (ulong)steps[Limit - 1].Number : null, head.Seen.Height);
 
-        // Totals only grow, so a range with equal totals at both ends has no posting. Any other range is halved.
+        // Finds the periods with postings by bisection, newest first. Totals only grow, so a range with equal totals at both ends has no
+        // posting and is skipped.
         async ValueTask AddAsync(int first, int before, StatementPeriod totals)
         {
             if (totals.Opening == totals.Closing || steps.Count > Limit)
@@ -74,7 +77,8 @@ public sealed record ReadBalanceHistory(
             shard.TotalsBeforeAsync(head, new DatedPlace(BeginOf(before, calendar), 0), cancellationToken);
     }
 
-    // Clamped to the dates. Step 0 begins with the first timestamp, whatever the time zone.
+    // Returns the start of the day or month with this number, clamped to the requested dates. Number 0 starts at timestamp 0 in every time
+    // zone.
     private Timestamp BeginOf(int number, LedgerCalendar calendar)
     {
         var begin = number > 0 && calendar.TryFind(FirstDayOf(number).ToDateTime(TimeOnly.MinValue), out var moment) ? moment : default;

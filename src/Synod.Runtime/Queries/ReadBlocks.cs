@@ -10,7 +10,7 @@ public sealed record ReadBlocks(int Shard, ulong From, TimeSpan Wait = default)
     /// <inheritdoc/>
     public string Kind => "read-blocks";
 
-    /// <summary>False, since a read replica asks it of every ledger.</summary>
+    /// <summary>False: a read replica sends this query to every ledger, and that must not keep idle ledgers awake.</summary>
     public override bool IsUse => false;
 
     /// <inheritdoc/>
@@ -30,7 +30,7 @@ public sealed record ReadBlocks(int Shard, ulong From, TimeSpan Wait = default)
             var page = await shard.AskAsync(this with { Wait = AwaitGrowth.Shorten(left) }, cancellationToken);
             left = Wait - ledger.Time.GetElapsedTime(start);
 
-            // Timers count whole milliseconds: a shorter wait would end at once, again and again.
+            // Stop when less than a millisecond is left. Timers count whole milliseconds, so a shorter wait would become a busy loop.
             if (page is not { IsEmpty: true } || left.TotalMilliseconds < 1)
             {
                 return page;

@@ -15,5 +15,5 @@ public sealed record ReadChart : ILedgerQuestion<ChartView>
 
 /// <summary>A ledger's chart of accounts.</summary>
 /// <param name="Chart">The chart of shard 0.</param>
-/// <param name="IsComplete">False while another shard has another one.</param>
+/// <param name="IsComplete">True if all shards have this chart; false while a change has not reached every shard.</param>
 public sealed record ChartView(Chart Chart, bool IsComplete);

@@ -1,8 +1,9 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Events from the chains. Within a shard none is lost, repeated or out of order. Across shards they are ordered by block time, as far as
-/// each shard has advanced. A position that a setback has lost, or that is from another store, is a <see cref="HistoryLostException"/>.
+/// Reads a page of a ledger's events. Within a shard no event is lost, repeated or out of order. Events of different shards are merged by
+/// block time, as far as each shard has advanced. The query throws a <see cref="HistoryLostException"/> if the cursor is from another
+/// store, or from history that was lost in a recovery.
 /// </summary>
 /// <param name="Filter">Which events.</param>
 /// <param name="From">
@@ -13,15 +14,15 @@ namespace Synod.Runtime;
 public sealed record ReadEvents(EventFilter Filter, IReadOnlyList<ulong>? From, int Limit, TimeSpan Wait = default)
     : ILedgerQuestion<EventPage>
 {
-    // Timers count whole milliseconds: a shorter wait would end at once, again and again.
+    // Timers count whole milliseconds, so a shorter wait would end at once and become a busy loop.
     private static readonly TimeSpan MinWait = TimeSpan.FromMilliseconds(1);
 
     /// <inheritdoc/>
     public string Kind => "read-events";
 
     /// <summary>
-    /// True to go on at the end of a shard that ends before <see cref="From"/>, instead of refusing. It is for positions that the ledger
-    /// keeps itself: a restore may keep more of the shard that stores them than of the others.
+    /// True to continue from the end of a shard's chain if <see cref="From"/> is beyond that end, instead of throwing. This is for cursors
+    /// that the ledger itself stores: a restore may recover more of the shard that stores the cursor than of the other shards.
     /// </summary>
     public bool MayMoveBack { get; init; }
 

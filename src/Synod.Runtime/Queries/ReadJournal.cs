@@ -1,8 +1,9 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// A page of all postings in a range of effective dates, the oldest date first. A transaction is read at its home, so it is in the journal
-/// with all transfers or with none. A page may have fewer than <paramref name="Limit"/>, or none, and more may follow.
+/// Reads a page of all postings in a range of effective dates, the oldest date first. Each transaction is read from the shard that decided
+/// it, so it appears with all its transfers or not at all. A page may have fewer than <paramref name="Limit"/> transactions, or none, even
+/// if more pages follow.
 /// </summary>
 /// <param name="After">The <see cref="JournalPage.Next"/> of the page before; null for the first.</param>
 /// <param name="Limit">At most this many transactions, 1 to 1,000.</param>
@@ -24,7 +25,7 @@ public sealed record ReadJournal(DateRange Dates, ChainPlace? After, int Limit, 
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(Limit);
         ledger.RequireOnePerShard(Heights?.Count);
 
-        // Not every kind of list can be sent to another silo.
+        // Copy the heights into an array, because not every list type can be serialized for another silo.
         return JournalPage.Merge(await ledger.AskEachAsync(this with { Heights = Heights?.ToArray() }, cancellationToken), Limit);
     }
 

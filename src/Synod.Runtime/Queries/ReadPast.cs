@@ -5,7 +5,7 @@ namespace Synod.Runtime;
 /// before a date. A future date is refused.
 /// </summary>
 /// <param name="Ids">The accounts.</param>
-/// <param name="Past">The date, and how much of the chains is included.</param>
+/// <param name="Past">The effective date, and how much of each shard's chain to include.</param>
 public sealed record ReadPast(IReadOnlyList<AccountId> Ids, Past Past)
     : ShardQuestion<IReadOnlyList<AccountView?>>, ILedgerQuestion<PastAccounts>
 {
@@ -15,12 +15,13 @@ public sealed record ReadPast(IReadOnlyList<AccountId> Ids, Past Past)
     /// <inheritdoc/>
     public override bool IsLong => true;
 
-    // First every shard's time must reach the date, so that later decisions are effective after it unless they are backdated.
+    // First waits until every shard's ledger time has reached the date. Transactions that are decided later are then effective after the
+    // date, unless they are backdated.
     async ValueTask<PastAccounts> ILedgerQuestion<PastAccounts>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         if (ledger.Info.Name == LedgerName.Directory)
         {
-            // The ledger that lists the others has no books.
+            // The ledger directory only lists the other ledgers, and has no accounts to read.
             throw new LedgerNotFoundException(ledger.Info.Name.Value);
         }
 
@@ -46,9 +47,9 @@ public sealed record ReadPast(IReadOnlyList<AccountId> Ids, Past Past)
     }
 
     /// <summary>
-    /// Determines how much of each chain counts now. On return, the accounts' shards have posted all legs that count, since those were
-    /// decided, and so prepared, before the holds were settled. Another process may have settled them, so the shards are confirmed once
-    /// more.
+    /// Fixes how much of each shard's chain the read includes, and makes the accounts' shards post every leg of an included transaction.
+    /// Such a leg was prepared before its decision, and so before this method resolves the prepared legs. Another process may have resolved
+    /// a leg already, so each shard confirms its leadership once more.
     /// </summary>
     private async Task<IReadOnlyList<ShardCut>> CutAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
@@ -93,7 +94,8 @@ public sealed record ReadPast(IReadOnlyList<AccountId> Ids, Past Past)
     }
 
     /// <summary>
-    /// Corrects an account's totals by a leg: subtracts one that was posted before the cut, or adds one that was posted after it.
+    /// Corrects an account's totals for a leg that is on the other side of the cut than its decision. A leg posted before position
+    /// <paramref name="size"/> is subtracted, because its decision is not included. A leg posted later is added.
     /// </summary>
     private static AccountView Correct(AccountView view, PostedLeg leg, ulong size)
     {

@@ -4,10 +4,10 @@ namespace Synod.Runtime;
 /// <param name="Id">The account.</param>
 /// <param name="Place">The <see cref="StatementPage.Next"/> of the page before; null for the first page.</param>
 /// <param name="Limit">At most this many lines, 1 to <see cref="MaxLimit"/>.</param>
-/// <param name="IsOldestFirst">True for the oldest entry first. Not with dates.</param>
+/// <param name="IsOldestFirst">True to list the oldest entry first. It cannot be combined with <paramref name="Dates"/>.</param>
 /// <param name="Dates">
 /// Only postings effective in this range, the newest date first. A line's totals then include all postings with earlier dates, and
-/// reservations have no line. Null for all entries, in the order of recording.
+/// pending transactions have no line. Null for all entries, in the order of recording.
 /// </param>
 /// <param name="Consistency">How current the answer must be.</param>
 /// <param name="Height">
@@ -48,7 +48,9 @@ public sealed record ReadStatement(
             : await shard.ReadStatementBeforeAsync(head, Place ?? head.Size, Limit, cancellationToken);
     }
 
-    /// <summary>Adds the references of transactions that other shards decided, since only the home stores a reference.</summary>
+    /// <summary>
+    /// Fetches the references for the lines of cross-shard transactions, since only the coordinator shard stores a reference.
+    /// </summary>
     private static async ValueTask<IReadOnlyList<StatementEntry>> WithReferencesAsync(
         IReadOnlyList<StatementEntry> lines, LedgerShards ledger, CancellationToken cancellationToken)
     {
@@ -67,7 +69,10 @@ public sealed record ReadStatement(
     }
 }
 
-/// <summary>The references of transactions that a shard has decided, as far as its process knows them; empty for others.</summary>
+/// <summary>
+/// Reads the references of transactions that a shard has decided, from its local state. A transaction that the shard does not know gets an
+/// empty reference.
+/// </summary>
 /// <param name="Ids">The transactions.</param>
 internal sealed record FindReferences(IReadOnlyList<TransactionId> Ids) : ShardQuestion<IReadOnlyList<Reference>>
 {

@@ -4,19 +4,21 @@ using System.Text;
 namespace Synod.Runtime;
 
 /// <summary>
-/// The sums of the posted totals of accounts. Each transaction counts on all shards or on none, so that the balances of all accounts come
-/// to zero. The sums are those of one instant during the call, except as of a time or on a read replica (docs/internals/cross-shard.md,
-/// "Sums"). A future date is refused, unless it belongs to a period.
+/// Adds up the posted totals of accounts across all shards. A shard posts its leg of a cross-shard transaction some time after the
+/// decision, so the shards' own sums need not balance. The query therefore adds up each shard, and then corrects the sums for such legs, so
+/// that each transaction counts on all shards or on none (docs/internals/cross-shard.md, "Sums"). The result reflects one instant during
+/// the call, except with <see cref="SumFilter.At"/> or on a read replica. A future date is refused, unless it belongs to a period
+/// (<see cref="SumFilter.EffectiveFrom"/>).
 /// </summary>
 /// <param name="Filter">Which accounts, and which of their postings.</param>
 /// <param name="Match">Only accounts that fit this <see cref="IdPattern"/>; null for all.</param>
 public sealed record SumAccounts(SumFilter Filter, string? Match = null)
     : ShardQuestion<ShardSums>, ILedgerQuestion<IReadOnlyList<AccountSum>>
 {
-    /// <summary>The most parts of an id that make a group: an id has no more.</summary>
+    /// <summary>The maximum value of <see cref="SumFilter.Parts"/>. No account id is long enough to have more parts.</summary>
     public const int MaxParts = AccountId.MaxLength;
 
-    /// <summary>The most sums of an answer over HTTP.</summary>
+    /// <summary>The maximum number of sums in an HTTP response.</summary>
     public const int MaxSums = 10_000;
 
     /// <summary>The most prefixes in <see cref="SumFilter.Under"/>.</summary>
@@ -31,7 +33,9 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
     /// <inheritdoc/>
     public override bool IsLong => true;
 
-    /// <summary>True for texts that can be <see cref="SumFilter.Under"/>.</summary>
+    /// <summary>
+    /// True if the texts are valid prefixes for <see cref="SumFilter.Under"/>, and there are at most <see cref="MaxUnder"/> of them.
+    /// </summary>
     public static bool AreBeginnings(IReadOnlyCollection<string?> texts) =>
         texts is { Count: <= MaxUnder } && texts.All(text => AccountId.TryParse(text, out _));
 
@@ -64,24 +68,28 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
             return AccountSum.Merge(all);
         }
 
-        // Every transaction that the sums count is decided, and so was prepared. Its legs that are not posted yet are held now.
+        // Every transaction in the sums is decided, so all its legs are posted or at least prepared. Post the prepared ones now, so that
+        // the search below finds them.
         await Task.WhenAll(shards.Select(shard => ResolveAsync(ledger, shard, cancellationToken)));
         var sizes = Array.ConvertAll(sums, shard => shard.Size);
         var legs = await Task.WhenAll(shards.Select(
             (shard, number) => shard.AskAsync(new FindCutLegs(sizes, before?[number]), cancellationToken).AsTask()));
         return AccountSum.Merge(all.Concat(legs.SelectMany(
-            (ofShard, number) => ofShard.Where(Counts).SelectMany(leg => Correct(leg, sizes[number], id => IsMeant(id, number))))));
+            (ofShard, number) => ofShard.Where(Counts).SelectMany(leg => Correct(leg, sizes[number], id => IsSummed(id, number))))));
 
         bool Counts(PostedLeg leg) => Filter.EffectiveBefore is not { } date || leg.EffectiveAt < date;
 
-        bool IsMeant(AccountId id, int shard) => ledger.ShardOf(id) == shards[shard]
+        bool IsSummed(AccountId id, int shard) => ledger.ShardOf(id) == shards[shard]
             && id.Value.StartsWith(Filter.Prefix, StringComparison.Ordinal) && pattern?.Fits(id.AsSpan()) != false;
     }
 
     internal override ValueTask<ShardSums> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>
         shard.Sums.SumAccountsAsync(Filter.Matching(Match), cancellationToken);
 
-    /// <returns>The sums of each shard, and the position from which its legs may need a correction; null for around the cut.</returns>
+    /// <returns>
+    /// The sums of each shard, and for each shard the position from which to search for legs that need a correction. <c>From</c> is null if
+    /// the blocks around the summed position must be searched instead.
+    /// </returns>
     private async Task<(ShardSums[] Sums, ulong[]? From)> SumShardsAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         if (ledger.Shards.Count == 1 || Filter.At is not null)
@@ -89,7 +97,7 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
             return (await ledger.AskEachAsync(this, cancellationToken), null);
         }
 
-        // A read replica can neither confirm nor pause the shards that it copies.
+        // A read replica cannot confirm leadership or pause writes, so it cannot add up the shards at one instant.
         if (ledger.Shards[0] is Shard { Role: CopyRole })
         {
             var before = Array.ConvertAll(await ledger.Across.HeadsAsync(cancellationToken), head => head.Entries);
@@ -100,7 +108,9 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
         return (sums, Array.ConvertAll(sums, shard => shard.Size));
     }
 
-    /// <exception cref="UnavailableException">Some shard has grown during every attempt, or does not answer.</exception>
+    /// <exception cref="UnavailableException">
+    /// Every attempt was spoiled by a new block on some shard, or a shard does not respond.
+    /// </exception>
     private async Task<ShardSums[]> SumAtOneInstantAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         var start = ledger.Time.GetTimestamp();
@@ -116,8 +126,11 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
         return sums;
     }
 
-    /// <summary>One attempt. If no shard grows between its two steps, all chains had these sizes when the first step ended.</summary>
-    /// <returns>The sums of each shard; null if one has grown.</returns>
+    /// <summary>
+    /// Makes one attempt to add up all shards at one instant. Step 1 reads every shard's size, and step 2 adds up each shard if its size is
+    /// unchanged. If no shard has grown, all chains had these sizes at the instant when step 1 ended.
+    /// </summary>
+    /// <returns>The sums of each shard; null if any shard has grown.</returns>
     private async Task<ShardSums[]?> TrySumAsync(LedgerShards ledger, TimeSpan pause, CancellationToken cancellationToken)
     {
         var sizes = await ledger.AskEachAsync(new MeasureShard(pause), cancellationToken);
@@ -127,22 +140,22 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
     }
 
     /// <summary>
-    /// The correction for a leg: added if its shard was summed before it posted the leg, subtracted if the home was summed before it
-    /// decided.
+    /// Returns the corrections of the sums for one leg. The leg is added if its shard was summed before posting it. It is subtracted if the
+    /// coordinator shard was summed before deciding it.
     /// </summary>
-    private IEnumerable<AccountSum> Correct(PostedLeg leg, ulong size, Func<AccountId, bool> isMeant)
+    private IEnumerable<AccountSum> Correct(PostedLeg leg, ulong size, Func<AccountId, bool> isSummed)
     {
         var counts = leg.Position >= size;
         for (var i = 0; i < leg.Transfers.Count; i++)
         {
             var (debit, credit, amount) = leg.Transfers[i];
             var change = counts ? (BigInteger)amount.Value : -(BigInteger)amount.Value;
-            if (isMeant(debit))
+            if (isSummed(debit))
             {
                 yield return Dated(new AccountSum(GroupOf(debit), leg.Assets[i], 0, change, 0));
             }
 
-            if (isMeant(credit))
+            if (isSummed(credit))
             {
                 yield return Dated(new AccountSum(GroupOf(credit), leg.Assets[i], 0, 0, change));
             }
@@ -154,7 +167,10 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
             leg.EffectiveAt < Filter.EffectiveFrom ? sum with { Opening = sum.Balance, Debits = 0, Credits = 0 } : sum;
     }
 
-    /// <summary>Posts all decided legs that a shard still holds. Open reservations are left alone: there may be many.</summary>
+    /// <summary>
+    /// Resolves a shard's prepared legs, so that the decided ones are posted. Legs of transactions that are still pending are skipped,
+    /// because there may be many.
+    /// </summary>
     private static async Task ResolveAsync(LedgerShards ledger, IShard shard, CancellationToken cancellationToken)
     {
         await shard.ConfirmAsync(cancellationToken);
@@ -171,15 +187,18 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
     }
 }
 
-/// <summary>Asks a shard for its size, which is step 1 of sums of one instant.</summary>
-/// <param name="Pause">The longest time for which the shard then begins no block; zero for no pause.</param>
+/// <summary>Asks a shard how many entries it has. This is step 1 of adding up all shards at one instant.</summary>
+/// <param name="Pause">For how long at most the shard then starts no new block, so that its size stays the same; zero for no pause.</param>
 internal sealed record MeasureShard(TimeSpan Pause) : ShardQuestion<ShardSize>
 {
     internal override ValueTask<ShardSize> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>
         shard.Sums.MeasureAsync(Pause, cancellationToken);
 }
 
-/// <summary>Asks a shard for its sums, which is step 2 of sums of one instant. The answer is null if the shard has grown.</summary>
+/// <summary>
+/// Asks a shard for its sums. This is step 2 of adding up all shards at one instant. The result is null if the shard has grown since step
+/// 1.
+/// </summary>
 /// <param name="Filter">Which accounts, and which of their postings.</param>
 /// <param name="Size">The shard's answer to step 1.</param>
 /// <param name="Match">Only accounts that fit this <see cref="IdPattern"/>; null for all.</param>
@@ -192,7 +211,7 @@ internal sealed record SumIfUnchanged(SumFilter Filter, ShardSize Size, string? 
         shard.Sums.SumIfUnchangedAsync(Filter.Matching(Match), Size, cancellationToken);
 }
 
-/// <summary>Selects the given transactions that are pending in a shard, their home, and have no posted part.</summary>
+/// <summary>Asks a coordinator shard which of the given transactions are still pending and have no capture.</summary>
 /// <param name="Ids">The transactions.</param>
 internal sealed record ListReserved(IReadOnlyList<TransactionId> Ids) : ShardQuestion<IReadOnlyList<TransactionId>>
 {

@@ -5,11 +5,11 @@ namespace Synod.Runtime;
 /// <see cref="ShardPositions"/> at which to read next.
 /// </summary>
 /// <param name="Filter">Which events.</param>
-/// <param name="Empty">The reader's last page, which had none.</param>
+/// <param name="Empty">The reader's last page, which had no events.</param>
 /// <param name="Wait">How long to wait at most. It may end earlier.</param>
 public sealed record AwaitEvents(EventFilter Filter, EventPage Empty, TimeSpan Wait) : ILedgerQuestion<IReadOnlyList<ulong>>
 {
-    /// <summary>The same kind as the read that this wait serves, since latency alerts exclude that kind.</summary>
+    /// <summary>The same kind as <see cref="ReadEvents"/>, so that latency alerts, which exclude that kind, ignore this wait too.</summary>
     public string Kind => "read-events";
 
     ValueTask<IReadOnlyList<ulong>> ILedgerQuestion<IReadOnlyList<ulong>>.AnswerAsync(
@@ -17,7 +17,10 @@ public sealed record AwaitEvents(EventFilter Filter, EventPage Empty, TimeSpan W
         ledger.Watch.WaitAsync(ledger, Filter, Empty, Wait, cancellationToken);
 }
 
-/// <summary>Waits for a shard's next block without reading it, unless it has the given one. False if there was none in time.</summary>
+/// <summary>
+/// Waits for a shard's next block without reading it, or returns at once if the shard already has the block at <paramref name="Height"/>.
+/// The result is false if no block came in time.
+/// </summary>
 /// <param name="Shard">The shard's number.</param>
 /// <param name="Height">The block that the caller lacks.</param>
 /// <param name="Wait">How long to wait at most. It may end earlier.</param>
