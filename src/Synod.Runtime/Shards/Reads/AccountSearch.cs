@@ -1,13 +1,14 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// One page of a search of a shard's accounts by text or metadata. <see cref="MetadataFilters"/> only rule accounts out: every match is
-/// read from its block, so erased metadata is never found.
+/// Searches a shard's accounts by text or metadata, for one page. Metadata is stored in blocks and is slow to read, so the Bloom filters in
+/// <see cref="MetadataFilters"/> first rule out accounts that cannot match. Every remaining account is checked against its block, so erased
+/// metadata is never found.
 /// </summary>
 /// <param name="filter">Which accounts.</param>
 /// <param name="pattern">Only accounts that fit it; null for all.</param>
 /// <param name="size">Only accounts that were opened before this position of the tree.</param>
-/// <param name="limits">Only accounts that it selects; null for all.</param>
+/// <param name="limits">Only accounts that pass this filter on the use of debit limits; null for all.</param>
 internal sealed class AccountSearch(
     ShardReads shard, AccountsById accounts, AccountFilter filter, IdPattern? pattern, ulong size, LimitFilter? limits)
 {
@@ -18,10 +19,13 @@ internal sealed class AccountSearch(
     private readonly TrigramFilter _text = TrigramFilter.Of([filter.Text]);
     private readonly TrigramFilter _pairs = TrigramFilter.Of(filter.Metadata);
 
-    // The part of the page's size that the matches so far have left.
+    // How many more bytes of matches fit on the page.
     private long _room = shard.PageRoom;
 
-    /// <summary>The matches after an id, among the next <see cref="ShardReads.MaxLookedAt"/> candidates at most.</summary>
+    /// <summary>
+    /// Returns the matching accounts whose ids follow <paramref name="after"/>. It reads the metadata of at most
+    /// <see cref="ShardReads.MaxLookedAt"/> accounts.
+    /// </summary>
     public async ValueTask<AccountList> ReadAsync(AccountId? after, int limit, CancellationToken cancellationToken)
     {
         var found = new List<ListedAccount>();
@@ -54,7 +58,8 @@ internal sealed class AccountSearch(
                 continue;
             }
 
-            // Reads as soon as the page may be full. The rounds double, since each may read the same blocks again.
+            // Read the collected candidates as soon as the likely ones could fill the page. The threshold doubles each time, because each
+            // round may read the same blocks again.
             likely++;
             if (likely == enough)
             {
@@ -73,7 +78,7 @@ internal sealed class AccountSearch(
         return new AccountList(found, _room <= 0 ? found[^1].Account.Id : next);
     }
 
-    // Null if the account can be ruled out without a read.
+    // Returns null if the account can be ruled out without reading its metadata from a block.
     private Candidate? CandidateAt(int place)
     {
         var account = shard.Read(state => state.AccountAt(place));
@@ -100,7 +105,7 @@ internal sealed class AccountSearch(
             : null;
     }
 
-    // Reads in the order of the chain, so that each block is read once, and answers in the order of the candidates.
+    // Reads the candidates' metadata in chain order, so that each block is read once, and returns the matches in the candidates' order.
     private async ValueTask<IEnumerable<ListedAccount>> MatchesAsync(List<Candidate> candidates, CancellationToken cancellationToken)
     {
         var matches = new SortedList<int, ListedAccount>();
@@ -122,7 +127,7 @@ internal sealed class AccountSearch(
         return matches.Values;
     }
 
-    // Drops the last match for as long as the page is full without it.
+    // Removes matches from the end for as long as the remaining ones still fill the page.
     private void DropBeyondPage(SortedList<int, ListedAccount> matches)
     {
         while (_room + PageSize.Of(matches.Values[^1]) <= 0)
@@ -132,14 +137,14 @@ internal sealed class AccountSearch(
         }
     }
 
-    // In the same upper case as the filters, so that a search finds the same with and without them.
+    // Upper-cases the value in the same way as TrigramFilter, so that a search gives the same result with and without Bloom filters.
     private bool HasText(KeyValuePair<string, string> pair) => pair.Value.ToUpperInvariant().Contains(_upperText, StringComparison.Ordinal);
 
     /// <summary>An account whose metadata has to be read.</summary>
-    /// <param name="Place">Its number in the order of opening.</param>
-    /// <param name="Position">The entry that has its newest metadata.</param>
-    /// <param name="IsTextInId">True if its id contains the text, or if there is no text.</param>
-    /// <param name="IsLikely">True if its id or its filter suggests a match.</param>
+    /// <param name="Place">The account's number, counted in the order in which the shard's accounts were opened.</param>
+    /// <param name="Position">The position of the entry that has the account's newest metadata.</param>
+    /// <param name="IsTextInId">True if the account's id contains the searched text, or if no text is searched for.</param>
+    /// <param name="IsLikely">True if the account's id or its Bloom filter suggests a match.</param>
     /// <param name="Limits">Its debit limits, if the list is filtered by them; otherwise null.</param>
     private readonly record struct Candidate(
         int Place, ulong Position, bool IsTextInId, bool IsLikely, IReadOnlyList<DebitLimitUsage>? Limits);

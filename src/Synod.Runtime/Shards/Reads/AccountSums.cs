@@ -3,20 +3,21 @@ using System.Diagnostics.CodeAnalysis;
 namespace Synod.Runtime;
 
 /// <summary>
-/// One shard's part of the sums over several shards (docs/internals/cross-shard.md, "Sums"). A sum of the past asks the index for each
-/// account, and is then cached. Memory stays small, regardless of the number of accounts and of concurrent callers.
+/// Adds up the accounts of one shard, for <see cref="SumAccounts"/> (docs/internals/cross-shard.md, "Sums"). Current sums come from the
+/// totals in memory. Past sums need an index lookup for each account, and are cached. Large sums run one at a time, so memory stays small
+/// regardless of the number of accounts and of concurrent callers.
 /// </summary>
 [SuppressMessage("Reliability", "CA1001", Justification = "As long as the shard lives; no wait handle of the semaphores is used.")]
 internal sealed class AccountSums(ShardReads shard, ILeadership leadership, ShardPauses pauses)
 {
-    // The index is asked for this many accounts at a time, some 200 bytes each. Larger questions run one at a time.
+    // The index is asked for this many accounts at a time, which take about 200 bytes each. Sums over more accounts run one at a time.
     private const int AccountsAtOnce = 4_096;
 
     private readonly SumCache _sumCache = new();
     private readonly SemaphoreSlim _copying = new(1);
     private readonly SemaphoreSlim _lookingUp = new(1);
 
-    /// <summary>Adds up accounts after one block.</summary>
+    /// <summary>Adds up the accounts that match the filter, all as of the same block.</summary>
     public async ValueTask<ShardSums> SumAccountsAsync(SumFilter filter, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
@@ -29,8 +30,10 @@ internal sealed class AccountSums(ShardReads shard, ILeadership leadership, Shar
         return await SumPastAsync(filter, moment: null, cancellationToken);
     }
 
-    /// <summary>Step 1 of sums of one instant: the shard's size after the blocks that are under way.</summary>
-    /// <param name="pause">The longest time for which the shard begins no block; zero for no pause.</param>
+    /// <summary>
+    /// Step 1 of adding up all shards at one instant: returns the shard's size, after the blocks in progress are committed.
+    /// </summary>
+    /// <param name="pause">For how long at most the shard starts no new block; zero for no pause.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     public async ValueTask<ShardSize> MeasureAsync(TimeSpan pause, CancellationToken cancellationToken)
     {
@@ -40,7 +43,10 @@ internal sealed class AccountSums(ShardReads shard, ILeadership leadership, Shar
         return new ShardSize(shard.Read(s => s.TreeSize), number);
     }
 
-    /// <summary>Step 2 of sums of one instant: ends the pause of step 1, and adds up accounts. Null if the shard has grown since.</summary>
+    /// <summary>
+    /// Step 2 of adding up all shards at one instant: ends the pause of step 1, and adds up the accounts. Returns null if the shard has
+    /// grown since step 1.
+    /// </summary>
     public async ValueTask<ShardSums?> SumIfUnchangedAsync(SumFilter filter, ShardSize size, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
@@ -48,9 +54,14 @@ internal sealed class AccountSums(ShardReads shard, ILeadership leadership, Shar
         return cut.Moment.Size == size.Entries ? await SumAsync(filter, cut, cancellationToken) : null;
     }
 
-    /// <summary>Selects the newest block, and adds up the totals in memory if the filter can use them.</summary>
-    /// <param name="filter">The question.</param>
-    /// <param name="expected">Totals are added up only at this size; null for any. Its pause ends as soon as they are copied.</param>
+    /// <summary>
+    /// Fixes the newest block as the point of the sum. If the filter can use the current totals in memory, also adds those up.
+    /// </summary>
+    /// <param name="filter">Which accounts and postings to add up.</param>
+    /// <param name="expected">
+    /// The result of step 1, or null if there was no such step. The totals are added up only if the shard still has this size. The pause of
+    /// step 1 ends as soon as the totals are copied.
+    /// </param>
     /// <param name="cancellationToken">Stops the wait for other readers.</param>
     private async ValueTask<Cut> CutAsync(SumFilter filter, ShardSize? expected, CancellationToken cancellationToken)
     {
@@ -102,8 +113,8 @@ internal sealed class AccountSums(ShardReads shard, ILeadership leadership, Shar
     }
 
     /// <summary>
-    /// The difference of the sums before a period's end and before its beginning, both after the same block. Each is kept by itself, so the
-    /// closing of a month serves as the opening of the next.
+    /// Computes a period's sums as the sums before its end minus the sums before its start, both as of the same block. The two are cached
+    /// separately, so the closing sums of one month also serve as the opening sums of the next.
     /// </summary>
     private async ValueTask<ShardSums> SumPeriodAsync(SumFilter filter, Timestamp from, Cut cut, CancellationToken cancellationToken)
     {
@@ -118,7 +129,8 @@ internal sealed class AccountSums(ShardReads shard, ILeadership leadership, Shar
             sum => sum with { Accounts = 0, Opening = sum.Balance, Debits = -sum.Debits, Credits = -sum.Credits });
         return closing with { Sums = AccountSum.Merge(closing.Sums.Concat(earlier)) };
 
-        // The totals in memory are enough if no posting is effective on or after the date. A leg can be dated after the newest block.
+        // The current totals can be used if no posting is effective on or after the date. The newest block's time alone does not show that,
+        // because a leg from another shard can have a later date.
         async ValueTask<ShardSums> BeforeAsync(Timestamp date)
         {
             if (newest is not null && moment.Time < date)
@@ -153,7 +165,8 @@ internal sealed class AccountSums(ShardReads shard, ILeadership leadership, Shar
 
         Moment Now() => moment ?? shard.Read(Moment.Of);
 
-        // Without the caller's token: if the caller times out, its retry finds the sum in the cache.
+        // Ignores the caller's token on purpose: if the caller times out, the lookup still finishes, and the retry finds the sum in the
+        // cache.
         async Task<ShardSums> LookUpInTurnAsync()
         {
             try
@@ -169,8 +182,9 @@ internal sealed class AccountSums(ShardReads shard, ILeadership leadership, Shar
     }
 
     /// <summary>
-    /// The cached answer, if it is still valid. A sum as of a past time of recording stays valid for ever. A sum as of an effective date
-    /// stays valid until a new posting is given a date before it; only newly opened accounts have to be added.
+    /// Returns the cached sums if they are still valid; otherwise null. Sums as of a past time of recording stay valid forever. Sums as of
+    /// an effective date stay valid until a new posting is backdated to before that date, but accounts that were opened since must be added
+    /// to them.
     /// </summary>
     private async ValueTask<ShardSums?> FindCachedAsync(SumFilter filter, Moment moment, CancellationToken cancellationToken)
     {
@@ -180,7 +194,7 @@ internal sealed class AccountSums(ShardReads shard, ILeadership leadership, Shar
             return kept?.Sums;
         }
 
-        // The kept sum may be of a later moment than this one.
+        // The cached sums may come from a later block than the requested one, and then cannot always be used.
         var (size, time, accounts) = moment;
         if (time < date || accounts.Count < kept.Accounts || await DatedBeforeAsync(date, size, cancellationToken) != kept.Dated)
         {
@@ -206,7 +220,8 @@ internal sealed class AccountSums(ShardReads shard, ILeadership leadership, Shar
 
     private async ValueTask<ShardSums> LookUpRecordedAsync(SumFilter filter, Timestamp time, CancellationToken cancellationToken)
     {
-        // Checked first: if the time is past, the block found below is the last one up to that time.
+        // Check this before looking up the block. If the time was already past, no later block can fall before it, so the sums can be
+        // cached.
         var isPast = shard.Read(s => time <= s.HeadTimestamp);
         var end = await shard.Index.BlockAtAsync(shard.Key, time, cancellationToken) is { } block ? ShardReads.EndOf(block) : 0;
         var accounts = shard.Read(s => s.AccountNames);
@@ -246,7 +261,7 @@ internal sealed class AccountSums(ShardReads shard, ILeadership leadership, Shar
     /// <summary>Adds up past totals of accounts, in chunks.</summary>
     /// <param name="filter">Which of the accounts.</param>
     /// <param name="accounts">The shard's accounts.</param>
-    /// <param name="count">How many of them there were.</param>
+    /// <param name="count">How many accounts existed at the point of the sum.</param>
     /// <param name="totalsOf">Finds the totals of some accounts.</param>
     private async ValueTask<IReadOnlyList<AccountSum>> AddUpAsync(
         SumFilter filter, AccountNames accounts, int count, Func<IReadOnlyList<AccountRef>, ValueTask<IReadOnlyList<Totals>>> totalsOf)
@@ -256,7 +271,7 @@ internal sealed class AccountSums(ShardReads shard, ILeadership leadership, Shar
             .Where(place => accounts.Fits(place, sums.Match));
         foreach (var places in meant.Chunk(AccountsAtOnce).TakeWhile(_ => !sums.IsTooMany))
         {
-            // The shard may have ended since.
+            // The shard may have stopped during this long loop.
             leadership.ThrowIfUnreadable();
             var totals = await totalsOf([.. places.Select(place => new AccountRef(accounts.IdAt(place), place))]);
             for (var i = 0; i < places.Length; i++)
@@ -271,19 +286,21 @@ internal sealed class AccountSums(ShardReads shard, ILeadership leadership, Shar
     private static AccountSumsBuilder NewSums(SumFilter filter) =>
         new(filter.Parts, filter.MostSums) { Under = filter.Under, Match = IdPattern.Of(filter.Match) };
 
-    /// <summary>How many postings are effective before a date and were recorded at another time.</summary>
+    /// <summary>
+    /// Counts the postings that are effective before a date and whose effective date differs from their time of recording.
+    /// </summary>
     private async ValueTask<UInt128> DatedBeforeAsync(Timestamp date, ulong size, CancellationToken cancellationToken)
     {
         var before = new DatedPlace(date, 0);
         return (await shard.Index.CorrectionsAsync(shard.Key, ShardReads.AllDated, before, size, limit: 0, cancellationToken)).Debits;
     }
 
-    /// <summary>The block after which a question is answered.</summary>
-    /// <param name="Moment">The shard after that block.</param>
-    /// <param name="Newest">The sums of all postings up to it; null if they were not added up.</param>
+    /// <summary>The block as of which a sum is computed.</summary>
+    /// <param name="Moment">The shard's size, time and accounts after that block.</param>
+    /// <param name="Newest">The sums of the totals in memory after that block; null if they were not computed.</param>
     private readonly record struct Cut(Moment Moment, ShardSums? Newest);
 
-    /// <summary>The shard after one of its blocks.</summary>
+    /// <summary>A shard's size, time and list of accounts after one of its blocks.</summary>
     /// <param name="Size">How many entries the tree has.</param>
     /// <param name="Time">The block's time.</param>
     private readonly record struct Moment(ulong Size, Timestamp Time, AccountNames Accounts)

@@ -1,14 +1,14 @@
 namespace Synod.Runtime;
 
-/// <summary>Waits until a shard's tree has more entries; false if it has not in time.</summary>
-/// <param name="Size">How many entries it has.</param>
+/// <summary>Waits until a shard has more than <paramref name="Size"/> entries. The result is false if the wait times out.</summary>
+/// <param name="Size">The number of entries that the caller already knows.</param>
 /// <param name="Wait">How long to wait.</param>
 internal sealed record AwaitGrowth(ulong Size, TimeSpan Wait) : ShardQuestion<bool>
 {
-    // A call to another silo times out if it takes much longer.
+    // A single wait is limited, because a call to another silo would time out if it took much longer.
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
-    /// <summary>As much of a wait as one question to a shard may take.</summary>
+    /// <summary>Limits a wait to the maximum that one query to a shard may take.</summary>
     public static TimeSpan Shorten(TimeSpan wait) => wait < MaxWait ? wait : MaxWait;
 
     internal override ValueTask<bool> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>

@@ -1,6 +1,6 @@
 namespace Synod.Runtime;
 
-/// <summary>A shard's chart of accounts; no older than the question.</summary>
+/// <summary>Reads a shard's chart of accounts, with strong consistency.</summary>
 internal sealed record FindChart : ShardQuestion<Chart>
 {
     internal override async ValueTask<Chart> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)

@@ -3,16 +3,17 @@ using System.Runtime.CompilerServices;
 namespace Synod.Runtime;
 
 /// <summary>
-/// The legs of a shard that a cut through all chains separates from their decisions: the leg is before the cut and the decision after it,
-/// or the reverse. Sums up to the cut must be corrected by them (docs/internals/cross-shard.md, "Sums").
+/// Finds the legs for which cross-shard sums must be corrected (docs/internals/cross-shard.md, "Sums"). The sums include each shard's chain
+/// up to some position, called the cut. This query returns the legs of one shard that were posted before the cut but decided after it, or
+/// the reverse.
 /// </summary>
-/// <param name="Sizes">The cut: how many entries of each shard count.</param>
-/// <param name="From">Only legs that were posted from this position on; null for legs that were posted around the cut.</param>
+/// <param name="Sizes">The cut: for each shard, how many of its entries the sums include.</param>
+/// <param name="From">Only legs that were posted at or after this position; null to search a fixed window of blocks around the cut.</param>
 /// <param name="Before">Only legs that were posted before this position; null for the end of the chain.</param>
 internal sealed record FindCutLegs(ulong[] Sizes, ulong? From = null, ulong? Before = null) : ShardQuestion<PostedLeg[]>
 {
-    // The search window around the cut. A leg is posted moments after its decision, in which time a shard makes fewer blocks and entries
-    // than these. Clock skew is smaller too.
+    // The size of the search window around the cut. A leg is posted moments after its decision, so the window is larger than what a shard
+    // writes in that time, or within the clock skew between shards.
     private const ulong BlocksBefore = 64;
     private const ulong BlocksAfter = 4_096;
     private const ulong EntriesAfter = 65_536;
@@ -57,7 +58,7 @@ internal sealed record FindCutLegs(ulong[] Sizes, ulong? From = null, ulong? Bef
     private static async IAsyncEnumerable<PostedLeg> LegsAsync(
         ChosenBlocks blocks, ulong first, ulong last, ulong end, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        // A leg is mostly prepared some blocks before it is posted.
+        // Remembers the prepared legs seen so far. A leg is usually prepared a few blocks before it is posted, so this saves most lookups.
         var held = new Dictionary<ulong, (int Home, ValueList<Asset> Assets)>();
         for (var height = first; height <= last && await blocks.AtAsync(height, cancellationToken) is { } block; height++)
         {

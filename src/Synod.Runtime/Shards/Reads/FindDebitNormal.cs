@@ -1,8 +1,14 @@
 namespace Synod.Runtime;
 
-/// <summary>Those of some accounts whose normal side is debit, or would be if the chart opened them. It reads only memory.</summary>
+/// <summary>
+/// Returns those of the given accounts whose normal side is debit. An account that does not exist yet counts if the chart of accounts would
+/// open it with that side. The query reads only memory.
+/// </summary>
 /// <param name="Ids">Accounts of the shard.</param>
-/// <param name="IfMissing">The consistency of the read if one does not exist. An existing account's side never changes.</param>
+/// <param name="IfMissing">
+/// The consistency to use if one of the accounts is not found locally. Otherwise a local read is enough, since an account's normal side
+/// never changes.
+/// </param>
 internal sealed record FindDebitNormal(IReadOnlyList<AccountId> Ids, ReadConsistency IfMissing) : ShardQuestion<IReadOnlyList<AccountId>>
 {
     internal override async ValueTask<IReadOnlyList<AccountId>> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)

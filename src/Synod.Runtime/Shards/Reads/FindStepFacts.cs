@@ -1,15 +1,18 @@
 namespace Synod.Runtime;
 
-/// <summary>The facts of one shard that postings across shards need before their first step.</summary>
-/// <param name="Transfers">The shard's legs: first those of the transactions that it decides, then the others.</param>
-/// <param name="Decided">How many of them it decides.</param>
+/// <summary>
+/// Reads what a batch of cross-shard transactions needs from one shard before it prepares any leg: the asset of each leg, and each
+/// transaction's last aborted attempt.
+/// </summary>
+/// <param name="Transfers">The shard's legs: first those of the transactions that it coordinates, then the others.</param>
+/// <param name="Decided">How many of the legs belong to transactions that this shard coordinates.</param>
 internal sealed record FindStepFacts(TransactionBatch Transfers, int Decided) : ShardQuestion<StepFacts>
 {
     public override bool IsSmall => Transfers.Count <= CallBatcher.Few;
 
     internal override async ValueTask<StepFacts> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {
-        // A read-only shard refuses now, before other shards hold money for a decision that it cannot write.
+        // A read-only shard refuses now, before other shards set money aside for a decision that this shard could not write.
         shard.ThrowIfUnavailable();
         var assets = shard.Read(AssetsIn);
         var ids = new TransactionId[Decided];
@@ -33,7 +36,9 @@ internal sealed record FindStepFacts(TransactionBatch Transfers, int Decided) : 
     }
 }
 
-/// <summary>A shard's facts about its legs, as far as its process knows them.</summary>
-/// <param name="Assets">For each leg, the asset of its accounts on the shard; the default value if one is missing, or they differ.</param>
-/// <param name="LastAborts">For each transaction that the shard decides, the last aborted attempt; 0 for none.</param>
+/// <summary>The result of <see cref="FindStepFacts"/>, read from the shard's local state.</summary>
+/// <param name="Assets">
+/// For each leg, the asset of its accounts on this shard; the default value if an account is missing, or if their assets differ.
+/// </param>
+/// <param name="LastAborts">For each transaction that this shard coordinates, the number of its last aborted attempt; 0 for none.</param>
 public sealed record StepFacts(IReadOnlyList<Asset> Assets, IReadOnlyList<int> LastAborts);

@@ -1,6 +1,6 @@
 namespace Synod.Runtime;
 
-/// <summary>Selects the accounts of a shard that have used at least a share of one of their debit limits.</summary>
+/// <summary>Selects the accounts of a shard that have used at least a given percentage of one of their debit limits.</summary>
 internal sealed class LimitFilter
 {
     private readonly ShardReads _shard;
@@ -12,7 +12,7 @@ internal sealed class LimitFilter
         _percent = percent;
     }
 
-    /// <summary>The filter for a share; null for none.</summary>
+    /// <summary>Creates the filter for a percentage; returns null if <paramref name="percent"/> is null.</summary>
     /// <exception cref="UnavailableException">This machine does not know the ledger's time zone.</exception>
     public static LimitFilter? Of(ShardReads shard, int? percent)
     {
@@ -24,7 +24,7 @@ internal sealed class LimitFilter
         return shard.Calendar is null ? throw LedgerCalendars.MissingForLimits() : new(shard, share);
     }
 
-    /// <summary>The limits of an account that the filter selects; null for any other.</summary>
+    /// <summary>Returns the account's debit limits with their use if the account passes the filter; otherwise null.</summary>
     public IReadOnlyList<DebitLimitUsage>? Select(AccountId id)
     {
         var usages = _shard.UsageOf(_shard.Read(state => state.LimitsOf(id)));

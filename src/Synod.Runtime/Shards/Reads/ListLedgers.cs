@@ -1,6 +1,9 @@
 namespace Synod.Runtime;
 
-/// <summary>Some of the directory's ledgers, by name. For a strong read, confirm the directory's leader first.</summary>
+/// <summary>
+/// Lists ledgers from the ledger directory, sorted by name. The query reads local state, so for a strong read the caller must first confirm
+/// the leadership of the directory's shard.
+/// </summary>
 /// <param name="Limit">At most this many.</param>
 /// <param name="After">Only names that come after this one; null for all.</param>
 /// <param name="Prefix">Only names that begin with this.</param>
@@ -11,10 +14,11 @@ public sealed record ListLedgers(
     int Limit, LedgerName? After = null, string Prefix = "", string Search = "", LedgerState[]? States = null, LedgerName[]? Among = null)
     : ShardQuestion<IReadOnlyList<LedgerInfo>>
 {
-    // Wakings need the directory's lock, so a search holds it only to copy this many names.
+    // Waking a sleeping ledger needs the lock on the directory's state, so a search copies only this many names each time it takes the
+    // lock.
     private const int NamesPerRead = 256;
 
-    /// <summary>The <see cref="States"/> that include deleted ledgers.</summary>
+    /// <summary>The value for <see cref="States"/> that selects all ledgers, including deleted ones.</summary>
     public static LedgerState[] AllStates => Enum.GetValues<LedgerState>();
 
     /// <inheritdoc/>
@@ -23,7 +27,7 @@ public sealed record ListLedgers(
     /// <summary>Asks for one ledger, in any state.</summary>
     public static ListLedgers Named(LedgerName name) => new(1, States: AllStates, Among: [name]);
 
-    /// <summary>Answers from the whole list, which is sorted by name.</summary>
+    /// <summary>Applies this query to a complete list of ledgers, which must be sorted by name.</summary>
     public IReadOnlyList<LedgerInfo> SelectFrom(IEnumerable<LedgerInfo> all) =>
         [.. all.Where(one => Fits(one.Name.Value) && Fits(one.State) && Among?.Contains(one.Name) != false).Take(Limit)];
 
@@ -53,12 +57,12 @@ public sealed record ListLedgers(
         {
             yield return names;
 
-            // The lowest text above that name.
+            // Continue with the smallest string that sorts after the last name.
             first = names[^1] + '\0';
         }
     }
 
-    // Most ledgers are open, so the others are found without a pass over all names.
+    // Most ledgers are open. A search that excludes open ledgers therefore uses the name lists of the other states, and not all names.
     private string[] NamesIn(ShardState state, string first)
     {
         var names = Fits(LedgerState.Open)

@@ -4,8 +4,9 @@ using System.Text;
 namespace Synod.Runtime;
 
 /// <summary>
-/// A <see cref="TrigramFilter"/> of the metadata of each account that a search has read, in memory. A filter is valid for the entry that it
-/// was made from, so writes need not update it. Any thread may use this class.
+/// An in-memory cache with a Bloom filter (<see cref="TrigramFilter"/>) for each account whose metadata a search has read. Each filter
+/// records the entry that it was built from and is ignored once the account has newer metadata, so writes need not update the cache. This
+/// class is thread-safe.
 /// </summary>
 internal sealed class MetadataFilters
 {
@@ -16,7 +17,7 @@ internal sealed class MetadataFilters
     // Guarded by _lock.
     private readonly Dictionary<int, Page> _pages = [];
 
-    /// <summary>An account's filter; null if it has none, or one of other metadata.</summary>
+    /// <summary>Returns an account's Bloom filter; null if none is cached, or if the cached one was built from another entry.</summary>
     /// <param name="place">The account's number in the order of opening.</param>
     /// <param name="position">The position in the tree of the entry that has its newest metadata.</param>
     public TrigramFilter? Find(int place, ulong position)
@@ -32,7 +33,7 @@ internal sealed class MetadataFilters
         }
     }
 
-    /// <summary>Replaces an account's filter by that of the metadata at a position.</summary>
+    /// <summary>Builds and caches an account's Bloom filter from the metadata of the entry at <paramref name="position"/>.</summary>
     public void Set(int place, ulong position, Metadata metadata)
     {
         var filter = TrigramFilter.Of(metadata);
@@ -55,15 +56,21 @@ internal sealed class MetadataFilters
 
     private sealed class Page
     {
-        /// <summary>0 for an account that was not read: a shard's first entry opens no account.</summary>
+        /// <summary>
+        /// For each account, the position of the entry that its filter was built from. 0 means no filter, which is unambiguous because a
+        /// shard's first entry never opens an account.
+        /// </summary>
         public ulong[] Positions { get; } = new ulong[PageSize];
 
-        /// <summary>Null until one of the accounts has metadata.</summary>
+        /// <summary>The accounts' Bloom filters. To save memory, this stays null until an account of the page has metadata.</summary>
         public TrigramFilter[]? Filters { get; set; }
     }
 }
 
-/// <summary>A Bloom filter of 512 bits over texts in upper case. Each three consecutive bytes of their UTF-8 set one bit.</summary>
+/// <summary>
+/// A Bloom filter of 512 bits for substring searches. Texts are upper-cased, and every sequence of three consecutive UTF-8 bytes sets one
+/// bit.
+/// </summary>
 [InlineArray(Words)]
 internal struct TrigramFilter
 {
@@ -71,7 +78,7 @@ internal struct TrigramFilter
 
     private ulong _word;
 
-    /// <summary>The filter of the values of metadata.</summary>
+    /// <summary>Builds the filter of the metadata's values. Keys are not included.</summary>
     public static TrigramFilter Of(Metadata metadata) => Of(metadata.Pairs.Select(pair => pair.Value));
 
     public static TrigramFilter Of(IEnumerable<string> texts)
@@ -93,7 +100,10 @@ internal struct TrigramFilter
         return filter;
     }
 
-    /// <summary>False if one of the other filter's texts is certainly not contained in a text of this one.</summary>
+    /// <summary>
+    /// Returns false if some text of <paramref name="other"/> is certainly not a substring of any text in this filter. True means that a
+    /// match is possible.
+    /// </summary>
     public readonly bool MayContain(in TrigramFilter other)
     {
         var missing = 0UL;

@@ -1,14 +1,18 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Finds the reference of the first transaction behind a capture or a refund: that of the order, also for the refund of a capture. All of
-/// them have the same home. An instance serves one request, and reads each original once.
+/// Finds the reference of the original transaction behind a capture or a refund. It follows the links to the very first transaction, so the
+/// refund of a capture gets the reference of the pending transaction. All these transactions are on the same shard. An instance serves one
+/// request, and caches each reference that it has read.
 /// </summary>
 internal sealed class OriginalReferences(ShardReads shard)
 {
     private readonly Dictionary<TransactionId, Reference> _earlier = [];
 
-    /// <summary>Reads ahead the parents of entries, and their parents: a refund of a capture has both.</summary>
+    /// <summary>
+    /// Prefetches the transactions that the entries capture or refund, and their parents too, since the refund of a capture is two steps
+    /// from its original.
+    /// </summary>
     public async ValueTask PrefetchAsync(IEnumerable<TransactionEntry?> entries, CancellationToken cancellationToken)
     {
         var parents = await shard.CreationsOfAsync(UnknownParentsOf(entries), cancellationToken);
@@ -26,7 +30,10 @@ internal sealed class OriginalReferences(ShardReads shard)
             [.. children.Select(child => child?.Parent).OfType<TransactionId>().Where(id => !_earlier.ContainsKey(id)).Distinct()];
     }
 
-    /// <summary>The references for the lines of a journal or a statement: each transaction's own, or a capture's original's.</summary>
+    /// <summary>
+    /// Returns the reference to show on each transaction's journal or statement lines: its own reference, or the original's for a capture
+    /// that has none.
+    /// </summary>
     public async ValueTask<Dictionary<TransactionId, Reference>> ForLinesAsync(
         IReadOnlyCollection<TransactionEntry> entries, CancellationToken cancellationToken)
     {
@@ -39,11 +46,13 @@ internal sealed class OriginalReferences(ShardReads shard)
 
         return references;
 
-        // A refund's lines keep its own reference, even an empty one, since programs may sum an order's lines by it.
+        // A refund does not inherit a reference, even if its own is empty, because clients may add up the lines that share a reference.
         static bool Inherits(TransactionEntry entry) => entry.Reference == default && entry.Additions?.Capture is not null;
     }
 
-    /// <summary>The reference, which may be empty; null if the entry is neither a capture nor a refund.</summary>
+    /// <summary>
+    /// Returns the original transaction's reference, which may be empty; null if the entry is neither a capture nor a refund.
+    /// </summary>
     public async ValueTask<Reference?> OfAsync(TransactionEntry entry, CancellationToken cancellationToken)
     {
         if (entry.Parent is not { } parent)

@@ -1,8 +1,9 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Ends a page that has read blocks for a second, so that its caller gets a cursor instead of a timeout. A page first gets a number of
-/// blocks, so that it advances on the slowest store, and a page of 100 is full.
+/// Ends a page that has spent a second reading blocks, so that the caller gets a cursor instead of a timeout. A page may always read 128
+/// blocks, however long that takes. So paging advances even on the slowest store, and a page of 100 items from separate blocks is still
+/// full.
 /// </summary>
 internal sealed class PageBudget(TimeProvider time)
 {

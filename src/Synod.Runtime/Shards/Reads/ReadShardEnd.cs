@@ -1,6 +1,8 @@
 namespace Synod.Runtime;
 
-/// <summary>The origin and the encoded header of an ended shard's last block.</summary>
+/// <summary>
+/// Reads the log name (origin) and the encoded last block header of a shard that has ended because its ledger is being deleted.
+/// </summary>
 internal sealed record ReadShardEnd : ShardQuestion<(string Origin, byte[] Header)>
 {
     internal override async ValueTask<(string Origin, byte[] Header)> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)

@@ -3,14 +3,17 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Events of a shard in the order of its chain, as far as its process knows the chain. They are read from the chain, so a slow or lost
-/// reader costs the shard nothing. If the whole chain ends before <paramref name="From"/>, the answer's position is that end.
+/// Reads a shard's events in chain order, from the shard's local state. Events are read from the stored chain and not queued, so a slow or
+/// absent reader costs the shard nothing. If the chain ends before <paramref name="From"/>, the result has no events and points to the
+/// chain's end.
 /// </summary>
 /// <param name="Filter">Which events.</param>
 /// <param name="From">Only entries from this position of the tree on.</param>
 /// <param name="Limit">The maximum number of results.</param>
 /// <param name="MostLookedAt">The maximum number of entries to read.</param>
-/// <param name="Timeline">The timeline in which the reader knows the entry before <paramref name="From"/>.</param>
+/// <param name="Timeline">
+/// The timeline in which the reader read the entry before <paramref name="From"/>. It is used to detect lost history.
+/// </param>
 internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit, int MostLookedAt, Timeline Timeline = default)
     : ShardQuestion<ShardEvents>
 {
@@ -30,7 +33,8 @@ internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit
 
         if (isBeyond)
         {
-            // The chain may have grown since the check.
+            // The chain may have grown since the check. Keep the returned position below From, so that the caller still sees that its
+            // cursor was beyond the end.
             var kept = shard.PositionAfter(Math.Min(size, From - 1));
             return new ShardEvents([], kept.Entries, null) { Timeline = kept.Timeline };
         }
@@ -53,7 +57,8 @@ internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit
                 {
                     candidates.Add(found);
 
-                    // The size of an earlier transaction is not known yet, so a round reads only one prefetch of them.
+                    // An entry about an earlier transaction also loads that transaction, whose size is not known yet. Charge enough for it
+                    // that a round loads at most one prefetch batch of such transactions.
                     held += Footprint.Of(found.Entry) + (found.Transaction is null ? 0 : (room / ChosenBlocks.ReadAhead) + 1);
                 }
 
@@ -99,7 +104,7 @@ internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit
                 OriginalReference = creation.Parent is null ? null : await originals.OfAsync(creation, cancellationToken),
             },
 
-            // Each transfer of a leg has an account on this shard. Only the home has the metadata.
+            // Each transfer of a leg has an account on this shard, which gives its asset. Only the coordinator shard has the metadata.
             { Entry: HoldCommitted leg } => happened with
             {
                 Assets = new([.. leg.Transfers.Select(one => (shard.AssetOf(one.Debit) ?? shard.AssetOf(one.Credit))!.Value)]),
@@ -108,7 +113,8 @@ internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit
             _ => happened,
         };
 
-    // A void or an expiry has no amounts. It names the last capture, and each capture names the one before it.
+    // Computes the uncaptured amounts, which the entry of a void or an expiry does not store. That entry links to the last capture, and
+    // each capture links to the previous one.
     private static async ValueTask<TransferList> RestAsync(
         TransferList reserved, ulong? capture, ShardReads shard, CancellationToken cancellationToken)
     {
@@ -125,13 +131,13 @@ internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit
     private static async ValueTask<IEnumerable<LedgerEvent>> EventsOfAsync(
         List<EntryInBlock> entries, ShardReads shard, CancellationToken cancellationToken)
     {
-        // These entries do not repeat the details of their transaction's own entry.
+        // An entry that ends a pending transaction or changes metadata does not repeat the transaction's details, so look those up.
         TransactionId[] ids = [.. entries.Select(found => found.Transaction).OfType<TransactionId>()];
         var places = ids.Length == 0 ? null : await shard.PlacesOfAsync(ids, cancellationToken);
         await shard.Blocks.PrefetchAsync(places?.Values ?? [], cancellationToken);
         var events = new List<LedgerEvent>(entries.Count);
 
-        // In the order of the transactions' own entries, so that each of their blocks is read once.
+        // Process the entries in the order in which their transactions were created, so that each creating block is read once.
         foreach (var found in entries.OrderBy(found => found.Transaction is { } id ? places![id].Creation : found.Index))
         {
             var at = found.Block.Place(shard.Key.Number, found.Index);

@@ -3,7 +3,7 @@ namespace Synod.Runtime;
 /// <content>Accounts, now and as of a block or a time.</content>
 internal sealed partial class ShardReads
 {
-    /// <summary>The filters of the accounts whose metadata a search has read.</summary>
+    /// <summary>The cached Bloom filters that let a search of accounts skip metadata that cannot match.</summary>
     public MetadataFilters MetadataFilters { get; } = new();
 
     /// <summary>
@@ -52,7 +52,7 @@ internal sealed partial class ShardReads
         return versions;
     }
 
-    /// <summary>An account as it is now.</summary>
+    /// <summary>Builds the view of an account's current state, including its prepared legs, grants and debit limits.</summary>
     public async ValueTask<AccountView> ViewAsync(PresentAccount present, Seen seen, CancellationToken cancellationToken)
     {
         var limits = UsageOf(present.Limits);
@@ -64,8 +64,11 @@ internal sealed partial class ShardReads
         };
     }
 
-    /// <summary>An account's debit limits as they are now. That depends on the shard's time, since they reset without a block.</summary>
-    /// <exception cref="UnavailableException">They need the ledger's time zone, which this machine does not know.</exception>
+    /// <summary>
+    /// Returns how much of each debit limit is used now. The result depends on the shard's clock, because a limit resets when its period
+    /// ends, without a new block.
+    /// </summary>
+    /// <exception cref="UnavailableException">The limits need the ledger's time zone, which this machine does not know.</exception>
     public IReadOnlyList<DebitLimitUsage> UsageOf(AccountLimits? limits)
     {
         if (limits is null)
@@ -76,7 +79,7 @@ internal sealed partial class ShardReads
         return limits.At(_leadership.Role.ReadClock().Time, Calendar) ?? throw LedgerCalendars.MissingForLimits();
     }
 
-    /// <summary>An account, completed with its data from disk.</summary>
+    /// <summary>Builds the view of an account by reading its opening time and its metadata from their blocks.</summary>
     public async ValueTask<AccountView> ViewAsync(Account account, Seen seen, CancellationToken cancellationToken)
     {
         var block = await _blocks.OfEntryAsync(account.OpenedAt, cancellationToken);
@@ -96,7 +99,10 @@ internal sealed partial class ShardReads
         [.. accounts.SelectMany(account => new[] { account?.OpenedAt, account?.Change?.MetadataIndex }).OfType<ulong>()],
         cancellationToken);
 
-    /// <summary>The account with the terms that it had at a given size of the tree, found by following its changes backwards.</summary>
+    /// <summary>
+    /// Returns the account with the overdraft, status and metadata position that it had when the tree had <paramref name="size"/> entries.
+    /// It follows the account's changes backwards. The totals are not changed.
+    /// </summary>
     private async ValueTask<Account> AsItWasAsync(Account account, ulong size, CancellationToken cancellationToken)
     {
         if (account.Change is not { } newest || newest.Index < size)
@@ -131,7 +137,7 @@ internal sealed partial class ShardReads
     }
 }
 
-/// <summary>All that a state has of one account, to be read after the state has moved on.</summary>
+/// <summary>A snapshot of everything that a shard's state has about one account. It stays valid after the state has changed.</summary>
 internal sealed record PresentAccount(
     Account Account, int Place, IReadOnlyList<Hold> Holds, IReadOnlyList<Grant> Grants, AccountLimits? Limits)
 {

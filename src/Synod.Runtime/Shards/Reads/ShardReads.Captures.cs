@@ -2,10 +2,12 @@ using System.Runtime.CompilerServices;
 
 namespace Synod.Runtime;
 
-/// <content>The captures of a pending transaction, and its rest. Each capture names the one before it, so they need no index.</content>
+/// <content>
+/// The captures of a pending transaction, and the amounts that remain. Each capture links to the previous one, so captures need no index.
+/// </content>
 internal sealed partial class ShardReads
 {
-    /// <summary>The entries of a transaction's captures, newest first.</summary>
+    /// <summary>Returns the positions of a pending transaction's captures, newest first.</summary>
     /// <param name="pending">The transaction.</param>
     /// <param name="before">Only entries before this position.</param>
     /// <param name="size">The size of the tree that is read.</param>
@@ -18,7 +20,7 @@ internal sealed partial class ShardReads
             yield break;
         }
 
-        // A page's cursor is its last capture, so the next page does not begin with the newest again.
+        // If the cursor is itself a capture of this transaction, continue from it, instead of walking back from the newest capture again.
         var next = before < size && await EntryAtAsync(before, cancellationToken) is TransactionPosted { Additions.Capture: { } last }
             && last.Reservation == pending
                 ? last.Previous
@@ -33,7 +35,10 @@ internal sealed partial class ShardReads
         }
     }
 
-    /// <summary>The positions of a transaction's newest capture and of its newest refund; null for none.</summary>
+    /// <summary>
+    /// Returns two positions: that of a transaction's newest capture, and that of its newest refund, each null if there is none. The array
+    /// is empty if the entry at <paramref name="creation"/> is not a transaction.
+    /// </summary>
     public async ValueTask<ulong?[]> NewestChildrenAsync(ulong creation, CancellationToken cancellationToken)
     {
         if ((await _blocks.OfEntryAsync(creation, cancellationToken)).Entry(creation) is not TransactionEntry { Id: var id })
@@ -41,12 +46,12 @@ internal sealed partial class ShardReads
             return [];
         }
 
-        // Reads the state first and the index second, so that a reservation that ends between the two reads is not missed.
+        // Read the state first and the index second, so that a pending transaction that ends between the two reads is not missed.
         var capture = _chain.Read(s => s.TryGetPending(id, out var open) ? open.LastCapture : null);
         var place = await PlaceOfAsync(id, cancellationToken);
         if (place?.Resolution is { } end)
         {
-            // The last capture is itself the end of its reservation.
+            // If the entry that ended the pending transaction is a capture, it is the newest one. Otherwise it links to the newest.
             var entry = (await _blocks.OfEntryAsync(end, cancellationToken)).Entry(end);
             capture = entry is TransactionEntry ? end : entry.Additions?.Capture?.Previous;
         }
@@ -54,12 +59,16 @@ internal sealed partial class ShardReads
         return [capture, place?.ReversedBy];
     }
 
-    /// <summary>The amount that each transfer still reserved at a size of the tree, at which the transaction was pending.</summary>
+    /// <summary>
+    /// Returns the uncaptured amount of each transfer when the tree had <paramref name="size"/> entries. The transaction must have been
+    /// pending then.
+    /// </summary>
     private async ValueTask<ValueList<Amount>> RemainingAsync(TransactionEntry pending, ulong size, CancellationToken cancellationToken)
     {
         if (_chain.Read(s => s.TryGetPending(pending.Id, out var found) ? found : null) is { } open)
         {
-            // Adds back only the captures since that size, so the work does not grow with the older ones.
+            // The transaction is still pending. Start from what remains now and add back the later captures, so that the work does not grow
+            // with the number of older captures.
             Amount[] then = [.. open.Transfers.Select(transfer => transfer.Amount)];
             var next = open.LastCapture;
             while (next >= size)
@@ -72,7 +81,7 @@ internal sealed partial class ShardReads
             return new(then);
         }
 
-        // It has ended since.
+        // The transaction has ended since. Start from its original amounts, and subtract the captures up to that size.
         Amount[] rest = [.. pending.Transfers.Select(transfer => transfer.Amount)];
         await foreach (var capture in CapturesAsync(pending.Id, size, size, cancellationToken))
         {

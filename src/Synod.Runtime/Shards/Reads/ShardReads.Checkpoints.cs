@@ -1,12 +1,13 @@
 namespace Synod.Runtime;
 
-/// <content>Checkpoints: the stored ones, and the others signed on demand (<see cref="KeptCheckpoints"/>).</content>
+/// <content>Checkpoints. Only some are stored (<see cref="KeptCheckpoints"/>), and the others are signed on demand.</content>
 internal sealed partial class ShardReads
 {
-    // A read replica that is this close to the tip gets every checkpoint, so it has one for its newest block at all times.
+    // Each block that is within this many blocks of the newest is sent to a read replica with a checkpoint. So a replica that keeps up
+    // always has a checkpoint for its newest block.
     internal const ulong SignedForFollowers = 1_024;
 
-    // With a remote key each signature is a round trip.
+    // Checkpoints are signed concurrently, because with a remote key each signature is a network round trip.
     private const int SignaturesAtOnce = 16;
 
     /// <summary>The checkpoint of the newest block.</summary>
@@ -16,7 +17,10 @@ internal sealed partial class ShardReads
         return (await SignedNewestAsync(cancellationToken)).Checkpoint;
     }
 
-    /// <summary>The checkpoint of a block; that of a later one if it is not stored and this process lacks its key.</summary>
+    /// <summary>
+    /// Returns a block's checkpoint. If that is not stored and this process lacks the key to sign it, returns a later block's checkpoint
+    /// instead.
+    /// </summary>
     /// <exception cref="NotYetException">The shard has no such block.</exception>
     public async ValueTask<string> CheckpointAsync(ulong height, CancellationToken cancellationToken)
     {
@@ -25,11 +29,14 @@ internal sealed partial class ShardReads
             throw new NotYetException($"Shard {Key.Number} has no block {height}.");
         }
 
-        var signed = await SignAsync(row, cancellationToken) ?? await CoveringAsync(row, cancellationToken);
+        var signed = await SignAsync(row, cancellationToken) ?? await FindCoveringRowAsync(row, cancellationToken);
         return signed.Checkpoint;
     }
 
-    /// <summary>A read replica's page of the blocks from a height up to the newest. It ends with a signed block if it has one.</summary>
+    /// <summary>
+    /// Reads a page of blocks for a read replica, from height <paramref name="from"/> up to at most <paramref name="newest"/>. If any block
+    /// of the page has a checkpoint, the page ends with such a block.
+    /// </summary>
     public async ValueTask<List<SignedBlock>> ReadPageAsync(ulong from, ulong newest, CancellationToken cancellationToken)
     {
         var isOld = from < newest && newest - from >= SignedForFollowers;
@@ -57,15 +64,19 @@ internal sealed partial class ShardReads
         }
         catch (StoreException)
         {
-            // The key's vault is unreachable, or has disabled a former key. The stored checkpoints are enough for a read replica.
+            // The key vault is unreachable, or has disabled a former key. Ignore that: the stored checkpoints are enough for a read
+            // replica.
         }
 
         var lastSigned = page.FindLastIndex(block => block.Checkpoint.Length > 0);
         return lastSigned >= 0 ? page[..(lastSigned + 1)] : page;
     }
 
-    /// <summary>The signed row that proves a block's entries: its own if possible, or a later one.</summary>
-    private async ValueTask<BlockRow> ProvingAsync(BlockRow row, bool isOneOfMany, CancellationToken cancellationToken)
+    /// <summary>
+    /// Returns the index row of a block whose signed checkpoint proves the given block's entries: the block itself if possible, or else a
+    /// later one.
+    /// </summary>
+    private async ValueTask<BlockRow> FindProvingRowAsync(BlockRow row, bool isOneOfMany, CancellationToken cancellationToken)
     {
         try
         {
@@ -77,13 +88,16 @@ internal sealed partial class ShardReads
         }
         catch (StoreException e) when (e is not CorruptRecordException)
         {
-            // Receipts must not depend on the key's vault.
+            // Receipts must work while the key vault is down, so fall back to the checkpoint of a later block.
         }
 
-        return await CoveringAsync(row, cancellationToken);
+        return await FindCoveringRowAsync(row, cancellationToken);
     }
 
-    /// <summary>A row with its checkpoint; null if none is stored and this process lacks the key.</summary>
+    /// <summary>
+    /// Returns a block's index row with its checkpoint, and signs the checkpoint if none is stored. Returns null if that is needed and this
+    /// process lacks the key.
+    /// </summary>
     private async ValueTask<BlockRow?> SignAsync(BlockRow row, CancellationToken cancellationToken)
     {
         if (row.Checkpoint.Length > 0)
@@ -96,7 +110,7 @@ internal sealed partial class ShardReads
             return null;
         }
 
-        // The newest checkpoint needs no acceptor.
+        // The newest block's header is in memory, so signing it needs no read from the acceptors.
         var note = _chain.Read(s => s.HeadHash == row.Hash ? s.Head : null) is { } head
             ? await _chain.SignAsync(head, cancellationToken)
             : await _chain.SignAsync((await _blocks.WholeAsync(row, cancellationToken)).Bytes, cancellationToken);
@@ -104,10 +118,11 @@ internal sealed partial class ShardReads
     }
 
     /// <summary>
-    /// The next kept checkpoint of a block's key, or else the present key's first, or else the newest. A recovery with data loss is more
-    /// likely to lose a later one.
+    /// Finds a checkpoint that covers a block whose own checkpoint is not available. It tries the next stored checkpoint under the block's
+    /// signing key, then the first checkpoint of the current key, and then the newest checkpoint. Earlier checkpoints are preferred,
+    /// because a recovery with data loss is more likely to lose a later one.
     /// </summary>
-    private async ValueTask<BlockRow> CoveringAsync(BlockRow row, CancellationToken cancellationToken)
+    private async ValueTask<BlockRow> FindCoveringRowAsync(BlockRow row, CancellationToken cancellationToken)
     {
         var (signers, last) = _chain.Read(s => (s.Signers, s.Height));
         if (row.Height > last)
@@ -134,7 +149,8 @@ internal sealed partial class ShardReads
         await _chain.Index.BlockOfEntryAsync(Key, _chain.Read(s => s.Signers.Newest!.Position), cancellationToken)
             ?? throw new CorruptRecordException($"The index of {Key} lacks the block that names its key.");
 
-    // It may be unsigned in a read replica that is catching up, and in a consortium ledger: block 1, or that of a restored copy.
+    // Returns the newest block's row with its checkpoint, or throws if the block is unsigned. That happens in a read replica that is
+    // catching up, and in a consortium ledger for block 1 or for the newest block of a restored store.
     private async ValueTask<BlockRow> SignedNewestAsync(CancellationToken cancellationToken)
     {
         var row = await _chain.Index.BlockAsync(Key, _chain.Read(s => s.Height), cancellationToken)
@@ -154,7 +170,8 @@ internal sealed partial class ShardReads
             UnavailableReason.NoQuorum, $"This store has no signature of the members under block {row.Height} of {Key}, its newest one.");
     }
 
-    // The index may be ahead of the state, which then may not know the block's key.
+    // Returns the signer of a block's checkpoint; null if this process lacks the key. The index may be ahead of the state, and for such a
+    // block the key is not known yet.
     private ICheckpointSigner? KeyOf(BlockRow row)
     {
         var signer = _chain.Read(s => row.Height <= s.Height ? s.Signers.Of(EndOf(row)) : null);

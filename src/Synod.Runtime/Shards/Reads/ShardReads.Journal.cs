@@ -5,17 +5,18 @@ namespace Synod.Runtime;
 /// <content>The journal: the postings that this shard has decided, the oldest date first.</content>
 internal sealed partial class ShardReads
 {
-    // A page ends after the transaction that reaches this number: each transfer makes two lines, and both repeat the metadata.
+    // A page ends with the transaction that brings its transfers to this number. Transfers are limited because each becomes two journal
+    // lines, and both lines repeat the metadata.
     private const int MaxJournalTransfers = 2_000;
 
-    // The most postings with a date of their own that the index is asked for at a time.
+    // The maximum number of postings with an explicit effective date that are fetched from the index at a time.
     private const int JournalWindow = 1_024;
 
     /// <summary>A page of the journal.</summary>
-    /// <param name="dates">Only postings with such a date.</param>
+    /// <param name="dates">Only postings whose effective date is in this range.</param>
     /// <param name="after">Only postings after this place in the ledger's journal; null for the first page.</param>
     /// <param name="limit">The maximum number of transactions.</param>
-    /// <param name="height">The newest block that counts; null for now.</param>
+    /// <param name="height">The height of the newest block to include; null for all blocks.</param>
     /// <param name="cancellationToken">Stops the reading.</param>
     public async ValueTask<JournalPage> ReadJournalAsync(
         DateRange dates, ChainPlace? after, int limit, ulong? height, CancellationToken cancellationToken)
@@ -27,7 +28,7 @@ internal sealed partial class ShardReads
             RecordedFromAsync(from, dates.End, size, cancellationToken), CorrectedFromAsync(from, dates.End, size, cancellationToken),
             isOldestFirst: true, cancellationToken);
 
-        // All shards of a ledger share the limits of one request.
+        // The limits apply to the whole request, so each shard gets an equal part of them.
         var shards = _chain.Read(s => s.Shards);
         var postings = new List<Posting>();
         var lookedAt = 0;
@@ -58,7 +59,7 @@ internal sealed partial class ShardReads
         return new JournalPage(await DescribeAsync(postings, seen, size, cancellationToken), next, [seen.Height]);
     }
 
-    /// <summary>Adds the assets, references and metadata that reads of the transactions show.</summary>
+    /// <summary>Turns postings into journal entries by adding each transaction's assets, reference and metadata.</summary>
     private async ValueTask<List<JournalEntry>> DescribeAsync(
         List<Posting> postings, Seen seen, ulong size, CancellationToken cancellationToken)
     {
@@ -83,7 +84,10 @@ internal sealed partial class ShardReads
         return entries.ConvertAll(entry => entry with { Reference = references[entry.Id] });
     }
 
-    /// <summary>The entries that were recorded between two places in the order of dates, oldest first.</summary>
+    /// <summary>
+    /// Returns the entries whose time of recording is in a range, oldest first, each placed at that time. This finds the postings that have
+    /// no explicit effective date.
+    /// </summary>
     private async IAsyncEnumerable<DatedPlace> RecordedFromAsync(
         DatedPlace from, DatedPlace before, ulong size, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -95,8 +99,8 @@ internal sealed partial class ShardReads
     }
 
     /// <summary>
-    /// The postings that were given a date between two places, oldest first. The index lists them only backwards, so they are read in
-    /// windows, each from its end.
+    /// Returns the postings that have an explicit effective date in a range, oldest first. The index lists them only newest first, so they
+    /// are fetched in windows, and each window is reversed.
     /// </summary>
     private async IAsyncEnumerable<DatedPlace> CorrectedFromAsync(
         DatedPlace from, DatedPlace before, ulong size, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -115,7 +119,10 @@ internal sealed partial class ShardReads
         }
     }
 
-    /// <summary>Finds by bisection a place after <paramref name="from"/> with no more than a window of dated postings before it.</summary>
+    /// <summary>
+    /// Finds the end of the next window by bisection: a place such that at most <see cref="JournalWindow"/> postings with an explicit
+    /// effective date lie between <paramref name="from"/> and that place.
+    /// </summary>
     private async ValueTask<DatedPlace> EndOfWindowAsync(
         DatedPlace from, DatedPlace before, ulong size, CancellationToken cancellationToken)
     {
@@ -145,7 +152,8 @@ internal sealed partial class ShardReads
 
         return PlaceAt(low);
 
-        // The index counts all blocks faster than those up to a size. Newer postings can only make the window smaller.
+        // Counts over the whole chain, which is faster than counting up to a size. Counting newer postings too can only make the window
+        // smaller.
         async ValueTask<UInt128> CountAsync(DatedPlace place) =>
             (await _chain.Index.CorrectionsAsync(Key, AllDated, place, ulong.MaxValue, limit: 0, cancellationToken)).Debits;
 
@@ -154,7 +162,9 @@ internal sealed partial class ShardReads
         DatedPlace PlaceAt(UInt128 number) => new(new Timestamp((long)(number / (size + 1))), (ulong)(number % (size + 1)));
     }
 
-    /// <summary>The first place in the order of dates that comes after a place in the journal.</summary>
+    /// <summary>
+    /// Converts a cursor of the ledger's journal, which may come from another shard, to the place where this shard continues.
+    /// </summary>
     private DatedPlace DatedAfter(ChainPlace place)
     {
         if (place.Shard == Key.Number)
@@ -168,7 +178,10 @@ internal sealed partial class ShardReads
 
     private readonly record struct Posting(ChainPlace Place, TransactionId Id, TransferList Transfers)
     {
-        /// <summary>The posting of an entry; null if it has another date, posts nothing, or is a leg of another home.</summary>
+        /// <summary>
+        /// Returns the posting that an entry makes at the place's date. Returns null if the entry is effective at another date, posts
+        /// nothing, or is a leg of a transaction that another shard decided.
+        /// </summary>
         public static Posting? At(ChainPlace place, Entry entry) => entry switch
         {
             _ when entry.EffectiveAt != place.Time => null,

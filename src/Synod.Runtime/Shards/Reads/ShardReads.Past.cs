@@ -2,13 +2,18 @@ using System.Runtime.CompilerServices;
 
 namespace Synod.Runtime;
 
-/// <content>Reads by effective date.</content>
+/// <content>
+/// Reads by effective date. Most postings are effective when they are recorded ("undated"). For a posting with another effective date
+/// ("dated"), the index stores a <see cref="Correction"/>, which moves its amounts to that date.
+/// </content>
 internal sealed partial class ShardReads
 {
-    // After this many dated entries in a row, the index is asked for the next undated one.
+    // A scan in the order of recording cannot use entries with an explicit effective date. After this many of them in a row, it skips the
+    // rest of them with the help of the index.
     public const int MaxPassed = 100;
 
-    // The index has one correction of this "account" for each posting that was given a date.
+    // A pseudo-account under which the index stores one correction for every posting with an explicit effective date. It is used to list
+    // and count those postings across all accounts.
     public static readonly AccountRef AllDated = new(default, Correction.OfNoAccount);
 
     /// <summary>
@@ -51,7 +56,10 @@ internal sealed partial class ShardReads
         return views;
     }
 
-    /// <summary>A page of the entries in a range of dates, before a given entry, the newest date first.</summary>
+    /// <summary>
+    /// Reads a page of an account's statement for a range of effective dates, the newest date first. The page continues after the entry at
+    /// position <paramref name="before"/>, if that is given.
+    /// </summary>
     public async ValueTask<StatementPage> ReadDatedStatementAsync(
         StatementHead head, DateRange dates, ulong? before, int limit, CancellationToken cancellationToken)
     {
@@ -61,7 +69,7 @@ internal sealed partial class ShardReads
         var (totals, recorded, dated) = await BeforeAsync(head.Named, start, head.Size, limit + 1, cancellationToken);
         await _blocks.PrefetchAsync([.. dated.Select(posted => posted.At.Index)], cancellationToken);
 
-        // One more line shows whether there is a next page.
+        // Read one line more than the limit, to learn whether there is a next page.
         await using var recordedOnes = UndatedAsync(head.Named, recorded, limit + 1, cancellationToken)
             .GetAsyncEnumerator(cancellationToken);
         var hasRecorded = await recordedOnes.MoveNextAsync();
@@ -85,7 +93,7 @@ internal sealed partial class ShardReads
                     default, new Totals(posted.Debits, posted.Credits, Amount.Zero, Amount.Zero));
             }
 
-            // In the order of dates, the totals before an entry differ from those at its recording.
+            // The stored totals follow the order of recording, so recompute each line's totals in the order of effective dates.
             var earlier = Less(totals, line);
             entries.Add(line with { Before = earlier, After = totals });
             totals = earlier;
@@ -100,7 +108,7 @@ internal sealed partial class ShardReads
         return dates == default ? page : page with { Period = await PeriodAsync(head, dates, cancellationToken) };
     }
 
-    /// <summary>An account's posted totals before a place in the order of dates.</summary>
+    /// <summary>Returns an account's totals of the postings that come before a place in the order of effective dates.</summary>
     public async ValueTask<Totals> TotalsBeforeAsync(StatementHead head, DatedPlace before, CancellationToken cancellationToken) =>
         (await BeforeAsync(head.Named, before, head.Size, limit: 0, cancellationToken)).Totals;
 
@@ -112,12 +120,16 @@ internal sealed partial class ShardReads
     }
 
     /// <summary>
-    /// An account's totals before a place in the order of dates: the totals recorded by then, plus the corrections.
+    /// Computes an account's totals before a place in the order of effective dates. It takes the totals that were recorded by that time,
+    /// and corrects them for the postings with an explicit effective date.
     /// </summary>
     /// <param name="size">Only entries before this position in the tree count.</param>
-    /// <param name="limit">How many postings to list whose date is not that of their recording.</param>
+    /// <param name="limit">The maximum number of postings with an explicit effective date to return.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <returns>The totals, the position in the tree before which undated entries count, and the dated postings.</returns>
+    /// <returns>
+    /// The totals; the position in the tree before which entries were recorded by that time; and the newest postings with an explicit
+    /// effective date before the place.
+    /// </returns>
     private async ValueTask<(Totals Totals, ulong Recorded, IReadOnlyList<Correction> Dated)> BeforeAsync(
         AccountRef account, DatedPlace place, ulong size, int limit, CancellationToken cancellationToken)
     {
@@ -128,7 +140,8 @@ internal sealed partial class ShardReads
     }
 
     /// <summary>
-    /// The position in the tree that separates the entries recorded before a place in the order of dates from later ones.
+    /// Converts a place in the order of effective dates to a position in the tree: the number of entries that were recorded before it, and
+    /// at most <paramref name="size"/>.
     /// </summary>
     public async ValueTask<ulong> RecordedBeforeAsync(DatedPlace place, ulong size, CancellationToken cancellationToken)
     {
@@ -141,7 +154,9 @@ internal sealed partial class ShardReads
         return Math.Min(size, end);
     }
 
-    /// <summary>The lines of postings that are effective at their recording, newest first.</summary>
+    /// <summary>
+    /// Returns an account's statement lines for the postings whose effective date is their time of recording, newest first.
+    /// </summary>
     private async IAsyncEnumerable<StatementEntry> UndatedAsync(
         AccountRef account, ulong before, int atOnce, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -174,8 +189,8 @@ internal sealed partial class ShardReads
     }
 
     /// <summary>
-    /// Skips backwards over the dated entries that directly precede a position, and returns the new position. Imports consist mostly of
-    /// such entries.
+    /// Skips backwards over the run of entries with an explicit effective date that ends at <paramref name="end"/>, and returns the
+    /// position where the run starts. It uses bisection, because an import writes long runs of such entries.
     /// </summary>
     public async ValueTask<ulong> PassDatedAsync(ulong end, CancellationToken cancellationToken)
     {
@@ -203,7 +218,9 @@ internal sealed partial class ShardReads
             cancellationToken)).Debits;
     }
 
-    /// <summary>Merges two lists of places that have the same order.</summary>
+    /// <summary>
+    /// Merges two sorted sequences of places into one. Both must be sorted in the direction that <paramref name="isOldestFirst"/> gives.
+    /// </summary>
     public static async IAsyncEnumerable<DatedPlace> MergeAsync(
         IAsyncEnumerable<DatedPlace> one, IAsyncEnumerable<DatedPlace> other, bool isOldestFirst,
         [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -229,7 +246,8 @@ internal sealed partial class ShardReads
 
     private static DatedPlace PlaceOf(StatementEntry line) => new(line.Entry.EffectiveAt, line.Place.Index);
 
-    // Only postings have a date.
+    // Subtracts a line's posted amounts from the totals. Pending amounts are zero in the result, because only postings have an effective
+    // date.
     private static Totals Less(Totals totals, StatementEntry line) => new(
         new Amount(totals.DebitsPosted.Value - (line.After.DebitsPosted.Value - line.Before.DebitsPosted.Value)),
         new Amount(totals.CreditsPosted.Value - (line.After.CreditsPosted.Value - line.Before.CreditsPosted.Value)),

@@ -2,25 +2,31 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <content>Proofs: receipts of entries, and stated balances.</content>
+/// <content>Proofs: receipts of entries, and the entries that record balances.</content>
 internal sealed partial class ShardReads
 {
     /// <summary>The receipt of an entry, a tlog-proof.</summary>
-    /// <param name="isOneOfMany">True if it is not worth a request to a remote key: a later block's checkpoint proves it too.</param>
+    /// <param name="isOneOfMany">
+    /// True if the caller needs many receipts. The method then avoids a call to a remote signing key, and uses the checkpoint of a later
+    /// block instead.
+    /// </param>
     /// <param name="cancellationToken">Stops the reading.</param>
     public async ValueTask<string> ReceiptAsync(ulong entry, bool isOneOfMany, CancellationToken cancellationToken)
     {
         var block = await _blocks.OfEntryAsync(entry, cancellationToken);
 
-        // All parts of a file must have one origin, so entries of earlier timelines are proved in the present one. A consortium keeps
-        // its origin.
+        // All proofs in one file must name the same log (origin), and each timeline has its own. So an entry of an earlier timeline is
+        // proved against a checkpoint of the current timeline. A consortium ledger never changes its origin.
         var isEarlier = _chain.Read(s => s.Signers.Members is null && s.Signers.TimelineOf(entry + 1) != s.Signers.Newest!.Timeline);
         var row = isEarlier ? await FirstOfPresentKeyAsync(cancellationToken) : block.Row;
-        var signed = await ProvingAsync(row, isOneOfMany, cancellationToken);
+        var signed = await FindProvingRowAsync(row, isOneOfMany, cancellationToken);
         return await ReceiptAsync(block, entry, EndOf(signed), SignedNote.Parse(signed.Checkpoint), cancellationToken);
     }
 
-    /// <summary>The proof that the tree of one size continues that of a smaller one.</summary>
+    /// <summary>
+    /// Builds the Merkle consistency proof that the tree of <paramref name="size"/> entries extends the tree of <paramref name="oldSize"/>
+    /// entries.
+    /// </summary>
     public async ValueTask<IReadOnlyList<Hash256>> ProveGrowthAsync(ulong oldSize, ulong size, CancellationToken cancellationToken) =>
         ConsistencyProof.Build(oldSize, size, await TilesAsync(ConsistencyProof.TilesFor(oldSize, size), cancellationToken));
 
@@ -36,7 +42,7 @@ internal sealed partial class ShardReads
         return tile => tiles[tile];
     }
 
-    /// <summary>The entries before a position that state an account's balance, newest first.</summary>
+    /// <summary>Returns the entries that record an account's balance and lie before a position, newest first.</summary>
     public async ValueTask<List<StatementEntry>> StatedBalancesAsync(
         AccountId id, ulong before, int limit, CancellationToken cancellationToken)
     {
@@ -54,7 +60,9 @@ internal sealed partial class ShardReads
         return balances;
     }
 
-    /// <summary>The position of the newest entry that states an account's closed balance at a date; null for none.</summary>
+    /// <summary>
+    /// Returns the position of the newest entry that records an account's balance at a date with closed books; null for none.
+    /// </summary>
     public async ValueTask<ulong?> ClosedBalanceAsync(AccountId id, Timestamp before, CancellationToken cancellationToken)
     {
         var term = SearchTerm.OfClosedBalance(id, before);

@@ -6,7 +6,7 @@ namespace Synod.Runtime;
 internal sealed partial class ShardReads
 {
     /// <summary>The starting point for reading an account's statement; null if there is no such account.</summary>
-    /// <param name="height">The newest block that counts; null for now.</param>
+    /// <param name="height">The height of the newest block to include; null for all blocks.</param>
     /// <param name="cancellationToken">Stops the reading.</param>
     public async ValueTask<StatementHead?> FindStatementAsync(AccountId id, ulong? height, CancellationToken cancellationToken)
     {
@@ -22,7 +22,7 @@ internal sealed partial class ShardReads
         return head with { Seen = seen, Size = size };
     }
 
-    /// <summary>The newest entries before a position of the tree, newest first.</summary>
+    /// <summary>Reads a page of an account's statement, newest first, with the entries before a position of the tree.</summary>
     public async ValueTask<StatementPage> ReadStatementBeforeAsync(
         StatementHead head, ulong before, int limit, CancellationToken cancellationToken)
     {
@@ -34,7 +34,7 @@ internal sealed partial class ShardReads
         return head.Page(entries, lines.Count > entries.Count ? entries[^1].Place.Index : null);
     }
 
-    /// <summary>The oldest entries from a position of the tree on, oldest first.</summary>
+    /// <summary>Reads a page of an account's statement, oldest first, with the entries from a position of the tree on.</summary>
     public async ValueTask<StatementPage> ReadStatementFromAsync(
         StatementHead head, ulong from, int limit, CancellationToken cancellationToken)
     {
@@ -47,7 +47,9 @@ internal sealed partial class ShardReads
         return head.Page(entries, count > entries.Count ? lines[count - 1 - entries.Count].Index : null);
     }
 
-    /// <summary>An entry's effect on each of these accounts that has a statement line of it on this shard.</summary>
+    /// <summary>
+    /// Returns an entry's effect on the balances of the given accounts. Accounts that the entry did not change on this shard are left out.
+    /// </summary>
     public async ValueTask<ValueList<BalanceChange>> BalanceChangesAsync(
         ulong entry, IEnumerable<AccountId> accounts, CancellationToken cancellationToken)
     {
@@ -74,9 +76,11 @@ internal sealed partial class ShardReads
         return new(changes);
     }
 
-    /// <summary>The entries of an account's lines, until they fill a page.</summary>
-    /// <param name="lines">The lines, newest first, and if there is one, the line before them.</param>
-    /// <param name="wanted">The numbers of the wanted lines, in the order of the page.</param>
+    /// <summary>
+    /// Reads the entries for the wanted lines of an account's statement, and stops when the page has reached its size limit.
+    /// </summary>
+    /// <param name="lines">The statement lines from the index, newest first, followed by the next older line if there is one.</param>
+    /// <param name="wanted">The indexes into <paramref name="lines"/> of the lines to return, in the order of the page.</param>
     /// <param name="cancellationToken">Stops the reading.</param>
     private async ValueTask<List<StatementEntry>> EntriesOfAsync(
         AccountId account, IReadOnlyList<StatementLine> lines, IEnumerable<int> wanted, CancellationToken cancellationToken)
@@ -109,7 +113,10 @@ internal sealed partial class ShardReads
         }
     }
 
-    /// <summary>Adds the details of their transactions to an account's lines. Lines after a full page are dropped.</summary>
+    /// <summary>
+    /// Adds each transaction's reference and counterparties to an account's statement lines. Lines that no longer fit within the page's
+    /// size limit are dropped.
+    /// </summary>
     private async ValueTask<List<StatementEntry>> DescribeAsync(
         AccountId account, List<StatementEntry> entries, CancellationToken cancellationToken)
     {
@@ -127,7 +134,7 @@ internal sealed partial class ShardReads
         var size = 0L;
         foreach (var some in entries.Chunk(ChosenBlocks.ReadAhead))
         {
-            // The end of a reservation does not repeat its details.
+            // An entry that ends a pending transaction does not repeat its details, so read the entry that created the transaction.
             var creations = await CreationsOfAsync(
                 [.. some.Select(line => line.Entry).OfType<ResolutionEntry>().Select(end => end.Id)], cancellationToken);
             var references = await new OriginalReferences(this).ForLinesAsync(
@@ -169,7 +176,7 @@ internal sealed partial class ShardReads
     private async ValueTask<int> HomeOfAsync(HoldCommitted committed, CancellationToken cancellationToken) =>
         ((TransactionPrepared)(await _blocks.OfEntryAsync(committed.Position, cancellationToken)).Entry(committed.Position)).Home;
 
-    /// <summary>The entries that created transactions.</summary>
+    /// <summary>Reads the entry that created each of the given transactions. Unknown ids are left out.</summary>
     public async ValueTask<Dictionary<TransactionId, TransactionEntry>> CreationsOfAsync(
         IReadOnlyList<TransactionId> ids, CancellationToken cancellationToken)
     {
@@ -189,12 +196,12 @@ internal sealed partial class ShardReads
 }
 
 /// <summary>An account whose statement is read, as it was when the reading began.</summary>
-/// <param name="Named">The account as the index knows it.</param>
+/// <param name="Named">The account's id and number, by which the index finds it.</param>
 /// <param name="Seen">The newest block.</param>
 /// <param name="Size">How many entries the tree had.</param>
-/// <param name="Holds">The account's holds.</param>
+/// <param name="Holds">The account's prepared legs.</param>
 internal sealed record StatementHead(Account Account, AccountRef Named, Seen Seen, ulong Size, IReadOnlyList<Hold> Holds)
 {
-    /// <summary>A page with these lines.</summary>
+    /// <summary>Builds a page of this account's statement from the given lines.</summary>
     public StatementPage Page(IReadOnlyList<StatementEntry> lines, ulong? next) => new(Account, lines, next, Seen) { Holds = Holds };
 }

@@ -5,11 +5,17 @@ namespace Synod.Runtime;
 /// <content>Whether the history that a reader knows is still the shard's (docs/operate/timelines.md).</content>
 internal sealed partial class ShardReads
 {
-    /// <summary>The position after so many entries of the present history.</summary>
+    /// <summary>Returns the position after the given number of entries, with its timeline in the shard's current history.</summary>
     public ShardPosition PositionAfter(ulong entries) => new(entries, _chain.Read(state => state.Signers).TimelineOf(entries));
 
-    /// <summary>Null if a position is in this history; otherwise the last position that both histories have.</summary>
-    /// <remarks>Two histories with an entry of one timeline at one position are equal up to there, as with the terms of Raft.</remarks>
+    /// <summary>
+    /// Checks whether a reader's position is part of the shard's current history. Returns null if it is, and otherwise the last position
+    /// that the reader's history shares with the shard's.
+    /// </summary>
+    /// <remarks>
+    /// Timelines work like terms in Raft: if two histories have an entry of the same timeline at the same position, they are identical up
+    /// to that position.
+    /// </remarks>
     public ShardPosition? FindFork(ShardPosition known)
     {
         var (size, signers) = _chain.Read(state => (state.TreeSize, state.Signers));
@@ -28,7 +34,10 @@ internal sealed partial class ShardReads
         return PositionAfter(end < known.Entries ? end : 0);
     }
 
-    /// <summary>True if a reader's position is after the chain's end, even by a strong read. A read replica cannot know that.</summary>
+    /// <summary>
+    /// True if a reader's position is beyond the end of the chain, even after leadership is confirmed. Always false on a read replica,
+    /// which may simply be behind.
+    /// </summary>
     /// <param name="isAfter">True if the position is after the end of the given state.</param>
     /// <exception cref="UnavailableException">The shard cannot confirm its leadership now.</exception>
     public async ValueTask<bool> IsBeyondAsync(Func<ShardState, bool> isAfter, CancellationToken cancellationToken)
@@ -43,10 +52,10 @@ internal sealed partial class ShardReads
         return _chain.Read(isAfter);
     }
 
-    /// <summary>Throws if a timeline's log has ended without something that a reader asks for.</summary>
-    /// <param name="timeline">The log.</param>
-    /// <param name="isIn">True if a tree of the given size has it.</param>
-    /// <exception cref="HistoryLostException">It will never have it.</exception>
+    /// <summary>Throws if a timeline has ended and its log does not contain the data that a reader asks for.</summary>
+    /// <param name="timeline">The timeline whose log the reader is reading.</param>
+    /// <param name="isIn">Returns true if a tree of the given size contains the requested data.</param>
+    /// <exception cref="HistoryLostException">The timeline's log will never contain the requested data.</exception>
     public void RequireInLog(Timeline timeline, Func<ulong, bool> isIn)
     {
         _leadership.ThrowIfUnreadable();
@@ -62,7 +71,9 @@ internal sealed partial class ShardReads
     }
 }
 
-/// <summary>The timelines that a shard has begun, in order, each with this shard's number of kept entries only.</summary>
+/// <summary>
+/// Lists a shard's recoveries with data loss, oldest first. In each result, <see cref="Setback.KeptEntries"/> has only this shard's number.
+/// </summary>
 internal sealed record ListSetbacks : ShardQuestion<Setback[]>
 {
     internal override async ValueTask<Setback[]> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)

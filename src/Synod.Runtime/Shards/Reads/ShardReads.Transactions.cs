@@ -39,18 +39,22 @@ internal sealed partial class ShardReads
         return accounts;
     });
 
-    /// <summary>The asset of an account of this shard; null for any other, whatever the chart says of it.</summary>
+    /// <summary>
+    /// Returns the asset of an account that exists on this shard; otherwise null, even if the chart of accounts defines an asset for that
+    /// id.
+    /// </summary>
     public Asset? AssetOf(AccountId id) => _chain.Read(s => s.TryGetAccount(id, out var account) ? account.Asset : (Asset?)null);
 
-    /// <summary>A transaction's state after the newest block.</summary>
+    /// <summary>Builds the view of a transaction by reading its entries.</summary>
     /// <param name="place">Where its entries are.</param>
     /// <param name="seen">The newest block when the reading began.</param>
-    /// <param name="size">The size of the tree after it.</param>
+    /// <param name="size">How many entries the tree had after that block.</param>
     /// <param name="cancellationToken">Stops the reading.</param>
     public async ValueTask<TransactionView> ViewAsync(
         TransactionPlace place, Seen seen, ulong size, CancellationToken cancellationToken)
     {
-        // The index may have a newer block than this read has seen. If that block changed the transaction, the answer names it.
+        // The index may be ahead of the state that this read saw. If a newer block changed the transaction, report that block as the one
+        // that was read.
         var newest = Math.Max(Math.Max(place.Creation, place.Changed ?? 0), Math.Max(place.Resolution ?? 0, place.ReversedBy ?? 0));
         if (newest >= size)
         {
@@ -87,8 +91,11 @@ internal sealed partial class ShardReads
         };
     }
 
-    /// <summary>The accounts of a replaced reservation that its successor does not name; null unless the entry replaces it.</summary>
-    /// <param name="creation">The transaction's own entry.</param>
+    /// <summary>
+    /// If an entry voids a pending transaction in order to replace it, returns the accounts of the old transaction that the replacement
+    /// does not use. Returns null for any other entry.
+    /// </summary>
+    /// <param name="creation">The entry that created the transaction.</param>
     /// <param name="entry">An entry about that transaction.</param>
     /// <param name="index">The position of that entry.</param>
     /// <param name="cancellationToken">Stops the reading.</param>
@@ -100,12 +107,15 @@ internal sealed partial class ShardReads
             return null;
         }
 
-        // The successor is the next entry of the same block.
+        // The replacement is always the next entry, in the same block.
         var successor = (TransactionEntry)await EntryAtAsync(index + 1, cancellationToken);
         return new([.. BlockAnswers.IdsOf(creation.Transfers).Except(BlockAnswers.IdsOf(successor.Transfers))]);
     }
 
-    /// <summary>The places of a transaction's entries at a given size of the tree.</summary>
+    /// <summary>
+    /// Returns the positions of a transaction's entries as they were when the tree had <paramref name="size"/> entries. Later resolutions,
+    /// refunds and metadata updates are left out.
+    /// </summary>
     public async ValueTask<TransactionPlace> AsItWasAsync(TransactionPlace place, ulong size, CancellationToken cancellationToken)
     {
         var reversedBy = place.ReversedBy;
@@ -125,11 +135,15 @@ internal sealed partial class ShardReads
         return place with { Resolution = place.Resolution < size ? place.Resolution : null, ReversedBy = reversedBy, Changed = changed };
     }
 
-    /// <summary>The metadata that the newest of a transaction's entries gave it; null if that was erased.</summary>
+    /// <summary>
+    /// Reads a transaction's metadata from its last metadata update, or else from its creation; null if the metadata was erased.
+    /// </summary>
     public async ValueTask<Metadata?> MetadataOfAsync(TransactionPlace place, CancellationToken cancellationToken) =>
         (await _blocks.OfEntryAsync(place.Changed ?? place.Creation, cancellationToken)).MetadataOf(place.Changed ?? place.Creation);
 
-    /// <summary>The positions of the entries that gave a transaction its metadata, newest first: the last is its own.</summary>
+    /// <summary>
+    /// Returns the positions of a transaction's metadata updates, newest first, followed by the position of its creation.
+    /// </summary>
     public async ValueTask<IReadOnlyList<ulong>> VersionsOfAsync(TransactionPlace place, CancellationToken cancellationToken)
     {
         var index = place.Changed ?? place.Creation;
@@ -144,7 +158,8 @@ internal sealed partial class ShardReads
         return versions;
     }
 
-    // From the newest back: each names the one before it. A reserved refund that was voided or has expired undoes nothing.
+    // Collects a transaction's refunds by following the link from each to the previous one, and returns them oldest first. Pending refunds
+    // that were voided or have expired are left out.
     private async ValueTask<IReadOnlyList<TransactionId>> ReversalsAsync(ulong? newest, ulong size, CancellationToken cancellationToken)
     {
         if (newest is null)
@@ -165,8 +180,8 @@ internal sealed partial class ShardReads
     }
 
     /// <summary>
-    /// The asset of each transfer of a transaction. A part of a reservation has the reservation's assets, whose accounts may be on other
-    /// shards.
+    /// Returns the asset of each transfer of a transaction. For a capture with accounts on other shards, the assets are taken from the
+    /// pending transaction.
     /// </summary>
     public async ValueTask<ValueList<Asset>> AssetsOfAsync(TransactionEntry creation, CancellationToken cancellationToken)
     {
@@ -185,7 +200,7 @@ internal sealed partial class ShardReads
         return new ValueList<Asset>([.. here.Select(asset => asset.GetValueOrDefault())]);
     }
 
-    // The last entry of a block names the authors of the others.
+    // Returns an entry's author. The authors of all entries in a block are stored in the block's last entry.
     public async ValueTask<AuthorId> AuthorOfAsync(BlockRow row, ulong entry, CancellationToken cancellationToken)
     {
         var last = EndOf(row) - 1;

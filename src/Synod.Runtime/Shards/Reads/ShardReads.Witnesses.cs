@@ -6,7 +6,10 @@ namespace Synod.Runtime;
 /// <content>Checkpoints for witnesses, and receipts with their cosignatures.</content>
 internal sealed partial class ShardReads
 {
-    /// <summary>The shard's Ed25519 key for each signing key, the present one first. They leave room in a note for all witnesses.</summary>
+    /// <summary>
+    /// Returns the Ed25519 signers with which the shard signs checkpoints for witnesses: one for each signing key, the current one first.
+    /// Their number is limited, so that a signed checkpoint still has room for the cosignatures of all witnesses.
+    /// </summary>
     /// <exception cref="UnavailableException">This is a read replica, which lacks the signing keys.</exception>
     public IEnumerable<LogSigner> LogSigners()
     {
@@ -20,7 +23,7 @@ internal sealed partial class ShardReads
             .Select(seed => new LogSigner(origin, seed));
     }
 
-    /// <summary>Signs the newest checkpoint in the form that witnesses take.</summary>
+    /// <summary>Signs the newest checkpoint in the format that witnesses accept.</summary>
     /// <exception cref="StoreException">The key cannot sign now.</exception>
     public async ValueTask<SignedNote> SignForWitnessesAsync(CancellationToken cancellationToken)
     {
@@ -33,7 +36,9 @@ internal sealed partial class ShardReads
         return new SignedNote(text, [.. signed.Signatures, .. LogSigners().Select(log => log.Sign(text))]);
     }
 
-    /// <summary>The receipt of a chosen entry, with a quorum of cosignatures; null if the shard has no witnesses.</summary>
+    /// <summary>
+    /// Builds the receipt of a committed entry, with cosignatures from a quorum of witnesses; null if the shard has no witnesses.
+    /// </summary>
     /// <exception cref="UnavailableException">No quorum comes in time, or this is a read replica.</exception>
     public async ValueTask<string?> WitnessedReceiptAsync(ulong entry, CancellationToken cancellationToken)
     {

@@ -1,8 +1,9 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Answers a shard's reads concurrently with its loop, from the state between two blocks, the index and the acceptors' blocks. The index is
-/// written first, so it has every block of the state.
+/// Serves a shard's reads, concurrently with the loop that writes its blocks. A read combines three sources: the in-memory state between
+/// two blocks, the index, and the blocks stored on the acceptors. A block reaches the index before the state, so the index has every block
+/// that the state has, and may be ahead of it.
 /// </summary>
 internal sealed partial class ShardReads
 {
@@ -46,13 +47,13 @@ internal sealed partial class ShardReads
     /// <summary>The chain's blocks.</summary>
     public ChosenBlocks Blocks => _blocks;
 
-    /// <summary>This shard's part of the <see cref="PageSize"/> of a list of all shards.</summary>
+    /// <summary>How many bytes this shard may contribute to a page that is merged from all shards (see <see cref="PageSize"/>).</summary>
     public int PageRoom => PageSize.OfShard(_chain.Read(s => s.Shards));
 
-    /// <summary>Starts the time of a page.</summary>
+    /// <summary>Starts the time limit for reading one page.</summary>
     public PageBudget BeginPage() => new(_time);
 
-    /// <summary>Reads something of the state between two blocks.</summary>
+    /// <summary>Runs a function on the shard's state at a moment when no block is being applied, and returns its result.</summary>
     /// <exception cref="UnavailableException">The shard has run out of memory.</exception>
     public T Read<T>(Func<ShardState, T> read) => _chain.Read(read);
 
@@ -68,14 +69,17 @@ internal sealed partial class ShardReads
         IReadOnlyCollection<TransactionId> ids, CancellationToken cancellationToken) =>
         _chain.Index.FindTransactionsAsync(Key, ids, cancellationToken);
 
-    /// <summary>The last aborted attempt at each transaction; 0 for none.</summary>
+    /// <summary>Returns, for each cross-shard transaction, the number of its last aborted attempt; 0 for none.</summary>
     public async ValueTask<int[]> LastAbortsAsync(IReadOnlyList<TransactionId> ids, CancellationToken cancellationToken)
     {
         var aborts = await _earlier.LastAbortsAsync(ids, cancellationToken);
         return aborts.Count == 0 ? new int[ids.Count] : [.. ids.Select(id => aborts.GetValueOrDefault(id).Attempt)];
     }
 
-    /// <summary>Answers the commands of a decided block. The answer to a repeat is read from its earlier block.</summary>
+    /// <summary>
+    /// Delivers the results of a committed block's commands. For an idempotent retry, the result is read from the block that has the
+    /// original entry.
+    /// </summary>
     public ValueTask AnswerAsync(PendingBlock pending, CancellationToken cancellationToken) => pending.AnswerAsync(
         Key.Number, AccountsOf, async index =>
         {
@@ -83,10 +87,10 @@ internal sealed partial class ShardReads
             return new CommandResult.Done(block.Place(Key.Number, index), IsRepeat: true) { Leaf = block.Leaf(index) };
         });
 
-    /// <summary>The newest block of a state.</summary>
+    /// <summary>Returns the height and hash of the newest block in the given state.</summary>
     public Seen SeenIn(ShardState state) => new(Key.Number, state.Height, state.HeadHash);
 
-    /// <summary>Waits until the tree has more entries than <paramref name="size"/>; false if it has not in time.</summary>
+    /// <summary>Waits until the tree has more than <paramref name="size"/> entries. Returns false if the wait times out.</summary>
     public async ValueTask<bool> GrowthAsync(ulong size, TimeSpan wait, CancellationToken cancellationToken)
     {
         _leadership.ThrowIfUnreadable();
@@ -99,7 +103,7 @@ internal sealed partial class ShardReads
             return false;
         }
 
-        // The wait also ends with the shard, whose callers then ask its next leader.
+        // The wait also ends when the shard stops. Throw in that case, so that the caller asks the shard's next leader.
         _leadership.ThrowIfUnreadable();
         return true;
     }
@@ -120,8 +124,8 @@ internal sealed partial class ShardReads
     /// <inheritdoc cref="ILeadership.ThrowIfUnavailable"/>
     public void ThrowIfUnavailable() => _leadership.ThrowIfUnavailable();
 
-    /// <summary>The newest block that counts for a list, and how many entries the tree has after it.</summary>
-    /// <param name="height">Its height if the list began earlier; null for now.</param>
+    /// <summary>Returns the block as of which a page of a list is read, and the number of entries up to the end of that block.</summary>
+    /// <param name="height">The height that the list's first page used; null for the newest block.</param>
     /// <param name="cancellationToken">Stops the reading.</param>
     /// <exception cref="HistoryLostException">The chain has no block of that height.</exception>
     public async ValueTask<(Seen Seen, ulong Size)> ListedAsync(ulong? height, CancellationToken cancellationToken)
@@ -149,7 +153,9 @@ internal sealed partial class ShardReads
     /// <summary>The size of the tree after a block.</summary>
     public static ulong EndOf(BlockRow block) => block.FirstIndex + (ulong)block.EntryCount;
 
-    /// <summary>The height of an entry's block; that of the next block for a future entry.</summary>
+    /// <summary>
+    /// Returns the height of the block that contains an entry. For an entry that does not exist yet, returns the next block's height.
+    /// </summary>
     public async ValueTask<ulong> HeightOfAsync(ulong entry, CancellationToken cancellationToken) =>
         (await _chain.Index.BlockOfEntryAsync(Key, entry, cancellationToken))?.Height ?? _chain.Read(s => s.Height) + 1;
 }
@@ -157,7 +163,7 @@ internal sealed partial class ShardReads
 /// <summary>The interface between readers and a shard's leader: whether the shard answers, and whether its state is current.</summary>
 internal interface ILeadership
 {
-    /// <summary>How the shard gets its blocks.</summary>
+    /// <summary>The shard's role, which determines how it gets its blocks: for example as the leader, or as a read replica.</summary>
     IShardRole Role { get; }
 
     /// <summary>The store's signing keys.</summary>
@@ -171,18 +177,23 @@ internal interface ILeadership
     /// <exception cref="UnavailableException">The shard does not answer.</exception>
     void ThrowIfUnreadable();
 
-    /// <summary>Ensures that any later read is no older than this call.</summary>
+    /// <summary>Confirms leadership, so that any read after this call sees every block that was committed before the call.</summary>
     /// <exception cref="UnavailableException">Leadership cannot be confirmed now.</exception>
     ValueTask ConfirmAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// Ensures that the given height or time is past, so that no later block can fall at or before it. That must hold for every later
-    /// leader, regardless of its clock. So only the chain can guarantee it: a time is past once a block has that time or a later one.
+    /// Ensures that the given height or time is in the past, so that no future block can fall at or before it. This must also hold under
+    /// any later leader, whatever its clock says. So a time counts as past only once the chain has a block with that time or a later one.
     /// </summary>
     /// <exception cref="NotYetException">There is no such block, or the time is in the future.</exception>
     ValueTask ReachAsync(AsOf asOf, CancellationToken cancellationToken);
 
-    /// <summary>Names the next set of acceptors in the chain, if the plan of this revision or a later one is binding.</summary>
-    /// <returns>The last block that a set before this one has decided; 0 if there is none.</returns>
+    /// <summary>
+    /// Moves the shard to the next set of acceptors by recording that set in its chain, if the store's plan of acceptors is binding. The
+    /// plan is reloaded first if this process knows only a revision older than <paramref name="revision"/>.
+    /// </summary>
+    /// <returns>
+    /// The height and hash of the last block that a set of acceptors older than <paramref name="set"/> decided; height 0 if there is none.
+    /// </returns>
     ValueTask<(ulong Slot, Proofs.Hash256 Hash)> MoveAsync(int revision, int set, CancellationToken cancellationToken);
 }

@@ -1,8 +1,8 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// A cache of recent sums of the past. It holds at most 100 sums plus one for every 16 accounts of the shard, which is a tenth of the
-/// accounts' memory.
+/// Caches the results of recent queries for past sums, and evicts the least recently used. It holds at most 100 results. Together they have
+/// at most 100 sums plus one for every 16 accounts of the shard, which takes about a tenth of the accounts' own memory.
 /// </summary>
 internal sealed class SumCache
 {
@@ -15,7 +15,7 @@ internal sealed class SumCache
     private readonly List<(SumFilter Filter, CachedSum Sum)> _cached = [];
     private int _sums;
 
-    /// <summary>The cached sum; null for none.</summary>
+    /// <summary>Returns the cached result for a filter, and marks it as recently used; null if there is none.</summary>
     public CachedSum? Find(SumFilter filter)
     {
         lock (_lock)
@@ -31,8 +31,8 @@ internal sealed class SumCache
     }
 
     /// <summary>Caches a sum, replacing the previous one for its filter.</summary>
-    /// <param name="filter">The question.</param>
-    /// <param name="sum">The answer.</param>
+    /// <param name="filter">The filter that the sums were computed for.</param>
+    /// <param name="sum">The result to cache.</param>
     /// <param name="accounts">How many accounts the shard has.</param>
     public void Keep(SumFilter filter, CachedSum sum, int accounts)
     {
@@ -76,6 +76,9 @@ internal sealed class SumCache
 
 /// <summary>A cached sum of the past.</summary>
 /// <param name="Sums">The sum.</param>
-/// <param name="Accounts">How many accounts the shard had then.</param>
-/// <param name="Dated">How many postings were effective before the date and had been recorded at another time.</param>
+/// <param name="Accounts">How many accounts the shard had when the sums were computed.</param>
+/// <param name="Dated">
+/// How many postings with an explicit effective date were effective before the filter's date. If that count changes, the cached sums are
+/// stale.
+/// </param>
 internal sealed record CachedSum(ShardSums Sums, int Accounts, UInt128 Dated);

@@ -2,11 +2,12 @@ using System.Runtime.CompilerServices;
 
 namespace Synod.Runtime;
 
-/// <content>The candidates in the order of effective dates.</content>
+/// <content>Finds the candidates for a list of transactions that is sorted by effective date.</content>
 internal sealed partial class TransactionLists
 {
     /// <summary>
-    /// The entries that may have posted a transaction in the range of dates, each with the entry that created the transaction.
+    /// Returns the entries that may have posted a transaction in the range of dates, the newest date first. Each comes with the position of
+    /// the entry that created the transaction, or null if it posted none at that date.
     /// </summary>
     private async IAsyncEnumerable<(ChainPlace Place, ulong? Creation)> DatedCandidatesAsync(
         TransactionFilter filter, DateRange dates, ChainPlace? after, ulong size, int expected,
@@ -40,7 +41,7 @@ internal sealed partial class TransactionLists
                 yield break;
             }
 
-            // The entries recorded at that time include some with another effective date.
+            // Candidates found by their time of recording may have a different effective date. Such a candidate is no match at this place.
             var entry = (await shard.Blocks.OfEntryAsync(place.Index, cancellationToken)).Entry(place.Index);
             yield return (new ChainPlace(place.Time, shard.Key.Number, place.Index), entry switch
             {
@@ -52,7 +53,10 @@ internal sealed partial class TransactionLists
         }
     }
 
-    /// <summary>The transactions of the filter's search term, if they are few; null if there is none, or if they are many.</summary>
+    /// <summary>
+    /// A shortcut for a filter that selects few transactions by id, by original or by search term: reads them all, and sorts them by
+    /// effective date. Returns null if the filter has no such condition, or selects too many transactions.
+    /// </summary>
     private async ValueTask<IEnumerable<DatedPlace>?> FewByDateAsync(
         TransactionFilter filter, DatedPlace before, ulong size, CancellationToken cancellationToken)
     {
@@ -86,7 +90,7 @@ internal sealed partial class TransactionLists
         var ends = (await shard.PlacesOfAsync(reserved, cancellationToken)).Values.Select(place => place.Resolution).OfType<ulong>();
         await foreach (var end in shard.Blocks.ReadAheadAsync(ends.Where(end => end < size).Order(), end => end, cancellationToken))
         {
-            // The last part of a reservation ends it too, but is a transaction of its own.
+            // A final capture also ends a pending transaction, but it is a transaction of its own, so it is not added here.
             if ((await shard.Blocks.OfEntryAsync(end, cancellationToken)).Entry(end) is PendingPosted posted)
             {
                 places.Add(new DatedPlace(posted.EffectiveAt, end));
@@ -97,8 +101,8 @@ internal sealed partial class TransactionLists
     }
 
     /// <summary>
-    /// The places in the order of dates of all entries, or of an account's, newest first. Merges the entries in the order of recording with
-    /// the backdated ones.
+    /// Returns the places of all entries, or of one account's entries, the newest effective date first. It merges the entries in the order
+    /// of recording with the postings that have an explicit effective date.
     /// </summary>
     private IAsyncEnumerable<DatedPlace> ByDateAsync(
         AccountId? account, DatedPlace before, ulong size, int expected, CancellationToken cancellationToken) => ShardReads.MergeAsync(
@@ -157,7 +161,8 @@ internal sealed partial class TransactionLists
     }
 
     /// <summary>
-    /// Converts a place in a list to this shard's order of dates. Entries before the result come after the place in the list.
+    /// Converts a list's cursor, which may come from another shard, to a place in this shard's order of effective dates. The list is newest
+    /// first, so it continues with the entries before the returned place.
     /// </summary>
     private DatedPlace DatedBefore(ChainPlace place)
     {

@@ -1,11 +1,14 @@
 namespace Synod.Runtime;
 
-/// <content>The captures and refunds of transactions with a reference. Each names the one before it, so they need no index.</content>
+/// <content>
+/// Finds the captures and refunds of the transactions with a given reference. Each capture or refund links to the previous one, so they
+/// need no index.
+/// </content>
 internal sealed partial class TransactionLists
 {
     /// <summary>
-    /// The entries of the captures and refunds, and of their own refunds, newest first. Null if the filter does not ask for them, or if
-    /// there are so many that the list reads the chain page by page instead.
+    /// Returns the positions of the captures and refunds that descend from transactions with the filter's original reference, newest first.
+    /// Returns null if the filter has no such reference, or if there are so many that the list must scan the chain instead.
     /// </summary>
     private async ValueTask<IReadOnlyList<ulong>?> FewDescendantsAsync(
         TransactionFilter filter, ulong size, CancellationToken cancellationToken)
@@ -24,7 +27,7 @@ internal sealed partial class TransactionLists
 
         await shard.Blocks.PrefetchAsync([.. originals.Entries], cancellationToken);
 
-        // A refund may have the reference of its original: it is then both found by the term and a descendant.
+        // A refund may carry the same reference as its original, and is then reached twice. The set removes such duplicates.
         var parents = new Queue<ulong>(originals.Entries);
         var descendants = new HashSet<ulong>();
         while (parents.TryDequeue(out var parent))
@@ -49,7 +52,7 @@ internal sealed partial class TransactionLists
         return [.. descendants.Where(index => index < size).OrderDescending()];
     }
 
-    /// <summary>The entries of a transaction's captures, newest first; null if there are too many to sort.</summary>
+    /// <summary>Returns the positions of a transaction's captures, newest first; null if there are too many to sort.</summary>
     private async ValueTask<IReadOnlyList<ulong>?> FewCapturesAsync(TransactionId pending, ulong size, CancellationToken cancellationToken)
     {
         var captures = new List<ulong>();

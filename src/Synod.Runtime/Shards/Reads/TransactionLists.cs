@@ -2,22 +2,27 @@ using System.Runtime.CompilerServices;
 
 namespace Synod.Runtime;
 
-/// <summary>A shard's lists of transactions, newest first, in the order of recording or of effective dates.</summary>
+/// <summary>
+/// Lists a shard's transactions, newest first, by time of recording or by effective date. It takes candidates from the narrowest source
+/// that the filter allows, such as the index of search terms or an account's statement, and then checks each candidate against the whole
+/// filter.
+/// </summary>
 internal sealed partial class TransactionLists(ShardReads shard)
 {
     // How many places the index is asked for at a time.
     private const int PlacesAtOnce = 256;
 
-    // Up to this many transactions of a search term are read and sorted for each page. If there are more, the range of dates is scanned
-    // instead.
+    // A list by effective date reads and sorts all transactions of a search term for each page, if there are at most this many. If there
+    // are more, it scans the range of dates instead.
     private const int MaxSorted = 1_000;
 
-    // Reservations that ended after a list began are searched for in at most this many newer entries. Beyond that they are left out.
-    private const ulong MaxSince = 100_000;
+    // Later pages of a list of pending transactions must include those that have ended since the first page. They are found by scanning the
+    // newer entries. If there are more newer entries than this, the ended transactions are left out.
+    private const ulong MaxNewerEntries = 100_000;
 
     /// <summary>
-    /// Transactions that this shard has decided, newest first. A long search is cut short: the page then has fewer than
-    /// <paramref name="limit"/>, or none, and the next page continues.
+    /// Lists the transactions that this shard has decided, newest first. A long search is cut short. The page then has fewer than
+    /// <paramref name="limit"/> transactions, or none, and the next page continues the search.
     /// </summary>
     /// <param name="filter">Which transactions.</param>
     /// <param name="after">Only transactions after this place in the list; null to begin with the newest.</param>
@@ -85,7 +90,8 @@ internal sealed partial class TransactionLists(ShardReads shard)
         }
     }
 
-    // Looks up several transactions at once, while their blocks are still cached. Status and metadata are known only after that.
+    // Builds the views of several candidates at once, while their blocks are still cached. It then applies the conditions on status and
+    // metadata, which need the view.
     private async ValueTask<List<TransactionView>> ViewsAsync(
         List<TransactionEntry> fitting, TransactionFilter filter, (Seen Seen, ulong Size) listed, OriginalReferences originals,
         CancellationToken cancellationToken)
@@ -108,7 +114,8 @@ internal sealed partial class TransactionLists(ShardReads shard)
         return views;
     }
 
-    // Callers that name their transactions expect all of them on one page, however slow the store is.
+    // True if a page may stop at its time or search limit. Callers that ask by id or reference expect all results on one page, however slow
+    // the store is.
     private static bool MayEndEarly(TransactionFilter filter) =>
         filter.Ids is null && filter.Reference == default && filter.OriginalReference == default;
 
@@ -130,7 +137,8 @@ internal sealed partial class TransactionLists(ShardReads shard)
             return (WithPlacesAsync(shard.CapturesAsync(pending, end, size, cancellationToken), expected, cancellationToken), false);
         }
 
-        // The last candidate of a search that is cut is the entry at which it ends, whether that has the term or not.
+        // One page searches only a limited range of entries for a search term. The entry at the end of that range is added as a last
+        // candidate, even if it lacks the term, so that it becomes the cursor of the next page.
         var from = MayEndEarly(filter) && TermOf(filter) is not null ? end - Math.Min(end, shard.EntriesPerSearch) : 0;
         var entries = CandidatesAsync(filter, from, end, size, cancellationToken);
         if (from > 0)
@@ -156,7 +164,10 @@ internal sealed partial class TransactionLists(ShardReads shard)
         yield return last;
     }
 
-    /// <summary>The transaction that an entry created; null if it created none, or if that does not match the filter.</summary>
+    /// <summary>
+    /// Returns the transaction that the entry at a position created; null if it created none, or if the transaction does not match the
+    /// filter.
+    /// </summary>
     private async ValueTask<TransactionEntry?> FitsAsync(
         TransactionFilter filter, ulong entry, OriginalReferences originals, CancellationToken cancellationToken)
     {
@@ -195,8 +206,9 @@ internal sealed partial class TransactionLists(ShardReads shard)
     }
 
     /// <summary>
-    /// A superset of the entries that fit, newest first: from search terms, from the account's statement, or from the open reservations.
-    /// Only a filter that has none of these reads all entries.
+    /// Returns the positions of the entries that may match the filter, newest first. They come from the transactions that the filter names,
+    /// from a search term, from the account's statement, or from the pending transactions. Only a filter that allows none of these scans
+    /// all entries.
     /// </summary>
     private async IAsyncEnumerable<ulong> CandidatesAsync(
         TransactionFilter filter, ulong from, ulong before, ulong size, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -225,7 +237,7 @@ internal sealed partial class TransactionLists(ShardReads shard)
             }
             while (entries.Entries.Count == PlacesAtOnce);
 
-            // The index of an older program has no terms: its entries are read one by one.
+            // The part of the index that an older version wrote has no search terms, so those entries are scanned one by one below.
             before = Math.Min(before, entries.From);
         }
         else if (filter.Account is null && filter.Status == TransactionStatus.Pending
@@ -246,7 +258,10 @@ internal sealed partial class TransactionLists(ShardReads shard)
         }
     }
 
-    /// <summary>The entries of the transactions that the filter names by id or by their original, newest first; else null.</summary>
+    /// <summary>
+    /// Returns the positions of the transactions that the filter selects by id or by their original transaction, newest first. Returns null
+    /// if the filter has no such condition, or if an original has too many captures and refunds.
+    /// </summary>
     private async ValueTask<IReadOnlyList<ulong>?> FewNamedAsync(TransactionFilter filter, ulong size, CancellationToken cancellationToken)
     {
         if (filter is { Ids: null, PartOf: { } pending })
@@ -263,7 +278,10 @@ internal sealed partial class TransactionLists(ShardReads shard)
         return [.. places.Values.Select(place => place.Creation).Where(entry => entry < size).OrderDescending()];
     }
 
-    /// <summary>The entries of an account of this shard, or all, newest first.</summary>
+    /// <summary>
+    /// Returns the positions of the entries in an account's statement, newest first. Without an account, returns the positions of all
+    /// entries.
+    /// </summary>
     private async IAsyncEnumerable<ulong> EntriesAsync(
         AccountId? account, ulong before, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -294,18 +312,22 @@ internal sealed partial class TransactionLists(ShardReads shard)
     }
 
     /// <summary>
-    /// The search term for the filter; null if it has none, or if it names an account of this shard, whose statement is used instead.
+    /// Returns the search term by which the index finds the filter's transactions; null if there is none. An account of this shard is not
+    /// used as a term, because its statement lists its entries. An account of another shard is.
     /// </summary>
     private SearchTerm? TermOf(TransactionFilter filter) =>
         filter.Term ?? (filter.Account is { } account && !IsHere(account) ? SearchTerm.Of(account) : null);
 
     private bool IsHere(AccountId account) => shard.Read(s => s.Layout).ShardOf(account) == shard.Key.Number;
 
-    /// <summary>The reservations that were open when the tree had this many entries, maybe among others; null if they are many.</summary>
+    /// <summary>
+    /// Returns the ids of the transactions that were pending when the tree had <paramref name="size"/> entries, possibly with extra ones.
+    /// Returns null if too many transactions are pending.
+    /// </summary>
     private async ValueTask<IReadOnlyCollection<TransactionId>?> FewPendingAsync(ulong size, CancellationToken cancellationToken)
     {
         var (pending, now) = shard.Read(s => (s.PendingIds.Count <= ShardReads.MaxLookedAt ? s.PendingIds.ToHashSet() : null, s.TreeSize));
-        if (pending is null || now > size + MaxSince)
+        if (pending is null || now > size + MaxNewerEntries)
         {
             return pending;
         }
@@ -325,7 +347,8 @@ internal sealed partial class TransactionLists(ShardReads shard)
     private static TransactionId? EndedBy(Entry entry) => (entry as ResolutionEntry ?? (entry as TransactionPosted)?.ToResolution())?.Id;
 
     /// <summary>
-    /// Converts a place in a list to a position in this shard's tree. Entries before that position come after the place in the list.
+    /// Converts a list's cursor, which may come from another shard, to a position in this shard's tree. The list is newest first, so it
+    /// continues with the entries before the returned position.
     /// </summary>
     private async ValueTask<ulong> EndBeforeAsync(ChainPlace place, CancellationToken cancellationToken)
     {
@@ -334,7 +357,8 @@ internal sealed partial class TransactionLists(ShardReads shard)
             return place.Index;
         }
 
-        // Entries of the same time come after those of shards with smaller numbers.
+        // Entries with the same time are listed by shard number. So a shard with a higher number than the cursor's has yet to list its
+        // entries of that time.
         var time = shard.Key.Number > place.Shard ? place.Time : new Timestamp(place.Time.Microseconds - 1);
         return await shard.Index.BlockAtAsync(shard.Key, time, cancellationToken) is { } block ? ShardReads.EndOf(block) : 0;
     }

@@ -1,7 +1,10 @@
 namespace Synod.Runtime;
 
-/// <summary>Wakes a shard for its own work, and answers when it has recovered.</summary>
-/// <param name="SignerKey">A public key in Base64; empty for none. The answer is false if the shard does not change to that key.</param>
+/// <summary>Wakes a sleeping shard so that it does its background work, and completes once the shard has recovered its state.</summary>
+/// <param name="SignerKey">
+/// The public signing key that the shard should change to, in Base64; empty for none. The result is false if the shard has not changed to
+/// that key.
+/// </param>
 public sealed record VisitShard(string SignerKey = "") : ShardQuestion<bool>
 {
     /// <inheritdoc/>
@@ -9,7 +12,7 @@ public sealed record VisitShard(string SignerKey = "") : ShardQuestion<bool>
 
     internal override async ValueTask<bool> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {
-        // A confirmation wakes the loop, which looks for a new key.
+        // A strong read wakes the shard's loop, which then checks for a new signing key.
         await shard.ReadyAsync(IsSigned() ? ReadConsistency.Local : ReadConsistency.Strong, cancellationToken);
         return IsSigned();
 
