@@ -2,11 +2,16 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>Checks the acceptors that a store has now, and judges whether its ledgers would survive the loss of one more.</summary>
+/// <summary>
+/// Checks which of a store's current acceptors answer, and judges whether the ledgers would survive the loss of one more acceptor.
+/// </summary>
 /// <param name="store">The acceptors.</param>
-/// <param name="timeout">How long one may take.</param>
+/// <param name="timeout">How long one acceptor may take to answer.</param>
 /// <param name="time">The clock for the time-out.</param>
-/// <param name="whyDamaged">Says by its number why an acceptor that answers counts as lost; null if it does not.</param>
+/// <param name="whyDamaged">
+/// Given an acceptor's number, returns the damage that makes the acceptor count as lost even though it answers, or null if there is no such
+/// damage.
+/// </param>
 public sealed class AcceptorCheck(IStoreAcceptors store, TimeSpan timeout, TimeProvider time, Func<int, string?>? whyDamaged = null)
 {
     private volatile Checks? _checks;
@@ -26,11 +31,17 @@ public sealed class AcceptorCheck(IStoreAcceptors store, TimeSpan timeout, TimeP
         }
     }
 
-    /// <summary>Null if a majority of the newest set answers; otherwise why it does not.</summary>
+    /// <summary>
+    /// Returns null if a majority of the acceptors answers, and otherwise an exception that says why not. It checks the set that
+    /// <see cref="AcceptorPlan.Newest"/> names.
+    /// </summary>
     public ValueTask<UnavailableException?> FindProblemAsync(CancellationToken cancellationToken) =>
         Current.Newest.FindProblemAsync(cancellationToken);
 
-    /// <summary>Asks each acceptor of the plan.</summary>
+    /// <summary>
+    /// Probes every acceptor, including the new ones of a change in progress, and returns each one's problem and an overall verdict for
+    /// operators.
+    /// </summary>
     public async ValueTask<Copies> ReadAsync(CancellationToken cancellationToken)
     {
         var (plan, _, all) = Current;

@@ -5,10 +5,14 @@ namespace Synod.Runtime;
 /// <content>Sends one request to the acceptors, with a timeout for each.</content>
 public sealed partial class AcceptorSet
 {
-    /// <summary>How long a call waits for its next answer before it asks the acceptors that it has skipped.</summary>
+    /// <summary>
+    /// How long a call waits for the next response before it also sends the request to the failing acceptors that it skipped at first.
+    /// </summary>
     internal static readonly TimeSpan LateAfter = TimeSpan.FromSeconds(0.5);
 
-    /// <summary>Knows the acceptors that keep failing; null to skip none.</summary>
+    /// <summary>
+    /// The circuit breakers that tell which acceptors keep failing, so that calls can skip them; null if no acceptor is ever skipped.
+    /// </summary>
     internal AcceptorPresence? Presence { get; init; }
 
     private Call<T> AskAll<T>(
@@ -16,7 +20,10 @@ public sealed partial class AcceptorSet
         where T : class =>
         new([.. Enumerable.Range(0, Count).Select(position => AskOneAsync(position, ask, request, cancellationToken))]);
 
-    /// <summary>As <see cref="AskAll"/>, but while the others are a majority, skips absent acceptors with a request under way.</summary>
+    /// <summary>
+    /// Sends a request like <see cref="AskAll"/>, but spares the acceptors that keep failing, provided that the healthy ones form a
+    /// majority. A failing acceptor gets the request only as a probe, and is skipped while an earlier probe is still running.
+    /// </summary>
     private Call<T> AskPresent<T>(
         Func<IAcceptor, CancellationToken, ValueTask<T>> ask, CancellationToken cancellationToken, SlotRequest? request = null)
         where T : class
@@ -30,11 +37,15 @@ public sealed partial class AcceptorSet
 
         return absent == 0 || Count - int.PopCount(absent) < Quorum.Majority(Count)
             ? AskAll(ask, cancellationToken, request)
-            : AskAround(absent, ask, request, cancellationToken);
+            : AskSkippingAbsent(absent, ask, request, cancellationToken);
     }
 
-    /// <param name="absent">A bit for the position of each acceptor that is absent or lost.</param>
-    private Call<T> AskAround<T>(
+    /// <summary>
+    /// Sends a request to the healthy acceptors. A failing acceptor gets it as a probe if its circuit breaker allows one. Otherwise its
+    /// request is kept back, to be sent only if the healthy acceptors do not suffice.
+    /// </summary>
+    /// <param name="absent">A bit mask of the acceptors that keep failing or are lost, by their position in this set.</param>
+    private Call<T> AskSkippingAbsent<T>(
         int absent, Func<IAcceptor, CancellationToken, ValueTask<T>> ask, SlotRequest? request, CancellationToken cancellationToken)
         where T : class
     {
@@ -59,7 +70,8 @@ public sealed partial class AcceptorSet
 
         return call;
 
-        // A probe lasts beyond its timeout if the store ignores the token, so that no queue forms before a hanging disk.
+        // The probe counts as running until the store really returns, even after its timeout. This keeps further probes from queuing up
+        // behind a disk that hangs and ignores the cancellation token.
         async ValueTask<T> ProbeAsync(int number, IAcceptor acceptor, CancellationToken token)
         {
             try
@@ -73,7 +85,8 @@ public sealed partial class AcceptorSet
         }
     }
 
-    // Never throws: the phase may be decided without this task, and its exception would go unobserved.
+    // Returns a failure instead of throwing it. The caller may stop waiting once a majority has answered, and an exception would then go
+    // unobserved.
     private async Task<(int Position, T? Answer, Exception? Failure)> AskOneAsync<T>(
         int position, Func<IAcceptor, CancellationToken, ValueTask<T>> ask, SlotRequest? request, CancellationToken cancellationToken)
         where T : class
@@ -123,7 +136,10 @@ public sealed partial class AcceptorSet
         }
     }
 
-    /// <summary>Takes the next outcome. It first asks the skipped acceptors if another has failed or is late, or none is left.</summary>
+    /// <summary>
+    /// Waits for the next acceptor's response or failure. Before that, it sends the request to the skipped acceptors if a healthy acceptor
+    /// has failed or is late, or if all healthy acceptors have already responded.
+    /// </summary>
     private async ValueTask<(int Position, T? Answer)> NextAsync<T>(Call<T> call, List<Exception> failures)
         where T : class
     {
@@ -159,7 +175,9 @@ public sealed partial class AcceptorSet
         }
     }
 
-    /// <summary>The outcomes of one request that its caller has not taken yet.</summary>
+    /// <summary>
+    /// One request to several acceptors: the responses that the caller has not consumed yet, and the sends that were skipped.
+    /// </summary>
     private sealed class Call<T>(List<Task<(int Position, T? Answer, Exception? Failure)>> sent)
         where T : class
     {
@@ -167,7 +185,10 @@ public sealed partial class AcceptorSet
 
         public Func<Task<(int Position, T? Answer, Exception? Failure)>>[] Skipped { get; set; } = [];
 
-        /// <summary>A bit for the position of each acceptor that is waited for before the skipped ones are asked.</summary>
+        /// <summary>
+        /// A bit mask, by position, of the healthy acceptors whose responses are still awaited. Once it is 0, the skipped acceptors get the
+        /// request too.
+        /// </summary>
         public int Expected { get; set; }
 
         public int Count => sent.Count + Skipped.Length;

@@ -4,7 +4,8 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// The acceptors of a shard, asked all at once. A call returns as soon as a majority agrees, or can no longer agree.
+/// A set of Paxos acceptors for one shard. A request goes to all of them in parallel, and most calls return as soon as a majority agrees or
+/// can no longer agree.
 /// </summary>
 /// <param name="acceptors">The acceptors, in the order of their numbers; null for one whose store is lost.</param>
 /// <param name="timeout">How long one acceptor may take for one request.</param>
@@ -17,28 +18,36 @@ public sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, Tim
     /// <inheritdoc cref="ISlotStore.HasBoundedRanges"/>
     internal bool HasBoundedRanges => acceptors.All(acceptor => acceptor?.HasBoundedRanges != false);
 
-    /// <summary>The number of the set in its store.</summary>
+    /// <summary>The sequence number of this set among the store's sets of acceptors. It rises with each change of the acceptors.</summary>
     internal int Number { get; init; }
 
-    /// <summary>The number of each acceptor.</summary>
+    /// <summary>The store-wide number of each acceptor, in the order of their positions in this set.</summary>
     internal IReadOnlyList<int> Numbers { get; init; } = [.. Enumerable.Range(1, acceptors.Count)];
 
-    /// <summary>The acceptors to which a change copies this set's blocks; null without a change. They decide nothing here.</summary>
+    /// <summary>
+    /// The new acceptors that a change in progress is adding; null if there is no change. They receive copies of this set's blocks, but do
+    /// not count towards its majority.
+    /// </summary>
     internal AcceptorSet? Incoming { get; init; }
 
-    /// <summary>Reads the plan, and returns false if a change has retired this set; null if none can.</summary>
+    /// <summary>
+    /// Reloads the store's <see cref="AcceptorPlan"/>, and returns false if a completed change has replaced this set. Null if the set needs
+    /// no such check.
+    /// </summary>
     internal Func<CancellationToken, ValueTask<bool>>? IsInUse { get; init; }
 
     /// <summary>
-    /// True if one rejection preempts an attempt, for proposers that try again in a higher round. Otherwise one rejection and one silent
-    /// acceptor of three mean a timeout, and then no quorum.
+    /// True if a single rejection ends a Paxos attempt as preempted, which suits proposers that retry in a higher round. If false, the
+    /// attempt waits for the other acceptors: with one of three rejecting and one silent, it times out and fails for lack of a quorum.
     /// </summary>
     internal bool YieldsAtOnce { get; init; }
 
-    /// <summary>Counts the requests under way, including those that a majority has overtaken.</summary>
+    /// <summary>
+    /// Counts the requests in flight, including those that still run after a majority has answered and the call has returned.
+    /// </summary>
     internal WorkCount? Requests { get; init; }
 
-    /// <summary>Gets each vote that an acceptor confirms, including those that a majority has overtaken.</summary>
+    /// <summary>Records each vote that an acceptor confirms, even if the confirmation arrives after a majority has answered.</summary>
     internal VerifiedVotes? Verified { get; init; }
 
     /// <summary>
@@ -80,7 +89,10 @@ public sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, Tim
     public ValueTask<IReadOnlyList<SlotAnswer?>> AskEachAsync(SlotRequest request, CancellationToken cancellationToken) =>
         AskEachAsync(request, missing: [], cancellationToken);
 
-    /// <summary>Sends a request to every acceptor. It waits for those that were missing before only if a majority needs them.</summary>
+    /// <summary>
+    /// Sends a request to every acceptor and waits for their answers. The acceptors in <paramref name="missing"/> failed to answer earlier,
+    /// so they are waited for only if there is no majority without them.
+    /// </summary>
     /// <exception cref="NoQuorumException">No majority answered: the outcome is unknown.</exception>
     internal async ValueTask<IReadOnlyList<SlotAnswer?>> AskEachAsync(
         SlotRequest request, IEnumerable<int> missing, CancellationToken cancellationToken)
@@ -91,9 +103,15 @@ public sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, Tim
         bool IsMajority(ICollection<int> answered) => answered.Count >= Quorum.Majority(Count);
     }
 
-    /// <summary>Sends a request to every acceptor, and returns the answers by their numbers, however few.</summary>
-    /// <param name="awaited">The acceptors that are always waited for.</param>
-    /// <param name="areEnough">True if the acceptors that have answered make it needless to wait for the rest.</param>
+    /// <summary>
+    /// Sends a request to every acceptor, and returns the answers by acceptor number, together with the failures. It does not require a
+    /// majority.
+    /// </summary>
+    /// <param name="awaited">The numbers of the acceptors that are always waited for.</param>
+    /// <param name="areEnough">
+    /// Given the numbers of the acceptors that have answered, returns true if there is no need to wait for those outside
+    /// <paramref name="awaited"/>.
+    /// </param>
     internal async ValueTask<(Dictionary<int, SlotAnswer> Answers, List<Exception> Failures)> OfferAsync(
         SlotRequest request, IEnumerable<int> awaited, Func<ICollection<int>, bool> areEnough, CancellationToken cancellationToken)
     {
@@ -115,7 +133,10 @@ public sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, Tim
         return (answers, failures);
     }
 
-    /// <summary>Sends <see cref="IAcceptor.AcceptRangeAsync"/> to every acceptor, and returns how many votes all have cast.</summary>
+    /// <summary>
+    /// Sends <see cref="IAcceptor.AcceptRangeAsync"/> to every acceptor, and returns how many of the leading votes every acceptor has
+    /// stored. That is 0 if any acceptor fails.
+    /// </summary>
     internal async ValueTask<int> AcceptRangeAsync(Slot first, IReadOnlyList<Vote> votes, CancellationToken cancellationToken)
     {
         var count = votes.Count;
@@ -131,16 +152,23 @@ public sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, Tim
         return count;
     }
 
-    /// <summary>Sends a copy of a decided value to every acceptor, the incoming ones too. The proposer notes higher ballots.</summary>
-    /// <param name="missing">Gets the acceptors that do not answer. A series of calls waits for each of them only once.</param>
+    /// <summary>
+    /// Sends an accept request for an already decided value to every acceptor of this set, and to the <see cref="Incoming"/> ones. The
+    /// ballots of any rejections are reported to the proposer, so that its next attempt uses a higher one.
+    /// </summary>
+    /// <param name="missing">
+    /// The numbers of the acceptors that failed to answer earlier calls. This call adds its own silent acceptors, so that a series of calls
+    /// waits for each of them only once.
+    /// </param>
     /// <returns>The answers by the acceptors' numbers. At least a majority of this set answered.</returns>
-    /// <exception cref="RetiredSetException">No acceptor got the value.</exception>
+    /// <exception cref="RetiredSetException">A completed change has replaced this set. The value was sent to no acceptor.</exception>
     /// <exception cref="NoQuorumException">No majority answered: the outcome is unknown.</exception>
     internal async ValueTask<Dictionary<int, SlotAnswer>> AcceptEverywhereAsync(
         SlotProposer proposer, AcceptRequest request, ISet<int> missing, CancellationToken cancellationToken)
     {
-        // Once a change is over, erasures skip this set, so its value may have erased metadata. The plan is read after the promises:
-        // an erasure that begins later then outbids this ballot.
+        // Erasures skip a set once a change has replaced it, so a value from such a set could bring erased metadata back. We therefore
+        // check that the set is still in use, and do so after the promises: an erasure that begins later then uses a higher ballot than
+        // ours.
         var promises = await OfferToIncomingAsync(new PrepareRequest(request.Slot, request.Ballot), _ => true);
         if (IsInUse is not null && !await IsInUse(cancellationToken))
         {
@@ -167,7 +195,10 @@ public sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, Tim
             : (await Incoming.Only(isAsked).OfferAsync(sent, Incoming.Numbers.Except(missing), _ => true, cancellationToken)).Answers;
     }
 
-    /// <summary>Makes each acceptor destroy its replaced values, without a timeout.</summary>
+    /// <summary>
+    /// Makes each acceptor physically destroy the old values that later writes have replaced, such as blocks with erased metadata. There is
+    /// no timeout.
+    /// </summary>
     /// <returns>The numbers, from 1, of the acceptors that failed.</returns>
     public async ValueTask<IReadOnlyList<int>> DestroyReplacedAsync(CancellationToken cancellationToken)
     {
@@ -261,8 +292,9 @@ public sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, Tim
     }
 
     /// <summary>
-    /// Looks for the votes of consecutive slots that match a predicate, which also gets each slot's offset. Returns the leading matches of
-    /// the first acceptor that has any; empty if none has, for whatever reason.
+    /// Reads the votes of consecutive slots from any one acceptor. <paramref name="isWanted"/> gets each vote and its offset from
+    /// <paramref name="first"/>. The first acceptor whose answer begins with a wanted vote supplies the result, which ends before its first
+    /// unwanted vote. The result is empty if no acceptor has such a vote, or none answers.
     /// </summary>
     internal async ValueTask<Vote[]> FindVotesAsync(Slot first, int limit, Func<Vote, int, bool> isWanted)
     {
@@ -275,8 +307,8 @@ public sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, Tim
     }
 
     /// <summary>
-    /// Looks for parts of votes' values that match a predicate. Null if no acceptor has all of them, or if reading parts is no cheaper than
-    /// reading whole values.
+    /// Reads parts of stored values from any one acceptor whose parts satisfy <paramref name="areWanted"/>. Returns null if no acceptor has
+    /// all of them, or if reading parts is no cheaper than reading whole values.
     /// </summary>
     public ValueTask<IReadOnlyList<byte[]>?> FindPartsAsync(
         IReadOnlyList<ValueParts> parts, Func<IReadOnlyList<byte[]>, bool> areWanted, CancellationToken cancellationToken) =>
@@ -290,7 +322,7 @@ public sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, Tim
         return new NoQuorumException(failures) { IsOfRead = isOfRead, Damage = isDueToDamage ? damaged[0] : null };
     }
 
-    // The others count as lost.
+    // Returns the same set, but only the selected acceptors get requests. The others are treated as lost.
     private AcceptorSet Only(Func<int, bool> isAsked) =>
         new([.. acceptors.Select((acceptor, i) => isAsked(Numbers[i]) ? acceptor : null)], timeout, time)
         {

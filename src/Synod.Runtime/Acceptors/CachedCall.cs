@@ -4,19 +4,19 @@ namespace Synod.Runtime;
 /// Shares one query among many callers. Its answer is cached for a second, and no second query starts while one is running.
 /// </summary>
 /// <param name="ask">Runs the query.</param>
-/// <param name="time">The clock that measures the second.</param>
+/// <param name="time">The clock that measures the age of the cached answer.</param>
 public sealed class CachedCall<T>(Func<Task<T>> ask, TimeProvider time)
 {
     private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
 
-    // Both guarded by _lock: the last answer with its time, and when it was asked for.
+    // Both guarded by _lock. _last is the latest query, which yields its answer and its completion time. _start is when that query began.
     private Task<(T Value, long Time)>? _last;
     private long _start;
 
     /// <summary>Starts the query, unless one is running or its answer is cached.</summary>
-    /// <returns>The answer, and when it was asked for.</returns>
+    /// <returns>The answer, and the timestamp at which its query began.</returns>
     public (Task<T> Answer, long Start) Ask()
     {
         lock (_lock)
@@ -36,7 +36,7 @@ public sealed class CachedCall<T>(Func<Task<T>> ask, TimeProvider time)
 
     private async Task<(T Value, long Time)> AskAsync()
     {
-        // The query may do all of its work synchronously, and the caller holds the lock.
+        // Yield first: the caller holds the lock, and a query that runs synchronously would otherwise run under it.
         await Task.Yield();
         var value = await ask();
         return (value, time.GetTimestamp());

@@ -3,35 +3,41 @@ using System.Text.Json;
 
 namespace Synod.Runtime;
 
-/// <summary>Says that an erasure has missed an acceptor in one slot.</summary>
-/// <param name="Store">The store's id in hex. A restored store may find the table of another one.</param>
+/// <summary>A stored reminder that an erasure of metadata did not reach one acceptor in one slot, and must be repeated there.</summary>
+/// <param name="Store">
+/// The store's id in hex. After a restore, the table may still hold another store's records, which this id tells apart.
+/// </param>
 /// <param name="Ledger">The chain's ledger.</param>
-/// <param name="Shard">The chain's number.</param>
+/// <param name="Shard">The number of the shard within its ledger.</param>
 /// <param name="Slot">The slot's number.</param>
-/// <param name="Positions">The erased entries of the block; empty if the value is no block.</param>
+/// <param name="Positions">The positions of the erased entries in the block; empty if the slot's value is not a block.</param>
 /// <param name="Acceptor">The acceptor's number.</param>
 internal sealed record MissedErasure(string Store, string Ledger, int Shard, ulong Slot, int[] Positions, int Acceptor);
 
 /// <summary>
-/// The erasures that have missed an acceptor, in notes on a majority (docs/reference/formats.md, "Missed votes"). Too few answers are a
-/// <see cref="NoQuorumException"/>.
+/// Stores and lists the <see cref="MissedErasure"/> records, so that <see cref="ErasureRepair"/> can finish those erasures later. Each
+/// record is a <see cref="StoreNote"/> on a majority of the acceptors (docs/reference/formats.md, "Missed votes"). The methods throw
+/// <see cref="NoQuorumException"/> if too few acceptors answer.
 /// </summary>
-/// <remarks>Each note has a random name, so its deletion cannot hit the note of a later erasure in the same slot.</remarks>
+/// <remarks>Each record has a random name, so deleting it cannot remove the record of a later erasure in the same slot.</remarks>
 internal sealed class ErasureNotes(IStoreAcceptors store, TimeProvider time)
 {
     private const string Group = "erasure";
 
-    // A note must fit into one property of an Azure table.
+    // A record must fit into one property of an Azure table, so a longer list of positions is split over several records.
     private const int MaxPositions = 1_000;
 
     private readonly StoreAlarms _rows = new(store, Timeouts.Acceptor, time);
 
-    /// <summary>False for nodes, which keep no notes, and for a store that has only ever had one acceptor.</summary>
+    /// <summary>
+    /// True if this store records missed erasures. It is false on cluster nodes, which have no table for such records, and in a store that
+    /// has only ever had one acceptor.
+    /// </summary>
     public bool AreKept => store.KeepsAlarms && store.Plan.Highest > 1;
 
     private string StoreId => store.Store.ToString("x32", CultureInfo.InvariantCulture);
 
-    /// <summary>Notes that some acceptors may still have erased bytes in a slot.</summary>
+    /// <summary>Records that the acceptors in <paramref name="missing"/> may still hold erased bytes in a slot.</summary>
     public async Task AddAsync(
         ShardKey chain, ulong slot, IEnumerable<int> positions, IEnumerable<int> missing, IEntropy entropy, CancellationToken stop)
     {
@@ -47,7 +53,9 @@ internal sealed class ErasureNotes(IStoreAcceptors store, TimeProvider time)
         }
     }
 
-    /// <summary>All notes with their names. The erasure is null if the note is damaged, or is another store's.</summary>
+    /// <summary>
+    /// Reads all records of missed erasures, each with its name. The erasure is null if the record is damaged or belongs to another store.
+    /// </summary>
     public async Task<List<(string Name, MissedErasure? Erasure)>> ReadAsync(CancellationToken stop)
     {
         var notes = new List<(string Name, MissedErasure? Erasure)>();

@@ -3,31 +3,38 @@ using System.Text.Json;
 
 namespace Synod.Runtime;
 
-/// <summary>Says that an acceptor may lack votes of a sleeping ledger.</summary>
-/// <param name="Name">The name of the note.</param>
-/// <param name="Ledger">The ledger, which has one shard; null if the note is damaged, or is another store's.</param>
-/// <param name="Height">Its newest block when it fell asleep.</param>
+/// <summary>A stored reminder that some acceptor may lack votes of a sleeping ledger, so that repair must check that ledger.</summary>
+/// <param name="Name">The name under which the reminder is stored.</param>
+/// <param name="Ledger">The ledger, which has one shard; null if the reminder is damaged or belongs to another store.</param>
+/// <param name="Height">The height of the ledger's newest block when the ledger fell asleep.</param>
 internal sealed record GapNote(string Name, LedgerName? Ledger, ulong Height);
 
 /// <summary>
-/// The verified heights of chains and the possible gaps of sleeping ledgers, in notes on a majority (docs/reference/formats.md, "Missed
-/// votes"). Too few answers are a <see cref="NoQuorumException"/>.
+/// Stores the two kinds of record that the repair of missed votes needs (docs/reference/formats.md, "Missed votes"). A chain's <em>verified
+/// heights</em> say up to which slot each acceptor has every vote. A <see cref="GapNote"/> says that a sleeping ledger may have votes
+/// missing. Both are kept on a majority of the acceptors, and the methods throw <see cref="NoQuorumException"/> if too few answer.
 /// </summary>
 /// <remarks>
-/// They need no versions. A verified height stays true, so a late write only repeats work. A gap's name has its height, so its deletion
-/// cannot hit the gap of a later sleep.
+/// The records need no conditional writes. A verified height stays true, so a late write of an older height only causes repeated work. The
+/// name of a <see cref="GapNote"/> includes the ledger's height, so deleting it cannot remove the record from a later time that the ledger
+/// fell asleep.
 /// </remarks>
 internal sealed class GapNotes(IStoreAcceptors store, StoreAlarms rows)
 {
     private const string Gap = "gap";
 
-    /// <summary>The store's id in hex. A restored store may find the table of another one.</summary>
+    /// <summary>
+    /// The store's id in hex. Each record carries it, because after a restore the table may still hold another store's records.
+    /// </summary>
     public string StoreId => store.Store.ToString("x32", CultureInfo.InvariantCulture);
 
-    /// <summary>True if each acceptor has every vote up to a slot.</summary>
+    /// <summary>True if every current acceptor is known to have every vote up to the slot <paramref name="last"/>.</summary>
     public bool IsWhole(VerifiedVotes votes, ulong last) => store.Plan.Acceptors.All(place => votes.HeightOf(place.Number) >= last);
 
-    /// <summary>Stores what a leader knows of its votes. Its alarm may be deleted only after this has ended.</summary>
+    /// <summary>
+    /// Stores the verified heights of a ledger that is falling asleep, and a <see cref="GapNote"/> if an acceptor may lack votes. The
+    /// leader must not delete its <see cref="Alarm"/> before this has completed, or a crash could leave the missing votes unnoticed.
+    /// </summary>
     public async Task RecordBeforeSleepAsync(SleepingHead head, VerifiedVotes votes, CancellationToken cancellationToken)
     {
         if (store.Plan.Acceptors.Count == 1)
@@ -45,7 +52,7 @@ internal sealed class GapNotes(IStoreAcceptors store, StoreAlarms rows)
         await SaveAsync(chain, votes, head.Height, cancellationToken);
     }
 
-    /// <summary>Adds a chain's stored heights to its votes, unless they have them.</summary>
+    /// <summary>Loads a chain's stored verified heights into <paramref name="votes"/>, unless they are loaded already.</summary>
     public async Task LoadAsync(ShardKey chain, VerifiedVotes votes, CancellationToken cancellationToken)
     {
         if (!votes.IsLoaded)
@@ -54,7 +61,9 @@ internal sealed class GapNotes(IStoreAcceptors store, StoreAlarms rows)
         }
     }
 
-    /// <summary>Stores a chain's heights up to a decided slot, if they have risen.</summary>
+    /// <summary>
+    /// Stores a chain's verified heights, capped at the slot <paramref name="decided"/>, if any has risen since it was last stored.
+    /// </summary>
     public async Task SaveAsync(ShardKey chain, VerifiedVotes votes, ulong decided, CancellationToken cancellationToken)
     {
         if (votes.CountUnstored(decided) > 0)
@@ -70,13 +79,17 @@ internal sealed class GapNotes(IStoreAcceptors store, StoreAlarms rows)
         new StoreNote(string.Create(CultureInfo.InvariantCulture, $"{Gap}_{head.Ledger}_{head.Height}"), Revision: 0, StoreId),
         cancellationToken);
 
-    /// <summary>A page of gaps in the order of their names; empty after the last one.</summary>
+    /// <summary>
+    /// Reads one page of <see cref="GapNote"/> records in the order of their names. The result is empty after the last page.
+    /// </summary>
     public async Task<GapNote[]> ReadGapsAsync(string? after, CancellationToken cancellationToken) =>
         Array.ConvertAll(await rows.ReadNotesAsync(Gap, after, cancellationToken), GapIn);
 
     public Task DeleteAsync(GapNote gap, CancellationToken cancellationToken) => rows.DeleteNoteAsync(gap.Name, cancellationToken);
 
-    /// <summary>Deletes the heights of a ledger that has a tombstone. Repair deletes its gaps.</summary>
+    /// <summary>
+    /// Deletes the verified heights of a deleted ledger. Its <see cref="GapNote"/> records are left for repair to delete.
+    /// </summary>
     public async Task DropAsync(LedgerName ledger, CancellationToken cancellationToken)
     {
         foreach (var note in store.Plan.Highest == 1 ? [] : await rows.ReadNotesAsync(GroupOf(ledger), null, cancellationToken))
@@ -103,7 +116,7 @@ internal sealed class GapNotes(IStoreAcceptors store, StoreAlarms rows)
         }
         catch (JsonException)
         {
-            // Another acceptor's copy counts, or the chain is verified again.
+            // Ignore the damaged record. Either another acceptor has an intact one, or repair verifies the chain again.
             return [];
         }
     }

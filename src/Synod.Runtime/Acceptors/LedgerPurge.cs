@@ -4,22 +4,26 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>Replaces a deleted ledger's votes by stubs (docs/internals/deletion.md, "Stubs"). Its calls must not overlap.</summary>
+/// <summary>
+/// Destroys the blocks of a deleted ledger, by overwriting each vote on each acceptor with a <see cref="SlotStub"/>
+/// (docs/internals/deletion.md, "Stubs"). Simply removing the votes would let a stale leader commit new blocks in the emptied slots,
+/// whereas a stub rejects every proposal. Calls on one instance must not overlap.
+/// </summary>
 /// <remarks>Several processes may purge at once. The progress is in memory only: after a restart, the stubs are read again.</remarks>
-/// <param name="deletion">The deletion. Its tombstone must be chosen.</param>
+/// <param name="deletion">The ledger's deletion. Its tombstone, the entry that makes the deletion final, must already be committed.</param>
 /// <param name="store">The store's acceptors.</param>
 /// <param name="timeout">How long one acceptor may take for one request.</param>
 /// <param name="time">The clock for the time-out.</param>
 internal sealed class LedgerPurge(LedgerDeletion deletion, IStoreAcceptors store, TimeSpan timeout, TimeProvider time) : IMovingChain
 {
-    // Both by the acceptor's number, which is never used again.
+    // Both are keyed by acceptor number. Numbers are never reused, so the entries stay valid when the acceptors change.
     private readonly ConcurrentDictionary<int, StubWriter> _writers = new();
     private readonly ConcurrentDictionary<int, bool> _confirmed = new();
 
     public ShardKey Key => new(deletion.Name, 0);
 
-    /// <summary>Purges all acceptors, the incoming and the retired ones too.</summary>
-    /// <exception cref="StoreException">Some have not confirmed. The others are purged.</exception>
+    /// <summary>Purges the ledger on all acceptors, including the new ones of a change in progress and the retired ones.</summary>
+    /// <exception cref="StoreException">Some acceptors have not confirmed the purge. The others are purged.</exception>
     /// <exception cref="NoQuorumException">The plan cannot be read.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -33,19 +37,24 @@ internal sealed class LedgerPurge(LedgerDeletion deletion, IStoreAcceptors store
                 throw new StoreException(string.Join(' ', failures.Values));
             }
 
-            // A change that this process did not know of may have copied blocks. A later one finds the tombstone.
+            // Repeat if the acceptors have changed meanwhile, since the change may have copied blocks to a new acceptor. A change that
+            // begins later sees that the ledger is deleted, and copies no blocks.
             await store.RefreshAsync(cancellationToken);
         }
         while (store.Plan.Revision != plan.Revision);
     }
 
-    /// <summary>Gives the next set its stubs, which leaves no slot to settle.</summary>
+    /// <summary>
+    /// Takes the deleted ledger through a change of the acceptors, by writing stubs to the next set. Returns slot 0, since there are no
+    /// blocks to copy.
+    /// </summary>
     public async ValueTask<(ulong Slot, Hash256? Hash)> MoveAsync(AcceptorPlan plan, CancellationToken cancellationToken)
     {
-        // Also the acceptors that stay: in a restored store they have none.
+        // Write to the acceptors that stay as well as to the new ones, because in a restored store they have no stubs either.
         var failures = await TryEachAsync(plan.Next, place => WriterOf(place).WriteAsync(shard => Open(place, shard), cancellationToken));
 
-        // As for blocks: a majority of the next set, and each new acceptor until the change is binding.
+        // The rule is the same as for copying blocks. A majority of the next set must succeed, and before the binding stage so must every
+        // new acceptor.
         var lacksMajority = plan.Next.Count - failures.Count < Quorum.Majority(plan.Next.Count);
         if (lacksMajority || (plan.Stage != ChangeStage.Binding && plan.Incoming.Any(place => failures.ContainsKey(place.Number))))
         {
@@ -55,7 +64,9 @@ internal sealed class LedgerPurge(LedgerDeletion deletion, IStoreAcceptors store
         return default;
     }
 
-    /// <summary>The numbers of the acceptors in use that do not show the last stub. It writes nothing.</summary>
+    /// <summary>
+    /// Returns the numbers of the acceptors in use on which the stub of the ledger's last slot cannot be found. It writes nothing.
+    /// </summary>
     public async Task<int[]> FindMissingAsync(CancellationToken cancellationToken)
     {
         var last = deletion.Ends[^1].Header;
@@ -68,7 +79,7 @@ internal sealed class LedgerPurge(LedgerDeletion deletion, IStoreAcceptors store
         return [.. places.Where((_, i) => lacksStub[i]).Select(place => place.Number)];
     }
 
-    /// <returns>A sentence for each acceptor that has failed, by its number.</returns>
+    /// <returns>An error message for each acceptor on which the work failed, by acceptor number.</returns>
     private static async Task<Dictionary<int, string>> TryEachAsync(IEnumerable<AcceptorPlace> places, Func<AcceptorPlace, Task> work)
     {
         var results = await Task.WhenAll(places.Select(async place =>

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Synod.Runtime;
 
-/// <summary>The failure of a request to an acceptor that has timed out.</summary>
+/// <summary>Creates the exception for a request to an acceptor that has timed out.</summary>
 internal static class NoAnswer
 {
     public static StoreException From(string acceptor, TimeSpan timeout, Exception? cause = null) =>

@@ -17,16 +17,16 @@ public sealed class QuorumCheck
     private readonly TimeSpan _timeout;
     private readonly TimeProvider _time;
 
-    /// <summary>A check of acceptors that are numbered from 1.</summary>
+    /// <summary>Creates a check of the given acceptors, which are numbered from 1.</summary>
     /// <param name="acceptors">The acceptors of one shard, in the order of their numbers; null for one whose store is lost.</param>
-    /// <param name="timeout">How long one may take.</param>
+    /// <param name="timeout">How long one acceptor may take to answer.</param>
     /// <param name="time">The clock for the time-out.</param>
     public QuorumCheck(IReadOnlyList<IAcceptor?> acceptors, TimeSpan timeout, TimeProvider time)
         : this(acceptors.Select((acceptor, i) => (i + 1, acceptor)), timeout, time)
     {
     }
 
-    /// <summary>A check of some acceptors of a store.</summary>
+    /// <summary>Creates a check of those acceptors of a store that <paramref name="places"/> lists.</summary>
     public QuorumCheck(IStoreAcceptors store, IReadOnlyList<AcceptorPlace> places, TimeSpan timeout, TimeProvider time)
         : this(places.Select(place => (place.Number, store.Open(place.Number, ShardKey.Directory))), timeout, time)
     {
@@ -40,7 +40,7 @@ public sealed class QuorumCheck
             one => (one.Number, new CachedCall<StoreException?>(() => ReadAsync(one.Number, one.Acceptor, timeout, time), time)))];
     }
 
-    /// <summary>Null if a majority answers; otherwise why it does not.</summary>
+    /// <summary>Returns null if a majority of the acceptors answers, and otherwise an exception that says why not.</summary>
     public async ValueTask<UnavailableException?> FindProblemAsync(CancellationToken cancellationToken)
     {
         var pending = AskAll(cancellationToken);
@@ -68,7 +68,9 @@ public sealed class QuorumCheck
         return null;
     }
 
-    /// <summary>Why each acceptor does not answer, in the order of their numbers; null for one that does.</summary>
+    /// <summary>
+    /// Returns one item for each acceptor, in the order of their numbers: null if it answers, and otherwise the reason why not.
+    /// </summary>
     public async ValueTask<IReadOnlyList<string?>> FindProblemsAsync(CancellationToken cancellationToken) =>
         [.. (await Task.WhenAll(AskAll(cancellationToken))).Select(failure => failure?.Message)];
 
@@ -109,7 +111,7 @@ public sealed class QuorumCheck
         }
         catch (CorruptRecordException)
         {
-            // The acceptor answers. Damage in one slot is reported when that slot is read.
+            // A damaged record still shows that the acceptor answers. The damage is reported when its slot is really needed.
         }
         catch (StoreException e)
         {

@@ -3,11 +3,13 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Says which set of acceptors decides a slot of a chain (docs/internals/acceptors.md, "Changing the set"). Any thread may use it.
+/// Finds the set of acceptors that decides a given slot of a chain, since a store's acceptors can change while the chain grows
+/// (docs/internals/acceptors.md, "Changing the set"). It is thread-safe.
 /// </summary>
 /// <remarks>
-/// A slot is decided by the newest set that the values below it name, or by the store's base set if that is newer. A proposer asks a slot
-/// only after it has applied the one below, so all proposers of an open slot ask the same set.
+/// A chain switches to a new set with an entry that names the set. So a slot is decided by the newest set that is named in earlier slots,
+/// or by the store's base set (<see cref="AcceptorPlan.Acceptors"/>) if that is newer. A proposer works on a slot only after it has applied
+/// the previous one, so all proposers of an open slot use the same set.
 /// </remarks>
 /// <param name="store">The acceptors of its store.</param>
 /// <param name="timeout">How long one acceptor may take for one request.</param>
@@ -37,10 +39,16 @@ internal sealed class ShardAcceptors(ShardKey chain, IStoreAcceptors store, Time
     /// <inheritdoc cref="AcceptorSet.YieldsAtOnce"/>
     public bool YieldsAtOnce { get; init; }
 
-    /// <summary>Every acceptor that may have a block. They decide nothing together: use them to find a block by its hash.</summary>
+    /// <summary>
+    /// All acceptors that may hold a block of the chain, from both the current and the next set. They are not a Paxos quorum, so use them
+    /// only to find a block whose hash is known.
+    /// </summary>
     public AcceptorSet Holders => Current.Holders;
 
-    /// <summary>The base set, and the next one if the change is binding.</summary>
+    /// <summary>
+    /// The sets that may be deciding slots now: the store's current set, and also the next set once a change has reached
+    /// <see cref="ChangeStage.Binding"/>.
+    /// </summary>
     public IReadOnlyList<AcceptorSet> InUse => Current.InUse;
 
     /// <summary>The last of the sets <see cref="InUse"/>.</summary>
@@ -50,24 +58,29 @@ internal sealed class ShardAcceptors(ShardKey chain, IStoreAcceptors store, Time
 
     private Sets Current => _sets is { } sets && ReferenceEquals(sets.Plan, store.Plan) ? sets : Rebuild();
 
-    /// <summary>The number of the newest set that a chain names before a position of its tree.</summary>
+    /// <summary>
+    /// Returns the number of the newest set of acceptors that the chain has switched to, counting only the entries before the position
+    /// <paramref name="before"/>.
+    /// </summary>
     public int NamedIn(ShardState state, ulong before = ulong.MaxValue)
     {
         var changed = state.AcceptorChange is { } change && change.Position < before ? NumberOf(change.Entry.Set) : 0;
         return Math.Max(NumberOf(FirstSet), changed);
     }
 
-    /// <summary>The set of the slot after a state's newest block.</summary>
+    /// <summary>Returns the set of acceptors that decides the slot after the newest block of <paramref name="state"/>.</summary>
     /// <inheritdoc cref="Of" path="/exception"/>
     public AcceptorSet After(ShardState state) => Of(NamedIn(state));
 
-    /// <summary>The set of a slot below which the newest named set has this number.</summary>
+    /// <summary>
+    /// Returns the set of acceptors that decides a slot, given the number of the newest set that the chain names before that slot.
+    /// </summary>
     /// <exception cref="StoreException">The plan that this process has read does not have that set.</exception>
     public AcceptorSet Of(int named) => Find(named) ?? throw new StoreException(
         $"{chain} names set {named} of the acceptors, and the store's description has set {store.Plan.Set}. If the description was "
         + "restored, put its newest copy back.");
 
-    /// <summary>As <see cref="Of"/>, after reading the plan again if it lacks the set.</summary>
+    /// <summary>Like <see cref="Of"/>, but first reloads the store's <see cref="AcceptorPlan"/> if the cached one lacks the set.</summary>
     public async ValueTask<AcceptorSet> FindAsync(int named, CancellationToken cancellationToken)
     {
         if (Find(named) is null)
@@ -78,8 +91,10 @@ internal sealed class ShardAcceptors(ShardKey chain, IStoreAcceptors store, Time
         return Of(named);
     }
 
-    /// <summary>As <see cref="After"/>, after reading the plan again if it lacks the set.</summary>
-    /// <exception cref="CorruptRecordException">The chain has other acceptors in that set than the plan.</exception>
+    /// <summary>
+    /// Like <see cref="After"/>, but first reloads the store's <see cref="AcceptorPlan"/> if the cached one lacks the set.
+    /// </summary>
+    /// <exception cref="CorruptRecordException">The chain and the plan disagree on which acceptors that set has.</exception>
     public async ValueTask<AcceptorSet> FindAsync(ShardState state, CancellationToken cancellationToken)
     {
         var set = await FindAsync(NamedIn(state), cancellationToken);
@@ -94,7 +109,7 @@ internal sealed class ShardAcceptors(ShardKey chain, IStoreAcceptors store, Time
         return set;
     }
 
-    /// <summary>As <see cref="Of"/>; null if the plan lacks the set.</summary>
+    /// <summary>Like <see cref="Of"/>, but returns null if the cached <see cref="AcceptorPlan"/> lacks the set.</summary>
     public AcceptorSet? Find(int named)
     {
         var sets = Current;
@@ -106,7 +121,10 @@ internal sealed class ShardAcceptors(ShardKey chain, IStoreAcceptors store, Time
         return named == sets.Next?.Number ? sets.Next : null;
     }
 
-    /// <summary>Rewrites a decided slot in its set, and again in the next one if a change retires that set meanwhile.</summary>
+    /// <summary>
+    /// Calls <paramref name="rewrite"/> with the set of acceptors that holds a decided slot. If a change of the acceptors replaces that set
+    /// meanwhile, it calls again with the new set.
+    /// </summary>
     public async ValueTask<Ballot> RewriteAsync(int named, Func<AcceptorSet, ValueTask<Ballot>> rewrite, CancellationToken stop)
     {
         while (true)
@@ -117,13 +135,13 @@ internal sealed class ShardAcceptors(ShardKey chain, IStoreAcceptors store, Time
             }
             catch (RetiredSetException)
             {
-                // The plan has been read, so the next turn has the new base set.
+                // The plan was reloaded before this was thrown, so the next iteration uses the new set.
             }
         }
     }
 
     /// <summary>Looks for a block in any acceptor; null if none has it.</summary>
-    /// <exception cref="UnavailableException">The slot is purged.</exception>
+    /// <exception cref="UnavailableException">The ledger is deleted, and the slot's block has been destroyed.</exception>
     public async ValueTask<Vote?> FindBlockAsync(Slot slot, Func<Vote, bool> isWanted, CancellationToken cancellationToken)
     {
         var vote = await Holders.FindVoteAsync(slot, vote => vote.Ballot == SlotStub.Ballot || isWanted(vote), cancellationToken);
@@ -147,7 +165,7 @@ internal sealed class ShardAcceptors(ShardKey chain, IStoreAcceptors store, Time
     {
         lock (_lock)
         {
-            // An acceptor that stays is the same object in the new sets, since it orders its requests.
+            // Reuse the objects of the acceptors that stay. Each object runs its requests in order, which a second object would bypass.
             var plan = store.Plan;
             var open = plan.All.ToDictionary(
                 place => place.Number, place => _sets?.Open.GetValueOrDefault(place.Number) ?? store.Open(place.Number, chain));

@@ -2,18 +2,23 @@ using System.Globalization;
 
 namespace Synod.Runtime;
 
-/// <content>The progress of a change, which other processes read from a note beside the alarms.</content>
+/// <content>
+/// The progress of a change of the acceptors. The process that copies the blocks publishes it in the store as a <see cref="CopyNote"/>, and
+/// the other processes read it from there.
+/// </content>
 public abstract partial class StoreAcceptors
 {
-    // The speed of a shorter time says little.
+    // The time left is estimated only after the copying has been observed for this long, since a shorter sample is unreliable.
     private static readonly TimeSpan MinWatched = TimeSpan.FromSeconds(2);
 
     private volatile WatchedCopy? _copy;
 
-    /// <summary>How far the running change is; null if there is none, or this process does not know.</summary>
+    /// <summary>
+    /// How many blocks the running change of the acceptors has copied; null if there is no change, or this process does not know.
+    /// </summary>
     public CopyNote? Copied => Watched?.Newest;
 
-    /// <summary>The same in words, with the time left at the speed that this process has seen.</summary>
+    /// <summary><see cref="Copied"/> as a sentence for operators, with the time left at the speed that this process has observed.</summary>
     internal string? Progress
     {
         get
@@ -36,16 +41,19 @@ public abstract partial class StoreAcceptors
     internal void NoteProgress(AcceptorPlan plan, ulong copied, ulong total) =>
         NoteProgress(new CopyNote(ChangeOf(plan), Math.Min(copied, total), total));
 
-    /// <summary>Reads the progress for a command.</summary>
+    /// <summary>Reads the progress of the running change into <see cref="Copied"/>, so that a CLI command can show it.</summary>
     internal virtual Task ReadProgressAsync(CancellationToken cancellationToken) =>
         ShareProgressAsync(isInCharge: false, cancellationToken);
 
-    /// <summary>Writes the note in the process that carries out a change, and reads it in any other.</summary>
+    /// <summary>
+    /// Publishes the progress of the running change in the store if this process carries out the change, and otherwise reads the published
+    /// progress.
+    /// </summary>
     internal async Task ShareProgressAsync(bool isInCharge, CancellationToken cancellationToken)
     {
         if (!KeepsAlarms || Plan.Stage == ChangeStage.None)
         {
-            // This process may have been in charge before.
+            // Drop any progress that is left from an earlier time when this process carried out the change.
             if (!isInCharge)
             {
                 _copy = null;
@@ -68,11 +76,11 @@ public abstract partial class StoreAcceptors
         }
         catch (NoQuorumException)
         {
-            // The note only informs, and the status names the silent acceptors.
+            // Ignore the failure. The progress is only informational, and the status already names the acceptors that do not answer.
         }
     }
 
-    // The speed is measured anew for another change, and for a copy that begins again.
+    // Records the latest progress. The measurement of the speed restarts if this is another change, or if the copying has started over.
     private protected void NoteProgress(CopyNote? note)
     {
         if (_copy is { } copy && copy.Newest.Change == note?.Change && copy.Newest.Copied <= note.Copied)

@@ -3,16 +3,17 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <content>
-/// The retired acceptors, whose votes still have the metadata of old blocks (docs/operate/acceptors.md, "Retired acceptors").
+/// The handling of retired acceptors, which a change has removed from the store. Their files may still hold the metadata of old blocks, so
+/// erasures must reach them too (docs/operate/acceptors.md, "Retired acceptors").
 /// </content>
 public abstract partial class StoreAcceptors
 {
     private volatile IReadOnlyList<string> _unreached = [];
 
-    /// <summary>A sentence about each retired acceptor that may exist and that no erasure reaches, as of the last check.</summary>
+    /// <summary>A warning for each retired acceptor that may still exist but that erasures cannot reach, as of the last check.</summary>
     internal IReadOnlyList<string> Unreached => _unreached;
 
-    /// <summary>Tells an operator what to do with the remains of a retired acceptor, in sentences.</summary>
+    /// <summary>Returns advice for an operator on what to do with the data that a retired acceptor has left behind.</summary>
     public virtual string AdviceOn(AcceptorPlace retired) => "Delete what is left of it.";
 
     /// <inheritdoc/>
@@ -29,7 +30,7 @@ public abstract partial class StoreAcceptors
             },
             CancellationToken.None);
 
-    /// <summary>Records that a person has destroyed some retired acceptors, so that they are no longer looked for.</summary>
+    /// <summary>Records that an operator has destroyed some retired acceptors, so that the store stops trying to reach them.</summary>
     /// <inheritdoc cref="RequestChangeAsync" path="/exception"/>
     public async Task ForgetAsync(IReadOnlyList<int> numbers, CancellationToken cancellationToken)
     {
@@ -48,21 +49,21 @@ public abstract partial class StoreAcceptors
         await ReplaceAsync(after, cancellationToken);
     }
 
-    /// <summary>Updates <see cref="Unreached"/>.</summary>
+    /// <summary>Tries to reach each retired acceptor, and updates <see cref="Unreached"/> with the result.</summary>
     internal async Task LookForRetiredAsync(CancellationToken cancellationToken) =>
         _unreached = await VisitRetiredAsync(null, cancellationToken);
 
-    /// <summary>Looks for a retired acceptor, and erases in it.</summary>
+    /// <summary>Connects to a retired acceptor, and optionally runs an erasure on its votes.</summary>
     /// <param name="retired">The acceptor.</param>
-    /// <param name="erase">Erases in its votes; null only to look.</param>
+    /// <param name="erase">The erasure to run on the acceptor's votes; null to check only whether the acceptor still exists.</param>
     /// <param name="cancellationToken">Cancels the search.</param>
-    /// <returns>False if its votes are known to be gone.</returns>
-    /// <exception cref="StoreException">It may exist, and cannot be written.</exception>
-    /// <exception cref="OperationCanceledException">It did not answer within <see cref="AnswerTimeout"/>.</exception>
+    /// <returns>True if the acceptor was reached; false if its votes are known to be gone.</returns>
+    /// <exception cref="StoreException">The acceptor may still exist, but cannot be written.</exception>
+    /// <exception cref="OperationCanceledException">The acceptor did not answer within <see cref="AnswerTimeout"/>.</exception>
     protected virtual Task<bool> ReachRetiredAsync(
         AcceptorPlace retired, Func<ISlotStore, Task>? erase, CancellationToken cancellationToken) => Task.FromResult(false);
 
-    /// <summary>The command that forgets a retired acceptor, in quotes.</summary>
+    /// <summary>Returns the quoted CLI command with which an operator declares a retired acceptor destroyed, for use in messages.</summary>
     protected string ForgetCommand(int number) => $"'synod acceptors forget {number} {CommandArguments?.Store}'";
 
     private async Task<string[]> VisitRetiredAsync(Func<ISlotStore, Task>? erase, CancellationToken cancellationToken)
@@ -73,7 +74,7 @@ public abstract partial class StoreAcceptors
             $"Acceptor {one.First.Number} is retired, and erasures do not reach it. {one.Second.Failure} {AdviceOn(one.First)}")];
     }
 
-    /// <summary>As <see cref="ReachRetiredAsync"/>, but returns a failure as a sentence.</summary>
+    /// <summary>Like <see cref="ReachRetiredAsync"/>, but returns a failure as an error message instead of throwing it.</summary>
     internal async Task<(bool IsReached, string? Failure)> TryReachAsync(
         AcceptorPlace place, Func<ISlotStore, Task>? erase, CancellationToken cancellationToken)
     {
@@ -91,8 +92,9 @@ public abstract partial class StoreAcceptors
         }
     }
 
-    // No round of Paxos is needed: the acceptor decides nothing any more, and its vote keeps the same ballot and the same block hash.
-    // A request with the erased bytes may still be on its way, so it promises a round above its own promise and the erasure's ballot.
+    // Rewrites a retired acceptor's vote in place. No Paxos round is needed, because the acceptor decides nothing any more, and its vote
+    // keeps the same ballot and block hash. A delayed request with the erased bytes may still arrive. To reject it, the new record promises
+    // a round above both the old promise and the erasure's ballot.
     private async Task EraseAsync(ISlotStore votes, ShardKey chain, SlotErasure erasure)
     {
         using var limit = new CancellationTokenSource(AnswerTimeout, Time);

@@ -4,7 +4,11 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>The acceptors of a store that can change them, and its plan. Each kind of store is a subclass. Any thread may use it.</summary>
+/// <summary>
+/// Gives access to a store's acceptors, and lets an operator add, replace or remove them. It caches the store's <see cref="AcceptorPlan"/>,
+/// the record of the current acceptors and of any change in progress. This class only requests a change, and <see cref="AcceptorChange"/>
+/// carries it out. Each kind of store has a subclass. It is thread-safe.
+/// </summary>
 /// <param name="store">The store's id: 32 hex digits.</param>
 /// <param name="plan">The plan that was read when the store was opened.</param>
 public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : IStoreAcceptors
@@ -28,56 +32,79 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
 
     AcceptorPresence IStoreAcceptors.Presence { get; } = new();
 
-    /// <summary>How often a service reads the plan.</summary>
+    /// <summary>How often a running service reloads the <see cref="Plan"/>, to notice a change of the acceptors.</summary>
     public virtual TimeSpan PollInterval { get; } = TimeSpan.FromSeconds(0.5);
 
-    /// <summary>A longer interval for the time between changes, where a read takes messages; null for none.</summary>
+    /// <summary>
+    /// A longer <see cref="PollInterval"/> for use while no change is in progress, in stores where reading the plan costs network messages;
+    /// null to always use the normal interval.
+    /// </summary>
     public TimeSpan? QuietPollInterval { get; set; }
 
-    /// <summary>The interval that applies now.</summary>
+    /// <summary>
+    /// The time until the plan is next reloaded: <see cref="QuietPollInterval"/> if it is set and no change is in progress, and otherwise
+    /// <see cref="PollInterval"/>.
+    /// </summary>
     internal TimeSpan NextPollInterval => Plan.Stage == ChangeStage.None ? QuietPollInterval ?? PollInterval : PollInterval;
 
-    /// <summary>How a command names this store, and a place for an acceptor of it: <c>--data ./data</c> and <c>DIR</c>.</summary>
-    /// <value>Null if no command changes the acceptors.</value>
+    /// <summary>
+    /// Text for the CLI commands that messages suggest: the option that selects this store, such as <c>--data ./data</c>, and a placeholder
+    /// for a new acceptor's location, such as <c>DIR</c>.
+    /// </summary>
+    /// <value>Null if the acceptors of this store cannot be changed from the CLI.</value>
     public abstract (string Store, string Place)? CommandArguments { get; }
 
-    /// <summary>The chains beside those of the shards.</summary>
+    /// <summary>
+    /// The chains of the store's replicated values, such as the membership table and the API keys. A change of the acceptors must copy them
+    /// in addition to the shards' chains.
+    /// </summary>
     public virtual IReadOnlyList<IMovingChain> Texts => [];
 
-    /// <summary>The acceptors that are known to be lost, why a change is stalled, and retired ones out of reach.</summary>
+    /// <summary>
+    /// Warnings for operators: about acceptors that are known to be lost, a stalled change of the acceptors, and retired acceptors that
+    /// cannot be reached.
+    /// </summary>
     public IEnumerable<string> Warnings =>
         Plan.All.Select(place => LossProblem(place.Number)).Append(Trouble).OfType<string>().Concat(Unreached);
 
-    /// <summary>The memory for the blocks of all shards that wait for a slow acceptor.</summary>
+    /// <summary>The memory quota for blocks that are queued for a slow acceptor. All shards share it.</summary>
     internal ByteQuota QueuedVotes { get; } = new(HeapPlan.OfProcess.QueuedVotes);
 
     /// <summary>Why the change that this process carries out is stalled; null if it is not.</summary>
     internal string? Trouble { get; set; }
 
-    /// <summary>The last slot of the key log that this process has read, up to which the votes are repaired; 0 for none.</summary>
+    /// <summary>
+    /// The last slot that this process has read of the key log, the chain of API key changes; 0 for none. Repair checks the key log's votes
+    /// up to this slot.
+    /// </summary>
     internal ulong KeyLogEnd { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
-    /// <summary>How long an acceptor may take to answer before a change, or once it is retired.</summary>
+    /// <summary>The timeout for probing an acceptor before a change, and for requests to a retired acceptor.</summary>
     protected static TimeSpan AnswerTimeout { get; } = Timeouts.Acceptor;
 
     /// <summary>The clock for <see cref="AnswerTimeout"/>.</summary>
     [SuppressMessage("ApiDesign", "RS0030", Justification = "The stores that are simulated override it.")]
     protected virtual TimeProvider Time => TimeProvider.System;
 
-    /// <summary>Acceptors that are numbered from 1 and cannot be changed.</summary>
-    /// <param name="votes">The votes of each; null for one that is lost.</param>
+    /// <summary>Creates a fixed set of acceptors, numbered from 1, that cannot be changed.</summary>
+    /// <param name="votes">Each acceptor's vote store; null for an acceptor that is lost.</param>
     public static StoreAcceptors Fixed(IReadOnlyList<ISlotStore?> votes) => new FixedVotes(votes);
 
-    /// <summary>The votes of an acceptor; null if it is lost, or not in the plan.</summary>
+    /// <summary>Returns an acceptor's vote store; null if the acceptor is lost, or is not in the <see cref="Plan"/>.</summary>
     public abstract ISlotStore? VotesOf(int number);
 
     /// <inheritdoc/>
     public virtual IAlarmStore? AlarmsOf(int number) => VotesOf(number)?.Alarms;
 
-    /// <summary>Why an acceptor of the plan is known to be lost, for an operator; null if it is not. It asks no network.</summary>
+    /// <summary>
+    /// Returns a message for operators on why an acceptor is known to be lost; null if it is not known to be. It makes no network call.
+    /// </summary>
     public virtual string? LossProblem(int number) => null;
 
-    /// <summary>Where an acceptor is, for an operator. Acceptors with the same text are lost together.</summary>
+    /// <summary>
+    /// Describes an acceptor's location for an operator. Acceptors with the same description share a failure domain: they would be lost
+    /// together.
+    /// </summary>
     public abstract string Describe(AcceptorPlace place);
 
     /// <inheritdoc/>
@@ -87,14 +114,20 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
     /// <inheritdoc/>
     public async ValueTask RefreshAsync(CancellationToken cancellationToken) => await AdoptAsync(await ReadPlanAsync(cancellationToken));
 
-    /// <summary>Makes the new acceptors of a change, and writes the requested plan. A service carries it out.</summary>
-    /// <param name="removed">The numbers of the acceptors that go.</param>
-    /// <param name="added">The places of the new ones, as a person typed them; null for the place of the one that goes.</param>
+    /// <summary>
+    /// Requests a change of the acceptors: creates the new, empty acceptors, and records the request in the store's plan. A running service
+    /// then carries out the change.
+    /// </summary>
+    /// <param name="removed">The numbers of the acceptors to remove.</param>
+    /// <param name="added">
+    /// The location of each new acceptor, as the operator typed it. A null item means the location of the acceptor at the same index in
+    /// <paramref name="removed"/>.
+    /// </param>
     /// <param name="cancellationToken">Cancels the call. The plan may be written all the same.</param>
     /// <returns>The requested plan.</returns>
     /// <exception cref="AcceptorChangeException">The change is refused.</exception>
     /// <exception cref="StoreException">The plan cannot be read or written.</exception>
-    /// <exception cref="NoQuorumException">The same, for a plan that is kept by acceptors.</exception>
+    /// <exception cref="NoQuorumException">The plan is stored on the acceptors, and too few of them answer.</exception>
     public async Task<AcceptorPlan> RequestChangeAsync(
         IReadOnlyList<int> removed, IReadOnlyList<string?> added, CancellationToken cancellationToken)
     {
@@ -118,7 +151,7 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
     }
 
     /// <summary>Cancels the change that is under way.</summary>
-    /// <returns>The acceptors that were made for it.</returns>
+    /// <returns>The new acceptors that had been created for the change.</returns>
     /// <inheritdoc cref="RequestChangeAsync" path="/exception"/>
     public async Task<IReadOnlyList<AcceptorPlace>> CancelAsync(CancellationToken cancellationToken)
     {
@@ -128,7 +161,10 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
         return before.Incoming;
     }
 
-    /// <summary>Writes a plan, if the stored one has the revision before it.</summary>
+    /// <summary>
+    /// Replaces the stored plan by compare-and-swap. Returns false unless the stored plan has the revision just before that of
+    /// <paramref name="next"/>.
+    /// </summary>
     internal async ValueTask<bool> TryReplaceAsync(AcceptorPlan next, CancellationToken cancellationToken)
     {
         if (!await TryWritePlanAsync(next, cancellationToken))
@@ -140,7 +176,10 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
         return true;
     }
 
-    /// <summary>Takes a plan that may be only proposed. Another one of the same revision may replace it.</summary>
+    /// <summary>
+    /// Caches a plan that may have been only proposed, and not decided. A different plan with the same revision can therefore replace it
+    /// later.
+    /// </summary>
     internal void Assume(AcceptorPlan read)
     {
         lock (_lock)
@@ -152,7 +191,7 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
         }
     }
 
-    /// <summary>Takes a plan that is known to be written, unless a newer one is known.</summary>
+    /// <summary>Caches a plan that is known to be committed, unless the cached plan is at least as new.</summary>
     protected internal async ValueTask AdoptAsync(AcceptorPlan read)
     {
         lock (_lock)
@@ -174,29 +213,33 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
     /// <summary>Reads the newest plan.</summary>
     protected abstract ValueTask<AcceptorPlan> ReadPlanAsync(CancellationToken cancellationToken);
 
-    /// <summary>Durably writes a plan, if the stored one has the revision before it. After an exception it may have been written.</summary>
+    /// <summary>
+    /// Durably replaces the stored plan by compare-and-swap. Returns false unless the stored plan has the revision just before that of
+    /// <paramref name="plan"/>. After an exception, the outcome is unknown.
+    /// </summary>
     protected abstract ValueTask<bool> TryWritePlanAsync(AcceptorPlan plan, CancellationToken cancellationToken);
 
-    /// <summary>Reads a place that a person typed, and returns it as a plan has it.</summary>
-    /// <exception cref="AcceptorChangeException">The text is not a place.</exception>
+    /// <summary>Parses an acceptor's location as an operator typed it, and returns it in the form that a plan stores.</summary>
+    /// <exception cref="AcceptorChangeException">The text is not a valid location.</exception>
     protected abstract string ReadPlace(string typed);
 
-    /// <summary>The place of a new acceptor that is to be where another one is.</summary>
+    /// <summary>Returns the location for a new acceptor that replaces <paramref name="place"/> when the operator has given none.</summary>
     protected virtual string PlaceBeside(AcceptorPlace place)
     {
         return place.At;
     }
 
     /// <summary>
-    /// Makes the incoming acceptors of a requested plan that is not written yet. A number that a written plan has used is refused.
+    /// Creates the new, empty acceptors of a requested change, before its plan is written. It refuses an acceptor number that an earlier
+    /// written plan has used.
     /// </summary>
-    /// <exception cref="AcceptorChangeException">One cannot be made.</exception>
+    /// <exception cref="AcceptorChangeException">An acceptor cannot be created.</exception>
     protected abstract Task CreateAsync(AcceptorPlan requested, CancellationToken cancellationToken);
 
     // Refuses a change that cannot be carried out now. It would otherwise take effect unattended, whenever the silent acceptors return.
     private async Task RequireMajoritiesAsync(AcceptorPlan requested, CancellationToken cancellationToken)
     {
-        // Those that go are often lost, so they are asked only if a majority needs them.
+        // The acceptors to be removed are often dead, so they are probed only if there is no majority without them.
         AcceptorPlace[] staying = [.. requested.Acceptors.Intersect(requested.Next)];
         var silent = await FindSilentAsync(staying);
         if (staying.Length - silent.Length < Quorum.Majority(requested.Acceptors.Count))

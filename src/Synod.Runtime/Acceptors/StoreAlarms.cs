@@ -4,11 +4,16 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// The alarms, timers, heads, change rows and notes of all acceptors of a store. A write goes to all, and ends when a majority has it. A
-/// read returns the union of a majority, so it finds every write that has ended. Too few answers are a <see cref="NoQuorumException"/>.
+/// Reads and writes, by majority, the small rows that each acceptor stores in addition to its votes. Most serve sleeping ledgers
+/// (docs/internals/sleeping.md, "Alarms"): alarms and timers say when to wake a ledger, a head gives its newest block, and a change row
+/// says that it has grown. Notes are named records, such as a background task's progress.
 /// </summary>
+/// <remarks>
+/// A write goes to all acceptors, and completes when a majority has it. A read returns the union of a majority's rows, so it sees every
+/// completed write. The methods throw <see cref="NoQuorumException"/> if too few acceptors answer.
+/// </remarks>
 /// <param name="store">The acceptors.</param>
-/// <param name="timeout">How long one acceptor may take.</param>
+/// <param name="timeout">How long one acceptor may take to answer.</param>
 /// <param name="time">The clock for the time-out.</param>
 internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeProvider time)
 {
@@ -17,19 +22,27 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
     /// <summary>How many timers or change rows one request reads from an acceptor.</summary>
     public const int RowsPerPage = 1_000;
 
-    /// <summary>The time-out for a list of alarms or heads. It may take many requests, each of several seconds.</summary>
+    /// <summary>
+    /// The timeout for listing alarms or heads. It is long because one listing may take many requests, each of several seconds.
+    /// </summary>
     public static readonly TimeSpan ListTimeout = TimeSpan.FromSeconds(65);
 
-    /// <summary>Gets a description of each damaged row that is skipped; null to leave them to another reader.</summary>
+    /// <summary>
+    /// Called with a description of each damaged row that a read skips. If null, the descriptions stay in the acceptor's store for another
+    /// reader to report.
+    /// </summary>
     public Action<string>? OnDamage { get; init; }
 
-    /// <summary>True once an acceptor has met damage during a request, so a list may have been incomplete.</summary>
+    /// <summary>
+    /// True once an acceptor has come across a damaged row during a request of this instance, so a listing may have been incomplete.
+    /// </summary>
     public bool HasSkipped { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     /// <inheritdoc cref="AcceptorSet.Requests"/>
     public WorkCount? Requests { get; init; }
 
-    // While a change is binding, some ledgers have their rows in the base set, and others in the next one.
+    // In the binding stage of a change, ledgers switch to the next set of acceptors one by one. Their rows may be in either set, so a
+    // request needs a majority of both.
     private int[][] SetsInUse
     {
         get
@@ -45,10 +58,12 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
     public Task DeleteAsync(Alarm alarm, AcceptorSet set, CancellationToken cancellationToken) =>
         WriteAsync([[.. set.Numbers]], (rows, token) => rows.DeleteAsync(alarm, token), cancellationToken);
 
-    /// <summary>Deletes the alarms of a ledger that are below one of them.</summary>
+    /// <summary>
+    /// Deletes a ledger's alarms that are older than <paramref name="alarm"/>, that is, those with a lower slot and ballot.
+    /// </summary>
     /// <param name="alarm">The alarm that stays.</param>
     /// <param name="set">The acceptors.</param>
-    /// <param name="beforeAtOnce">Awaited before an alarm that is due at once is deleted.</param>
+    /// <param name="beforeAtOnce">Awaited before deleting an alarm that is due immediately, as opposed to one with a due time.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public Task DeleteBelowAsync(Alarm alarm, AcceptorSet set, Func<Task> beforeAtOnce, CancellationToken cancellationToken) => WriteAsync(
         [[.. set.Numbers]],
@@ -69,7 +84,9 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
     public Task SetTimerAsync(Alarm timer, AcceptorSet set, CancellationToken cancellationToken) =>
         WriteAsync([[.. set.Numbers]], (rows, token) => rows.SetTimerAsync(timer, token), cancellationToken);
 
-    /// <summary>Deletes a ledger's timers at one time that are below one of its alarms.</summary>
+    /// <summary>
+    /// Deletes a ledger's timers for the time <paramref name="due"/> that have a lower slot and ballot than <paramref name="alarm"/>.
+    /// </summary>
     public Task DeleteTimersBelowAsync(Alarm alarm, Timestamp due, AcceptorSet set, CancellationToken cancellationToken) => WriteAsync(
         [[.. set.Numbers]],
         (rows, token) => DeleteTimersAsync(rows, new TimeKey(due, alarm.Ledger), timers => Below(alarm, timers), token),
@@ -81,41 +98,41 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
     public Task AddChangeAsync(ChangeRow change, AcceptorSet set, CancellationToken cancellationToken) =>
         WriteAsync([[.. set.Numbers]], (rows, token) => rows.AddChangeAsync(change, token), cancellationToken);
 
-    /// <summary>Deletes up to a page of change rows before a time.</summary>
-    /// <returns>The most that an acceptor has deleted.</returns>
+    /// <summary>Deletes up to one page of the change rows that were written before the given time.</summary>
+    /// <returns>The largest number of rows that any one acceptor deleted.</returns>
     public async Task<int> DeleteChangesAsync(Timestamp before, CancellationToken cancellationToken) =>
         (await AskAsync(SetsInUse, [], (rows, token) => rows.DeleteChangesAsync(before, RowsPerPage, token), cancellationToken)).Max();
 
-    /// <summary>Writes the head and the alarm or timer of a ledger that has no leader yet.</summary>
+    /// <summary>Writes the head of a restored ledger that has no leader yet, and optionally an alarm or a timer to wake it.</summary>
     public Task RestoreAsync(SleepingHead head, bool withAlarm, bool asTimer, CancellationToken cancellationToken) => WriteAsync(
         SetsInUse,
         async (rows, token) =>
         {
-            // The table may be left from the store that was lost, whose chain was longer.
+            // Delete old rows first. The table may be left over from the lost store, in which the ledger's chain was longer.
             await DropAsync(rows, head.Ledger, token);
             await rows.RaiseHeadAsync(head, token);
             if (withAlarm)
             {
-                // Below every prepare at the tip, so the first leader deletes it.
+                // This slot and ballot sort below those of any future leader's alarm, so the first leader's clean-up deletes this row.
                 var alarm = new Alarm(head.Ledger, new Slot(head.Height), Ballot.None, head.Due);
                 await (asTimer ? rows.SetTimerAsync(alarm, token) : rows.SetAsync(alarm, token));
             }
         },
         cancellationToken);
 
-    /// <summary>Deletes the alarms and the head of a ledger that has a tombstone, and the timers that the head names.</summary>
+    /// <summary>Deletes a deleted ledger's alarms and head, and its timers for the due time that the head records.</summary>
     public Task DropAsync(LedgerName ledger, CancellationToken cancellationToken) =>
         WriteAsync(SetsInUse, (rows, token) => DropAsync(rows, ledger, token), cancellationToken);
 
-    /// <summary>Deletes the timers at one time of a ledger that has a tombstone.</summary>
+    /// <summary>Deletes a deleted ledger's timers for one due time. The key gives the ledger and the time.</summary>
     public Task DropTimersAsync(TimeKey key, CancellationToken cancellationToken) =>
         WriteAsync(SetsInUse, (rows, token) => DeleteTimersAsync(rows, key, timers => timers, token), cancellationToken);
 
-    /// <summary>True if a ledger has a timer at a time.</summary>
+    /// <summary>True if the key's ledger has a timer for the key's due time.</summary>
     public async Task<bool> HasTimerAsync(TimeKey key, CancellationToken cancellationToken) =>
         (await ReadAsync((rows, token) => rows.ReadTimersAsync(key, token), cancellationToken)).Any(timers => timers.Count > 0);
 
-    /// <summary>A page of the timers after a key that are due by a time.</summary>
+    /// <summary>Reads one page of the timers that sort after <paramref name="after"/> and are due by <paramref name="until"/>.</summary>
     public async Task<RowPage<Alarm>> ReadDueTimersAsync(TimeKey after, Timestamp until, CancellationToken cancellationToken) => Merge(
         await ReadAsync((rows, token) => rows.ReadDueTimersAsync(after, until, RowsPerPage, token), cancellationToken), timer => timer.Key);
 
@@ -123,7 +140,7 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
     public async Task<RowPage<ChangeRow>> ReadChangesAsync(TimeKey after, CancellationToken cancellationToken) =>
         Merge(await ReadAsync((rows, token) => rows.ReadChangesAsync(after, RowsPerPage, token), cancellationToken), row => row.Key);
 
-    /// <summary>The earliest alarm of each ledger that has one due by a time, in the order of their times.</summary>
+    /// <summary>Returns the earliest alarm of each ledger that has an alarm due by <paramref name="until"/>, ordered by due time.</summary>
     public async Task<Alarm[]> ReadDueAsync(Timestamp until, CancellationToken cancellationToken)
     {
         var answers = await ReadAsync((rows, token) => rows.ReadDueAsync(until, token), cancellationToken);
@@ -131,7 +148,10 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
             .OrderBy(alarm => alarm.Due).ThenBy(alarm => alarm.Ledger.Value, StringComparer.Ordinal).DistinctBy(alarm => alarm.Ledger)];
     }
 
-    /// <summary>Those of some consecutive ledgers that have an alarm that is due at once.</summary>
+    /// <summary>
+    /// Returns those of the given ledgers that have an alarm that is due immediately, as an awake or crashed leader leaves it. The ledgers
+    /// must be consecutive in the order of names.
+    /// </summary>
     public async Task<IEnumerable<LedgerName>> FindArmedAsync(IReadOnlyList<LedgerName> ledgers, CancellationToken cancellationToken)
     {
         var answers = await ReadAsync((rows, token) => rows.ReadAmongAsync(ledgers, token), cancellationToken);
@@ -145,12 +165,15 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
         return answers.SelectMany(alarms => alarms).MinBy(alarm => alarm.Due)?.Due;
     }
 
-    /// <summary>True if a whole majority has a matching alarm. One acceptor alone may have missed its deletion.</summary>
+    /// <summary>
+    /// True if every acceptor of some majority still has a matching alarm of the ledger. One acceptor would prove nothing, since it may
+    /// have missed the alarm's deletion.
+    /// </summary>
     public async Task<bool> IsUndeletedAsync(LedgerName ledger, Func<Alarm, bool> matches, CancellationToken cancellationToken)
     {
         try
         {
-            // An acceptor that missed the alarm's write counts as absent, so that the others are waited for.
+            // Treat an acceptor without the alarm as failed, so that the read waits for the others. It may just have missed the write.
             await ReadAsync<bool>(
                 async (rows, token) => (await rows.ReadAsync(ledger, token)).Any(matches) ? true : throw new StoreException("No alarm."),
                 cancellationToken);
@@ -167,17 +190,21 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
         (await ReadAsync((rows, token) => rows.FindHeadAsync(ledger, token), cancellationToken))
             .MaxBy(head => (head?.Height, head?.Due));
 
-    /// <summary>A page of heads in the order of their names; empty after the last one.</summary>
+    /// <summary>
+    /// Reads one page of the sleeping ledgers' heads, in the order of the ledgers' names. The result is empty after the last page.
+    /// </summary>
     public async Task<SleepingHead[]> ReadHeadsAsync(LedgerName? after, CancellationToken cancellationToken)
     {
         var pages = await ReadAsync((rows, token) => rows.ReadHeadsAsync(after, HeadsPerPage, token), cancellationToken);
 
-        // No further than one page: beyond its end, an acceptor with more rows has not been read.
+        // Cut the union to one page. Beyond that point an acceptor may have rows that were not read, so the union could be incomplete.
         return [.. pages.SelectMany(page => page).OrderBy(head => head.Ledger.Value, StringComparer.Ordinal)
             .ThenByDescending(head => (head.Height, head.Due)).DistinctBy(head => head.Ledger).Take(HeadsPerPage)];
     }
 
-    /// <summary>Reads a note; null if there is none, or it is damaged. Its pass then starts over.</summary>
+    /// <summary>
+    /// Reads a named JSON record. Returns null if it is missing or damaged, in which case a task that keeps its progress there starts over.
+    /// </summary>
     public async Task<T?> ReadNoteAsync<T>(string name, CancellationToken cancellationToken)
         where T : class
     {
@@ -192,7 +219,9 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
         }
     }
 
-    /// <summary>Writes a note. If two processes do so at once, either note may remain.</summary>
+    /// <summary>
+    /// Writes a named JSON record with the next revision. If two processes write at once, either one's record may remain.
+    /// </summary>
     public async Task WriteNoteAsync<T>(string name, T value, CancellationToken cancellationToken)
     {
         var before = await FindNoteAsync(name, cancellationToken);
@@ -200,28 +229,31 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
         await PutNoteAsync(note, cancellationToken);
     }
 
-    /// <summary>Writes a note as it is.</summary>
+    /// <summary>Writes a record with the revision that it already has, without reading the stored one first.</summary>
     public Task PutNoteAsync(StoreNote note, CancellationToken cancellationToken) =>
         WriteAsync(SetsInUse, (rows, token) => rows.WriteNoteAsync(note, token), cancellationToken);
 
     public Task DeleteNoteAsync(string name, CancellationToken cancellationToken) =>
         WriteAsync(SetsInUse, (rows, token) => rows.DeleteNoteAsync(name, token), cancellationToken);
 
-    /// <summary>The copies of a note that a majority has.</summary>
+    /// <summary>Reads a named record from a majority of the acceptors, and returns each version that they hold.</summary>
     public async Task<IEnumerable<StoreNote>> ReadCopiesOfNoteAsync(string name, CancellationToken cancellationToken) =>
         (await ReadAsync((rows, token) => rows.ReadNoteAsync(name, token), cancellationToken)).OfType<StoreNote>();
 
-    /// <summary>A page of the notes whose names begin with a group and an underscore, in their order; empty after the last one.</summary>
+    /// <summary>
+    /// Reads one page of the records whose names begin with <paramref name="group"/> and an underscore, in the order of their names. The
+    /// result is empty after the last page.
+    /// </summary>
     public async Task<StoreNote[]> ReadNotesAsync(string group, string? after, CancellationToken cancellationToken)
     {
-        // The backquote follows the underscore.
+        // The backquote is the character after the underscore in ASCII, so it is the upper bound for names with this prefix.
         var pages = await ReadAsync(
             (rows, token) => rows.ReadNotesAsync(after ?? group + "_", group + "`", RowsPerPage, token), cancellationToken);
         return [.. pages.SelectMany(page => page).DistinctBy(note => note.Name)
             .OrderBy(note => note.Name, StringComparer.Ordinal).Take(RowsPerPage)];
     }
 
-    /// <summary>Gives a note, if there is one, to a majority of another set.</summary>
+    /// <summary>Copies a named record, if it exists, to a majority of another set of acceptors. A newer revision there is kept.</summary>
     public async Task CopyNoteAsync(string name, IEnumerable<AcceptorPlace> set, CancellationToken cancellationToken)
     {
         if (await FindNoteAsync(name, cancellationToken) is not { } note)
@@ -269,7 +301,8 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
         }
     }
 
-    // The result ends with the full page that ends first: beyond it, that acceptor has not been read.
+    // Merges the acceptors' pages, and cuts the result at the lowest last key of any full page. That acceptor may have unread rows beyond
+    // the key, so the union could be incomplete there.
     private static RowPage<T> Merge<T>(List<IReadOnlyList<T>> pages, Func<T, TimeKey> keyOf)
     {
         var rows = pages.SelectMany(page => page).Distinct().OrderBy(keyOf, TimeKey.Order);
@@ -281,7 +314,7 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
 
     private void ReportDamage(IAlarmStore rows, long countBefore)
     {
-        // The descriptions do not tell: a concurrent reader may have taken them.
+        // Compare the counter instead of checking TakeDamage, because a concurrent reader may already have taken the descriptions.
         if (rows.CountDamage() != countBefore)
         {
             HasSkipped = true;
@@ -314,7 +347,10 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
         },
         cancellationToken);
 
-    /// <summary>Asks the acceptors of some sets and some others, until a majority of each set has answered.</summary>
+    /// <summary>
+    /// Sends a request to the acceptors in <paramref name="sets"/> and in <paramref name="others"/>, and returns once a majority of each
+    /// set has answered. The other acceptors are not waited for.
+    /// </summary>
     private async Task<List<T>> AskAsync<T>(
         int[][] sets, int[] others, Func<IAlarmStore, CancellationToken, ValueTask<T>> ask, CancellationToken cancellationToken)
     {
@@ -347,7 +383,7 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
         return answers;
     }
 
-    // Returns its failure: a majority may answer without this task, and an exception would go unobserved.
+    // Returns a failure instead of throwing it. A majority may answer without this task, and an exception would then go unobserved.
     private async Task<(int Number, T? Answer, Exception? Failure)> AskOneAsync<T>(
         int number, Func<IAlarmStore, CancellationToken, ValueTask<T>> ask, CancellationToken cancellationToken)
     {

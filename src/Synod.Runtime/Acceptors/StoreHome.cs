@@ -1,11 +1,17 @@
 namespace Synod.Runtime;
 
-/// <summary>Reads of a store's home for callers that can go on with what they read last.</summary>
-/// <remarks>Repair, erasure and purge cannot: with an old plan they would miss an acceptor.</remarks>
+/// <summary>
+/// Reads from a store's primary storage account (its "home") for callers that can continue with their cached value while that account is
+/// down.
+/// </summary>
+/// <remarks>Repair, erasure and purge must not use this: with an outdated list of acceptors they could miss an acceptor.</remarks>
 internal static class StoreHome
 {
-    /// <summary>Runs a read. If the store <see cref="IStoreAcceptors.OutlivesHome"/>, one that fails or is slow is given up.</summary>
-    /// <returns>False if it was given up.</returns>
+    /// <summary>
+    /// Runs a read. If the store can work without its primary account (<see cref="IStoreAcceptors.OutlivesHome"/>), a read that fails or is
+    /// slow is abandoned instead of throwing.
+    /// </summary>
+    /// <returns>False if the read was abandoned.</returns>
     public static async ValueTask<bool> TryReadAsync(
         IStoreAcceptors store, Func<CancellationToken, ValueTask> read, TimeProvider time, CancellationToken cancellationToken)
     {

@@ -4,8 +4,9 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// An acceptor over a slot store: the pure rules of <see cref="SlotAcceptor"/>, a conditional write before every answer, and a cache of one
-/// slot, which is dropped when a write fails.
+/// A Paxos acceptor for one shard that keeps its state in an <see cref="ISlotStore"/>. It applies the rules of <see cref="SlotAcceptor"/>,
+/// and persists each change with a conditional write before it answers, so several processes can share the store. It caches the last slot
+/// that it wrote, and drops that cache when a write fails.
 /// </summary>
 /// <remarks>
 /// In the steady state a block costs one insert. Round 0 is proposed into an untouched slot, so the acceptor assumes that the slot is
@@ -15,23 +16,25 @@ namespace Synod.Runtime;
     "Reliability", "CA1001", Justification = "A SemaphoreSlim holds nothing to dispose of unless its wait handle is used.")]
 public sealed class StoredAcceptor(ShardKey shard, ISlotStore store) : IAcceptor
 {
-    // An idle shard keeps its cache, and a request seldom follows a vote in the same slot.
+    // Larger votes are not cached. An idle shard would keep them in memory, and a slot seldom gets another request after its vote.
     private const int MaxCachedBytes = 4 << 10;
 
-    // Requests of one shard's acceptor run one after another: a decision and its write belong together. The store's
-    // condition would catch an overlap, but only by reading everything again.
+    // Serializes the requests, so that none runs between another's decision and its write. The store's conditional write would also catch
+    // such an overlap, but at the cost of reading the slot again.
     private readonly SemaphoreSlim _gate = new(1);
 
-    // Guarded by _gate. Null whenever memory and store might differ.
+    // The cached state of the last slot written. Guarded by _gate, and null whenever it might differ from the store.
     private Remembered? _memory;
 
-    // The requests that wait for the gate.
+    // The number of requests that are waiting for _gate.
     private int _waiting;
 
-    /// <summary>The memory for queued blocks. A store gives all its acceptors the same one.</summary>
+    /// <summary>The memory quota for the blocks of waiting requests. All acceptors of a store share one quota.</summary>
     internal ByteQuota Queue { get; init; } = new(HeapPlan.OfProcess.QueuedVotes);
 
-    /// <summary>A factory for each shard's acceptor over a store; null if the store is lost.</summary>
+    /// <summary>
+    /// Returns a function that creates a shard's acceptor on the given store; null if the store is null because it is lost.
+    /// </summary>
     public static Func<ShardKey, IAcceptor>? Over(ISlotStore? store) =>
         store is null ? null : shard => new StoredAcceptor(shard, store);
 
@@ -75,7 +78,10 @@ public sealed class StoredAcceptor(ShardKey shard, ISlotStore store) : IAcceptor
     public bool HasBoundedRanges => store.HasBoundedRanges;
 
     /// <inheritdoc/>
-    /// <remarks>It needs no gate: an insert fails unless its slot is untouched, and the cache never has such a slot.</remarks>
+    /// <remarks>
+    /// This does not wait for other requests or update the cache. An insert succeeds only in a slot that has no record, and the cache never
+    /// holds such a slot.
+    /// </remarks>
     public ValueTask<int> AcceptRangeAsync(Slot first, IReadOnlyList<Vote> votes, CancellationToken cancellationToken) =>
         store.InsertRangeAsync(
             shard, first, [.. votes.Select(vote => SlotAcceptor.Accept(SlotState.Empty, vote.Ballot, vote.Value).State)],
@@ -104,8 +110,9 @@ public sealed class StoredAcceptor(ShardKey shard, ISlotStore store) : IAcceptor
         _ => throw new ArgumentException("An acceptor is asked to promise or to vote.", nameof(request)),
     };
 
-    // A majority goes on without a stalled store, and the blocks for that store would pile up in memory. The first request to wait needs no
-    // quota, so that a stalled acceptor cannot make a healthy one refuse.
+    // Waits for _gate, or throws if too many bytes are queued. The leader continues with a majority while this store is stalled, so the
+    // blocks for it would otherwise pile up in memory. The first waiting request is exempt from the shared quota, so that a stalled
+    // acceptor that has used up the quota cannot make a healthy one refuse requests.
     private async ValueTask EnterAsync(int blockBytes)
     {
         var counted = Interlocked.Increment(ref _waiting) > 1 ? blockBytes : 0;
@@ -115,8 +122,8 @@ public sealed class StoredAcceptor(ShardKey shard, ISlotStore store) : IAcceptor
             throw new StoreException($"Too many blocks wait for a slow acceptor, so this one of {shard} was not sent to it.");
         }
 
-        // Without a token: a semaphore that can be cancelled leaves the caller's scheduler. A caller that gave up while it waited passes
-        // the gate later, and does nothing.
+        // No cancellation token, because a cancellable wait would resume outside the caller's task scheduler. A request that was cancelled
+        // while waiting still gets the gate later, and then does nothing.
         await _gate.WaitAsync(CancellationToken.None);
         Interlocked.Decrement(ref _waiting);
         Queue.Release(counted);
@@ -130,7 +137,8 @@ public sealed class StoredAcceptor(ShardKey shard, ISlotStore store) : IAcceptor
         }
     }
 
-    // The slot's presumed state. If it is wrong, the conditional write fails.
+    // Returns the slot's state from the cache, by assumption or from the store. A wrong guess is safe, because the conditional write then
+    // fails.
     private ValueTask<StoredSlot> RecallOrReadAsync(SlotRequest request, CancellationToken cancellationToken)
     {
         if (_memory is { } memory && memory.Slot == request.Slot)
@@ -154,7 +162,8 @@ public sealed class StoredAcceptor(ShardKey shard, ISlotStore store) : IAcceptor
     private async ValueTask<StoredSlot> ReadOneAsync(Slot slot, CancellationToken cancellationToken) =>
         await store.ReadAsync(shard, slot, cancellationToken) ?? Untouched;
 
-    // A stub is above every promise that a damaged record may have had.
+    // Treats a damaged record as empty, so that a purge can overwrite it. This is safe because the purge's stub has the highest ballot,
+    // above any promise that the record may have held.
     private async ValueTask<StoredSlot> ReadForStubAsync(Slot slot, CancellationToken cancellationToken)
     {
         try

@@ -2,24 +2,30 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>Gives one acceptor a stub in every slot of a deleted ledger, whatever it has there. A retry goes on where it failed.</summary>
-/// <param name="deletion">The deletion. Its tombstone must be chosen.</param>
-/// <param name="timeout">How long the acceptor may take for one step.</param>
+/// <summary>
+/// Overwrites every slot of a deleted ledger on one acceptor with a <see cref="SlotStub"/>, whatever the slot holds. After a failure, the
+/// next call resumes where the last one stopped.
+/// </summary>
+/// <param name="deletion">The ledger's deletion. Its tombstone, the entry that makes the deletion final, must already be committed.</param>
+/// <param name="timeout">How long the acceptor may take for one batch of slots.</param>
 /// <param name="time">The clock for the time-out.</param>
 internal sealed class StubWriter(LedgerDeletion deletion, TimeSpan timeout, TimeProvider time)
 {
-    // Their writes share one flush, and their old blocks are in memory together.
+    // Slots are written in batches so that they share one disk flush. The batch is limited because all its old blocks are in memory at
+    // once.
     private const int MaxSlotsAtOnce = 64;
 
     private readonly ulong[] _written = new ulong[deletion.Ends.Count];
 
     /// <summary>Writes the missing stubs in the order of shards and slots. The first one is durable before any other.</summary>
-    /// <param name="open">Opens a new object for the acceptor, since one object writes its slots one at a time.</param>
+    /// <param name="open">
+    /// Creates a new <see cref="IAcceptor"/> instance. Each slot gets its own, because one instance would write the slots one at a time.
+    /// </param>
     /// <param name="cancellationToken">Stops at any point.</param>
     /// <exception cref="StoreException">The acceptor fails, or does not answer.</exception>
     public async Task WriteAsync(Func<ShardKey, IAcceptor> open, CancellationToken cancellationToken)
     {
-        // The steps grow, so that a store that is too slow for the largest still makes progress.
+        // Batches start small and double, so that a store that would time out on the largest batch still makes progress.
         var stepSize = 1;
         foreach (var (shard, height) in deletion.Ends.Select(end => (end.Header.Shard, end.Header.Height)))
         {

@@ -1,42 +1,53 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// The slots of one chain in which each acceptor is known to have its vote (docs/internals/acceptors.md, "Missed votes"). A leader learns
-/// them from the responses to its proposals, and repair from its reads. Any thread may use it.
+/// Tracks, for one chain, the slots in which each acceptor is known to have stored its vote, so that repair needs to read only the other
+/// slots (docs/internals/acceptors.md, "Missed votes"). A leader adds slots from the responses to its proposals, and repair adds those that
+/// it has read. An acceptor's <em>verified height</em> is the slot up to which it has every vote. The class is thread-safe.
 /// </summary>
 internal sealed class VerifiedVotes
 {
-    // Beyond this the oldest run above a gap is forgotten, so repair reads its slots.
+    // The most ranges of verified slots that are kept per acceptor. Beyond that, the lowest range after the first gap is dropped, and
+    // repair has to read those slots.
     private const int MaxRuns = 16;
 
     private readonly Lock _lock = new();
 
-    // Guarded by _lock, and keyed by the acceptor's number. The runs are ordered and do not touch, and the first begins at 0.
+    // Guarded by _lock, and keyed by acceptor number. A run is a range of verified slots. An acceptor's runs are sorted and have gaps
+    // between them, and the first begins at slot 0.
     private readonly Dictionary<int, List<(ulong First, ulong Last)>> _runs = [];
     private Dictionary<int, ulong>? _stored;
     private ulong _inDoubt;
 
-    /// <summary>True once the stored heights have been added.</summary>
+    /// <summary>True once the verified heights that are saved in the store have been loaded with <see cref="AddStored"/>.</summary>
     public bool IsLoaded => Read(() => _stored is not null);
 
     /// <summary>The slot up to which an acceptor has every vote.</summary>
     public ulong HeightOf(int acceptor) => Read(() => RunsOf(acceptor)[0].Last);
 
-    /// <summary>How many votes up to a slot an acceptor may lack.</summary>
+    /// <summary>
+    /// Counts the slots up to <paramref name="last"/> in which the acceptor's vote is not verified, and so may be missing.
+    /// </summary>
     public long CountUnverified(int acceptor, ulong last) => Read(() =>
         (long)last + 1 - RunsOf(acceptor).Where(run => run.First <= last).Sum(run => (long)(Math.Min(run.Last, last) - run.First + 1)));
 
-    /// <summary>The most slots by which an acceptor's stored height is behind.</summary>
-    /// <param name="decided">A decided slot. Votes above it may still lose, so they are never stored.</param>
+    /// <summary>
+    /// Returns how far the verified heights saved in the store lag behind those in memory: the largest difference of any acceptor, in
+    /// slots.
+    /// </summary>
+    /// <param name="decided">
+    /// A slot that is known to be decided. Heights are capped at it, because a vote in a later slot may be for a block that is never
+    /// chosen.
+    /// </param>
     public ulong CountUnstored(ulong decided) =>
         Read(() => HeightsUpTo(decided).Select(one => one.Value - StoredOf(one.Key)).DefaultIfEmpty().Max());
 
-    /// <summary>The heights to store.</summary>
+    /// <summary>Returns each acceptor's verified height, by acceptor number, as it should be saved in the store.</summary>
     /// <inheritdoc cref="CountUnstored" path="/param"/>
     public Dictionary<int, ulong> HeightsUpTo(ulong decided) =>
         Read(() => _runs.ToDictionary(one => one.Key, one => Math.Max(StoredOf(one.Key), Math.Min(one.Value[0].Last, decided))));
 
-    /// <summary>Adds heights that the store has.</summary>
+    /// <summary>Merges in verified heights, by acceptor number, that were loaded from the store or have just been saved there.</summary>
     public void AddStored(IEnumerable<KeyValuePair<int, ulong>> heights)
     {
         lock (_lock)
@@ -50,7 +61,9 @@ internal sealed class VerifiedVotes
         }
     }
 
-    /// <summary>Adds a vote for this leader's proposal.</summary>
+    /// <summary>
+    /// Records that an acceptor has accepted this leader's proposal for a slot, unless <see cref="Doubt"/> has ruled out that slot.
+    /// </summary>
     public void AddAccepted(int acceptor, ulong slot)
     {
         lock (_lock)
@@ -62,7 +75,10 @@ internal sealed class VerifiedVotes
         }
     }
 
-    /// <summary>Discounts the votes for this leader's newest proposal, late ones too. Another block may be chosen in its slot.</summary>
+    /// <summary>
+    /// Forgets the votes for this leader's newest proposal, and ignores those that still arrive, because a different block may be chosen in
+    /// that slot.
+    /// </summary>
     public void Doubt(ulong slot)
     {
         lock (_lock)
@@ -76,7 +92,7 @@ internal sealed class VerifiedVotes
         }
     }
 
-    /// <summary>Adds consecutive votes of an acceptor.</summary>
+    /// <summary>Records that an acceptor has its votes in all slots from <paramref name="first"/> to <paramref name="last"/>.</summary>
     public void Add(int acceptor, ulong first, ulong last)
     {
         lock (_lock)

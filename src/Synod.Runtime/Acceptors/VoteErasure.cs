@@ -17,8 +17,13 @@ namespace Synod.Runtime;
 /// attempts are rejected.
 /// </para>
 /// </remarks>
-/// <param name="self">An id never used before: the shard's own proposer may have been in the same slots.</param>
-/// <param name="missed">Has the acceptors that are not waited for again, and gets further ones; null to begin with none.</param>
+/// <param name="self">
+/// A proposer id that was never used before. The shard's own id is unsafe, since it may have used ballots in the same slots.
+/// </param>
+/// <param name="missed">
+/// The numbers of the acceptors that failed to answer earlier, which are waited for only if a majority needs them. The erasure adds further
+/// silent acceptors to this set. Null starts with an empty set.
+/// </param>
 internal sealed class VoteErasure(ProposerId self, SortedSet<int>? missed = null)
 {
     // Conflicts are rare: other proposers visit an old slot only during leader recovery or another erasure.
@@ -29,12 +34,18 @@ internal sealed class VoteErasure(ProposerId self, SortedSet<int>? missed = null
     /// <summary>The numbers, from 1, of the acceptors that may still have some of the metadata.</summary>
     public IReadOnlyCollection<int> Missing => _missing;
 
-    /// <summary>The same erasure as <see cref="EraseAsync"/>, for single votes. A vote for another block is left unchanged.</summary>
+    /// <summary>
+    /// Returns a function that makes the same change as <see cref="EraseAsync"/> to a single stored vote, without Paxos. It leaves a vote
+    /// for a different block unchanged.
+    /// </summary>
     public static SlotErasure OfBlock(ulong height, Hash256 hash, IReadOnlySet<int> positions) => new(
         new Slot(height),
         value => BlockCodec.TryReadHash(value, out var found) && found == hash ? BlockErasure.Without(value, positions) : value);
 
-    /// <summary>Erases in all acceptors of a chain, including those of a change and the retired ones.</summary>
+    /// <summary>
+    /// Erases the metadata on all acceptors of a chain, including the new ones of a change in progress and the retired ones. Returns the
+    /// acceptors that it could not reach.
+    /// </summary>
     /// <inheritdoc cref="EraseAsync" path="/exception"/>
     public static async Task<Unerased> EraseEverywhereAsync(
         ShardKey chain, ShardAcceptors acceptors, IReadOnlyList<ErasedBlock> blocks, Func<ProposerId> drawId)
@@ -55,7 +66,7 @@ internal sealed class VoteErasure(ProposerId self, SortedSet<int>? missed = null
 
             missing.UnionWith(await acceptors.Holders.DestroyReplacedAsync(CancellationToken.None));
 
-            // A change that this process did not know of may have copied the metadata to a new acceptor.
+            // Repeat if acceptors were added meanwhile, since that change may have copied the metadata to them.
             await acceptors.Store.RefreshAsync(CancellationToken.None);
             if (acceptors.Store.Plan.Highest == plan.Highest)
             {
@@ -65,12 +76,12 @@ internal sealed class VoteErasure(ProposerId self, SortedSet<int>? missed = null
     }
 
     /// <summary>Erases the metadata of some entries of a block, and returns the ballot of the new votes.</summary>
-    /// <param name="acceptors">The set of the block's slot.</param>
+    /// <param name="acceptors">The set of acceptors that holds the block's slot.</param>
     /// <param name="height">The block's height.</param>
     /// <param name="positions">The positions of the entries in the block, from 0.</param>
     /// <param name="cancellationToken">Cancels the erasure at any point.</param>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
-    /// <exception cref="CorruptRecordException">The acceptors have another block.</exception>
+    /// <exception cref="CorruptRecordException">The acceptors do not hold a block with this hash in the slot.</exception>
     public async ValueTask<Ballot> EraseAsync(
         AcceptorSet acceptors, ulong height, Hash256 hash, IReadOnlySet<int> positions, CancellationToken cancellationToken)
     {
@@ -120,5 +131,8 @@ internal sealed class VoteErasure(ProposerId self, SortedSet<int>? missed = null
 /// <param name="Positions">The positions of the entries in the block, from 0.</param>
 internal sealed record ErasedBlock(ulong Height, Hash256 Hash, int NamedSet, IReadOnlySet<int> Positions);
 
-/// <summary>The acceptors that may still have metadata of some blocks: the numbers of those in use, and sentences on the others.</summary>
+/// <summary>
+/// The acceptors that an erasure of some blocks did not reach, and that may therefore still hold the metadata. <c>Missing</c> has the
+/// numbers of those in use, and <c>Retired</c> has a warning for each retired one.
+/// </summary>
 internal sealed record Unerased(IReadOnlyList<ErasedBlock> Blocks, IReadOnlyCollection<int> Missing, IReadOnlyList<string> Retired);

@@ -4,7 +4,9 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>Reads how a slot was voted, for operators. It needs neither a leader nor a majority, and writes nothing.</summary>
+/// <summary>
+/// Shows operators what each acceptor has promised or voted for in one slot. It needs neither a leader nor a majority, and writes nothing.
+/// </summary>
 /// <param name="store">The acceptors.</param>
 /// <param name="time">The clock for the timeouts.</param>
 internal sealed class VoteInspector(IStoreAcceptors store, TimeProvider time)
@@ -14,8 +16,8 @@ internal sealed class VoteInspector(IStoreAcceptors store, TimeProvider time)
 
     private readonly ConcurrentDictionary<int, Task[]> _overdue = new();
 
-    /// <summary>The records of a slot; null if a majority answers, and none has a record.</summary>
-    /// <exception cref="LedgerNotFoundException">The slot is purged.</exception>
+    /// <summary>Reads every acceptor's record of a slot. Returns null if a majority answers and none of them has a record.</summary>
+    /// <exception cref="LedgerNotFoundException">The ledger is deleted, and the slot's block has been destroyed.</exception>
     public async Task<BlockVotes?> ReadAsync(ShardKey shard, Slot slot)
     {
         // No chain gets this long, and a store may number its slots with signed integers.
@@ -37,7 +39,8 @@ internal sealed class VoteInspector(IStoreAcceptors store, TimeProvider time)
             return null;
         }
 
-        // While a change is binding, the records do not show which set decides the slot.
+        // During a change of the acceptors, the records do not show whether the old or the new set decides this slot. So the block counts
+        // as chosen only if both sets agree, or if the next block refers to it.
         var chosen = ChosenBy(plan.Acceptors) is { } hash && hash == ChosenBy(plan.Newest)
             ? hash
             : await FindNamedByNextAsync(answered, shard, slot);
@@ -66,7 +69,8 @@ internal sealed class VoteInspector(IStoreAcceptors store, TimeProvider time)
         _ => new(row.Acceptor, VoteState.None, null, null),
     };
 
-    // No block is proposed before its predecessor is chosen, so one vote in the next slot is a proof.
+    // Returns the hash of the slot's chosen block from the header of the next block. A block is proposed only after its predecessor is
+    // chosen, so a single vote in the next slot is proof enough.
     private async Task<Hash256?> FindNamedByNextAsync(Row[] answered, ShardKey shard, Slot slot)
     {
         var next = await Task.WhenAll(answered.Select(row => ReadRowAsync(row.Acceptor, shard, slot.Next)));
@@ -95,7 +99,7 @@ internal sealed class VoteInspector(IStoreAcceptors store, TimeProvider time)
 
     private async Task<Row> AskAsync(int number, ShardKey shard, Slot slot)
     {
-        // A store may read synchronously, which would hold up the other acceptors and the timeout.
+        // Yield first: a store may read synchronously, which would delay the reads of the other acceptors and the start of the timeout.
         await Task.Yield();
         using var limit = new CancellationTokenSource(Timeouts.Acceptor, time);
         try
