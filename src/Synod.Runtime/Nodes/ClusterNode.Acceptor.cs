@@ -10,7 +10,10 @@ public sealed partial class ClusterNode
     /// <summary>Called after this node's acceptor has stored a vote.</summary>
     public VoteListener? Voted { get; set; }
 
-    /// <summary>Takes a decided plan into the description, and deletes the earlier acceptors that it has retired.</summary>
+    /// <summary>
+    /// Saves a decided <see cref="AcceptorPlan"/> in this node's <c>synod.json</c>, and deletes the files of this node's earlier acceptors
+    /// that the plan has retired.
+    /// </summary>
     /// <exception cref="StoreException">The request names another store, or the disk fails.</exception>
     public async Task KeepPlanAsync(string store, AcceptorPlan plan)
     {
@@ -20,9 +23,12 @@ public sealed partial class ClusterNode
     }
 
     /// <summary>
-    /// Makes an empty acceptor for a requested plan that is not decided yet. The one that this node had votes no more.
+    /// Creates a new, empty acceptor on this node, for a requested change of the acceptors that is not decided yet. The node's previous
+    /// acceptor, if it has one, stops voting.
     /// </summary>
-    /// <exception cref="StoreException">The number was used, the store needs this node's acceptor, or the disk fails.</exception>
+    /// <exception cref="StoreException">
+    /// The acceptor number was used before, the store would have no majority without this node's previous acceptor, or the disk fails.
+    /// </exception>
     public async Task CreateAcceptorAsync(string store, int number, AcceptorPlan requested, CancellationToken cancellationToken)
     {
         RequireStore(store);
@@ -36,8 +42,11 @@ public sealed partial class ClusterNode
 
             await disk.CreateVotesAsync(_description with { Place = number }, CancellationToken.None);
 
-            // Resets the notes first, so that they never credit the new acceptor with the old one's votes.
-            (_own, _gaps) = (null, new VoteGaps(new Dictionary<ShardKey, ulong>()));
+            // Reset and save the record of which votes this node has before switching acceptors. Otherwise a crash could leave the new,
+            // empty acceptor credited with the old one's votes.
+            var noGaps = new VoteGaps(new Dictionary<ShardKey, ulong>());
+            _own = null;
+            _gaps = noGaps;
             await WriteNotesAsync();
             await DescribeAsync(own => own with { Place = number, HasAcceptor = true });
             _lost = null;
@@ -73,7 +82,8 @@ public sealed partial class ClusterNode
             return $"It has acceptor {own} already.";
         }
 
-        // The other nodes that get a new acceptor are asked at the same time, and give up theirs too.
+        // Other nodes may be creating new acceptors for the same change right now, and so stopping their old ones. A majority must remain
+        // without all of those.
         var others = requested.Incoming.Where(place => place.Number != number).Select(place => place.At);
         AcceptorPlace[] ending = [.. plan.Acceptors.Where(place => place.Number == own || others.Contains(place.At))];
         var rest = await new QuorumCheck(Acceptors, [.. plan.Acceptors.Except(ending)], NodeCalls.Timeout, time)
@@ -100,8 +110,8 @@ public sealed partial class ClusterNode
     {
         await DescribeAsync(own => Plan.Revision > own.Acceptors.Revision ? own with { Plan = Plan } : null);
 
-        // The port serves only the node's newest acceptor, so no erasure would reach an earlier one.
-        await _describing.WaitAsync(CancellationToken.None);
+        // Delete this node's retired acceptors. Other nodes can reach only its newest acceptor, so erasures would never reach an older one.
+        await _descriptionGate.WaitAsync(CancellationToken.None);
         try
         {
             foreach (var number in Plan.RetiredNumbers.Where(number => number != _description.Place))
@@ -111,11 +121,12 @@ public sealed partial class ClusterNode
         }
         finally
         {
-            _describing.Release();
+            _descriptionGate.Release();
         }
     }
 
-    // A full disk must not stop a node that can still serve. After a restart it reads the plan again.
+    // Only reports a failure to save the plan, because a full disk must not stop a node that can still serve. After a restart, the node
+    // learns the plan again.
     private async Task TryFollowPlanAsync()
     {
         try
@@ -139,7 +150,8 @@ public sealed partial class ClusterNode
                 : throw new CorruptRecordException("This directory is new, and the other nodes are in use.");
             if (await heard.FindForgottenAsync(votes, cancellationToken) is { } forgotten)
             {
-                // Saves the other nodes' marks locally, so that the acceptor stays lost even if those nodes forget them.
+                // The file has lost records that the acceptor is known to have written. Save that evidence locally, so that the acceptor
+                // still counts as lost if the other nodes forget it.
                 await TryWriteNotesAsync();
                 throw new CorruptRecordException(forgotten);
             }
@@ -164,10 +176,13 @@ public sealed partial class ClusterNode
 
     private ISlotStore? OwnOf(int number) => _own is { } own && own.Number == number ? own.Votes : null;
 
-    // One object, so that no thread sees a new acceptor under the number of the one before.
+    // The number and the votes are swapped as one object, so that no thread sees a new acceptor's votes under the old acceptor's number.
     private sealed record OwnVotes(int Number, ISlotStore Votes);
 
-    /// <summary>The acceptors as this node reaches them: its own without the network, and the others with a note of each vote.</summary>
+    /// <summary>
+    /// The store's acceptors as this node accesses them: its own acceptor directly, and the others over the network. It records each
+    /// successful write to another acceptor, to track that acceptor's progress.
+    /// </summary>
     private sealed class OwnAcceptors(ClusterNode node, INodePeers peers, IEntropy entropy, TimeProvider time)
         : NodeAcceptors(node._description, peers, entropy, time)
     {

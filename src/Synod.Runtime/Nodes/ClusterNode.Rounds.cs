@@ -4,53 +4,71 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <content>The rounds of a started node: it asks how far the other acceptors are, writes that down, and repairs its own votes.</content>
+/// <content>
+/// The background loops of a started node. One polls the other acceptors' progress and saves it to disk, and the other fetches the votes
+/// that this node's acceptor has missed.
+/// </content>
 public sealed partial class ClusterNode
 {
     private static readonly TimeSpan RoundPause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan NotesPause = TimeSpan.FromMinutes(1);
 
-    // The position of each other node's last answer, by the number of its acceptor.
+    // The cursor from each other node's last progress report, by acceptor number. The next poll asks only for the changes since then.
     private readonly ConcurrentDictionary<int, string?> _positions = [];
 
-    // Written by the rounds, read by any thread.
+    // Written by the background loops, read by any thread.
     private volatile string[] _silent = [];
     private volatile string? _mendingFailure;
     private volatile string? _notesFailure;
     private volatile Exception? _defect;
-    private volatile bool _hearsAll;
-    private volatile bool _hearsMajority;
+    private volatile bool _reachesAll;
+    private volatile bool _reachesMajority;
     private volatile bool _hasCaughtUp;
     private volatile UnavailableException? _notWhole =
         new(UnavailableReason.Starting, "The node has not compared its votes with those of all others yet.");
 
     private long _fetched;
 
-    // The notes that the disk has. Guarded by _noting.
-    private NodeNotes? _noted;
+    // The progress record as last written to disk, so that unchanged contents are not written again; null if unknown. Guarded by
+    // _notesGate.
+    private NodeNotes? _savedNotes;
 
-    /// <summary>What the last round found missing, for operators: other nodes, and votes of this one.</summary>
+    /// <summary>
+    /// Messages for operators from the last poll: the nodes that do not answer, the votes that this node lacks, and a failure to save its
+    /// state.
+    /// </summary>
     public IReadOnlyList<string> Missing => [.. _silent, .. new[] { MissingVotes, _notesFailure }.OfType<string>()];
 
-    /// <summary>Why this node's acceptor may lack votes; null if the newest round left none missing, or if it has no acceptor.</summary>
+    /// <summary>
+    /// Why this node's acceptor may lack votes. Null if the last catch-up left none missing, or if the node has no working acceptor in the
+    /// current set.
+    /// </summary>
     public UnavailableException? WhyNotWhole => IsInBase ? _notWhole : null;
 
-    /// <summary>Why this node has no acceptor with the votes that it missed before its start; null if it has one.</summary>
+    /// <summary>
+    /// Why this node does not count as a voter: it has no working acceptor in the current set, or has not yet fetched the votes that it
+    /// missed before its start. Null if it counts.
+    /// </summary>
     public UnavailableException? WhyNotVoting => !IsInBase ? new(UnavailableReason.NoQuorum, Lost ?? "This node has no acceptor.")
         : _hasCaughtUp ? null
         : new(UnavailableReason.Starting, MissingVotes ?? "The node has not compared its votes with those of a majority yet.");
 
-    /// <summary>The failures of the rounds, for operators; null for each kind that does not fail.</summary>
+    /// <summary>
+    /// Two messages for operators: why fetching missed votes fails, and why saving the node's state fails. Each is null if that work
+    /// succeeds.
+    /// </summary>
     internal string?[] Failures => [_mendingFailure is null ? null : MissingVotes, _notesFailure];
 
-    /// <summary>The bug that has ended the rounds; null while they run.</summary>
+    /// <summary>
+    /// The unexpected exception that has ended a background loop, with a message for operators; null while the loops run.
+    /// </summary>
     internal (string Text, Exception Cause)? Defect =>
         _defect is { } bug ? ($"Missing votes are not fetched any more, until a restart: {bug.Message}", bug) : null;
 
     /// <summary>How many missing votes this node has fetched since its start.</summary>
     internal long Fetched => Interlocked.Read(ref _fetched);
 
-    /// <summary>For each chain, a slot up to which all are decided, and this node's acceptor has voted.</summary>
+    /// <summary>For each chain, a slot up to which every slot is decided and has a vote in this node's acceptor.</summary>
     internal IReadOnlyDictionary<ShardKey, ulong> Decided =>
         _gaps!.Whole.Where(chain => chain.Value > 0).ToDictionary(chain => chain.Key, chain => chain.Value - 1);
 
@@ -67,13 +85,16 @@ public sealed partial class ClusterNode
             $"Acceptor {_description.Place} lacks up to {count:N0} votes, and fetches them from the others. {_mendingFailure}").TrimEnd()
         : null;
 
-    /// <summary>Makes rounds until it is stopped, and then writes the notes.</summary>
+    /// <summary>
+    /// Polls the other nodes' progress and fetches missed votes until it is stopped. It then saves the known progress of all acceptors to
+    /// disk.
+    /// </summary>
     public async Task RunAsync(CancellationToken stop)
     {
         try
         {
             await TryFollowPlanAsync();
-            await Task.WhenAll(WatchAsync(KeepAskingAsync(stop)), WatchAsync(KeepMendingAsync(stop)));
+            await Task.WhenAll(WatchAsync(PollProgressAsync(stop)), WatchAsync(CatchUpAsync(stop)));
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -81,7 +102,7 @@ public sealed partial class ClusterNode
         }
     }
 
-    // Reports a failure of the rounds at once, since the host awaits them only when it shuts down.
+    // Records a loop's unexpected exception at once for the status, since the host awaits the loops only when it shuts down.
     private async Task WatchAsync(Task rounds)
     {
         try
@@ -95,17 +116,18 @@ public sealed partial class ClusterNode
         }
     }
 
-    // A leader writes its own node's votes without the network, so the other nodes learn of them only by asking.
-    private async Task KeepAskingAsync(CancellationToken stop)
+    // Polls each other node for its acceptor's progress. A leader writes to the acceptor on its own node directly, so polling is the only
+    // way for this node to learn of those votes.
+    private async Task PollProgressAsync(CancellationToken stop)
     {
         for (var written = time.GetTimestamp(); ; await SharedTimer.NextAsync(RoundPause, time, stop))
         {
             var answers = await NodeCalls.AskEachAsync(Others, AskProgressAsync, time, stop);
             _silent = [.. answers.Missing().Select(machine => machine.Why)];
-            _hearsAll = _silent.Length == 0;
-            _hearsMajority = _silent.Length < Quorum.Majority(Plan.Acceptors.Count);
+            _reachesAll = _silent.Length == 0;
+            _reachesMajority = _silent.Length < Quorum.Majority(Plan.Acceptors.Count);
 
-            // A node that does not answer may have been replaced.
+            // Reload the list of acceptors, because a node that does not answer may have been replaced.
             if (_silent.Length > 0)
             {
                 await TryRefreshAsync(stop);
@@ -127,18 +149,19 @@ public sealed partial class ClusterNode
         Heard(number).Add(marks);
         _positions[number] = position;
 
-        // Slot 0 never has a record. The read fails if the node answers and its acceptor is lost.
+        // Probe the acceptor by reading slot 0, which never has a record. The read fails if the node is up but its acceptor is lost.
         await peer.VotesOf(store, number).ReadAsync(ShardKey.Directory, default, cancellationToken);
         return Heard(number);
     }
 
-    private async Task KeepMendingAsync(CancellationToken stop)
+    private async Task CatchUpAsync(CancellationToken stop)
     {
         while (true)
         {
-            // The marks are used one round later: by then the votes that were on their way here have arrived.
-            var areOfAll = _hearsAll;
-            var areOfMajority = _hearsMajority;
+            // Take the other acceptors' progress now, but use it only after the pause. Votes that are still in flight to this node arrive
+            // meanwhile, and are not mistaken for gaps.
+            var areOfAll = _reachesAll;
+            var areOfMajority = _reachesMajority;
             var marks = Others.SelectMany(number => Heard(number).Marks).Where(mark => mark.Key != NodeAcceptors.Plans).ToArray();
             await Task.Delay(RoundPause, time, stop);
             if (Plan is { Stage: not ChangeStage.Binding } plan && IsInBase)
@@ -154,7 +177,7 @@ public sealed partial class ClusterNode
         }
     }
 
-    /// <returns>Why a shard was not repaired; null if all were.</returns>
+    /// <returns>The error of the last shard whose missed votes could not be fetched; null if there was no error.</returns>
     private async Task<string?> MendAsync(AcceptorPlan plan, KeyValuePair<ShardKey, VoteMark>[] marks, CancellationToken stop)
     {
         var gaps = _gaps!;
@@ -163,13 +186,13 @@ public sealed partial class ClusterNode
             gaps.Heard(shard, mark);
         }
 
-        var mender = new VoteCatchUp(Acceptors, plan, _description.Place, gaps, entropy, time);
+        var catchUp = new VoteCatchUp(Acceptors, plan, _description.Place, gaps, entropy, time);
         string? failure = null;
         foreach (var shard in gaps.Shards)
         {
             try
             {
-                await mender.MendAsync(shard, stop);
+                await catchUp.MendAsync(shard, stop);
             }
             catch (Exception e) when (e is NoQuorumException or StoreException)
             {
@@ -177,37 +200,38 @@ public sealed partial class ClusterNode
             }
         }
 
-        Interlocked.Add(ref _fetched, mender.Fetched);
+        Interlocked.Add(ref _fetched, catchUp.Fetched);
         return failure;
     }
 
-    // One at a time: a round and the making of an acceptor both write them, and older notes must not replace newer ones.
+    // Saves the known progress of all acceptors, if it has changed. Both the polling loop and the creation of an acceptor call this, so
+    // writes are serialized to keep older contents from replacing newer ones.
     private async Task WriteNotesAsync()
     {
-        await _noting.WaitAsync(CancellationToken.None);
+        await _notesGate.WaitAsync(CancellationToken.None);
         try
         {
             var notes = Notes;
-            var before = _noted;
+            var before = _savedNotes;
             if (before is null || before.Heard.Count != notes.Heard.Count || !before.Heard.Zip(notes.Heard, AreSame).All(same => same)
                 || !AreSame(before.Whole, notes.Whole))
             {
-                // A write that fails may leave either version.
-                _noted = null;
+                // If the write fails, the disk may have either version, so forget what it has until the write succeeds.
+                _savedNotes = null;
                 await disk.WriteNotesAsync(notes);
-                _noted = notes;
+                _savedNotes = notes;
             }
         }
         finally
         {
-            _noting.Release();
+            _notesGate.Release();
         }
 
         static bool AreSame<T>(IReadOnlyDictionary<ShardKey, T> one, IReadOnlyDictionary<ShardKey, T> other) =>
             one.Count == other.Count && one.All(other.Contains);
     }
 
-    // A full disk must not stop a node that can still serve.
+    // Only reports a failed write, because a full disk must not stop a node that can still serve.
     private async Task TryWriteNotesAsync()
     {
         try

@@ -6,14 +6,17 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// One of several nodes that keep a store together: its start, and its answers to the others (docs/operate/cluster.md).
+/// One node of a cluster in which each node keeps an acceptor on its own disk (docs/operate/cluster.md). This class starts the node,
+/// answers the other nodes' requests, and fetches the votes that its acceptor has missed. Paxos is unsafe if an acceptor forgets a vote, as
+/// when its disk is restored from a snapshot. So the nodes track each other's progress, and a starting node votes only if its file has the
+/// records that the others have seen from it.
 /// </summary>
 /// <remarks>
-/// The host writes the description down, creates this, offers its answers to the other nodes, and only then starts it: nodes that
-/// start together wait for each other's answers.
+/// The host must write the <see cref="NodeDescription"/> to disk, create this object, begin serving the other nodes' requests, and only
+/// then start it. Nodes that start together wait for each other's answers, so another order would deadlock.
 /// </remarks>
-/// <param name="description">The description that is on the disk.</param>
-/// <param name="peers">The nodes.</param>
+/// <param name="description">The contents of this node's <c>synod.json</c>.</param>
+/// <param name="peers">Connects to the other nodes.</param>
 /// <param name="entropy">Randomness.</param>
 /// <param name="time">The clock for timeouts and pauses.</param>
 [SuppressMessage(
@@ -25,12 +28,13 @@ public sealed partial class ClusterNode(
 
     private readonly ConcurrentDictionary<int, HeardVotes> _heard = [];
 
-    // Random, since each process numbers the changes of its marks anew.
+    // A random id of this process, which is part of each cursor that HeardAfter returns. The cursor's counter restarts with each process,
+    // so a cursor from an earlier process must be recognized.
     private readonly string _process = Shard.DrawProposerId(entropy).Value.ToString("x", CultureInfo.InvariantCulture);
-    private readonly SemaphoreSlim _describing = new(1);
-    private readonly SemaphoreSlim _noting = new(1);
+    private readonly SemaphoreSlim _descriptionGate = new(1);
+    private readonly SemaphoreSlim _notesGate = new(1);
 
-    // Written by the start and when an acceptor is made, read by any thread.
+    // Written during the start and when an acceptor is created, read by any thread.
     private volatile NodeDescription _description = description;
     private volatile VoteGaps? _gaps;
     private volatile OwnVotes? _own;
@@ -38,26 +42,33 @@ public sealed partial class ClusterNode(
     private volatile OwnAcceptors? _acceptors;
     private volatile bool _hasStarted;
 
-    /// <summary>The description that is on the disk.</summary>
+    /// <summary>The current contents of this node's <c>synod.json</c>.</summary>
     public NodeDescription Description => _description;
 
-    /// <summary>After the start, the acceptors of the store.</summary>
+    /// <summary>
+    /// The store's acceptors. Reading this before <see cref="StartAsync"/> has created them throws <see cref="StoreException"/>.
+    /// </summary>
     public NodeAcceptors Acceptors => _acceptors ?? throw new StoreException("It is starting.");
 
     /// <summary>Why this node's acceptor is lost, for an operator; null if it is not, or if it was replaced.</summary>
     public string? Lost => _acceptors?.LossProblem(_description.Place);
 
-    /// <summary>Why this node must not found a store; null if it may. It can still join one.</summary>
+    /// <summary>
+    /// If set, this node refuses to take part in creating a new store, and gives this reason. It can still join an existing store.
+    /// </summary>
     public string? CreationRefusal { get; init; }
 
     private AcceptorPlan Plan => _acceptors?.Plan ?? _description.Acceptors;
 
     private IEnumerable<int> Others => Plan.All.Select(place => place.Number).Where(number => number != _description.Place);
 
-    /// <summary>Completes the first start, unless that is done: finds the store, and makes the acceptor's file.</summary>
-    /// <param name="waiting">Called each time that nodes are missing.</param>
+    /// <summary>
+    /// On a node's first start, joins the existing store or creates a new one with the other nodes. For a new store it also creates the
+    /// acceptor's file. It does nothing if the node already has a store.
+    /// </summary>
+    /// <param name="waiting">Called after each attempt that has to wait for other nodes.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <exception cref="MachineRefusedException">The nodes were not started alike.</exception>
+    /// <exception cref="MachineRefusedException">The nodes were started with conflicting settings.</exception>
     /// <exception cref="StoreException">The disk fails.</exception>
     public async Task JoinAsync(Action<NodeWait> waiting, CancellationToken cancellationToken)
     {
@@ -81,10 +92,15 @@ public sealed partial class ClusterNode(
         _description = complete;
     }
 
-    /// <summary>Joins, checks that this node's acceptor has forgotten nothing, and lets it vote.</summary>
-    /// <param name="waiting">Called each time that nodes are missing.</param>
+    /// <summary>
+    /// Starts the node: joins the store, checks with the other nodes that this node's acceptor has lost no records, and then lets the
+    /// acceptor vote.
+    /// </summary>
+    /// <param name="waiting">Called after each attempt that has to wait for other nodes.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <exception cref="MachineRefusedException">The nodes were not started alike, or the store's format is too new.</exception>
+    /// <exception cref="MachineRefusedException">
+    /// The nodes were started with conflicting settings, or the store's format is too new.
+    /// </exception>
     /// <exception cref="StoreException">The disk fails.</exception>
     public async Task StartAsync(Action<NodeWait> waiting, CancellationToken cancellationToken)
     {
@@ -106,8 +122,11 @@ public sealed partial class ClusterNode(
         _hasStarted = true;
     }
 
-    /// <summary>Waits until a majority of the acceptors votes. Nodes that start together end their checks at different times.</summary>
-    /// <param name="waiting">Called each time that nodes are missing.</param>
+    /// <summary>
+    /// Waits until a majority of the acceptors is ready to vote. This is needed because nodes that start together finish their startup
+    /// checks at different times.
+    /// </summary>
+    /// <param name="waiting">Called after each attempt that has to wait for other nodes.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     public async Task WaitForVotersAsync(Action<NodeWait> waiting, CancellationToken cancellationToken)
     {
@@ -121,8 +140,11 @@ public sealed partial class ClusterNode(
         }
     }
 
-    /// <summary>Waits until no other node needs this one for its first start: each has its store, or has ended.</summary>
-    /// <param name="waiting">Called each time that nodes are not done.</param>
+    /// <summary>
+    /// Waits until each other node has either completed its first start or stopped answering. A first start needs an answer from every
+    /// node, so this node must stay up until then.
+    /// </summary>
+    /// <param name="waiting">Called after each poll that finds a node still in its first start.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     public async Task WaitUntilKnownAsync(Action<NodeWait> waiting, CancellationToken cancellationToken)
     {
@@ -141,7 +163,7 @@ public sealed partial class ClusterNode(
         }
     }
 
-    /// <summary>This node's votes, for a request of another node.</summary>
+    /// <summary>Returns the vote store of this node's acceptor, to serve another node's request.</summary>
     /// <exception cref="StoreException">The request names another store or acceptor, or the acceptor does not vote.</exception>
     public ISlotStore VotesFor(string store, int acceptor)
     {
@@ -149,12 +171,17 @@ public sealed partial class ClusterNode(
         return OwnOf(acceptor) ?? throw new StoreException(_lost ?? "It is starting, and does not vote yet.");
     }
 
-    /// <summary>The newest record in each shard that this node has heard of an acceptor.</summary>
-    /// <exception cref="StoreException">The request names another store, or no acceptor.</exception>
+    /// <summary>
+    /// Returns an acceptor's progress as far as this node knows it: the newest record that it has seen from that acceptor in each shard.
+    /// </summary>
+    /// <exception cref="StoreException">The request names another store, or an invalid acceptor number.</exception>
     public IReadOnlyDictionary<ShardKey, VoteMark> HeardOf(string store, int acceptor) => HeardAfter(store, acceptor, null).Marks;
 
-    /// <summary>Answers <see cref="INodePeer.HeardAfterAsync"/>. A position from another process gets all marks.</summary>
-    /// <exception cref="StoreException">The request names another store, or no acceptor.</exception>
+    /// <summary>
+    /// Serves <see cref="INodePeer.HeardAfterAsync"/>: returns an acceptor's known progress in the shards where it has changed since the
+    /// cursor <paramref name="position"/>. If the cursor is null or from an earlier process, it returns all shards.
+    /// </summary>
+    /// <exception cref="StoreException">The request names another store, or an invalid acceptor number.</exception>
     public HeardChanges HeardAfter(string store, int acceptor, string? position)
     {
         RequireStore(store);
@@ -167,8 +194,10 @@ public sealed partial class ClusterNode(
         return new HeardChanges(marks, string.Create(CultureInfo.InvariantCulture, $"{_process}-{last}"));
     }
 
-    /// <summary>Checks that this is the node of an acceptor, so that no node is counted twice.</summary>
-    /// <exception cref="StoreException">It is another one.</exception>
+    /// <summary>
+    /// Checks that this node holds the acceptor that a request is addressed to, so that one node never counts as two acceptors.
+    /// </summary>
+    /// <exception cref="StoreException">This node belongs to another store, or does not hold that acceptor.</exception>
     public void RequirePlace(string store, int place)
     {
         RequireStore(store);
@@ -181,8 +210,8 @@ public sealed partial class ClusterNode(
         }
     }
 
-    /// <summary>Checks that this is a node of a store.</summary>
-    /// <exception cref="StoreException">It has another store, or none yet.</exception>
+    /// <summary>Checks that this node belongs to the store that a request names.</summary>
+    /// <exception cref="StoreException">This node belongs to another store, or to none yet.</exception>
     public void RequireStore(string store)
     {
         if (_description.Store is var own && own != store)
@@ -191,7 +220,7 @@ public sealed partial class ClusterNode(
         }
     }
 
-    /// <summary>Durably raises the format in this node's description.</summary>
+    /// <summary>Durably raises the store format that this node's <c>synod.json</c> records, unless it is that high already.</summary>
     /// <exception cref="StoreException">This program does not know the format, or the disk fails.</exception>
     public async Task RaiseFormatAsync(int format)
     {
@@ -203,10 +232,11 @@ public sealed partial class ClusterNode(
         await DescribeAsync(own => own.Format < format ? own with { Format = format } : null);
     }
 
-    /// <param name="change">Returns the new description; null to keep the one that it gets.</param>
+    /// <summary>Updates this node's <c>synod.json</c>, on disk and then in memory. Updates run one at a time.</summary>
+    /// <param name="change">Gets the current description, and returns the new one, or null to change nothing.</param>
     private async Task DescribeAsync(Func<NodeDescription, NodeDescription?> change)
     {
-        await _describing.WaitAsync(CancellationToken.None);
+        await _descriptionGate.WaitAsync(CancellationToken.None);
         try
         {
             if (change(_description) is { } changed)
@@ -217,7 +247,7 @@ public sealed partial class ClusterNode(
         }
         finally
         {
-            _describing.Release();
+            _descriptionGate.Release();
         }
     }
 
@@ -232,7 +262,8 @@ public sealed partial class ClusterNode(
     private static string TooNew(int format) =>
         $"The store needs format {format}; this program reads formats up to {StoreFormats.Newest}. Use a later version of Synod.";
 
-    // Waits until a majority of the nodes with acceptors has told the store's format, and what it heard of this acceptor.
+    // Polls the other nodes until the answers, with this node's own, cover a majority of the acceptors. They tell this node the store's
+    // format, and the newest records that the others have seen from its acceptor.
     private async Task AskOthersAsync(Action<NodeWait> waiting, CancellationToken cancellationToken)
     {
         while (true)

@@ -4,16 +4,23 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>Finds the store of a node that has none yet, and its place in the list.</summary>
+/// <summary>
+/// Runs the first start of a node with an empty data directory. It determines which store the node belongs to, and the node's position in
+/// the configured list of nodes.
+/// </summary>
 /// <remarks>
-/// An acceptor that came back empty under its number would vote again, and two blocks could be chosen in one slot. So a store is named
-/// after the ids of its directories. An emptied directory has a new id, and belongs to another store, whatever was interrupted.
+/// If a node with a wiped disk could vote again under its old acceptor number, two blocks could be chosen in one slot. To prevent this,
+/// each data directory has a random id, and a store's id is the hash of the ids of all its founding directories. A wiped directory gets a
+/// new id and computes a different store id, so it cannot pass for a founder, no matter where an earlier start was interrupted.
 /// </remarks>
 internal static class FirstStart
 {
-    /// <summary>Asks the nodes until they show a store in use, or until all answer: the name of a new store needs every id.</summary>
-    /// <returns>The node's complete description, which the caller writes down after it has made the acceptor's file.</returns>
-    /// <exception cref="MachineRefusedException">The nodes were not started alike.</exception>
+    /// <summary>
+    /// Polls the listed nodes until their answers show an existing store to join, or until all of them answer. Creating a store needs all
+    /// nodes, because its id is computed from all their ids.
+    /// </summary>
+    /// <returns>The node's completed description. The caller saves it after creating the acceptor's file.</returns>
+    /// <exception cref="MachineRefusedException">The nodes were started with conflicting settings.</exception>
     public static async Task<NodeDescription> RunAsync(
         NodeDescription own, INodePeers peers, Action<NodeWait> waiting, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -40,7 +47,8 @@ internal static class FirstStart
         }
     }
 
-    // A new node must not wait for the dead one that it replaces. It joins without an acceptor, which is always safe.
+    // Joins an existing store without waiting for all nodes, because a new node must not wait for the dead one that it replaces. The node
+    // joins without an acceptor, which is always safe. Returns null if the answers do not show an existing store.
     private static NodeDescription? JoinInUse(NodeDescription own, NodeDescription?[] answers)
     {
         var known = answers.OfType<NodeDescription>().Where(machine => machine.Store is not null && own.Backup is null).ToArray();
@@ -69,7 +77,8 @@ internal static class FirstStart
         Place = place,
     };
 
-    // Null for a node outside the list, while the listed ones have no store.
+    // Given the answers of all listed nodes, joins their store or creates a new one. Returns null, to keep waiting, if this node is not in
+    // the list and the listed nodes have no store yet.
     private static NodeDescription? Decide(NodeDescription own, NodeDescription[] all)
     {
         if (all.DistinctBy(machine => machine.Id).Count() < all.Length)
@@ -94,7 +103,8 @@ internal static class FirstStart
             return null;
         }
 
-        // This node may have lost its disk, while its store still exists on nodes that joined later.
+        // Never create a store from a list of one. This node may have lost its disk, while its store still exists on nodes that joined
+        // later.
         if (all.Length == 1)
         {
             throw new MachineRefusedException(

@@ -2,20 +2,27 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>The newest record of one acceptor in each shard, as far as this node knows. Any thread may use it.</summary>
+/// <summary>
+/// One acceptor's progress as far as this node knows it: for each shard, a <see cref="VoteMark"/> for the newest record that the acceptor
+/// has written. It is thread-safe.
+/// </summary>
 internal sealed class HeardVotes
 {
     private readonly Lock _lock = new();
 
-    // Guarded by _lock. The list has each shard once, in the order of their last changes, which _changes numbers from 1.
+    // Guarded by _lock. _changes counts the updates, and each entry carries the number of its last update. _byChange has one entry per
+    // shard, ordered by that number, so recent changes are found without a full scan.
     private readonly Dictionary<ShardKey, LinkedListNode<(ShardKey Shard, VoteMark Mark, long Change)>> _marks = [];
     private readonly LinkedList<(ShardKey Shard, VoteMark Mark, long Change)> _byChange = [];
     private long _changes;
 
-    /// <summary>A copy of all marks.</summary>
+    /// <summary>A snapshot of the acceptor's progress in all shards.</summary>
     public IReadOnlyDictionary<ShardKey, VoteMark> Marks => ChangedAfter(0).Marks;
 
-    /// <summary>A copy of the marks that have changed after the change of some number, and the number of the last change.</summary>
+    /// <summary>
+    /// Returns the acceptor's progress in the shards that were updated after the update numbered <paramref name="change"/>, and the number
+    /// of the latest update.
+    /// </summary>
     public (IReadOnlyDictionary<ShardKey, VoteMark> Marks, long Last) ChangedAfter(long change)
     {
         lock (_lock)
@@ -63,7 +70,7 @@ internal sealed class HeardVotes
     }
 
     /// <summary>Checks that an acceptor's file has every record that the acceptor is known to have written.</summary>
-    /// <returns>A record that it lacks, in a sentence; null if it lacks none.</returns>
+    /// <returns>A message that names a record which the file lacks; null if it has them all.</returns>
     public async Task<string?> FindForgottenAsync(ISlotStore votes, CancellationToken cancellationToken)
     {
         foreach (var (shard, mark) in Marks)
@@ -79,12 +86,14 @@ internal sealed class HeardVotes
     }
 }
 
-/// <summary>An acceptor's votes, with a notice of each record that is written.</summary>
-/// <param name="votes">Finds the votes for each call, since their node may get a new name.</param>
+/// <summary>Wraps an acceptor's vote store, and invokes a callback for each record that is written through it.</summary>
+/// <param name="votes">
+/// Returns the wrapped store. It is called for each request, since the node that has the store may get a new address.
+/// </param>
 /// <param name="written">Called when a record is durable.</param>
 internal sealed class WatchedVotes(Func<ISlotStore> votes, Action<ShardKey, Slot, SlotState> written) : ISlotStore
 {
-    // Every node keeps its votes in SQLite.
+    // Always true, because every node keeps its votes in SQLite, whose range reads are bounded in size.
     public bool HasBoundedRanges => true;
 
     public ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken) =>

@@ -2,8 +2,11 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>The acceptors of a store on nodes, as any process reaches them. The acceptors decide the plan themselves.</summary>
-/// <param name="description">The description of a node that has its store.</param>
+/// <summary>
+/// The acceptors of a store that is kept on cluster nodes, as any process reaches them over the network. There is no shared storage for the
+/// <see cref="AcceptorPlan"/>, so the acceptors decide each version of it with Paxos.
+/// </summary>
+/// <param name="description">The description of any node that has already joined the store.</param>
 /// <param name="peers">The other nodes.</param>
 /// <param name="entropy">Randomness.</param>
 /// <param name="time">The clock for timeouts and pauses.</param>
@@ -12,10 +15,10 @@ public class NodeAcceptors(NodeDescription description, INodePeers peers, IEntro
 {
     private readonly string _store = description.Store!;
 
-    // New addresses that the plan does not have yet.
+    // The acceptors' new addresses that Expect has announced, and that the decided plan does not have yet.
     private volatile AcceptorPlace[] _expected = [];
 
-    /// <summary>The chain of the plans.</summary>
+    /// <summary>The key of the chain in which the acceptors decide each version of the <see cref="AcceptorPlan"/>.</summary>
     public static ShardKey Plans => DecidedPlans.Chain;
 
     /// <inheritdoc/>
@@ -29,7 +32,7 @@ public class NodeAcceptors(NodeDescription description, INodePeers peers, IEntro
 
     private DecidedPlans Decided => field ??= new(this, place => Open(place.Number, Plans), ReadCopiesAsync, TellAsync, entropy, time);
 
-    /// <summary>One of the store's replicated values.</summary>
+    /// <summary>Opens the replicated value, such as the membership table or the API keys, that is stored in the given chain.</summary>
     public ReplicatedValue TextOf(ShardKey chain) => new(chain, this, entropy, time);
 
     /// <inheritdoc/>
@@ -54,20 +57,24 @@ public class NodeAcceptors(NodeDescription description, INodePeers peers, IEntro
         };
     }
 
-    /// <summary>Uses the addresses of a plan that is not decided yet. Under the old ones, no majority may be there to decide it.</summary>
-    /// <remarks>A wrong address decides nothing, since every request names its store and its acceptor.</remarks>
+    /// <summary>
+    /// Starts using the acceptors' new addresses before the plan that has them is decided. A majority may no longer be reachable at the old
+    /// addresses, and the plan could then never be decided.
+    /// </summary>
+    /// <remarks>A wrong address is harmless. Every request names its store and its acceptor, so any other node refuses it.</remarks>
     public void Expect(AcceptorPlan renamed)
     {
         _expected = [.. renamed.All.Except(Plan.All)];
     }
 
-    /// <summary>Decides new addresses for some acceptors, unless they have them.</summary>
+    /// <summary>Commits a plan with new addresses for some acceptors, unless the current plan already has those addresses.</summary>
     /// <inheritdoc cref="StoreAcceptors.RequestChangeAsync" path="/exception"/>
     public async Task RenameAsync(IReadOnlyList<AcceptorPlace> renamed, CancellationToken cancellationToken)
     {
         await RefreshAsync(cancellationToken);
 
-        // Revision 0 is this node's own list, which those of the others need not equal.
+        // Always write if the plan has revision 0. That plan is only this node's configured list of nodes, and the other nodes' lists may
+        // differ.
         if (Plan is var plan && (plan.Revision == 0 || renamed.Except(plan.All).Any()))
         {
             await ReplaceAsync(
@@ -76,13 +83,18 @@ public class NodeAcceptors(NodeDescription description, INodePeers peers, IEntro
         }
     }
 
-    /// <summary>Takes a plan that another node knows to be decided.</summary>
+    /// <summary>Adopts a plan that another node reports as decided, unless the cached plan is at least as new.</summary>
     public ValueTask LearnAsync(AcceptorPlan plan) => AdoptAsync(plan);
 
-    /// <summary>The address at which an acceptor of the plan is asked.</summary>
+    /// <summary>
+    /// Returns the address to which an acceptor's requests go: the one announced by <see cref="Expect"/>, or else the one in the plan.
+    /// </summary>
     internal string AddressOf(AcceptorPlace place) => (Array.Find(_expected, one => one.Number == place.Number) ?? place).At;
 
-    /// <summary>Asks the nodes, since they keep no notes. A lost one is waited for only if no other has the numbers.</summary>
+    /// <summary>
+    /// Asks all nodes for the progress of the running change, since nodes do not publish it in the store. The first node that reports
+    /// progress ends the wait, so a dead node delays the call only if no other node knows it.
+    /// </summary>
     internal override async Task ReadProgressAsync(CancellationToken cancellationToken)
     {
         var asking = Plan.All.Where(_ => Plan.Stage != ChangeStage.None).Select(place => NodeCalls.AskEachAsync<CopyNote>(
@@ -153,10 +165,14 @@ public class NodeAcceptors(NodeDescription description, INodePeers peers, IEntro
             return false;
         }
 
-        // Slot 0 never has a record. The read fails if the node answers and its acceptor is lost.
+        // Probe the acceptor by reading slot 0, which never has a record. The read fails if the node is up but its acceptor is lost.
         var votes = peer.VotesOf(_store, retired.Number);
         await votes.ReadAsync(ShardKey.Directory, default, limit.Token).AsTask().WaitAsync(limit.Token);
-        await (erase?.Invoke(votes) ?? Task.CompletedTask);
+        if (erase is not null)
+        {
+            await erase(votes);
+        }
+
         return true;
     }
 

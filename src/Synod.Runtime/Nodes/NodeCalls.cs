@@ -1,18 +1,18 @@
 namespace Synod.Runtime;
 
 /// <summary>The answer of one node, or why there is none.</summary>
-/// <param name="Number">The number of the node's acceptor, or its place in the list.</param>
+/// <param name="Number">The number of the node's acceptor, or the node's position in the configured list of nodes.</param>
 /// <param name="Value">The answer; null for none.</param>
-/// <param name="Failure">Why there is none.</param>
+/// <param name="Failure">Why the node gave no answer; null if it answered.</param>
 internal sealed record NodeAnswer<T>(int Number, T? Value, string? Failure)
     where T : class;
 
 /// <summary>What a node waits for at its start.</summary>
-/// <param name="Summary">A sentence that names nodes by their places only, and may be shown to any caller.</param>
-/// <param name="Causes">Why each of them is missing, for the operator.</param>
+/// <param name="Summary">A sentence that identifies nodes only by number and reveals no address, so any caller may see it.</param>
+/// <param name="Causes">Why each of the awaited nodes is missing, for the operator.</param>
 public sealed record NodeWait(string Summary, string Causes)
 {
-    /// <summary>Both, for the operator.</summary>
+    /// <summary>Returns the summary followed by the causes, for the operator.</summary>
     public override string ToString() => $"{Summary} {Causes}".TrimEnd();
 
     internal static NodeWait For(string purpose, IReadOnlyList<(int Number, string Why)> missing) => new(
@@ -26,13 +26,13 @@ internal static class NodeCalls
     /// <summary>How long one node may take for one request.</summary>
     public static readonly TimeSpan Timeout = Timeouts.Acceptor;
 
-    /// <summary>The pause of a start before it asks again.</summary>
+    /// <summary>How long a starting node pauses before it polls the other nodes again.</summary>
     public static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(300);
 
     public static AcceptorSet AcceptorsOf(ShardKey chain, IReadOnlyList<ISlotStore?> votes, TimeProvider time) =>
         new([.. votes.Select(store => store is null ? null : new StoredAcceptor(chain, store))], Timeout, time) { YieldsAtOnce = true };
 
-    /// <summary>Asks nodes at once, and waits until each has answered or failed.</summary>
+    /// <summary>Calls the given nodes in parallel, and waits until each has answered, failed or timed out.</summary>
     public static async Task<NodeAnswer<T>[]> AskEachAsync<T>(
         IEnumerable<int> numbers, Func<int, CancellationToken, ValueTask<T>> ask, TimeProvider time, CancellationToken cancellationToken)
         where T : class

@@ -2,28 +2,34 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>Gives this node's acceptor the votes that it missed, so that blocks from its absence do not stay on two disks.</summary>
+/// <summary>
+/// Fetches the votes that this node's acceptor missed while it was down or unreachable. Without this, the blocks from that time would
+/// permanently have one replica fewer.
+/// </summary>
 /// <remarks>
-/// A vote of another acceptor shows that a proposer sent that request. The mender delivers the request once more, which Paxos allows at any
-/// time. In a decided slot, the vote on the highest ballot of a majority is for the chosen block.
+/// Another acceptor's vote proves that a proposer sent the matching accept request. This class delivers that request to the local acceptor,
+/// which to Paxos is only a delayed message. In a decided slot, the vote with the highest ballot among a majority is for the chosen block.
 /// </remarks>
 /// <param name="store">The acceptors.</param>
-/// <param name="plan">A plan whose base set has this node's acceptor.</param>
-/// <param name="number">The number of that acceptor.</param>
+/// <param name="plan">The store's plan. This node's acceptor must be among its current acceptors.</param>
+/// <param name="number">The number of this node's acceptor.</param>
 /// <param name="entropy">Randomness.</param>
 /// <param name="time">The clock for timeouts.</param>
 internal sealed class VoteCatchUp(IStoreAcceptors store, AcceptorPlan plan, int number, VoteGaps gaps, IEntropy entropy, TimeProvider time)
 {
-    // Their votes share one flush. A store ends a range of large blocks early.
+    // The most slots that are fetched together, so that their writes share one disk flush. A store returns fewer if the blocks are large.
     private const int SlotsAtOnce = 256;
 
     private readonly int[] _numbers = [.. plan.Acceptors.Select(place => place.Number)];
     private long _fetched;
 
-    /// <summary>How many votes it has given the acceptor.</summary>
+    /// <summary>How many missed votes this instance has stored in the local acceptor.</summary>
     public long Fetched => Interlocked.Read(ref _fetched);
 
-    /// <summary>Repairs the gaps of a shard, until none is left, or a slot is open, or another proposer is in the way.</summary>
+    /// <summary>
+    /// Fills the gaps in the local acceptor's votes for one shard. It stops early at a slot that may be undecided, or where another
+    /// proposer interferes.
+    /// </summary>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
     /// <exception cref="StoreException">This node's acceptor cannot be read or written.</exception>
     public async Task MendAsync(ShardKey shard, CancellationToken cancellationToken)
@@ -36,22 +42,23 @@ internal sealed class VoteCatchUp(IStoreAcceptors store, AcceptorPlan plan, int 
         };
         while (gaps.FirstOf(shard) is { } gap)
         {
-            // An only acceptor has taken part in every decision.
+            // With a single acceptor, no block was chosen without its vote, so there is nothing to fetch.
             if (acceptors.Count == 1)
             {
                 gaps.Mended(shard, gap.Last);
                 continue;
             }
 
-            // The tip is taken before the read, since the read shows chosen blocks only for slots that were decided before it. The slot at
-            // the tip is read on its own.
+            // Slots below the tip are known to be decided. Take the tip before the read, because a read is sure to show the chosen block
+            // only if the slot was decided before the read began. The tip's slot may be undecided, so it is read on its own.
             var tip = gaps.TipOf(shard);
             var isDecided = gap.First < tip;
             var limit = isDecided ? (int)Math.Min(Math.Min(gap.Last + 1, tip) - gap.First, SlotsAtOnce) : 1;
             var answers = await acceptors.ReadAsync(new Slot(gap.First), limit, cancellationToken);
             var others = answers.Where((_, i) => _numbers[i] != number).OfType<IReadOnlyList<SlotState>>().ToArray();
 
-            // Each answer ends at its first missing slot. A slot needs enough answers to make a majority with this acceptor.
+            // Each acceptor's answer ends at its first missing slot. Handle only the slots that enough answers cover to form a majority
+            // together with the local acceptor, but at least one slot.
             var count = Math.Max(1, others.Select(states => states.Count).OrderDescending().ElementAt(Quorum.Majority(answers.Count) - 2));
             var mended = await Task.WhenAll(Enumerable.Range(0, count).Select(i => TryMendAsync(
                 acceptors, shard, new Slot(gap.First + (ulong)i), isDecided,
@@ -82,13 +89,15 @@ internal sealed class VoteCatchUp(IStoreAcceptors store, AcceptorPlan plan, int 
             return Count(await own.AskAsync(request, cancellationToken));
         }
 
-        // An attempt in an open slot would depose the shard's leader. An attempt with the wrong set could change the slot's block.
+        // The new Paxos round below is safe only in a decided slot, and with the current set of acceptors. In an undecided slot it would
+        // depose the shard's leader, and with an outdated set it could change the slot's block.
         if (!isDecided || !await store.HasDecidedAllAsync(plan.Set, cancellationToken))
         {
             return false;
         }
 
-        // The acceptor has promised a higher ballot. That happens to a leader's own acceptor while its node is cut off.
+        // The local acceptor has promised a higher ballot and would reject the copied vote, so run a new round above that promise. This
+        // happens to a leader's own acceptor while its node is cut off from the others.
         var proposer = new SlotProposer(slot, Shard.DrawProposerId(entropy), acceptors.Count);
         proposer.Observe(state.Promised);
         return Count((await acceptors.ProposeAgainAsync(proposer, value => value, cancellationToken))?.GetValueOrDefault(number));

@@ -6,13 +6,13 @@ namespace Synod.Runtime;
 internal readonly record struct VoteGap(ulong First, ulong Last);
 
 /// <summary>
-/// The gaps in the votes of this node's acceptor. They are noticed as votes are written, so that finding them reads nothing. Any thread
-/// may use it.
+/// Tracks the ranges of slots in which this node's acceptor lacks votes. It infers them from the slots of local writes and from the other
+/// acceptors' progress, so it never has to scan the disk. It is thread-safe.
 /// </summary>
 /// <param name="whole">For each shard, the slot up to which the acceptor is known to have every vote.</param>
 internal sealed class VoteGaps(IReadOnlyDictionary<ShardKey, ulong> whole)
 {
-    // Further gaps of a shard are joined to its last one.
+    // The most gaps that are tracked per shard. Beyond that, the last gap is extended to cover each new one.
     private const int MaxGaps = 64;
 
     private readonly Lock _lock = new();
@@ -31,10 +31,10 @@ internal sealed class VoteGaps(IReadOnlyDictionary<ShardKey, ulong> whole)
     /// <summary>How many slots are in gaps.</summary>
     public long Count => Read(() => _chains.Values.SelectMany(chain => chain.Gaps).Sum(gap => (long)(gap.Last - gap.First + 1)));
 
-    /// <summary>Notes a vote of this acceptor.</summary>
+    /// <summary>Records that the local acceptor has voted in a slot. Any slots that it skipped become a gap.</summary>
     public void Voted(ShardKey shard, ulong slot) => Reach(shard, slot, missing: slot - 1, newest: slot);
 
-    /// <summary>Notes a record of another acceptor.</summary>
+    /// <summary>Records another acceptor's progress. Any slots by which the local acceptor is behind become a gap.</summary>
     public void Heard(ShardKey shard, VoteMark mark)
     {
         var voted = mark.HasVoted ? mark.Slot : mark.Slot - 1;
@@ -47,7 +47,7 @@ internal sealed class VoteGaps(IReadOnlyDictionary<ShardKey, ulong> whole)
     /// <summary>The highest slot in which an acceptor is known to have a record. All slots below it are decided.</summary>
     public ulong TipOf(ShardKey shard) => Read(() => _chains[shard].Touched);
 
-    /// <summary>Takes the slots up to this one out of the lowest gap.</summary>
+    /// <summary>Removes the slots up to <paramref name="last"/> from the shard's lowest gap, because their votes are now stored.</summary>
     public void Mended(ShardKey shard, ulong last)
     {
         lock (_lock)
@@ -57,8 +57,8 @@ internal sealed class VoteGaps(IReadOnlyDictionary<ShardKey, ulong> whole)
     }
 
     /// <summary>
-    /// Takes a slot that may still be open out of the lowest gap, although it lacks its vote. The next vote or mark at or above it makes it
-    /// a gap again. Does nothing if the slot is decided by now.
+    /// Removes a slot that may still be undecided from the lowest gap, although its vote is missing, so that it is not retried for now. It
+    /// becomes a gap again when a vote in that slot or a later one is reported. Does nothing if the slot is known to be decided by now.
     /// </summary>
     public void Postpone(ShardKey shard, ulong slot)
     {
@@ -87,11 +87,12 @@ internal sealed class VoteGaps(IReadOnlyDictionary<ShardKey, ulong> whole)
             }
             else if (missing > chain.Newest)
             {
-                // The gap includes the last vote before it, which may be for a block that lost.
+                // Start the gap at the last slot with a local vote, because that vote may be for a block that was not chosen.
                 chain.Gaps.Add(new VoteGap(Math.Max(chain.Newest, 1), missing));
             }
 
-            (chain.Newest, chain.Touched) = (Math.Max(chain.Newest, newest), Math.Max(chain.Touched, touched));
+            chain.Newest = Math.Max(chain.Newest, newest);
+            chain.Touched = Math.Max(chain.Touched, touched);
         }
     }
 
