@@ -5,13 +5,21 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>Carries out the changes of a store's acceptors (docs/internals/acceptors.md, "Changing the set").</summary>
+/// <summary>
+/// Replaces, adds or removes a store's acceptors while the store keeps serving (docs/internals/acceptors.md, "Changing the set"). Paxos
+/// assumes a fixed set of acceptors, so the new set must hold every decided block before it takes over. In the <em>copying</em> stage, this
+/// class copies all chains while they keep growing. In the <em>binding</em> stage, each chain switches to the new set, and its remaining
+/// slots are copied. The new set then becomes the store's current set.
+/// </summary>
 /// <remarks>
-/// Every step may be repeated, and each stage is written on condition of the one before. So a change may be interrupted anywhere, and
-/// several processes may work on it at once.
+/// Every step is idempotent, and each move to the next stage is a compare-and-swap on the store's <see cref="AcceptorPlan"/>. So a change
+/// may be interrupted anywhere, and several processes may work on it at once.
 /// </remarks>
 /// <param name="store">The store's acceptors.</param>
-/// <param name="listShards">Lists the shards, the directory first. It must list the others no earlier than it is asked for them.</param>
+/// <param name="listShards">
+/// Lists all shards, beginning with that of the directory, the ledger that lists all others. It must be lazy, and read the list of other
+/// ledgers only after the first item was consumed.
+/// </param>
 /// <param name="timeout">How long one acceptor may take for one request.</param>
 /// <param name="entropy">Randomness.</param>
 /// <param name="time">The clock for timeouts and pauses.</param>
@@ -19,40 +27,48 @@ public sealed partial class AcceptorChange(
     StoreAcceptors store, Func<CancellationToken, IAsyncEnumerable<IMovingChain>> listShards, TimeSpan timeout, IEntropy entropy,
     TimeProvider time)
 {
-    // The retired acceptors are looked for with every twentieth read of the plan, and whenever it has changed.
-    private const int ReadsPerLook = 20;
+    // The retired acceptors are probed once in this many poll intervals, and whenever the plan has changed.
+    private const int PollsPerRetiredProbe = 20;
 
-    // This bounds the ledgers that are woken at once, and the short chains that are copied at once.
+    // The most chains that are handled in parallel. This limits both how many ledgers are woken and how many short chains are copied at
+    // once.
     private const int ChainsAtOnce = 16;
     private const int ChainsPerBatch = 256;
 
     private readonly ReplicatedValue _keyLog = new(ReplicatedValue.KeyLog, store, entropy, time);
 
-    // The shards that the running pass has left out because they need an operator, each with the reason.
+    // The shards that the current pass skips because they are damaged and need an operator, each with the reason.
     private readonly ConcurrentDictionary<ShardKey, string> _damaged = new();
 
-    // In the change that _change identifies: the last settled slot of each chain, and the last old slot of each shard that is bound.
+    // State of the change that _change identifies. _settled has the last slot of each chain that is safely copied. _bound has, for each
+    // shard that has switched to the next set, the last slot that the old set decided.
     private Dictionary<ShardKey, ulong> _settled = [];
     private Dictionary<ShardKey, (ulong Slot, Hash256? Hash)> _bound = [];
     private (int Set, string Next) _change;
     private CopyProgress? _progress;
-    private ProgressLog? _lines;
+    private ProgressLog? _progressLog;
     private ulong _total;
-    private (int Revision, long Time)? _looked;
-    private bool _mayHaveNote = true;
+    private (int Revision, long Time)? _lastRetiredProbe;
+    private bool _mayHaveSavedProgress = true;
 
-    /// <summary>Keeps the progress across restarts; null to begin each time at the first slots.</summary>
+    /// <summary>Saves the copying progress across restarts. If null, a restart copies each chain from its first slot again.</summary>
     internal ICopyNotes? Notes { get; init; }
 
-    /// <summary>Says whether the store may have a key log; null if it cannot.</summary>
+    /// <summary>
+    /// Reads the store's format, which tells whether the store may have a key log (the chain of API key changes) to copy. Null if the store
+    /// cannot have one.
+    /// </summary>
     internal IStoreFormat? Format { get; init; }
 
-    /// <summary>The names of the notes beside the alarms that the next set must have.</summary>
+    /// <summary>The names of the <see cref="StoreNote"/> records that must be copied to the next set of acceptors.</summary>
     internal IReadOnlyList<string> KeptNotes { get; init; } = [];
 
-    /// <summary>Reads the plan until it is stopped, carries out changes, and looks for retired acceptors. It never throws.</summary>
-    /// <param name="isInCharge">True if this process is to carry out changes now.</param>
-    /// <param name="log">Gets a warning when a change does not go on.</param>
+    /// <summary>
+    /// Polls the store's plan until it is stopped, carries out any requested change of the acceptors, and probes the retired acceptors. It
+    /// never throws.
+    /// </summary>
+    /// <param name="isInCharge">Returns true while this process is the one that should carry out changes.</param>
+    /// <param name="log">Gets a warning when a change is stalled.</param>
     /// <param name="stop">Stops at any point.</param>
     public async Task RunAsync(Func<bool> isInCharge, ILogger log, CancellationToken stop)
     {
@@ -63,7 +79,8 @@ public sealed partial class AcceptorChange(
         {
             try
             {
-                // The plan is read during the work too, which may wait for a shard whose acceptors another process has replaced.
+                // Keep reloading the plan while a change runs in the background. That work may be waiting for a shard whose acceptors
+                // another process has already replaced.
                 await SharedTimer.NextAsync(store.NextPollInterval, time, stop);
                 await store.RefreshAsync(stop);
                 if (work.IsCompleted)
@@ -80,7 +97,7 @@ public sealed partial class AcceptorChange(
             }
             catch (Exception e)
             {
-                // No caller could restart this loop, and a change that stands still does no harm. So it survives every exception.
+                // Catch every exception, because no caller could restart this loop. A stalled change does no harm, and is retried.
                 if (work.IsCompleted || !RoundFailures.IsOutage(e))
                 {
                     NoteTrouble(e, failures, stop);
@@ -94,13 +111,13 @@ public sealed partial class AcceptorChange(
 
     private async Task LookForRetiredAsync(ILogger log, CancellationToken stop)
     {
-        if (_looked is var (revision, since) && revision == store.Plan.Revision
-            && time.GetElapsedTime(since) < ReadsPerLook * store.PollInterval)
+        if (_lastRetiredProbe is var (revision, since) && revision == store.Plan.Revision
+            && time.GetElapsedTime(since) < PollsPerRetiredProbe * store.PollInterval)
         {
             return;
         }
 
-        _looked = (store.Plan.Revision, time.GetTimestamp());
+        _lastRetiredProbe = (store.Plan.Revision, time.GetTimestamp());
         try
         {
             var known = store.Unreached;
@@ -126,13 +143,13 @@ public sealed partial class AcceptorChange(
                 LogStageCompleted(log, plan.Stage);
             }
 
-            if (_mayHaveNote && store.Plan.Stage == ChangeStage.None)
+            if (_mayHaveSavedProgress && store.Plan.Stage == ChangeStage.None)
             {
                 ForgetChains();
                 _change = default;
                 _progress = null;
                 Notes?.Delete();
-                _mayHaveNote = false;
+                _mayHaveSavedProgress = false;
             }
 
             store.Trouble = null;
@@ -165,10 +182,10 @@ public sealed partial class AcceptorChange(
         store.Trouble = text;
     }
 
-    // False if another plan was written meanwhile.
+    // Does the work of the change's current stage, and moves the plan to the next stage. Returns false if the plan was changed meanwhile.
     private async Task<bool> AdvanceAsync(AcceptorPlan plan, ILogger log, CancellationToken cancellationToken)
     {
-        _mayHaveNote = true;
+        _mayHaveSavedProgress = true;
         if ((plan.Set, AcceptorPlan.NumbersOf(plan.Next)) is var change && change != _change)
         {
             _progress = await CopyProgress.ReadAsync(Notes, store.Store, plan);
@@ -176,14 +193,15 @@ public sealed partial class AcceptorChange(
             ForgetChains();
         }
 
-        _lines = new ProgressLog("Copying to the new acceptors", _progress!.Settled, time, log) { MinItems = 1 };
+        _progressLog = new ProgressLog("Copying to the new acceptors", _progress!.Settled, time, log) { MinItems = 1 };
         if (plan.Stage == ChangeStage.Binding)
         {
             await SettleAllAsync(plan, cancellationToken);
         }
         else if (plan.Stage == ChangeStage.Copying)
         {
-            // The chains grow meanwhile. Passes go on while they get shorter, so that little is left when the change is binding.
+            // The chains grow while they are copied. Repeat as long as each pass copies fewer slots than the last, so that little is left
+            // for the binding stage.
             var before = ulong.MaxValue;
             while (await SettleAllAsync(plan, cancellationToken) is var slots && slots > 0 && slots < before)
             {
@@ -209,7 +227,8 @@ public sealed partial class AcceptorChange(
         }
     }
 
-    // Once the change is binding, each write of a note needs a majority of the next set.
+    // Copies the named records and the records of missed erasures to the next set. Later updates need no copying, because from the binding
+    // stage on each write needs a majority of the next set too.
     private async Task CopyNotesAsync(AcceptorPlan plan, CancellationToken cancellationToken)
     {
         var rows = new StoreAlarms(store, timeout, time);
@@ -234,32 +253,35 @@ public sealed partial class AcceptorChange(
             }
             catch (NoQuorumException e) when (e.HasDamage)
             {
-                // The change may be the way off a damaged disk, so it goes on without the note.
+                // Continue without the damaged record. The purpose of the change may be to replace that very disk.
             }
         }
     }
 
-    /// <returns>How many slots were settled.</returns>
+    /// <summary>Makes one pass over all chains, and copies their decided slots to the next set of acceptors.</summary>
+    /// <returns>How many slots this pass has copied.</returns>
     private async Task<ulong> SettleAllAsync(AcceptorPlan plan, CancellationToken cancellationToken)
     {
-        // Read after the plan. The key log's first writer raises the format and then reads the plan, so one sees the other.
+        // Read the format after the plan. The key log's first writer does the reverse: it raises the store format and then reads the plan.
+        // So either we see that there is a key log, or that writer sees this change.
         var hasKeyLog = Format is not null && await Format.ReadAsync(cancellationToken) >= StoreFormats.WithKeyLog;
 
-        // The texts come first, since their values cannot be found by a hash if the old set loses its majority.
+        // Copy the replicated values, such as the API keys, first. If the old set loses its majority, a block can still be identified by
+        // its hash, but these values cannot.
         var slots = 0UL;
-        var ofTexts = 0UL;
+        var valueSlots = 0UL;
         foreach (var text in hasKeyLog ? store.Texts.Append(_keyLog) : store.Texts)
         {
             slots += await SettleAsync(plan, [new Target(text, await text.MoveAsync(plan, cancellationToken))], cancellationToken);
-            ofTexts += _progress!.Of(text.Key);
+            valueSlots += _progress!.Of(text.Key);
         }
 
         _damaged.Clear();
         var targets = await MoveAllAsync(plan, cancellationToken);
-        _total = targets.Aggregate(0UL, (sum, target) => sum + target.Last.Slot) + ofTexts;
+        _total = targets.Aggregate(0UL, (sum, target) => sum + target.Last.Slot) + valueSlots;
         store.NoteProgress(plan, _progress!.Settled, _total);
 
-        // Long chains are copied singly, since each step may hold many large blocks.
+        // Long chains are copied one at a time, since each of their steps may keep many large blocks in memory.
         var byLength = targets.Where(target => SlotsLeft(target) > 0).ToLookup(target => SlotsLeft(target) > SlotSettler.SlotsAtOnce);
         foreach (var group in byLength[true].Chunk(1).Concat(byLength[false].Chunk(ChainsAtOnce)))
         {
@@ -272,8 +294,11 @@ public sealed partial class AcceptorChange(
         ulong SlotsLeft(Target target) => target.Last.Slot - Math.Min(target.Last.Slot, _settled.GetValueOrDefault(target.Chain.Key));
     }
 
-    /// <summary>Does some work on a chain. Damage only leaves its shard out of the pass, so that the others get their copies.</summary>
-    private async Task ContainAsync(ShardKey chain, Func<Task> work)
+    /// <summary>
+    /// Runs some work on a chain. If the chain is damaged, it is recorded and skipped instead of failing the pass, so that the other chains
+    /// are still copied. Damage in the list of ledgers does fail the pass.
+    /// </summary>
+    private async Task SkipIfDamagedAsync(ShardKey chain, Func<Task> work)
     {
         try
         {
@@ -307,7 +332,8 @@ public sealed partial class AcceptorChange(
         var batch = new List<IMovingChain>();
         await foreach (var chain in listShards(cancellationToken))
         {
-            // The ledgers are listed after the directory has moved: those that it creates later begin with the next set.
+            // The first chain is the directory (the list of ledgers), and it is moved on its own before the other ledgers are listed. In
+            // the binding stage, any ledger that it creates afterwards begins on the next set, so none is missed.
             batch.Add(chain);
             if (targets.Count == 0 || batch.Count == ChainsPerBatch)
             {
@@ -333,22 +359,24 @@ public sealed partial class AcceptorChange(
         async Task<Target?> TryMoveAsync(IMovingChain chain)
         {
             Target? target = null;
-            await ContainAsync(chain.Key, async () => target = await MoveAsync(plan, chain, cancellationToken));
+            await SkipIfDamagedAsync(chain.Key, async () => target = await MoveAsync(plan, chain, cancellationToken));
             return target;
         }
     }
 
     private async Task<Target> MoveAsync(AcceptorPlan plan, IMovingChain chain, CancellationToken cancellationToken) => chain switch
     {
-        // The binding stage asks every shard, so a head that is too low only leaves more to that stage.
+        // Use a sleeping ledger's stored height, to avoid waking it. If that height is too low, the binding stage copies the rest, since it
+        // asks every shard.
         MovingShard { StoredHeight: { } height } when plan.Stage == ChangeStage.Copying => new(chain, (height, null), IsHint: true),
 
-        // The old set decides no further slot there. So a pass that is repeated after a failure need not wake the ledger again.
+        // This shard has already switched sets, so the old set's last slot is final. A pass that is repeated after a failure need not wake
+        // the ledger again.
         MovingShard when _bound.TryGetValue(chain.Key, out var last) => new(chain, last),
         _ => new(chain, await chain.MoveAsync(plan, cancellationToken)),
     };
 
-    /// <summary>Settles some chains side by side.</summary>
+    /// <summary>Copies some chains to the next set of acceptors in parallel, and returns how many slots were copied.</summary>
     private async Task<ulong> SettleAsync(AcceptorPlan plan, Target[] targets, CancellationToken cancellationToken)
     {
         var copies = await Task.WhenAll(targets.Select(target => BeginAsync(plan, target, cancellationToken)));
@@ -357,7 +385,7 @@ public sealed partial class AcceptorChange(
         while (Array.FindAll(copies, copy => !copy.IsDone && !_damaged.ContainsKey(copy.Key)) is [_, ..] open
             && store.Plan.Revision == plan.Revision)
         {
-            await Task.WhenAll(open.Select(copy => ContainAsync(copy.Key, () => copy.StepAsync(plan, cancellationToken))));
+            await Task.WhenAll(open.Select(copy => SkipIfDamagedAsync(copy.Key, () => copy.StepAsync(plan, cancellationToken))));
             foreach (var copy in open)
             {
                 _settled[copy.Key] = copy.Settled;
@@ -365,14 +393,14 @@ public sealed partial class AcceptorChange(
             }
 
             store.NoteProgress(plan, _progress!.Settled, _total);
-            if (_lines!.IsDue(_progress.Settled))
+            if (_progressLog!.IsDue(_progress.Settled))
             {
-                _lines.Write(_progress.Settled, _total);
+                _progressLog.Write(_progress.Settled, _total);
             }
 
             if (!Array.TrueForAll(open, copy => copy.IsDone))
             {
-                // The change may have been cancelled.
+                // Reload the plan between steps, so that the loop ends if the change was cancelled.
                 await store.RefreshAsync(cancellationToken);
             }
         }
@@ -407,11 +435,13 @@ public sealed partial class AcceptorChange(
     [LoggerMessage(EventId = 2314, Message = "The retired acceptors were not looked for.")]
     private static partial void LogRetiredNotChecked(ILogger log, LogLevel level, Exception cause);
 
-    /// <summary>A chain, and the last slot that one pass is to settle.</summary>
-    /// <param name="IsHint">True if the slot is from a stored head, and not from the chain's leader.</param>
+    /// <summary>A chain, and the last slot that the current pass is to copy.</summary>
+    /// <param name="IsHint">
+    /// True if the slot is the stored height of a sleeping ledger, which is only a hint. False if the chain's leader reported it.
+    /// </param>
     private readonly record struct Target(IMovingChain Chain, (ulong Slot, Hash256? Hash) Last, bool IsHint = false);
 
-    /// <summary>The work of one pass on one chain.</summary>
+    /// <summary>The copying of one chain during one pass.</summary>
     private sealed class Copy(SlotSettler settler, Target first)
     {
         private Target _target = first;

@@ -1,9 +1,14 @@
 namespace Synod.Runtime;
 
-/// <summary>The saved progress of one change of the acceptors. A restart repeats the slots since the last save.</summary>
+/// <summary>
+/// Tracks how far a change of the acceptors has copied each chain, and saves that periodically. After a restart, the slots since the last
+/// save are copied again.
+/// </summary>
 internal sealed class CopyProgress
 {
-    /// <summary>After this many settled slots the note is saved: one flush beside the several that the slots took.</summary>
+    /// <summary>
+    /// The progress is saved after this many copied slots. That adds one disk flush to the several that copying them took.
+    /// </summary>
     public const int Interval = 8192;
 
     private readonly ICopyNotes? _notes;
@@ -19,7 +24,7 @@ internal sealed class CopyProgress
         Settled = settled.Values.Aggregate(0UL, (sum, slot) => sum + slot);
     }
 
-    /// <summary>How many slots of all chains are noted as settled.</summary>
+    /// <summary>The total number of slots, over all chains, that are recorded as copied.</summary>
     public ulong Settled { get; private set; }
 
     /// <summary>Reads the progress that an earlier process has saved.</summary>
@@ -29,19 +34,22 @@ internal sealed class CopyProgress
         return new CopyProgress(notes, change, notes is null ? [] : new(await notes.ReadAsync(change)));
     }
 
-    /// <summary>The last slot of a chain that is noted as settled; 0 for none.</summary>
+    /// <summary>Returns the slot up to which a chain is recorded as copied; 0 for none.</summary>
     public ulong Of(ShardKey chain) => _settled.GetValueOrDefault(chain);
 
-    /// <summary>Notes that all slots of a chain up to this one are settled.</summary>
+    /// <summary>
+    /// Records that a chain is copied up to the slot <paramref name="settled"/>, and saves the progress if a save is due.
+    /// </summary>
     public async ValueTask NoteAsync(ShardKey chain, ulong settled)
     {
-        // A mark that was not confirmed is withdrawn at once.
+        // Progress goes back if the new acceptors did not confirm the position that an earlier process saved. Save that correction at once.
         var isWithdrawn = settled < Of(chain);
         _unsaved += isWithdrawn ? 0 : settled - Of(chain);
         Settled = Settled - Of(chain) + settled;
         _settled[chain] = settled;
 
-        // The note lists every chain, so with a fixed interval its cost would grow with the square of their number.
+        // Each save writes the positions of all chains. So the interval grows with the number of chains, or the total cost would be
+        // quadratic.
         if ((isWithdrawn || _unsaved >= (ulong)Math.Max(Interval, _settled.Count)) && _notes is not null)
         {
             _unsaved = 0;
@@ -51,7 +59,7 @@ internal sealed class CopyProgress
             }
             catch (StoreException)
             {
-                // The change may be the way off a full disk, so it goes on without the note.
+                // Continue without saving. The purpose of the change may be to replace this full disk.
             }
         }
     }

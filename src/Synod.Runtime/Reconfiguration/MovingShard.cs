@@ -2,13 +2,18 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>A shard as a change of the acceptors sees it, wherever it is led.</summary>
-/// <param name="findAsync">Finds its ledger, which may wake it.</param>
+/// <summary>
+/// A shard's chain as <see cref="AcceptorChange"/> accesses it. Calls go to the shard's leader, in whichever process that runs.
+/// </summary>
+/// <param name="findAsync">Finds the shard's ledger, and may wake it if it is asleep.</param>
 internal sealed class MovingShard(ShardKey key, Func<LedgerName, CancellationToken, ValueTask<LedgerShards>> findAsync) : IMovingChain
 {
     public ShardKey Key => key;
 
-    /// <summary>The height in its stored head, if it seems to sleep; otherwise null. It is a hint, and proves nothing.</summary>
+    /// <summary>
+    /// The height that the ledger stored when it fell asleep; null if it does not seem to be asleep. This is only a hint, and does not
+    /// prove which slots are decided.
+    /// </summary>
     public ulong? StoredHeight { get; init; }
 
     public async ValueTask<(ulong Slot, Hash256? Hash)> MoveAsync(AcceptorPlan plan, CancellationToken cancellationToken)
@@ -18,9 +23,9 @@ internal sealed class MovingShard(ShardKey key, Func<LedgerName, CancellationTok
     }
 }
 
-/// <summary>Asks a shard for <see cref="IMovingChain.MoveAsync"/>.</summary>
-/// <param name="Revision">The revision of the plan.</param>
-/// <param name="Set">The number of its next set.</param>
+/// <summary>The query that runs <see cref="IMovingChain.MoveAsync"/> on a shard's leader.</summary>
+/// <param name="Revision">The revision of the <see cref="AcceptorPlan"/> that describes the change.</param>
+/// <param name="Set">The number of the set of acceptors that the change leads to.</param>
 internal sealed record MoveShard(int Revision, int Set) : ShardQuestion<(ulong Slot, Hash256 Hash)>
 {
     public override bool IsUse => false;

@@ -3,61 +3,74 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>Settles the decided slots of one chain for the next set of acceptors (docs/internals/acceptors.md).</summary>
+/// <summary>
+/// Copies the decided slots of one chain to the next set of acceptors, in such a way that the next set can never decide them differently
+/// (docs/internals/acceptors.md). A slot that is copied in this way is called <em>settled</em>.
+/// </summary>
 /// <remarks>
-/// A slot is settled when a majority of the next set has voted on a ballot on which the value was chosen, or on a higher one. All that was
-/// ever proposed there is the same value, so every later attempt and every late message ends with it. A copy on a lower ballot would not
-/// do: an old vote for another value could outbid it.
+/// A slot is settled when a majority of the next set has voted on the ballot that chose the value, or on a higher one. Every proposal at or
+/// above that ballot has the same value, so no later attempt or delayed message can change it. Copying the value with a lower ballot would
+/// be unsafe, because an old vote for another value could outrank it.
 /// </remarks>
 /// <param name="store">The store's acceptors.</param>
-/// <param name="plan">The change.</param>
+/// <param name="plan">The store's plan, which names the old and the next set of acceptors.</param>
 /// <param name="timeout">How long one acceptor may take for one request.</param>
 /// <param name="entropy">Randomness.</param>
 /// <param name="time">The clock for the timeout.</param>
 internal sealed class SlotSettler(
     ShardKey chain, IStoreAcceptors store, AcceptorPlan plan, TimeSpan timeout, IEntropy entropy, TimeProvider time)
 {
-    /// <summary>So many slots are copied side by side, with a request each. A store ends a read of large blocks early.</summary>
+    /// <summary>
+    /// The most slots that are copied in parallel, with one request each. A read returns fewer slots if the blocks are large.
+    /// </summary>
     public const int SlotsAtOnce = 128;
 
-    // Small values are copied in ranges, with one request and one flush each. A range grows to about this size, and no further, since its
-    // read shares the connections with new votes.
+    // Small values are copied in ranges of slots, with one request and one disk flush per range. Ranges are limited to about this size,
+    // because reading them shares the connections with live votes.
     private const int RangeBytes = 1 << 20;
     private const int MaxRangeSlots = 4_096;
     private const int MaxSmallBytes = 16 << 10;
 
     private const int MaxAttempts = 10;
 
-    // An attempt costs a dozen requests.
+    // The most slots in which a full Paxos round runs in parallel. Each round costs about a dozen requests.
     private const int MaxAttemptsAtOnce = 32;
 
     private readonly int[] _old = [.. plan.Acceptors.Select(place => place.Number)];
     private readonly int[] _next = [.. plan.Next.Select(place => place.Number)];
 
-    // The leaving acceptors without which the old set has lacked a majority. The next pass asks them again.
+    // Acceptors that are being removed, and whose silence has cost the old set its majority. They are treated as lost, to avoid further
+    // timeouts, until the next pass creates a new instance.
     private volatile int[] _lost = [];
 
-    // It doubles with each step in a gap, so that one missing vote costs one attempt.
+    // How many slots get a Paxos round in the next step, where an old acceptor lacks votes. It starts at 1 and doubles while the gap lasts,
+    // so that a single missing vote costs only one round.
     private int _attemptsAtOnce = 1;
 
     private int _readLimit = SlotsAtOnce;
 
-    // The read that ran while the last range was written. To Paxos its votes are only requests that arrive later.
+    // The next range, prefetched while the last one was written. Stale votes are safe to copy: to Paxos they are just delayed requests.
     private (ulong First, ulong Last, IReadOnlyList<IReadOnlyList<SlotState>?> Answers)? _ahead;
 
-    // The record that kept the last read from a majority; null for none.
+    // The damaged record that prevented the last read from reaching a majority; null for none.
     private CorruptRecordException? _damage;
 
-    /// <summary>All slots up to this one are settled.</summary>
+    /// <summary>The slot up to which the chain is safely copied to the next set of acceptors.</summary>
     public ulong Settled { get; set; }
 
     private IEnumerable<int> Both => _old.Union(_next);
 
-    // Until the change is binding, each new acceptor has to take every slot. One that cannot must not become part of a majority.
+    // The acceptors that must store every slot: before the binding stage, all new ones. An acceptor that cannot store the chain must stall
+    // the change before any majority depends on it.
     private IEnumerable<int> Required => store.Plan.Stage == ChangeStage.Binding ? [] : _next.Except(_old);
 
-    /// <summary>Skips the slots that an earlier process has settled, if the next set still has its votes in the last of them.</summary>
-    /// <remarks>Votes alone prove nothing: they may be on a lower ballot, and an erasure writes single slots ahead of the copy.</remarks>
+    /// <summary>
+    /// Resumes after the slot that an earlier process saved as its progress, provided that the next set still has its votes in that slot.
+    /// </summary>
+    /// <remarks>
+    /// The progress cannot be inferred from the votes alone. A vote may have too low a ballot, and an erasure writes single slots that the
+    /// copying has not reached yet.
+    /// </remarks>
     public async Task ResumeAsync(ulong noted, CancellationToken cancellationToken)
     {
         var votes = await Task.WhenAll(_next.Select(async number =>
@@ -77,7 +90,9 @@ internal sealed class SlotSettler(
         }
     }
 
-    /// <summary>Settles at least the slot after <see cref="Settled"/>.</summary>
+    /// <summary>
+    /// Copies one or more slots after <see cref="Settled"/> to the next set of acceptors, and advances <see cref="Settled"/>.
+    /// </summary>
     /// <param name="last">The last slot that the old set is known to have decided, and the hash of its block if it has one.</param>
     /// <param name="cancellationToken">Stops at any point.</param>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
@@ -85,9 +100,14 @@ internal sealed class SlotSettler(
     public async Task SettleSomeAsync((ulong Slot, Hash256? Hash) last, CancellationToken cancellationToken) =>
         Settled += await CopySomeAsync(last.Slot, slot => AttemptAsync(slot, last, cancellationToken), cancellationToken);
 
-    /// <summary>As <see cref="SettleSomeAsync"/>, up to a slot that may be undecided, or decided by the next set.</summary>
-    /// <remarks>It only repeats requests that a majority has taken. An attempt in such a slot could settle a value that loses.</remarks>
-    /// <returns>False if that is not enough for a slot. Nothing counts as settled then.</returns>
+    /// <summary>
+    /// Like <see cref="SettleSomeAsync"/>, for a last slot that is only a hint: it may be undecided, or decided by the next set.
+    /// </summary>
+    /// <remarks>
+    /// It only resends accept requests that a majority has already accepted. It runs no Paxos round, which in such a slot could settle a
+    /// value that is not the chosen one.
+    /// </remarks>
+    /// <returns>False if some slot would need a Paxos round. <see cref="Settled"/> is then unchanged.</returns>
     public async Task<bool> TryCopySomeAsync(ulong last, CancellationToken cancellationToken)
     {
         var isWhole = true;
@@ -102,7 +122,9 @@ internal sealed class SlotSettler(
         }
     }
 
-    /// <returns>How many slots after <see cref="Settled"/> were copied, or else passed to the function.</returns>
+    /// <returns>
+    /// How many slots after <see cref="Settled"/> were handled. Each was either copied or passed to <paramref name="otherwiseAsync"/>.
+    /// </returns>
     private async Task<ulong> CopySomeAsync(ulong last, Func<Slot, Task> otherwiseAsync, CancellationToken cancellationToken)
     {
         var first = Settled + 1;
@@ -147,7 +169,10 @@ internal sealed class SlotSettler(
         }
     }
 
-    /// <summary>Does what <see cref="TryCopyAsync"/> does, for the leading slots that need only the new acceptors' votes.</summary>
+    /// <summary>
+    /// The bulk form of <see cref="TryCopyAsync"/>. It sends one range of slots to the new acceptors: the leading slots that need only
+    /// their votes to be settled.
+    /// </summary>
     /// <returns>How many slots are settled.</returns>
     private async Task<int> CopyRangeAsync(
         ulong first, ulong last, IReadOnlyList<IReadOnlyList<SlotState>?> answers, CancellationToken cancellationToken)
@@ -160,12 +185,14 @@ internal sealed class SlotSettler(
             return 0;
         }
 
-        // The limit has grown only if the new acceptors take ranges. Otherwise a read ahead would be wasted.
+        // Prefetch only if the read limit has grown, which shows that the new acceptors support ranges. Otherwise the prefetch would be
+        // wasted.
         var next = first + (ulong)votes.Length;
         var mayReadAhead = _readLimit > SlotsAtOnce;
         var fitting = (long)RangeBytes * votes.Length / (votes.Sum(vote => vote.Value.Length) + 1);
 
-        // Without a new acceptor the store may be on Azure, where a read of a thousand slots would not end at large blocks.
+        // Grow the read limit only if there is a new acceptor, whose accepting a range shows that the store supports ranges. Otherwise the
+        // store may be on Azure, where a read of a thousand slots does not stop early at large blocks.
         _readLimit = incoming.Any() ? (int)Math.Clamp(Math.Min(2 * votes.Length, fitting), SlotsAtOnce, MaxRangeSlots) : SlotsAtOnce;
         var reading = mayReadAhead && next <= last ? ReadAsync(next, last, cancellationToken) : null;
         var count = await Open(incoming).AcceptRangeAsync(new Slot(first), votes, cancellationToken);
@@ -178,7 +205,8 @@ internal sealed class SlotSettler(
         return count;
     }
 
-    // The leading small votes that all of a majority have cast. A higher promise ends them: an erasure may have rewritten that vote.
+    // Returns the leading slots' votes that are small and that every given acceptor has cast on the same ballot. It stops at a slot with a
+    // higher promise, because an erasure may have rewritten that vote.
     private static Vote[] FindPlainVotes(IReadOnlyList<SlotState>[] majority)
     {
         return majority is [var one, ..] ? [.. one.TakeWhile(IsPlain).Select(state => state.Vote!)] : [];
@@ -187,7 +215,7 @@ internal sealed class SlotSettler(
             && Array.TrueForAll(majority, states => i < states.Count && states[i].Vote?.Ballot == ballot && states[i].Promised == ballot);
     }
 
-    // Delivers the request that chose the value once more, which Paxos allows at any time.
+    // Resends the accept request that chose the slot's value, which Paxos allows at any time. Returns true if that has settled the slot.
     private async Task<bool> TryCopyAsync(Slot slot, SlotState?[] states, CancellationToken cancellationToken)
     {
         if (Quorum.FindChosen(states) is not { } chosen)
@@ -195,7 +223,8 @@ internal sealed class SlotSettler(
             return false;
         }
 
-        // This may be a retired acceptor's vote that an erasure has rewritten. No request of its ballot had that value.
+        // A promise above the vote's ballot may mean that the acceptor is retired, and that an erasure has rewritten its vote in place. No
+        // request with that ballot had the rewritten value, so it must not be resent. Check that the old set is still in use.
         if (states.Any(state => state?.Vote == chosen && state.Promised > chosen.Ballot))
         {
             await RequireUnfinishedAsync(cancellationToken);
@@ -206,7 +235,8 @@ internal sealed class SlotSettler(
         voters.AddRange(await AcceptAsync(_next.Except(_old), request, cancellationToken));
         if (!IsSettledBy(voters))
         {
-            // Acceptors that stay are asked last. One that has shown no vote is usually slow or down, and the new ones are usually enough.
+            // Ask the acceptors that are in both sets only now. One that has shown no vote is usually slow or down, and the new acceptors
+            // usually suffice.
             voters.AddRange(await AcceptAsync(_next.Intersect(_old).Except(voters), request, cancellationToken));
         }
 
@@ -250,7 +280,8 @@ internal sealed class SlotSettler(
             var value = votes.MaxBy(vote => vote.Ballot)?.Value
                 ?? throw new CorruptRecordException($"Slot {slot} of {chain} is decided, and no acceptor that answers has its value.");
 
-            // A slow acceptor that stays gets the vote too. Its promise alone would look like a sound record.
+            // Send the vote to the whole next set, even to a slow acceptor whose promise has not arrived. If that acceptor stored only the
+            // promise, its record would look intact although it has no block.
             var request = new AcceptRequest(slot, proposer.Ballot, value);
             if (IsSettledBy(await AcceptAsync(promises.Keys.Union(_next), request, cancellationToken, awaited: promises.Keys)))
             {
@@ -261,7 +292,8 @@ internal sealed class SlotSettler(
         throw new NoQuorumException([new StoreException($"Slot {slot} of {chain} was not copied in {MaxAttempts} attempts.")]);
     }
 
-    // No block is proposed before the one that it names is chosen, so any vote in the next slot says which block that is.
+    // Keeps only the votes for the chosen block, identified by its hash. A block is proposed only after its predecessor is chosen, so any
+    // vote in the next slot gives that hash.
     private async Task<IEnumerable<Vote>> WithNamedHashAsync(
         IEnumerable<Vote?> votes, Slot slot, (ulong Slot, Hash256? Hash) last, CancellationToken cancellationToken)
     {
@@ -272,8 +304,9 @@ internal sealed class SlotSettler(
         return votes.OfType<Vote>().Where(vote => BlockCodec.TryReadHash(vote.Value, out var hash) && hash == named);
     }
 
-    // Once the change is over, the rounds of erasures skip the acceptors that have left. Copying from those could restore erased metadata.
-    // An erasure that begins after this read meets the promises of the next set, and outbids the copy.
+    // Throws if the change has been completed. From then on, the Paxos rounds of erasures skip the removed acceptors, so copying from those
+    // could restore erased metadata. An erasure that begins after this check sees our promises in the next set, and uses a higher ballot
+    // than the copy.
     private async Task RequireUnfinishedAsync(CancellationToken cancellationToken)
     {
         await store.RefreshAsync(cancellationToken);
