@@ -4,22 +4,25 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Completes the erasures that have missed an acceptor (docs/internals/acceptors.md, "Erasure"). The directory's leader does it for all
-/// chains, and wakes no ledger. The loop of <see cref="VoteRepair"/> calls it.
+/// Completes the erasures of metadata that did not reach an acceptor, for example because it was down (docs/internals/acceptors.md,
+/// "Erasure"). It reads the <see cref="MissedErasure"/> records, repeats each erasure's Paxos round, and deletes the record. The process
+/// that leads the directory (the list of ledgers) does this for all chains, without waking any ledger. The loop of <see cref="VoteRepair"/>
+/// calls it.
 /// </summary>
 /// <param name="store">The acceptors.</param>
 /// <param name="entropy">Randomness.</param>
 /// <param name="time">The clock.</param>
 internal sealed class ErasureRepair(StoreAcceptors store, IEntropy entropy, TimeProvider time)
 {
-    // The first attempt only learns the erasure's ballot.
+    // One attempt is not enough: the first is rejected, and only reveals the ballot of the original erasure, which the next must exceed.
     private const int MaxAttempts = 3;
 
     private static readonly TimeSpan MaxRound = TimeSpan.FromSeconds(1);
 
     private readonly ErasureNotes _notes = new(store, time);
 
-    // Used by the loop only. A pass works through all notes, and leaves out an acceptor once it has not answered.
+    // Used by the repair loop only. A pass works through all records of missed erasures. Once an acceptor fails to answer, its records are
+    // skipped for the rest of the pass.
     private readonly Queue<(string Name, MissedErasure? Erasure)> _pass = [];
     private readonly HashSet<int> _silent = [];
     private long? _passBegan;
@@ -28,11 +31,13 @@ internal sealed class ErasureRepair(StoreAcceptors store, IEntropy entropy, Time
     // Written by the loop, read by any thread.
     private volatile string? _unfinished;
 
-    /// <summary>The work that is left, in a sentence; null for none.</summary>
+    /// <summary>A status message with the number of votes that still have to be erased; null if there are none.</summary>
     public string? Unfinished => _unfinished;
 
-    /// <summary>Works for about a second at most.</summary>
-    /// <param name="directory">The directory's leader; null if that is another process.</param>
+    /// <summary>Completes pending erasures for up to about one second.</summary>
+    /// <param name="directory">
+    /// The shard of the list of ledgers, if this process leads it. If null, another process is responsible, and nothing is done.
+    /// </param>
     /// <param name="stop">Cancels at any point.</param>
     /// <returns>True if more work can follow at once.</returns>
     public async Task<bool> RoundAsync(Shard? directory, CancellationToken stop)
@@ -66,13 +71,15 @@ internal sealed class ErasureRepair(StoreAcceptors store, IEntropy entropy, Time
         return _pass.Count > 0;
     }
 
-    /// <summary>Runs another round of Paxos in the erasure's slot, and has the acceptor destroy its old value.</summary>
-    /// <returns>True if the acceptor is rid of the erased bytes.</returns>
+    /// <summary>
+    /// Runs another Paxos round in the slot of a missed erasure, and has the acceptor that missed it destroy its old value.
+    /// </summary>
+    /// <returns>True if that acceptor no longer holds the erased bytes.</returns>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
-    /// <exception cref="StoreException">The plan cannot be read, or the old value may be left.</exception>
+    /// <exception cref="StoreException">The plan cannot be read, or the acceptor could not destroy its old value.</exception>
     public async Task<bool> TryCompleteAsync(MissedErasure erasure, CancellationToken stop)
     {
-        // A round with the wrong set could change the slot's block.
+        // Wait if the acceptors are being switched. A Paxos round with an outdated set of acceptors could change the slot's block.
         if (!await ((IStoreAcceptors)store).HasDecidedAllAsync(store.Plan.Set, stop))
         {
             return false;
@@ -99,7 +106,8 @@ internal sealed class ErasureRepair(StoreAcceptors store, IEntropy entropy, Time
 
         return false;
 
-        // The highest vote of a majority is one of the erasure's, unless a change has retired all acceptors that it reached.
+        // The value that the round finds normally lacks the metadata already. Erase it again anyway, because a change may have retired all
+        // acceptors that the original erasure reached.
         ReadOnlyMemory<byte> Erase(ReadOnlyMemory<byte> value) =>
             erasure.Positions is [] ? value : BlockErasure.Without(value, erasure.Positions.ToHashSet());
     }
@@ -116,16 +124,17 @@ internal sealed class ErasureRepair(StoreAcceptors store, IEntropy entropy, Time
         }
         catch (NoQuorumException)
         {
-            // The status reports the outage, and keeps the count of the last pass.
+            // Ignore the failure. The status already reports the outage, and keeps showing the count from the last pass.
         }
     }
 
-    /// <returns>False if the note stays for the next pass.</returns>
+    /// <returns>True if the record of the missed erasure was deleted; false if it stays for the next pass.</returns>
     private async Task<bool> TryCloseAsync(string name, MissedErasure? erasure, Shard directory, CancellationToken stop)
     {
         try
         {
-            // A retired acceptor has its own warning, and a purge gives each acceptor its stubs by itself.
+            // Nothing is left to do if the acceptor is retired, since it has its own warning, or if the ledger is deleted, since the purge
+            // overwrites its blocks on every acceptor.
             var isDue = erasure is not null && !store.Plan.RetiredNumbers.Contains(erasure.Acceptor)
                 && directory.FindListed(ChainOf(erasure).Ledger) is not { IsDeleted: true };
             if (isDue && !(await AnswersAsync(erasure!.Acceptor, stop) && await TryCompleteAsync(erasure, stop)))
@@ -149,7 +158,7 @@ internal sealed class ErasureRepair(StoreAcceptors store, IEntropy entropy, Time
             return false;
         }
 
-        // Slot 0 never has a record, so it cannot be damaged. If the read throws, the acceptor stays among the silent ones.
+        // Probe with slot 0, which never has a record and so cannot be damaged. If the read throws, the acceptor stays in _silent.
         var acceptor = new RepairedAcceptor(number, store.VotesOf(number));
         await RangeRepair.AskAsync(acceptor, (votes, token) => votes.ReadAsync(ShardKey.Directory, default, token), time, stop);
         return _silent.Remove(number);

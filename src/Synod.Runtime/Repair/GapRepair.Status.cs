@@ -2,13 +2,16 @@ using System.Globalization;
 
 namespace Synod.Runtime;
 
-/// <content>What an operator must know before taking the next acceptor down.</content>
+/// <content>
+/// The status of the repair, which tells an operator whether votes are still missing before the next acceptor is taken down.
+/// </content>
 internal sealed partial class GapRepair
 {
-    // Until then the directory's leader may not have read the note of a ledger that fell asleep here.
+    // How long the status keeps reporting a shard with unverified votes after it has left this process. If it fell asleep, the process that
+    // repairs sleeping ledgers may need this long to find its GapNote.
     private static readonly TimeSpan TimeToHandOver = LeaderlessChains.SurveyPeriod + TimeSpan.FromSeconds(5);
 
-    // Most failures are an acceptor that is just leaving.
+    // A failure becomes a warning only after this long, because most failures come from an acceptor that is just going down.
     private static readonly TimeSpan TimeToWarn = TimeSpan.FromMinutes(1);
 
     private static readonly TimeSpan MaxReportAge = TimeSpan.FromMinutes(1);
@@ -37,20 +40,21 @@ internal sealed partial class GapRepair
                 return ["The search for missing votes has not begun."];
             }
 
-            // The loop may wait for a disk that hangs, or may have stopped.
+            // An old report cannot be trusted: the repair loop may be blocked on a hanging disk, or may have stopped.
             if (HasPassed(report.At, MaxReportAge))
             {
                 return ["The search for missing votes has stalled for over a minute."];
             }
 
-            // The gaps of a ledger that has just woken are in its note. Wakings would otherwise keep this from ever being empty.
+            // Also report a shard that this process leads but that the last round did not cover. A ledger that has just woken is exempt:
+            // its GapNote already covers its gaps, and frequent wakings would otherwise keep this list from ever being empty.
             var untracked = led().Where(
                 shard => !report.Led.ContainsKey(shard.Verified) && shard.Sleep?.HasJustWoken != true && !IsDeleted(shard));
             return [.. report.Lines, .. untracked.Take(1).Select(shard => $"The new leader of {shard.Key} has not verified its votes.")];
         }
     }
 
-    /// <summary>A failure that has lasted although all acceptors answer; null for none.</summary>
+    /// <summary>A warning that repair has kept failing for a minute although all acceptors answer; null if it has not.</summary>
     public string? Trouble { get; private set; }
 
     private void Report(AcceptorPlan plan)
@@ -69,7 +73,8 @@ internal sealed partial class GapRepair
         ];
         _report = new RoundReport(time.GetTimestamp(), plan.Set, _led, [.. lines.OfType<string>()]);
 
-        // A failure ends only with the work, since each pass through the sleeping ledgers begins without one.
+        // Clear the warning only when no work is left or an acceptor is down, and not after one round without a failure. Each pass over the
+        // sleeping ledgers begins without failures, so the warning would otherwise come and go.
         if (IsAnyAbsent || _report.Lines.Length == 0)
         {
             _failingSince = null;

@@ -4,12 +4,16 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Gives the acceptors of a shared store the votes that they have missed (docs/internals/acceptors.md, "Missed votes"). The loop of
-/// <see cref="VoteRepair"/> calls it. An absent acceptor only gets a probe every few seconds, however much it misses.
+/// Copies to each acceptor the votes that it missed while it was down, in stores where a process can write to all acceptors itself
+/// (docs/internals/acceptors.md, "Missed votes"). For each chain, <see cref="VerifiedVotes"/> tells up to which slot each acceptor has
+/// every vote, and <see cref="RangeRepair"/> checks and fills the slots above that. The loop of <see cref="VoteRepair"/> calls this class.
+/// An acceptor that is down gets only a probe every few seconds, however many votes it misses.
 /// </summary>
-/// <param name="store">The acceptors, which keep alarms.</param>
+/// <param name="store">
+/// The store's acceptors. <see cref="StoreAcceptors.KeepsAlarms"/> must be true, since the progress is saved in the same tables.
+/// </param>
 /// <param name="led">Returns the shards that the process leads.</param>
-/// <param name="mendSlot">Runs <see cref="SlotRepair"/> for one acceptor. Its calls do not overlap.</param>
+/// <param name="mendSlot">Runs <see cref="SlotRepair"/> for one acceptor and slot. This class never calls it concurrently.</param>
 /// <param name="entropy">Randomness.</param>
 /// <param name="time">The clock.</param>
 internal sealed partial class GapRepair(
@@ -18,7 +22,8 @@ internal sealed partial class GapRepair(
 {
     private const int ChainsAtOnce = 8;
 
-    // A new leader reads the slots above the stored heights again. These two limit how many that are.
+    // The verified heights are saved after this many slots, or after SavePeriod. This limits how many slots a new leader has to verify
+    // again.
     private const int MaxUnstored = 1024;
     private static readonly TimeSpan SavePeriod = TimeSpan.FromMinutes(1);
 
@@ -30,7 +35,8 @@ internal sealed partial class GapRepair(
     private readonly GapNotes _notes = new(store, new StoreAlarms(store, Timeouts.Acceptor, time));
     private readonly ConcurrentDictionary<int, long> _filled = new();
 
-    // Used by the loop only. A shard is known by its votes, so that no reference keeps a sleeping ledger in memory.
+    // Used by the repair loop only. _led is keyed by each shard's VerifiedVotes and not by the shard, so that it does not keep a sleeping
+    // ledger in memory.
     private readonly Dictionary<int, Task<StoredSlot?>> _probes = [];
     private Dictionary<VerifiedVotes, TrackedChain> _led = [];
     private LeaderlessChains? _leaderless;
@@ -43,11 +49,11 @@ internal sealed partial class GapRepair(
 
     private IEnumerable<TrackedChain> Chains => _led.Values.Concat(_leaderless?.All ?? []);
 
-    /// <summary>How many votes it has copied to an acceptor.</summary>
+    /// <summary>Returns how many missed votes this process has copied to an acceptor.</summary>
     public long CountFilled(int acceptor) => _filled.GetValueOrDefault(acceptor);
 
-    /// <summary>Works for about a second at most.</summary>
-    /// <returns>The cost in bytes; 0 if no work can follow at once.</returns>
+    /// <summary>Verifies and copies votes for up to about one second.</summary>
+    /// <returns>The cost of the work in bytes, by which the caller throttles; 0 if there is nothing to do right now.</returns>
     public async Task<long> RoundAsync(CancellationToken stop)
     {
         var plan = store.Plan;
@@ -119,7 +125,7 @@ internal sealed partial class GapRepair(
 
     private async Task<bool> AnswersAsync(RepairedAcceptor acceptor, CancellationToken stop)
     {
-        // No queue must form before a disk that hangs.
+        // Send no new probe while the last one is still running, so that probes do not pile up behind a hanging disk.
         if (_probes.GetValueOrDefault(acceptor.Number) is { IsCompleted: false })
         {
             return false;
@@ -135,7 +141,7 @@ internal sealed partial class GapRepair(
             return false;
         }
 
-        // Slot 0 never has a record, so it cannot be damaged.
+        // Probe with slot 0, which never has a record and so cannot be damaged.
         ValueTask<StoredSlot?> ReadAsync(ISlotStore votes, CancellationToken token) =>
             new(_probes[acceptor.Number] = votes.ReadAsync(ShardKey.Directory, default, token).AsTask());
     }
@@ -144,14 +150,15 @@ internal sealed partial class GapRepair(
     {
         var range = new RangeRepair(store, plan, present, number => _filled.AddOrUpdate(number, 1, (_, count) => count + 1), time);
 
-        // All of a bare majority vote for each new block. So one pass is enough, although the notes stay for the absent acceptors.
-        var isBare = present.Length == Quorum.Majority(plan.Acceptors.Count);
-        var leaderless = isBare && _leaderless?.HasPassedAll == true ? null : _leaderless;
+        // If only a bare majority is up, each new block needs all of their votes, so they get no new gaps. One pass over the chains without
+        // a leader is then enough, although the gap records stay for the acceptors that are down.
+        var isBareMajority = present.Length == Quorum.Majority(plan.Acceptors.Count);
+        var leaderless = isBareMajority && _leaderless?.HasPassedAll == true ? null : _leaderless;
         var walked = leaderless is { IsDue: true } ? await leaderless.SurveyAsync(IsBusy, stop) : 0;
         var round = new Round(range, time);
         round.Spend((long)walked * present.Length * VoteRepair.RecordCost);
         TrackedChain[] due = [.. Chains.Where(chain => IsDue(chain, range)).OrderBy(chain => chain.TurnAt)];
-        var stuck = await Workers.RunAsync(due, ChainsAtOnce, chain => TryTurnAsync(chain, round, stop), stop);
+        var stuck = await Workers.RunAsync(due, ChainsAtOnce, chain => TryRepairChainAsync(chain, round, stop), stop);
         foreach (var (chain, slot) in due.Zip(stuck).Where(one => one.Second is not null))
         {
             await EscalateAsync(chain, slot!.Value, present, stop);
@@ -177,8 +184,9 @@ internal sealed partial class GapRepair(
             || unstored >= MaxUnstored || (unstored > 0 && HasPassed(chain.TurnAt, SavePeriod));
     }
 
-    /// <returns>A slot that needs <see cref="SlotRepair"/>; null for none.</returns>
-    private async Task<Slot?> TryTurnAsync(TrackedChain chain, Round round, CancellationToken stop)
+    /// <summary>Gives one chain its share of the round: loads its verified heights, fills its gaps, and saves the new heights.</summary>
+    /// <returns>A slot that plain copying cannot fill, and that needs <see cref="SlotRepair"/>; null for none.</returns>
+    private async Task<Slot?> TryRepairChainAsync(TrackedChain chain, Round round, CancellationToken stop)
     {
         if (round.IsOver)
         {
@@ -208,7 +216,7 @@ internal sealed partial class GapRepair(
         }
     }
 
-    // It takes at least one step, so that a slow store still makes progress.
+    // Always takes one step before it checks the round's budget, so that a slow store still makes progress.
     private static async Task<Slot?> FillAsync(TrackedChain chain, Round round, CancellationToken stop)
     {
         while (round.Range.FindGap(chain) is { } first)
@@ -228,7 +236,7 @@ internal sealed partial class GapRepair(
         return null;
     }
 
-    // The chain's next turn verifies the result.
+    // Hands a slot that plain copying cannot fill to SlotRepair. The result is verified the next time that the chain is processed.
     private async Task EscalateAsync(TrackedChain chain, Slot slot, RepairedAcceptor[] present, CancellationToken stop)
     {
         if (chain.Escalated == slot.Number)
@@ -241,7 +249,8 @@ internal sealed partial class GapRepair(
         {
             if (chain.Key == DecidedPlans.Chain)
             {
-                // An earlier set may have decided this plan, so this one must make no attempt there. Each description has a copy.
+                // Skip this slot in the chain of acceptor plans. An earlier set of acceptors may have decided it, so the current set must
+                // not run a Paxos round there. The plan is not at risk, since each acceptor's store description has a copy.
                 chain.Votes.Add(acceptor.Number, slot.Number, slot.Number);
             }
             else
@@ -253,7 +262,10 @@ internal sealed partial class GapRepair(
 
     private bool HasPassed(long? since, TimeSpan period) => since is not { } start || time.GetElapsedTime(start) >= period;
 
-    /// <summary>The budget that the chains of one round share. A failure ends it, since the next chain would fail too.</summary>
+    /// <summary>
+    /// The budget of time and bytes that all chains share in one round of repair. A failure also ends the round, since the next chain would
+    /// fail too.
+    /// </summary>
     private sealed class Round(RangeRepair range, TimeProvider time)
     {
         private readonly long _start = time.GetTimestamp();

@@ -1,14 +1,16 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Notes the possible gaps of ledgers that fell asleep without a note: under version 1.7, or with other acceptors. It walks through all
-/// heads once, and then follows the change rows, since an older leader may run beside this one or return in a rollback.
+/// Finds sleeping ledgers that may have votes missing but have no <see cref="GapNote"/>, and writes one for each. This affects ledgers that
+/// fell asleep under version 1.7, or with a different set of acceptors. It first scans the stored heads of all ledgers. It then keeps
+/// following the change rows, which record each ledger that falls asleep with new blocks, because version 1.7 may still run in the cluster
+/// or return in a rollback.
 /// </summary>
-/// <param name="set">The number of the store's base set.</param>
-/// <param name="rows">Has the heads and the change rows.</param>
-/// <param name="notes">Gets the gaps.</param>
-/// <param name="directory">The directory's leader.</param>
-/// <param name="time">The clock that is compared with the change rows.</param>
+/// <param name="set">The sequence number of the store's current set of acceptors.</param>
+/// <param name="rows">Reads the heads and the change rows, and stores the scan's progress.</param>
+/// <param name="notes">Stores a <see cref="GapNote"/> for each ledger found.</param>
+/// <param name="directory">The shard of the list of ledgers, which this process leads.</param>
+/// <param name="time">The clock, whose time is compared with the timestamps of the change rows.</param>
 internal sealed class GapWalk(int set, StoreAlarms rows, GapNotes notes, Shard directory, TimeProvider time)
 {
     private const int LedgersAtOnce = 16;
@@ -19,13 +21,13 @@ internal sealed class GapWalk(int set, StoreAlarms rows, GapNotes notes, Shard d
     private DateTimeOffset _savedFrom;
     private TimeKey? _nextChange;
 
-    /// <summary>True once it has passed all heads, and has reached the newest change row.</summary>
+    /// <summary>True once the scan has checked all ledgers' heads, and has reached the newest change row.</summary>
     public bool HasCaughtUp { get; private set; }
 
-    /// <summary>True if more rows are waiting.</summary>
+    /// <summary>True if more heads or change rows are waiting to be checked.</summary>
     public bool HasMore => !HasCaughtUp || _nextChange is not null;
 
-    /// <summary>Looks at a page of ledgers, and returns their number.</summary>
+    /// <summary>Checks the next page of ledgers for possibly missing votes, and returns how many ledgers it checked.</summary>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
     public async Task<int> StepAsync(CancellationToken stop)
     {
@@ -52,7 +54,8 @@ internal sealed class GapWalk(int set, StoreAlarms rows, GapNotes notes, Shard d
         return heads.Length;
     }
 
-    // No row can appear before the settled time any more. Only the first pass also takes newer rows, so most rows are handled once.
+    // No new change row can appear with a time before the time "settled". After the first pass, newer rows are left until they are that
+    // old, so that most rows are handled only once.
     private async Task<int> FollowChangesAsync(Progress progress, DateTimeOffset settled, CancellationToken stop)
     {
         var page = await rows.ReadChangesAsync(_nextChange ?? new TimeKey(Timestamp.From(progress.ChangesFrom)), stop);
@@ -74,7 +77,7 @@ internal sealed class GapWalk(int set, StoreAlarms rows, GapNotes notes, Shard d
         return heads.Length;
     }
 
-    /// <returns>True if the ledger may have a gap.</returns>
+    /// <returns>True if the ledger may have votes missing, and a <see cref="GapNote"/> was written for it.</returns>
     private async Task<bool> NoteGapAsync(SleepingHead seen, CancellationToken stop)
     {
         if (directory.FindListed(seen.Ledger) is not { IsDeleted: false })
@@ -85,7 +88,7 @@ internal sealed class GapWalk(int set, StoreAlarms rows, GapNotes notes, Shard d
         var votes = new VerifiedVotes();
         await notes.LoadAsync(new ShardKey(seen.Ledger, 0), votes, stop);
 
-        // The stored head counts: a change row may be left from before a restore, when the chain was longer.
+        // Take the height from the stored head. A change row may be left from before a restore, when the chain was longer.
         if (notes.IsWhole(votes, seen.Height) || await rows.FindHeadAsync(seen.Ledger, stop) is not { } head)
         {
             return false;
@@ -102,11 +105,12 @@ internal sealed class GapWalk(int set, StoreAlarms rows, GapNotes notes, Shard d
         _savedFrom = progress.ChangesFrom;
     }
 
+    /// <summary>The saved progress of the scan.</summary>
     /// <param name="Store">The store's id in hex.</param>
-    /// <param name="Set">The set of acceptors that has the gaps.</param>
-    /// <param name="After">The last head that the walk has passed; null for none.</param>
-    /// <param name="HasPassedHeads">True if it has passed all.</param>
-    /// <param name="ChangesFrom">The time of the first change row that it has not passed.</param>
+    /// <param name="Set">The number of the set of acceptors that the scan is for. Another set starts a new scan.</param>
+    /// <param name="After">The name of the last ledger whose head was checked; null for none.</param>
+    /// <param name="HasPassedHeads">True once the heads of all ledgers have been checked.</param>
+    /// <param name="ChangesFrom">The time from which the change rows have yet to be checked.</param>
     private sealed record Progress(string Store, int Set, string? After, bool HasPassedHeads, DateTimeOffset ChangesFrom)
     {
         public const string Name = "walk";

@@ -3,12 +3,13 @@ using System.Globalization;
 namespace Synod.Runtime;
 
 /// <summary>
-/// The chains that the directory's leader repairs because they have no leader: those of keys, silos, servers and plans, and one page of the
-/// sleeping ledgers that have a gap.
+/// Tells <see cref="GapRepair"/> which chains need repair although they have no leader to do it. These are the chains of API keys, silos,
+/// servers and acceptor plans, and the sleeping ledgers that have a <see cref="GapNote"/>, one page at a time. Only the process that leads
+/// the directory (the list of ledgers) has an instance.
 /// </summary>
 internal sealed class LeaderlessChains
 {
-    /// <summary>How often the ends of the chains and the list of gaps are read.</summary>
+    /// <summary>How often the last slots of the leaderless chains and the list of <see cref="GapNote"/> records are read.</summary>
     public static readonly TimeSpan SurveyPeriod = TimeSpan.FromSeconds(15);
 
     private readonly StoreAcceptors _store;
@@ -25,13 +26,14 @@ internal sealed class LeaderlessChains
     private string? _lastGap;
     private long? _surveyedAt;
 
-    // True if the list of gaps has been begun again since the last step of the walk.
+    // True if reading the gap records has wrapped around to their beginning since the last step of _walk.
     private bool _hasStartedOver;
 
-    // False only after the walk has caught up, and the list of gaps was then found empty.
+    // False only once _walk has caught up, and no gap record was found after that.
     private bool _mayHaveGaps = true;
 
-    // Since the last Expire: whether a pass through the list of gaps has begun after the walk caught up, and whether it has ended.
+    // Whether a full pass over the gap records has begun, and whether it has ended. A pass counts only if it began after _walk caught up.
+    // Expire resets both.
     private bool _hasBegunPass;
     private bool _hasEndedPass;
 
@@ -50,10 +52,10 @@ internal sealed class LeaderlessChains
 
     public IEnumerable<TrackedChain> All => _values.Select(one => one.Chain).Append(_plans).Concat(_page).Where(chain => chain.Last > 0);
 
-    /// <summary>Why the last survey has failed; null if it has not.</summary>
+    /// <summary>Why the last call of <see cref="SurveyAsync"/> failed; null if it succeeded.</summary>
     public string? Failure { get; private set; }
 
-    /// <summary>The work that <see cref="All"/> does not show, in a sentence; null for none.</summary>
+    /// <summary>A status message about sleeping ledgers that still have to be found or verified; null if there are none.</summary>
     public string? Unfinished => (_mayHaveGaps, _page.Count(chain => chain.Gaps.Count > 0)) switch
     {
         (false, _) => null,
@@ -64,17 +66,25 @@ internal sealed class LeaderlessChains
     /// <summary>True if <see cref="SurveyAsync"/> has work.</summary>
     public bool IsDue => IsPeriodOver || (Failure is null && (_walk.HasMore || HasClosedGaps));
 
-    /// <summary>True if every chain has had a turn since the last <see cref="Expire"/>.</summary>
+    /// <summary>
+    /// True if a full pass over the sleeping ledgers with gaps has ended since the last <see cref="Expire"/>, and the last survey did not
+    /// fail.
+    /// </summary>
     public bool HasPassedAll => _hasEndedPass && Failure is null;
 
     private bool IsPeriodOver => _surveyedAt is not { } last || _time.GetElapsedTime(last) >= SurveyPeriod;
 
     private bool HasClosedGaps => _page.Any(chain => chain.Gaps.Count == 0);
 
-    /// <summary>True if this is still the work of a leader of the directory.</summary>
+    /// <summary>
+    /// True if this instance is still valid: it was created for this same leader of the list of ledgers, and the set of acceptors has not
+    /// changed since.
+    /// </summary>
     public bool IsFor(Shard directory) => directory == _directory && _store.Plan.Set == _set;
 
-    /// <summary>Makes a survey due, as after an acceptor's return.</summary>
+    /// <summary>
+    /// Makes <see cref="SurveyAsync"/> due at once, and requires a new full pass. It is called when an acceptor comes back.
+    /// </summary>
     public void Expire()
     {
         _surveyedAt = null;
@@ -83,10 +93,15 @@ internal sealed class LeaderlessChains
         _hasEndedPass = false;
     }
 
-    /// <summary>Reads the ends of the chains, takes a step of the walk, and turns the page, each if it is due.</summary>
-    /// <param name="isBusy">True for a chain that can make progress. The page stays while it has one.</param>
+    /// <summary>
+    /// Looks for repair work. As each is due, it takes a step of the <see cref="GapWalk"/>, loads the next page of sleeping ledgers with
+    /// gaps, and reads the last slots of the other leaderless chains.
+    /// </summary>
+    /// <param name="isBusy">
+    /// Returns true for a chain whose repair can still make progress. The next page is not loaded while the current one has such a chain.
+    /// </param>
     /// <param name="stop">Cancels at any point.</param>
-    /// <returns>How many ledgers the walk has looked at.</returns>
+    /// <returns>How many ledgers the <see cref="GapWalk"/> has checked in this call.</returns>
     public async Task<int> SurveyAsync(Func<TrackedChain, bool> isBusy, CancellationToken stop)
     {
         var isPeriodic = IsPeriodOver;
@@ -103,7 +118,7 @@ internal sealed class LeaderlessChains
             _hasStartedOver &= !walks;
             if ((walks || HasClosedGaps) && !_page.Any(isBusy))
             {
-                await TurnPageAsync(stop);
+                await LoadNextPageAsync(stop);
             }
 
             if (isPeriodic)
@@ -123,7 +138,7 @@ internal sealed class LeaderlessChains
 
     private async Task ReadEndsAsync(CancellationToken stop)
     {
-        // Only a store that decides its texts also decides its plans.
+        // The plans have a chain only in stores that also keep their replicated values (Texts) in chains. There, revision N is in slot N.
         _plans.Last = _store.Texts.Count > 0 ? (ulong)_store.Plan.Revision : 0;
         foreach (var (value, chain) in _values)
         {
@@ -134,7 +149,7 @@ internal sealed class LeaderlessChains
         }
     }
 
-    private async Task TurnPageAsync(CancellationToken stop)
+    private async Task LoadNextPageAsync(CancellationToken stop)
     {
         var gaps = await _notes.ReadGapsAsync(_lastGap, stop);
         _hasBegunPass |= _lastGap is null && _walk.HasCaughtUp;
@@ -145,7 +160,8 @@ internal sealed class LeaderlessChains
             gaps = await _notes.ReadGapsAsync(after: null, stop);
             if (gaps.Length > 0 && _hasStartedOver)
             {
-                // An acceptor that refuses writes keeps showing the deleted notes, so a further pass waits for the next period.
+                // Leave a further pass to the next survey period. An acceptor that refuses writes keeps returning gap records that were
+                // deleted, which would otherwise cause a busy loop.
                 _page = [];
                 _lastGap = null;
                 return;
@@ -154,16 +170,17 @@ internal sealed class LeaderlessChains
             _hasStartedOver = true;
         }
 
-        // A purge gives each acceptor its stubs by itself.
-        var areVoid = gaps.ToLookup(gap => gap.Ledger is not { } ledger || _directory.FindListed(ledger) is { IsDeleted: true });
-        foreach (var gap in areVoid[true])
+        // Delete the gap records that are invalid or belong to a deleted ledger. Such a ledger needs no repair, since the purge overwrites
+        // its blocks on every acceptor.
+        var areObsolete = gaps.ToLookup(gap => gap.Ledger is not { } ledger || _directory.FindListed(ledger) is { IsDeleted: true });
+        foreach (var gap in areObsolete[true])
         {
             await _notes.DeleteAsync(gap, stop);
         }
 
         _lastGap = gaps.LastOrDefault()?.Name;
         _mayHaveGaps = gaps.Length > 0 || !_walk.HasCaughtUp;
-        _page = [.. areVoid[false].GroupBy(gap => new ShardKey(gap.Ledger!.Value, 0))
+        _page = [.. areObsolete[false].GroupBy(gap => new ShardKey(gap.Ledger!.Value, 0))
             .Select(same => new TrackedChain(same.Key, new VerifiedVotes(), same.Max(gap => gap.Height)) { Gaps = new(same) })];
     }
 }

@@ -1,8 +1,8 @@
 namespace Synod.Runtime;
 
-/// <summary>An acceptor of a store, for repair.</summary>
-/// <param name="Votes">Its votes; null if it is lost.</param>
-/// <param name="IsOwn">False if it is on another node, which checks and repairs it.</param>
+/// <summary>One of a store's acceptors, as repair accesses it.</summary>
+/// <param name="Votes">The acceptor's vote store; null if the acceptor is lost.</param>
+/// <param name="IsOwn">True if this process repairs the acceptor. False if it is on another node, which checks and repairs it.</param>
 public sealed record RepairedAcceptor(int Number, ISlotStore? Votes, bool IsOwn = true);
 
 /// <summary>The ports that <see cref="VoteRepair"/> needs from its host.</summary>
@@ -10,31 +10,37 @@ public sealed record RepairedAcceptor(int Number, ISlotStore? Votes, bool IsOwn 
 /// Returns the acceptors that the store has now. It must return none while a majority of them may lack a chosen block, as during a change
 /// of the set. Repair pauses then.
 /// </param>
-/// <param name="Notes">Keeps the progress of the weekly check.</param>
+/// <param name="Notes">Saves the progress of the scrub, the weekly verification of stored votes.</param>
 /// <param name="Entropy">Randomness.</param>
 /// <param name="Time">The node's clock.</param>
 public sealed record MendingPorts(Func<IReadOnlyList<RepairedAcceptor>> Acceptors, ICheckNotes Notes, IEntropy Entropy, TimeProvider Time)
 {
-    /// <summary>False for a store in which reading costs money. Its weekly check looks for gaps only.</summary>
+    /// <summary>
+    /// True if the weekly scrub reads and verifies every record. It is false for a store in which reading costs money, where the scrub only
+    /// looks for missing records.
+    /// </summary>
     public bool ChecksRecords { get; init; } = true;
 
-    /// <summary>Keeps the progress of a change of the acceptors; null if nothing does.</summary>
+    /// <summary>Saves the progress of a change of the acceptors across restarts; null if the progress is not saved.</summary>
     public ICopyNotes? CopyNotes { get; init; }
 
     /// <inheritdoc cref="ClusterNode.WhyNotVoting"/>
     public UnavailableException? WhyNotVoting => Machine?.WhyNotVoting;
 
-    /// <summary>The node whose acceptor is repaired; null for other stores. It knows all chains, and fills its own gaps.</summary>
+    /// <summary>
+    /// The cluster node whose acceptor is repaired; null if the store is not on nodes. A node knows the heights of all chains, and fetches
+    /// its missed votes itself.
+    /// </summary>
     internal ClusterNode? Machine { get; private init; }
 
-    /// <summary>The store whose acceptors may change; null if they do not.</summary>
+    /// <summary>The store's acceptors, used to notice when their set changes; null if the set is fixed.</summary>
     internal IStoreAcceptors? Store { get; private init; }
 
-    /// <summary>The ports for all acceptors of a store.</summary>
+    /// <summary>Creates the ports for a process that repairs all acceptors of a store.</summary>
     public static MendingPorts Of(StoreAcceptors store, ICheckNotes notes, IEntropy entropy, TimeProvider time) =>
         new(() => BaseOf(store, _ => true), notes, entropy, time) { Store = store };
 
-    /// <summary>The ports for the acceptor of a node that has started.</summary>
+    /// <summary>Creates the ports for a cluster node, which repairs only its own acceptor. The node must have started.</summary>
     public static MendingPorts Of(ClusterNode machine, ICheckNotes notes, IEntropy entropy, TimeProvider time) =>
         new(() => BaseOf(machine.Acceptors, number => number == machine.Description.Place), notes, entropy, time)
         {

@@ -4,26 +4,27 @@ namespace Synod.Runtime;
 
 /// <summary>Verifies the votes of consecutive decided slots, and copies those that an acceptor lacks. Any thread may use it.</summary>
 /// <remarks>
-/// A copy is a late delivery of a request for the chosen value. It never replaces a vote, so it undoes no erasure and no purge.
-/// It counts as verified only after another read, which finds an erasure that has overtaken it.
+/// Copying a vote is, to Paxos, a delayed delivery of an accept request for the chosen value. It never overwrites an existing vote, so it
+/// cannot undo an erasure or a purge. A copied vote counts as verified only after the slot is read again, which detects an erasure that ran
+/// in the meantime.
 /// </remarks>
 /// <param name="store">The store's acceptors.</param>
-/// <param name="plan">A plan that is not binding.</param>
-/// <param name="present">The acceptors of its base set that answer. They are a majority.</param>
-/// <param name="filled">Gets the acceptor's number for each copied vote.</param>
+/// <param name="plan">The store's plan. It must not be in the binding stage of a change, in which chains switch to new acceptors.</param>
+/// <param name="present">The current acceptors that answer. They must form a majority.</param>
+/// <param name="filled">Called with the acceptor's number for each vote that is copied to it.</param>
 /// <param name="time">The clock for timeouts.</param>
 internal sealed class RangeRepair(
     IStoreAcceptors store, AcceptorPlan plan, IReadOnlyList<RepairedAcceptor> present, Action<int> filled, TimeProvider time)
 {
-    /// <summary>Each record that is only read counts as this many bytes beside its own.</summary>
+    /// <summary>For throttling, each record that is read without being copied costs this many bytes in addition to its size.</summary>
     public const int RecordCost = 1024;
 
-    // A store ends a range of large blocks early.
+    // The most slots that one step reads. A store returns fewer if the blocks are large.
     private const int SlotsAtOnce = 64;
     private const int WritesAtOnce = 32;
 
-    /// <summary>Asks one acceptor within the timeout.</summary>
-    /// <exception cref="StoreException">It has failed, or is late.</exception>
+    /// <summary>Sends one request to an acceptor's vote store, with a timeout.</summary>
+    /// <exception cref="StoreException">The acceptor is lost, has failed, or has timed out.</exception>
     public static async Task<T> AskAsync<T>(
         RepairedAcceptor acceptor, Func<ISlotStore, CancellationToken, ValueTask<T>> ask, TimeProvider time, CancellationToken stop)
     {
@@ -41,13 +42,18 @@ internal sealed class RangeRepair(
         }
     }
 
-    /// <summary>The first slot in which a present acceptor may lack its vote; null for none.</summary>
+    /// <summary>
+    /// Returns the first slot of a chain in which one of the reachable acceptors may lack its vote; null if there is none.
+    /// </summary>
     public Slot? FindGap(TrackedChain chain) =>
         present.Min(one => chain.Votes.HeightOf(one.Number)) is var height && height < chain.Last ? new Slot(height + 1) : null;
 
-    /// <summary>Verifies or fills some slots, from the first one of a gap.</summary>
+    /// <summary>
+    /// Verifies a batch of slots that begins at <paramref name="first"/>, the first slot of a gap, and copies the votes that are missing.
+    /// </summary>
     /// <returns>
-    /// The bytes to throttle, or null if that slot needs <see cref="SlotRepair"/>. Copying counts as none: it must outrun the writers.
+    /// The cost in bytes for throttling, or null if the first slot needs <see cref="SlotRepair"/>. A step that copies votes costs 0,
+    /// because copying must be faster than new blocks arrive.
     /// </returns>
     /// <exception cref="StoreException">An acceptor has failed.</exception>
     /// <exception cref="NoQuorumException">The plan cannot be read.</exception>
@@ -73,7 +79,8 @@ internal sealed class RangeRepair(
     private static Vote? FindHighest(IReadOnlyList<StoredSlot>[] pages, int offset) =>
         pages.Select(page => page.ElementAtOrDefault(offset)?.State.Vote).MaxBy(vote => vote?.Ballot);
 
-    // An acceptor that has lost its row may leave a vote that lost as the highest, so the next block is asked too.
+    // Checks a vote against the predecessor hash in the next block. If an acceptor has lost its record, the highest remaining vote may be
+    // for a block that was not chosen.
     private static bool FitsNext(Vote vote, IReadOnlyList<StoredSlot>[] pages, int offset)
     {
         if (!BlockCodec.TryReadHash(vote.Value, out var hash))
@@ -81,7 +88,8 @@ internal sealed class RangeRepair(
             return true;
         }
 
-        // The next step begins with the last slot of this page. If no block follows there, a leader's recovery would take this vote too.
+        // If no next block was read, accept the vote only in the page's first slot. A later slot is left to the next step, which begins
+        // with it. If no block follows even then, a recovering leader would adopt this vote too.
         return FindHighest(pages, offset + 1) is { } next
             ? BlockCodec.TryReadPrevious(next.Value, out var named) && named == hash
             : offset == 0;
@@ -94,14 +102,17 @@ internal sealed class RangeRepair(
             return null;
         }
 
-        // Of a bare majority, the others can show no majority. Otherwise a minority's ballot may be an erasure or a purge under way.
+        // Normally require a majority on the highest ballot, because a minority's ballot may be an erasure or a purge in progress. But if
+        // only a bare majority is reachable and one of them lacks the vote, no such majority can be seen. Then take the highest vote, if it
+        // fits the next block.
         var voters = pages.Count(page => page.ElementAtOrDefault(offset)?.State.Vote?.Ballot == highest.Ballot);
         return IsMajority(voters) || (!IsMajority(present.Count - 1) && FitsNext(highest, pages, offset)) ? highest : null;
     }
 
     private bool IsMajority(int count) => count >= Quorum.Majority(plan.Acceptors.Count);
 
-    /// <returns>Each present acceptor's records, up to its first missing one.</returns>
+    /// <summary>Reads a batch of slots from each reachable acceptor, and marks its leading correct votes as verified.</summary>
+    /// <returns>Each reachable acceptor's records, up to its first missing one.</returns>
     private async Task<IReadOnlyList<StoredSlot>[]> VerifyAsync(TrackedChain chain, Slot first, CancellationToken stop)
     {
         var limit = (int)Math.Min(chain.Last - first.Number + 1, SlotsAtOnce);
@@ -127,14 +138,14 @@ internal sealed class RangeRepair(
     {
         foreach (var offsets in Enumerable.Range(0, chosen.Length).Chunk(WritesAtOnce))
         {
-            // If the last slot has a record, the gap has probably ended.
+            // Stop if the last slot of this batch could not be filled. It has a record already, so the gap has probably ended.
             if (await Task.WhenAll(offsets.Select(TryCopyAsync)) is [.., false])
             {
                 return;
             }
         }
 
-        // A slot beyond the page is taken to be empty. The conditional write fails if it is not.
+        // A slot beyond the records that were read is assumed to be empty. The conditional write fails if it is not.
         async Task<bool> TryCopyAsync(int offset)
         {
             var (state, version) = page.ElementAtOrDefault(offset) ?? new StoredSlot(SlotState.Empty, SlotVersion.None);

@@ -2,7 +2,10 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>Reads the acceptors' records of a shard from its first slot on, many in one request, and past damage and gaps.</summary>
+/// <summary>
+/// Reads all acceptors' records of a shard, slot by slot from slot 1. It prefetches many slots per request, and continues past damaged and
+/// missing records.
+/// </summary>
 internal sealed class RecordReader(ISlotStore[] acceptors, ShardKey shard, CancellationToken cancellationToken)
 {
     private const int SlotsAtOnce = 64;
@@ -10,7 +13,7 @@ internal sealed class RecordReader(ISlotStore[] acceptors, ShardKey shard, Cance
     private readonly Queue<StoredSlot>[] _ahead = Array.ConvertAll(acceptors, _ => new Queue<StoredSlot>());
     private ulong _last;
 
-    /// <summary>Each acceptor's record of the next slot.</summary>
+    /// <summary>Advances to the next slot, and returns each acceptor's record of it.</summary>
     public Task<AcceptorRecord[]> NextAsync()
     {
         var slot = new Slot(++_last);

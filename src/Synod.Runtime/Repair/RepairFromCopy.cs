@@ -5,29 +5,33 @@ namespace Synod.Runtime;
 
 /// <summary>The result of <c>synod mend</c>.</summary>
 /// <param name="Blocks">How many blocks were read.</param>
-/// <param name="Mended">How many records were written anew.</param>
+/// <param name="Mended">How many records were rewritten.</param>
 internal sealed record RepairReport(long Blocks, long Mended)
 {
-    /// <summary>How many damaged tables of alarms, heads or notes were recreated.</summary>
+    /// <summary>How many damaged auxiliary tables (of alarms, sleeping ledgers' heads or progress records) were recreated.</summary>
     public int RecreatedTables { get; init; }
 }
 
 /// <summary>A ledger's newest block when it last fell asleep.</summary>
-/// <param name="IsCurrent">True if the alarms show that no leader has proposed a block since.</param>
+/// <param name="IsCurrent">True if the ledger's alarms show that it has not woken since, so that no later block was proposed.</param>
 internal sealed record StoredHead(ulong Height, Hash256 Hash, bool IsCurrent);
 
 /// <summary>
-/// Writes damaged records anew where no majority of other acceptors can (docs/operate/repair.md). The index, a later block, a checkpoint
-/// or a stored head names the hash of each chosen block, so a copy can come from anywhere.
+/// Implements <c>synod mend</c>: rewrites damaged records from a backup or a read replica when the other acceptors cannot repair them
+/// (docs/operate/repair.md). The source need not be trusted, because each block is checked against a hash from the index, a later block, a
+/// checkpoint or a sleeping ledger's stored head.
 /// </summary>
 /// <remarks>
-/// Each shard's whole chain is executed. That checks a copy's entries against its header, and finds the erasures that the copy has missed.
-/// A chain is never shortened: a damaged record that may have held a block is replaced by that block, or stays.
+/// Each shard's whole chain is replayed. This checks a fetched block's entries against its header, and finds the erasures that the source
+/// has missed. A chain is never shortened: a damaged record that may have held a block is either replaced by that block or left as it is.
 /// </remarks>
 /// <param name="acceptors">The votes of each acceptor; null for one that is lost.</param>
 /// <param name="index">The index; null if it cannot be read.</param>
-/// <param name="copyOf">Returns the copy of a block; null if there is none. A shard's heights are asked for in rising order.</param>
-/// <param name="entropy">For the ballots of the new records.</param>
+/// <param name="copyOf">
+/// Returns a block from the backup or read replica, by shard and height; null if the source lacks it. A shard's heights are requested in
+/// ascending order.
+/// </param>
+/// <param name="entropy">Randomness for the proposer ids in the ballots of the new records.</param>
 /// <param name="cancellationToken">Cancels at any point.</param>
 internal sealed class RepairFromCopy(
     IReadOnlyList<ISlotStore?> acceptors, IShardIndex? index, Func<ShardKey, ulong, Task<ReadOnlyMemory<byte>?>> copyOf,
@@ -41,21 +45,29 @@ internal sealed class RepairFromCopy(
 
     private readonly List<string> _faults = [];
 
-    /// <summary>The checkpoints beside the votes, and the prefix of the store's origins; null for a store without them.</summary>
+    /// <summary>
+    /// The store's table of signed checkpoints, and the prefix of the log names (origins) that its checkpoints must have; null if the store
+    /// has no such table.
+    /// </summary>
     public (ICheckpointLog Log, string Origin)? Checkpoints { get; init; }
 
-    /// <summary>Reads a ledger's stored head; null if it has none.</summary>
+    /// <summary>
+    /// Reads the newest block's height and hash that a ledger stored when it last fell asleep. The function returns null if there is no
+    /// such record.
+    /// </summary>
     public Func<LedgerName, Task<StoredHead?>> FindHeadAsync { get; init; } = _ => Task.FromResult<StoredHead?>(null);
 
     /// <summary>True if the operator declares that a ledger that seems to sleep has no block above its stored head.</summary>
     public bool IsNothingLost { get; init; }
 
-    /// <summary>Why shards were not repaired.</summary>
+    /// <summary>An error message for each shard that could not be repaired.</summary>
     public IReadOnlyList<string> Faults => _faults;
 
     public RepairReport Report { get; private set; } = new(0, 0);
 
-    /// <summary>Repairs the directory, and the shards of one ledger or of all.</summary>
+    /// <summary>
+    /// Repairs the directory (the list of ledgers), and then the shards of the given ledger, or of all ledgers if none is given.
+    /// </summary>
     /// <exception cref="LedgerNotFoundException">The directory does not list that ledger.</exception>
     public async Task RunAsync(LedgerName? only = null)
     {
@@ -91,7 +103,8 @@ internal sealed class RepairFromCopy(
         }
         catch (Exception e) when (e is FormatException or BlockRefusedException)
         {
-            // No record of this shard is repaired: the later blocks were not executed, and may record erasures.
+            // Repair nothing in this shard. Its later blocks were not replayed and may record erasures, so a rewritten block could bring
+            // erased metadata back.
             _faults.Add($"{shard}, block {state.Height + 1}: {e.Message}");
         }
 
@@ -120,10 +133,12 @@ internal sealed class RepairFromCopy(
             var head = hash is null && HasDamage(records) ? await FindHeadAsync(shard.Ledger) : null;
             hash ??= FindNewestHash(slot, records, signed, head);
 
-            // A block without a known hash is proven by a later one, since each names its predecessor.
+            // If this block's hash is unknown, go on only if a later block is known to exist. That block will prove this one, since each
+            // block has its predecessor's hash. Otherwise the chain ends here.
             if (hash is null && !(slot.Number < signed?.Height || HasDamage(above)))
             {
-                // An alarm can be lost unnoticed. So a block in another acceptor or in the copy outweighs the alarms.
+                // Decide whether a damaged record here held only a promise. The alarms may say that the ledger has slept since the last
+                // block, but an alarm can be lost unnoticed. So also require that no acceptor and no backup or replica has a block here.
                 var hasNoVote = Array.TrueForAll(records, record => record.State?.Vote is null);
                 var isPromise = !isDecided && hasNoVote && head == new StoredHead(state.Height, state.HeadHash, IsCurrent: true)
                     && await copyOf(shard, slot.Number) is null;
@@ -147,7 +162,8 @@ internal sealed class RepairFromCopy(
                 mends.Add((slot, bytes, faulty));
             }
 
-            (records, Report) = (above, Report with { Blocks = Report.Blocks + 1 });
+            records = above;
+            Report = Report with { Blocks = Report.Blocks + 1 };
         }
 
         foreach (var mend in mends)
@@ -158,7 +174,8 @@ internal sealed class RepairFromCopy(
         await WriteAsync(shard, slot, block: null, Array.FindAll(records, record => record.IsDamaged));
     }
 
-    // A copy may still have the blocks of a deleted ledger. They must not come back.
+    // Overwrites a deleted ledger's damaged records with purge stubs. The backup or replica may still have the ledger's blocks, but they
+    // must not be restored.
     private async Task MendStubsAsync(BlockHeader last)
     {
         for (var slot = new Slot(1); slot.Number <= last.Height; slot = slot.Next)
@@ -178,12 +195,12 @@ internal sealed class RepairFromCopy(
             return null;
         }
 
-        // A checkpoint under another origin is left from before a restore.
+        // Ignore a checkpoint with another origin (log name). It is left from before a restore, and describes another history.
         var checkpoint = SignedCheckpoint.Read(stored.Note);
         return checkpoint?.Origin == new ShardOrigin(origin, shard).ToString() ? checkpoint : null;
     }
 
-    /// <summary>The hash that the index or the next block names for a slot's block; null if neither does.</summary>
+    /// <summary>Returns the hash of a slot's block according to the index or to the next block's header; null if neither has it.</summary>
     private async Task<Hash256?> FindNamedHashAsync(ShardKey shard, Slot slot, AcceptorRecord[] above)
     {
         if (index is not null && await index.BlockAsync(shard, slot.Number, cancellationToken) is { } row)
@@ -191,12 +208,15 @@ internal sealed class RepairFromCopy(
             return row.Hash;
         }
 
-        // The index of a running server lacks its newest blocks.
+        // Fall back to the next block's header, because the index of a running server lacks the newest blocks.
         var next = above.Select(record => record.State?.Vote).OfType<Vote>().FirstOrDefault();
         return next is null ? null : BlockCodec.FindHeader(next.Value.Span)?.Previous;
     }
 
-    /// <summary>The hash of a block that has no readable successor; null if nothing shows that one is chosen in the slot.</summary>
+    /// <summary>
+    /// Returns the hash of a block that has no readable successor, from a majority's votes, a checkpoint or the stored head. Returns null
+    /// if none of them shows that a block was chosen in the slot.
+    /// </summary>
     private Hash256? FindNewestHash(Slot slot, AcceptorRecord[] records, Checkpoint? signed, StoredHead? head)
     {
         var states = records.Select(record => record.State).Concat(acceptors.Where(votes => votes is null).Select(_ => default(SlotState)));
@@ -224,14 +244,17 @@ internal sealed class RepairFromCopy(
     private Task<AcceptorRecord[]> ReadAsync(ShardKey shard, Slot slot) =>
         Task.WhenAll(acceptors.OfType<ISlotStore>().Select(votes => AcceptorRecord.ReadAsync(votes, shard, slot, cancellationToken)));
 
-    /// <summary>Replaces records by a vote for a block; for null, by a promise alone.</summary>
+    /// <summary>
+    /// Overwrites the given records with a vote for <paramref name="block"/>, or with only a promise if the block is null.
+    /// </summary>
     private async Task WriteAsync(ShardKey shard, Slot slot, ReadOnlyMemory<byte>? block, AcceptorRecord[] records)
     {
-        // A damaged record has lost its promise. A ballot above all rounds keeps rejecting the late requests that it rejected.
+        // A damaged record's promise is unknown. Promising a round above all ordinary ones rejects every delayed request that the lost
+        // promise would have rejected.
         var ballot = new Ballot(Ballot.AboveAllRounds, Shard.DrawProposerId(entropy));
         foreach (var record in records)
         {
-            // A conflict says that a server has written the record since.
+            // The write is conditional. If it fails, a running server has rewritten the record meanwhile, and it is left alone.
             var state = new SlotState(ballot, block is { } value ? new Vote(ballot, value) : null);
             if ((await record.Votes.WriteAsync(shard, slot, state, record.Version, cancellationToken)).Written)
             {

@@ -1,24 +1,30 @@
 namespace Synod.Runtime;
 
 /// <content>
-/// The weekly check of sleeping ledgers. It reads the votes up to the stored heads, and wakes nothing. The directory's leader walks
-/// through the heads once a week, a page at a time. A ledger that falls asleep is kept until its check has ended.
+/// The scrub of sleeping ledgers. It reads their votes up to their stored heights, without waking them. Once a week, the process that leads
+/// the directory (the list of ledgers) scans the stored heads of all ledgers, a page at a time. A ledger that falls asleep during its scrub
+/// stays on the work list until that scrub has ended.
 /// </content>
 internal sealed partial class Scrub
 {
-    // While an acceptor is away, no ledger is finished. The walk then waits, so that memory does not grow with the ledgers.
+    // The scan of heads pauses while this many sleeping ledgers are unfinished. No ledger can finish while an acceptor is down, so memory
+    // would otherwise grow with the number of ledgers.
     private const int MaxUnfinished = 10_000;
 
     private static readonly TimeSpan WalkPause = TimeSpan.FromMinutes(1);
 
-    // Used by the loop only: the heights of the sleeping ledgers with unfinished work, and the shards of the last round that may sleep.
+    // Used by the repair loop only. _asleep has the heights of the sleeping ledgers whose scrub is unfinished. _awake has the shards of the
+    // last round that are able to fall asleep.
     private readonly Dictionary<ShardKey, ulong> _asleep = [];
     private Shard[] _awake = [];
     private WalkNote? _walk;
     private long? _walkFailedAt;
-    private string? _unwalked;
+    private string? _walkFailure;
 
-    /// <summary>Adds the sleeping ledgers that have work to the heights of a round, and drops all that is kept about the others.</summary>
+    /// <summary>
+    /// Adds the sleeping ledgers whose scrub is unfinished to <paramref name="heights"/>, the chains that this round works on. It forgets
+    /// the progress of the other sleeping ledgers.
+    /// </summary>
     public async Task AddSleepingAsync(Dictionary<ShardKey, ulong> heights, CancellationToken stop)
     {
         foreach (var shard in _awake.Where(shard => shard.Sleep!.HasFallenAsleep))
@@ -26,12 +32,13 @@ internal sealed partial class Scrub
             _asleep[shard.Key] = shard.Status.Height;
         }
 
-        // A shard that is falling asleep is not led any more, and not asleep yet.
+        // Also keep the shards that are in the middle of falling asleep. They are no longer among the led shards, but not asleep yet.
         Shard[] awake = [.. led().Where(shard => shard.Sleep is not null && heights.ContainsKey(shard.Key))];
         _awake = [.. awake.Union(_awake.Where(shard => shard.Sleep is { IsClosed: true, HasFallenAsleep: false } && !shard.HasEnded))];
         foreach (var shard in awake.Where(shard => !_notes.ContainsKey(shard.Key)))
         {
-            // The walk checks its older votes. Otherwise each waking would read the whole chain.
+            // Treat a newly woken ledger's existing votes as checked, and leave them to the weekly scan. Otherwise each waking would read
+            // the whole chain.
             var before = (await shard.Recovered).Height;
             var whole = Own.ToDictionary(own => own.Number, _ => before);
             Note(shard.Key, new CheckNote(ports.Time.GetUtcNow(), before, before + SlotsAbove, whole));
@@ -69,14 +76,16 @@ internal sealed partial class Scrub
         Array.ForEach([.. _searched.Keys.Where(search => !kept.Contains(search.Shard))], search => _searched.Remove(search));
     }
 
-    /// <summary>Begins the next page of heads, once each ledger of the last one has been checked and searched for gaps.</summary>
+    /// <summary>
+    /// Loads the next page of sleeping ledgers to scrub, once each ledger of the last page has been verified and searched for gaps.
+    /// </summary>
     private async Task WalkAsync(Shard? directory, CancellationToken stop)
     {
         if (directory is null)
         {
-            // Another process walks, and this one reads the progress anew if it leads again.
+            // Another process runs the scan. Drop the cached progress, so that it is reloaded if this process becomes responsible again.
             _walk = null;
-            _unwalked = null;
+            _walkFailure = null;
             return;
         }
 
@@ -88,21 +97,21 @@ internal sealed partial class Scrub
 
         try
         {
-            await TurnPageAsync(new StoreAlarms(ports.Store!, StoreAlarms.ListTimeout, ports.Time), stop);
+            await LoadNextPageAsync(new StoreAlarms(ports.Store!, StoreAlarms.ListTimeout, ports.Time), stop);
             _walkFailedAt = null;
-            _unwalked = null;
+            _walkFailure = null;
         }
         catch (NoQuorumException e)
         {
             _walkFailedAt = ports.Time.GetTimestamp();
-            _unwalked = $"The weekly check does not reach the sleeping ledgers. {e.Message}";
+            _walkFailure = $"The weekly check does not reach the sleeping ledgers. {e.Message}";
         }
 
         bool IsBusy(ShardKey shard) => !_notes.TryGetValue(shard, out var note) || IsUnderWay(note)
             || Own.Any(own => LacksVotes(own, note) && !_searched.ContainsKey((own.Number, shard)));
     }
 
-    private async Task TurnPageAsync(StoreAlarms rows, CancellationToken stop)
+    private async Task LoadNextPageAsync(StoreAlarms rows, CancellationToken stop)
     {
         var now = ports.Time.GetUtcNow();
         _walk ??= await rows.ReadNoteAsync<WalkNote>(WalkNote.Name, stop) ?? new WalkNote(now, After: null, IsDone: false);
@@ -111,7 +120,7 @@ internal sealed partial class Scrub
             return;
         }
 
-        // The progress is written a page late, when that page is checked.
+        // The saved position is the start of the page that is loaded now. So a page counts as done only after it has been checked.
         var walk = _walk.IsDone ? new WalkNote(now, After: null, IsDone: false) : _walk;
         var page = await rows.ReadHeadsAsync(LedgerName.TryParse(walk.After, out var after) ? after : null, stop);
         walk = walk with { IsDone = page.Length == 0 };
@@ -124,10 +133,12 @@ internal sealed partial class Scrub
         }
     }
 
-    /// <summary>The progress of the walk. It is kept in the store, since a silo's disk is often new.</summary>
-    /// <param name="Began">When the walk began.</param>
-    /// <param name="After">The last name that it has checked; null for none.</param>
-    /// <param name="IsDone">True if it has reached the end.</param>
+    /// <summary>
+    /// The progress of the weekly scan of sleeping ledgers. It is saved in the store, since a silo often restarts with an empty disk.
+    /// </summary>
+    /// <param name="Began">When the scan began.</param>
+    /// <param name="After">The name of the last ledger that was checked; null for none.</param>
+    /// <param name="IsDone">True if the scan has reached the last ledger.</param>
     private sealed record WalkNote(DateTimeOffset Began, string? After, bool IsDone)
     {
         public const string Name = "check";

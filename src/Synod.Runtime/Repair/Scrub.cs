@@ -2,34 +2,46 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>The weekly check: it counts the records to find lost ones, and then reads them all.</summary>
-/// <param name="repair">Its loop makes all calls. It has the acceptors and the heights of the round, and repairs the slots.</param>
+/// <summary>
+/// The weekly verification of stored votes, which finds faults in records that are otherwise never read. It first counts each acceptor's
+/// records to find missing ones. It then reads all records, verifies their checksums, and compares digests between the acceptors. It passes
+/// faulty slots to <see cref="VoteRepair"/>.
+/// </summary>
+/// <param name="repair">
+/// The repair loop, which is this class's only caller. It supplies each round's acceptors and decided heights, and repairs the faulty
+/// slots.
+/// </param>
 /// <param name="led">Returns the shards that the process leads.</param>
 internal sealed partial class Scrub(VoteRepair repair, MendingPorts ports, Func<IEnumerable<Shard>> led)
 {
-    // The cost of a key that is counted, in bytes.
+    // For throttling, counting one record without reading its value costs this many bytes.
     private const int KeyCost = 512;
 
-    // The newest block and the tip may follow the last slot that is known to be decided.
+    // How many slots are checked beyond the last one that is known to be decided. They may hold the newest block and the open slot after
+    // it.
     private const int SlotsAbove = 2;
 
-    // A round looks at all shards. So it takes a step in a share of them, or thousands of small ones would take quadratic time.
+    // A round takes one step for every this many shards. Each round iterates over all shards anyway, so with only one step per round,
+    // thousands of small shards would take quadratic time.
     private const int ShardsPerStep = 32;
 
     private static readonly TimeSpan MaxRound = TimeSpan.FromSeconds(0.5);
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromDays(7);
     private static readonly TimeSpan GapPeriod = TimeSpan.FromMinutes(1);
 
-    // Used by the loop only: when each search for gaps ended, the shards that are due early, and the progress of the checks.
+    // Used by the repair loop only. _searched has the time at which each search for missing records ended, _urgent the shards whose scrub
+    // must start early, and _notes the progress of each shard's scrub.
     private readonly Dictionary<(int Acceptor, ShardKey Shard), long> _searched = [];
     private readonly HashSet<ShardKey> _urgent = [];
     private Dictionary<ShardKey, CheckNote> _notes = [];
     private bool _areNotesWritten = true;
-    private string? _unwritten;
+    private string? _saveFailure;
     private long _started;
 
-    /// <summary>The failures of the check itself.</summary>
-    public IEnumerable<Trouble> Troubles => Trouble.Of(BackgroundWork.Check, _unwritten, _unwalked, Overdue);
+    /// <summary>
+    /// Health warnings about the scrub itself: its progress cannot be saved, it cannot list the sleeping ledgers, or it is overdue.
+    /// </summary>
+    public IEnumerable<Trouble> Troubles => Trouble.Of(BackgroundWork.Check, _saveFailure, _walkFailure, Overdue);
 
     private IReadOnlyList<RepairedAcceptor> Acceptors => repair.Acceptors;
 
@@ -37,7 +49,8 @@ internal sealed partial class Scrub(VoteRepair repair, MendingPorts ports, Func<
 
     private IReadOnlyDictionary<ShardKey, ulong> Decided => repair.Decided;
 
-    // Measured from the process's start too, so that a service that was off for a week gets time to finish.
+    // A warning if a scrub has run for over a week. The process must also have been up for a week, so that a service that was switched off
+    // gets time to finish.
     private string? Overdue => Own.Any() && ports.Time.GetElapsedTime(_started) > CheckPeriod && _notes.FirstOrDefault(
         one => IsUnderWay(one.Value) && Decided.ContainsKey(one.Key) && ports.Time.GetUtcNow() - one.Value.Began > CheckPeriod)
         is (var shard, { } note)
@@ -45,16 +58,23 @@ internal sealed partial class Scrub(VoteRepair repair, MendingPorts ports, Func<
         : null;
 
     /// <summary>Reads the progress that an earlier process has saved.</summary>
-    public async Task StartAsync() => (_notes, _started) = (new(await ports.Notes.ReadAsync()), ports.Time.GetTimestamp());
+    public async Task StartAsync()
+    {
+        _notes = new(await ports.Notes.ReadAsync());
+        _started = ports.Time.GetTimestamp();
+    }
 
-    /// <summary>Begins the checks that are due.</summary>
-    /// <param name="isUrgent">True if a read has met damage. It seldom comes alone (Bairavasundaram et al. 2008).</param>
+    /// <summary>Starts a new scrub of each shard that is due for one.</summary>
+    /// <param name="isUrgent">
+    /// True if a read has found damage. All shards are then scrubbed early, because disk errors tend to occur together (Bairavasundaram et
+    /// al. 2008).
+    /// </param>
     public void BeginChecks(bool isUrgent)
     {
         var now = ports.Time.GetUtcNow();
         foreach (var (shard, last) in Decided)
         {
-            // A note from the future is due too: the clock was set back.
+            // A scrub that seems to have begun over a week in the future is due too, since the clock was set back.
             if (!_notes.TryGetValue(shard, out var note)
                 || (!IsUnderWay(note) && (_urgent.Remove(shard) || (now - note.Began).Duration() >= CheckPeriod)))
             {
@@ -62,18 +82,23 @@ internal sealed partial class Scrub(VoteRepair repair, MendingPorts ports, Func<
             }
         }
 
-        // These begin in the next round. The heights of this one may be older than the damage.
+        // The urgent scrubs start only in the next round, because this round's heights may be older than the damaged record.
         _urgent.UnionWith(isUrgent && ports.ChecksRecords ? Decided.Keys : []);
     }
 
-    /// <summary>Searches for gaps if a search is allowed and due, and otherwise reads the next records.</summary>
+    /// <summary>
+    /// Does one round of the scrub. It searches for missing records if <paramref name="searchesGaps"/> allows that and a search is due, and
+    /// otherwise verifies the next records.
+    /// </summary>
     /// <returns>The cost, in bytes; 0 if there was nothing to do.</returns>
     public async Task<long> RoundAsync(bool searchesGaps, CancellationToken stop) =>
         searchesGaps && await SearchGapsAsync(stop) is > 0 and var cost ? cost : await CheckAsync(stop);
 
     private bool IsUnderWay(CheckNote note) => ports.ChecksRecords && note.Checked < note.Last + SlotsAbove;
 
-    /// <summary>Takes the first steps that are due, and returns their cost.</summary>
+    /// <summary>
+    /// Runs <paramref name="step"/> for the first due items, as many as the round's budget allows, and returns the total cost in bytes.
+    /// </summary>
     private async Task<long> TakeStepsAsync<T>(IEnumerable<T> due, Func<T, Task<long>> step)
     {
         var start = ports.Time.GetTimestamp();
@@ -90,7 +115,7 @@ internal sealed partial class Scrub(VoteRepair repair, MendingPorts ports, Func<
         return cost;
     }
 
-    /// <returns>The cost; 0 if no search is due.</returns>
+    /// <returns>The cost in bytes; 0 if no search for missing records is due.</returns>
     private Task<long> SearchGapsAsync(CancellationToken stop)
     {
         var due = Own.SelectMany(_ => Decided.Keys, (own, shard) => (Own: own, Shard: shard)).Where(search =>
@@ -99,7 +124,10 @@ internal sealed partial class Scrub(VoteRepair repair, MendingPorts ports, Func<
         return TakeStepsAsync(due, search => SearchGapAsync(search.Own, search.Shard, stop));
     }
 
-    /// <summary>Counts the next records of one acceptor in one shard, and fills the gap after them.</summary>
+    /// <summary>
+    /// Counts the next consecutive records of one acceptor in one shard. If the very next record is missing, it repairs a batch of slots
+    /// from there.
+    /// </summary>
     private async Task<long> SearchGapAsync(RepairedAcceptor own, ShardKey shard, CancellationToken stop)
     {
         var note = _notes[shard];
@@ -128,18 +156,21 @@ internal sealed partial class Scrub(VoteRepair repair, MendingPorts ports, Func<
         return (areSound ? count : 0, (long)count * VoteRepair.RecordCost * Acceptors.Count);
     }
 
-    /// <returns>The cost; 0 if no check is under way, or no acceptor can be read.</returns>
+    /// <returns>The cost in bytes; 0 if no scrub is in progress, or no acceptor can be read.</returns>
     private Task<long> CheckAsync(CancellationToken stop) => TakeStepsAsync(
         _notes.Where(one => IsUnderWay(one.Value) && Decided.ContainsKey(one.Key)), one => CheckAsync(one.Key, one.Value, stop));
 
-    /// <summary>Reads the next records of one shard against their checksums, and compares them with those of the others.</summary>
+    /// <summary>
+    /// Verifies the checksums of a shard's next records in one acceptor, and compares those records with the other acceptors'.
+    /// </summary>
     private async Task<long> CheckAsync(ShardKey shard, CheckNote note, CancellationToken stop)
     {
         var first = new Slot(note.Checked + 1);
         var limit = note.Checked < note.Last ? (int)Math.Min(note.Last - note.Checked, VoteDigests.MaxSpan) : 1;
         foreach (var reader in Own)
         {
-            // One acceptor's range sets the span, since a store ends a range of large blocks early.
+            // Read one acceptor first, and compare as many slots as it returned. A store returns fewer slots than requested if the blocks
+            // are large.
             if (await TryAsync(reader, token => VoteDigests.ReadSoundAsync(reader.Votes!, shard, first, limit, token), stop) is { } records)
             {
                 var span = Math.Max(records.Count, 1);
@@ -160,7 +191,8 @@ internal sealed partial class Scrub(VoteRepair repair, MendingPorts ports, Func<
     {
         if (Acceptors.Count == 1)
         {
-            // The only copy of a decided slot: if it is missing, that is damage.
+            // With a single acceptor there is nothing to compare. A missing record of a decided slot counts as damage, since it was the
+            // only one.
             if (mends && read.Records.Count == 0)
             {
                 repair.FindingsOf(read.Reader).AddDamaged(shard, first);
@@ -203,7 +235,10 @@ internal sealed partial class Scrub(VoteRepair repair, MendingPorts ports, Func<
         return [.. digests.OfType<byte[]>()];
     }
 
-    /// <summary>Asks an acceptor; the default value if it does not answer. The status reports a silent acceptor separately.</summary>
+    /// <summary>
+    /// Calls an acceptor, and returns the default value if the call fails. The failure is not reported here, since the status already names
+    /// acceptors that do not answer.
+    /// </summary>
     private async Task<T?> TryAsync<T>(RepairedAcceptor acceptor, Func<CancellationToken, ValueTask<T>> ask, CancellationToken stop)
     {
         using var limit = new CancellationTokenSource(acceptor.IsOwn ? Timeout.InfiniteTimeSpan : NodeCalls.Timeout, ports.Time);
@@ -226,9 +261,15 @@ internal sealed partial class Scrub(VoteRepair repair, MendingPorts ports, Func<
     private static IEnumerable<(ShardKey, Slot)> PlacesOf(ShardKey shard, Slot first, int count) =>
         Enumerable.Range(0, count).Select(i => (shard, new Slot(first.Number + (ulong)i)));
 
-    private void Note(ShardKey shard, CheckNote note) => (_notes[shard], _areNotesWritten) = (note, false);
+    private void Note(ShardKey shard, CheckNote note)
+    {
+        _notes[shard] = note;
+        _areNotesWritten = false;
+    }
 
-    /// <summary>Saves the progress. A full disk must not stop the repair of other acceptors.</summary>
+    /// <summary>
+    /// Saves the scrub's progress. A failure only becomes a warning, because a full disk must not stop the repair of other acceptors.
+    /// </summary>
     public async Task TryWriteNotesAsync()
     {
         try
@@ -237,12 +278,12 @@ internal sealed partial class Scrub(VoteRepair repair, MendingPorts ports, Func<
             {
                 await ports.Notes.WriteAsync(_notes);
                 _areNotesWritten = true;
-                _unwritten = null;
+                _saveFailure = null;
             }
         }
         catch (StoreException e)
         {
-            _unwritten = $"The progress of the weekly check is not saved, so a restart repeats it. {e.Message}";
+            _saveFailure = $"The progress of the weekly check is not saved, so a restart repeats it. {e.Message}";
         }
     }
 }

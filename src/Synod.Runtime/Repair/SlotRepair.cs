@@ -11,28 +11,39 @@ internal enum RepairOutcome
     /// <summary>The acceptor had no vote, and has the block now.</summary>
     Filled,
 
-    /// <summary>The acceptor had another value: a block that lost, or metadata that was erased.</summary>
+    /// <summary>
+    /// The acceptor had an outdated value, which was overwritten: a block that was not chosen, or one with erased metadata.
+    /// </summary>
     Replaced,
 
     /// <summary>The record was damaged, and has the block now.</summary>
     Rewritten,
 
-    /// <summary>The slot may still be open. Only its leader may make an attempt there.</summary>
+    /// <summary>The slot may still be undecided, so it was not repaired. Only the shard's leader may run a Paxos round there.</summary>
     Open,
 
-    /// <summary>No majority of the others shows a block now, or another writer came first.</summary>
+    /// <summary>
+    /// The repair must be retried later: no majority of the other acceptors agrees on a block now, or another process wrote the record
+    /// first.
+    /// </summary>
     Postponed,
 }
 
-/// <summary>Gives an acceptor the vote that a majority of the <em>other</em> acceptors has in a slot (docs/operate/repair.md).</summary>
+/// <summary>
+/// Repairs one acceptor's record of a slot, by writing the vote that a majority made up of <em>other</em> acceptors has there
+/// (docs/operate/repair.md).
+/// </summary>
 /// <remarks>
-/// A damaged record has lost its promise and its vote, which Paxos does not allow. It is harmless once a majority without this acceptor has
-/// voted on one ballot: that majority rejects all lower ballots, and shows its block to all higher ones. One other acceptor is not enough.
-/// Its vote may be for a block that lost, which a second copy would make look chosen.
+/// A damaged record has lost its promise and its vote, but Paxos does not allow an acceptor to forget either. The loss is harmless once a
+/// majority that excludes this acceptor has voted on one ballot: that majority rejects all lower ballots, and reports its block to all
+/// higher ones. Copying from a single acceptor would be unsafe. Its vote may be for a block that was not chosen, and a second such vote
+/// would make that block look chosen.
 /// </remarks>
 /// <param name="acceptors">All acceptors of the store.</param>
-/// <param name="own">The one that is repaired. It is not lost.</param>
-/// <param name="haveDecidedAll">False if another set of acceptors may have decided a slot by now.</param>
+/// <param name="own">The acceptor to repair. Its vote store must not be null.</param>
+/// <param name="haveDecidedAll">
+/// Returns true if these acceptors are still the store's current set, and false if a newer set may have decided a slot by now.
+/// </param>
 /// <param name="entropy">Randomness.</param>
 /// <param name="time">The clock for timeouts.</param>
 internal sealed class SlotRepair(
@@ -47,7 +58,8 @@ internal sealed class SlotRepair(
     /// <exception cref="StoreException">The acceptor cannot be read or written.</exception>
     public async Task<RepairOutcome> MendAsync(ShardKey shard, Slot slot, bool isDecided, CancellationToken cancellationToken)
     {
-        // Read before the others: if an erasure writes the record after they were read, the version differs and the write fails.
+        // Read our record before the other acceptors'. If an erasure rewrites it after they were read, its version changes and our
+        // conditional write fails.
         var (state, damaged) = await ReadOwnAsync(shard, slot, cancellationToken);
         if (acceptors.Count == 1)
         {
@@ -59,7 +71,8 @@ internal sealed class SlotRepair(
         {
             var states = await ValueSlots.StatesAsync(others, slot, cancellationToken);
 
-            // One stub is enough, since it proves the tombstone. No attempt could pass it.
+            // A purge stub on any one acceptor may be copied, since it proves that the ledger is deleted. A Paxos round would fail anyway,
+            // because a stub has the highest ballot.
             if (!SlotStub.Is(state) && states.Any(SlotStub.Is))
             {
                 return damaged is not null
@@ -132,7 +145,7 @@ internal sealed class SlotRepair(
         return RepairOutcome.Rewritten;
     }
 
-    // A late copy of the request that the others accepted, which Paxos allows at any time.
+    // Resends the accept request that the other acceptors accepted. To Paxos this is a delayed message, which is always safe.
     private async Task<RepairOutcome> DeliverAsync(
         ShardKey shard, Slot slot, SlotState before, Vote vote, CancellationToken cancellationToken) =>
         await new StoredAcceptor(shard, _votes).AskAsync(new AcceptRequest(slot, vote.Ballot, vote.Value), cancellationToken) is Accepted

@@ -5,27 +5,29 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Finds the damaged, missing and outdated votes of a process's own acceptors, and writes them anew from the others
-/// (docs/operate/repair.md).
+/// Finds damaged, missing and outdated votes in the acceptors that this process is responsible for, and rewrites them from the other
+/// acceptors (docs/operate/repair.md). Without it, such faults would accumulate until a block had no intact replica left.
 /// </summary>
 /// <remarks>
-/// One loop works in short rounds. Each repairs the damage that reads have met, and takes some steps of <see cref="GapRepair"/> or
-/// of <see cref="Scrub"/>. The pause after a round keeps the reading below <see cref="BytesPerSecond"/>.
+/// One background loop works in short rounds. Each round repairs the damage that ordinary reads have found, and then takes some steps of
+/// <see cref="GapRepair"/> or of <see cref="Scrub"/>. The pause after a round keeps the read rate below <see cref="BytesPerSecond"/>.
 /// </remarks>
 /// <param name="led">Returns the shards that the process leads.</param>
 /// <param name="log">Logs the findings.</param>
 public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shard>> led, ILogger log)
 {
-    /// <summary>The most bytes that are read in a second, of all acceptors together.</summary>
+    /// <summary>The limit on the read rate of repair, in bytes per second, over all acceptors together.</summary>
     public const int BytesPerSecond = 20_000_000;
 
-    /// <summary>Each record counts as this many bytes beside its own, so that small blocks do not fill the processor.</summary>
+    /// <summary>
+    /// For throttling, each record costs this many bytes in addition to its size, so that many small blocks do not use up the CPU.
+    /// </summary>
     public const int RecordCost = 4096;
 
-    /// <summary>A byte that is compared with other acceptors counts this many times, since it is hashed too.</summary>
+    /// <summary>For throttling, a byte that is compared with other acceptors costs this many bytes, since it must also be hashed.</summary>
     public const int ComparedCost = 2;
 
-    // Their writes share one flush, and their blocks are in memory together.
+    // Slots are repaired in batches so that they share one disk flush. The batch is limited because all its blocks are in memory at once.
     internal const int SlotsAtOnce = 16;
 
     private static readonly TimeSpan IdlePause = TimeSpan.FromSeconds(2);
@@ -54,7 +56,10 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
     /// <summary>A line for each acceptor with findings: <c>acceptor 2: 6,469 votes missing, 10 damaged, mended</c>.</summary>
     public IReadOnlyList<string> Summaries => _summaries;
 
-    /// <summary>Why an acceptor may lack votes, in sentences; empty if none does, and null if there is nothing to compare.</summary>
+    /// <summary>
+    /// Status messages on why an acceptor may lack votes. It is empty if none does, and null if the question does not apply, as with a
+    /// single acceptor.
+    /// </summary>
     public IReadOnlyList<string>? MissingVotes => ports switch
     {
         _ when _erasures?.Unfinished is { } erasures => [.. ports.Store!.Plan.Acceptors.Count == 1 ? [] : _gaps!.Missing, erasures],
@@ -67,26 +72,31 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
     /// <summary>The damage that needs an operator, with advice.</summary>
     public IReadOnlyList<string> Warnings => _warnings;
 
-    /// <summary><see cref="Warnings"/>, and the failures of the repair and of the weekly check themselves.</summary>
+    /// <summary>
+    /// All health warnings of repair: the <see cref="Warnings"/> about damage, and failures of the repair or the weekly scrub themselves.
+    /// </summary>
     public IReadOnlyList<Trouble> Troubles => [.. Trouble.Of(BackgroundWork.Mending, _warnings), .. _failures, .. _defects.Troubles];
 
-    /// <summary>The acceptors that still answer and that damage has made useless, each with its warning.</summary>
+    /// <summary>The acceptors that still answer but are too damaged to vote, by acceptor number, each with its warning.</summary>
     public IReadOnlyDictionary<int, string> Lost => _lost;
 
     /// <inheritdoc cref="ClusterNode.WhyNotWhole"/>
     public UnavailableException? WhyNotWhole => ports.Machine?.WhyNotWhole;
 
-    /// <summary>The acceptors of the current round.</summary>
+    /// <summary>The store's acceptors, as read at the start of the current round of repair.</summary>
     internal IReadOnlyList<RepairedAcceptor> Acceptors { get; private set; } = [];
 
-    /// <summary>The heights of the current round.</summary>
+    /// <summary>For each chain that the current round of repair covers, the last slot that is known to be decided.</summary>
     internal IReadOnlyDictionary<ShardKey, ulong> Decided { get; private set; } = new Dictionary<ShardKey, ulong>();
 
     internal IEnumerable<RepairedAcceptor> Own => Acceptors.Where(acceptor => acceptor is { IsOwn: true, Votes: not null });
 
     private Scrub Scrub => field ??= new Scrub(this, ports, led);
 
-    /// <summary>Makes rounds until it is stopped, and then writes the notes. The stores must stay open until it has ended.</summary>
+    /// <summary>
+    /// Runs the repair loop until it is stopped, and then saves the scrub's progress. The vote stores must stay open until this has
+    /// returned.
+    /// </summary>
     public async Task RunAsync(CancellationToken stop)
     {
         if (ports is { Machine: null, Store: StoreAcceptors { KeepsAlarms: true } store })
@@ -101,14 +111,17 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
         await Scrub.StartAsync();
         try
         {
-            for (var (pause, written) = (IdlePause, ports.Time.GetTimestamp()); ;)
+            var pause = IdlePause;
+            var written = ports.Time.GetTimestamp();
+            while (true)
             {
-                // Read before the pause: after it, the votes that were on their way to the slowest acceptor have arrived.
+                // Read the heights before the pause. Votes that are still in flight to a slow acceptor arrive meanwhile, and are not
+                // mistaken for missing ones.
                 Decided = ports.Machine?.Decided ?? await ReadHeightsAsync(stop);
                 await Task.Delay(pause, ports.Time, stop);
                 var cost = await RoundAsync(stop);
 
-                // Rounded up, since a delay drops the parts of a millisecond.
+                // Round up, since Task.Delay truncates to whole milliseconds.
                 pause = cost == 0 ? IdlePause : TimeSpan.FromMilliseconds(1 + (cost * 1000 / BytesPerSecond));
                 if (ports.Time.GetElapsedTime(written) >= NotesPause)
                 {
@@ -132,7 +145,8 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
         var heights = HeightsOfLed();
         if (!LedgersSleep)
         {
-            // Leaders write alarms all the same, and no poll reports the damage that they meet.
+            // Leaders write alarm rows even if ledgers do not sleep. The alarm poll that normally reports damaged rows does not run then,
+            // so log them here.
             foreach (var damage in Own.SelectMany(own => own.Votes!.Alarms?.TakeDamage() ?? []))
             {
                 LogAlarmDamaged(log, damage);
@@ -145,7 +159,8 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
         return heights;
     }
 
-    // The directory's leader also repairs the key log, which has no leader.
+    // Returns the heights of the shards that this process leads. The key log (the chain of API key changes) has no leader, so the process
+    // that leads the list of ledgers includes it too.
     private Dictionary<ShardKey, ulong> HeightsOfLed()
     {
         var heights = led().Where(shard => shard.IsRecovered).ToDictionary(shard => shard.Key, shard => shard.Read(state => state.Height));
@@ -160,13 +175,15 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
     /// <returns>The cost of the round, in bytes; 0 if there was nothing to do.</returns>
     private async Task<long> RoundAsync(CancellationToken stop)
     {
-        (_set, Acceptors) = (ports.Store?.Plan.Set ?? 0, ports.Acceptors());
+        var set = ports.Store?.Plan.Set ?? 0;
+        Acceptors = ports.Acceptors();
+        _set = set;
         if (!Own.Any())
         {
             return 0;
         }
 
-        Scrub.BeginChecks(isUrgent: await MendMetDamageAsync(stop));
+        Scrub.BeginChecks(isUrgent: await RepairReportedDamageAsync(stop));
         await RetryAsync(stop);
         var cost = _gaps is null ? 0 : await _gaps.RoundAsync(stop);
         if (_erasures is not null && await _erasures.RoundAsync(FindDirectory(), stop))
@@ -179,19 +196,19 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
             cost = await Scrub.RoundAsync(searchesGaps: ports.Machine is null && _gaps?.IsAnyAbsent != true, stop);
         }
 
-        // Handles the damage that this round's check found, so that it does not trigger another check.
-        await MendMetDamageAsync(stop);
+        // Handle the damage that this round's scrub found now. The next round would take it for new damage, and start another scrub.
+        await RepairReportedDamageAsync(stop);
         if (cost == 0)
         {
-            await DestroyRemainsAsync(stop);
+            await DestroyReplacedValuesAsync(stop);
         }
 
         Report(isIdle: cost == 0);
         return cost;
     }
 
-    /// <returns>True if a read has met damage that was not known.</returns>
-    private async Task<bool> MendMetDamageAsync(CancellationToken stop)
+    /// <returns>True if a read has found damage that was not known before.</returns>
+    private async Task<bool> RepairReportedDamageAsync(CancellationToken stop)
     {
         var isAnyNew = false;
         foreach (var own in Own)
@@ -218,28 +235,29 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
 
     private async Task MendSlotAsync(int acceptor, ShardKey shard, Slot slot, CancellationToken stop)
     {
-        // Damage that the search for gaps has met starts a check, as that of any other read does.
-        Scrub.BeginChecks(isUrgent: await MendMetDamageAsync(stop));
+        // If GapRepair's reads have found damage, start an early scrub, as for damage that any other read finds.
+        Scrub.BeginChecks(isUrgent: await RepairReportedDamageAsync(stop));
         if (Own.FirstOrDefault(own => own.Number == acceptor) is { } found)
         {
             await MendAsync(found, [(shard, slot)], areDecided: true, stop);
         }
     }
 
-    /// <returns>True if all these slots are sound now.</returns>
+    /// <summary>Repairs some slots of one acceptor, and records the outcomes in its findings.</summary>
+    /// <returns>True if all these slots are intact now.</returns>
     internal async Task<bool> MendAsync(
         RepairedAcceptor own, IEnumerable<(ShardKey Shard, Slot Slot)> places, bool areDecided, CancellationToken stop)
     {
-        var mender = new SlotRepair(
+        var repair = new SlotRepair(
             Acceptors, own, token => ports.Store?.HasDecidedAllAsync(_set, token) ?? new(true), ports.Entropy, ports.Time);
         var findings = FindingsOf(own);
         var areSound = true;
         foreach (var some in places.Chunk(SlotsAtOnce))
         {
-            var tries = await Task.WhenAll(some.Select(place => TryMendAsync(mender, place.Shard, place.Slot, areDecided, stop)));
+            var tries = await Task.WhenAll(some.Select(place => TryMendAsync(repair, place.Shard, place.Slot, areDecided, stop)));
 
-            // The repair's own reads have found damage too. It is noted before the outcomes, so that a repaired record is not counted
-            // again.
+            // The repair's own reads report the damaged records too. Register them before the outcomes, so that a record that was just
+            // repaired is not counted as damaged again.
             findings.AddDamaged(own.Votes!.TakeDamaged());
             foreach (var ((shard, slot), (outcome, loss)) in some.Zip(tries))
             {
@@ -256,11 +274,11 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
     }
 
     private async Task<(RepairOutcome Outcome, string? Loss)> TryMendAsync(
-        SlotRepair mender, ShardKey shard, Slot slot, bool isDecided, CancellationToken stop)
+        SlotRepair repair, ShardKey shard, Slot slot, bool isDecided, CancellationToken stop)
     {
         try
         {
-            return (await mender.MendAsync(shard, slot, isDecided || slot.Number <= Decided.GetValueOrDefault(shard), stop), null);
+            return (await repair.MendAsync(shard, slot, isDecided || slot.Number <= Decided.GetValueOrDefault(shard), stop), null);
         }
         catch (StoreException e)
         {
@@ -268,8 +286,9 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
         }
     }
 
-    // A replaced value may have metadata that was erased while its record was damaged, or its acceptor away.
-    private async Task DestroyRemainsAsync(CancellationToken stop)
+    // Physically destroys the values that repair has overwritten. They may contain metadata that was erased elsewhere while the record was
+    // damaged or the acceptor was down.
+    private async Task DestroyReplacedValuesAsync(CancellationToken stop)
     {
         foreach (var own in Own.Where(own => FindingsOf(own).HasRemains))
         {
@@ -281,7 +300,8 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
             try
             {
                 await own.Votes!.DestroyReplacedAsync(stop);
-                (FindingsOf(own).HasRemains, FindingsOf(own).Undestroyed) = (false, null);
+                FindingsOf(own).HasRemains = false;
+                FindingsOf(own).Undestroyed = null;
             }
             catch (StoreException e)
             {
@@ -309,7 +329,8 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
             .. Scrub.Troubles,
         ];
 
-        // A text may have a count that changes with each round, so a work is logged only when its failure begins.
+        // Log a background task's failure only when it begins. Comparing the texts would not work, since they may contain a count that
+        // changes with each round.
         foreach (var trouble in _failures.Where(trouble => !before.Any(known => known.Work == trouble.Work)))
         {
             LogFailure(log, trouble.Text, trouble.Work);
@@ -327,7 +348,7 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
             .ToDictionary(own => own.Number, own => FindingsOf(own).Warning(isAlone: false)!);
         if (isIdle)
         {
-            // The counts are logged when they are final.
+            // Update the logged counts only when repair has finished, so that intermediate counts do not fill the log.
             if (isDone)
             {
                 _finalSummaries = _summaries;
