@@ -3,36 +3,48 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Signs a shard's blocks, and makes their records for its index. The records are appended in order; a block that failed is appended
-/// again before any other.
+/// Signs the checkpoints of a shard's blocks, and builds the records that the shard's index stores for each block. The records must be
+/// appended in block order. If an append fails, it is repeated before any later block is appended.
 /// </summary>
-/// <param name="signer">The store's keys.</param>
-/// <param name="decisionOf">Finds the members' signature of a block, in a consortium ledger; otherwise null.</param>
+/// <param name="signer">Holds the store's signing keys.</param>
+/// <param name="decisionOf">
+/// In a consortium ledger, returns the members' signature of the block at a height. Null for other ledgers.
+/// </param>
 internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpointSigner signer, Func<ulong, byte[]?>? decisionOf)
 {
-    // Cached, since validating a key costs as much as signing with it.
+    // The verifier key that was used last. It is cached, because validating a key costs as much as signing with it.
     private volatile VerifierKey? _key;
 
-    // The checkpoints that were last signed on demand, by height. Readers of a new block then share a signature, and get equal receipts.
+    // A small cache of the checkpoints that were last signed on demand, indexed by height modulo its length. With it, the readers of a new
+    // block share one signature, and get identical receipts.
     private Signed?[]? _recent;
 
-    /// <summary>True if the index takes late checkpoints. Read replicas and members cannot sign a block again.</summary>
+    /// <summary>
+    /// True if a block's checkpoint can be added to the index after the block itself. That needs an index that supports it, and a process
+    /// that can sign the block later, which read replicas and consortium members cannot.
+    /// </summary>
     public bool TakesLateCheckpoints => decisionOf is null && index is ILateCheckpoints;
 
-    /// <summary>The records of a chosen block, which may have been appended before.</summary>
+    /// <summary>
+    /// Builds the index records of a chosen block, and signs its checkpoint unless that can be omitted or deferred. The block may have been
+    /// appended to the index before.
+    /// </summary>
     /// <param name="draft">The block.</param>
-    /// <param name="lookUp">The index's answer about the block's transactions; null if it was not asked.</param>
+    /// <param name="lookUp">The result of looking up the block's transaction ids in the index; null if they were not looked up.</param>
     /// <param name="next">The next block, if it is known to be chosen.</param>
-    /// <param name="hasRow">True if the index has kept the block's row, and lost the rest. The row's checkpoint is used again.</param>
+    /// <param name="hasRow">
+    /// True if the index still has the block's <see cref="BlockRow"/>, but has lost the block's other records. The checkpoint in that row
+    /// is then reused.
+    /// </param>
     /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <exception cref="StoreException">The key cannot sign now, or the kept row cannot be read.</exception>
+    /// <exception cref="StoreException">The key cannot sign now, or the block's existing row cannot be read.</exception>
     public async ValueTask<IndexedBlock> RecordsOfAsync(
         BlockDraft draft, IReadOnlyDictionary<TransactionId, TransactionPlace>? lookUp, ReadOnlyMemory<byte>? next, bool hasRow,
         CancellationToken cancellationToken)
     {
         var header = draft.Block.Header;
 
-        // Read replicas and members cannot sign again, so they keep every checkpoint.
+        // Read replicas and consortium members cannot sign a block later, so they store every checkpoint.
         var isOptional = decisionOf is null && KeptCheckpoints.IsOptional(draft);
         var isDeferred = isOptional && next is null && KeptCheckpoints.MayWait(draft) && CanSignLater(draft.Signers.Newest!);
         var isCoveredByNext = isOptional && next is { } bytes && KeptCheckpoints.KeepsSigner(bytes);
@@ -57,8 +69,8 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
         };
     }
 
-    /// <summary>Signs an appended block and stores its checkpoint, if that was deferred.</summary>
-    /// <exception cref="StoreException">Whether it is stored is unknown.</exception>
+    /// <summary>Signs and stores the checkpoint of a block that was appended to the index without one.</summary>
+    /// <exception cref="StoreException">The checkpoint may or may not have been stored.</exception>
     public async ValueTask KeepCheckpointAsync(BlockHeader header, ShardSigner named, CancellationToken cancellationToken)
     {
         if (!TakesLateCheckpoints || !CanSignLater(named) || await FindCheckpointAsync(header, cancellationToken) is not "")
@@ -73,7 +85,10 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
         }
     }
 
-    /// <summary>Signs a chosen block with the key that the chain names for it; empty without that key. Any thread may call it.</summary>
+    /// <summary>
+    /// Returns the checkpoint of a chosen block, signed with the key that the chain names for that block. Returns an empty string if this
+    /// process cannot sign with that key. Any thread may call it.
+    /// </summary>
     /// <exception cref="StoreException">The key cannot sign now.</exception>
     public async ValueTask<string> SignAsync(BlockHeader header, ShardSigner named, CancellationToken cancellationToken)
     {
@@ -94,7 +109,10 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
         return signed.Checkpoint;
     }
 
-    /// <summary>Checks that the signer knows the chain's key, since receipts are verified with the keys that the chain names.</summary>
+    /// <summary>
+    /// Checks that this process's signer knows the public key that the chain names. Receipts are verified with that key, so signatures by
+    /// any other key would be useless.
+    /// </summary>
     /// <exception cref="CorruptRecordException">The signer does not know the key.</exception>
     public void CheckSigner(ReadOnlyMemory<byte> chainKey)
     {
@@ -106,15 +124,17 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
         }
     }
 
-    /// <summary>The error for an index that belongs to another chain.</summary>
+    /// <summary>Creates the error for an index that has a different block at this height, and so belongs to another chain.</summary>
     public CorruptRecordException HasAnotherBlock(ulong height) => new(
         $"The index of {shard} has another block {height} than the acceptors. It is derived data: move it away, and it will be rebuilt.");
 
-    // With a key in a vault every new block is signed, so that its receipts do not depend on the vault.
+    // Only a local key allows deferred signing. If the key is in a vault, every new block is signed at once, so that its receipts stay
+    // available while the vault is down.
     private bool CanSignLater(ShardSigner named) =>
         index is ILateCheckpoints or ISharedIndex && signer.Keys.Find(named.Key)?.Signer is { IsRemote: false };
 
-    // The index holds it until the next block, so it must not refer to the draft.
+    // The index keeps the returned delegate until the next block. It is created in a method of its own, so that it does not capture the
+    // block's draft and keep that in memory.
     private Func<ValueTask<string>> SigningOf(BlockHeader header, ShardSigner named) =>
         () => SignAsync(header, named, CancellationToken.None);
 
@@ -129,7 +149,8 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
         return row?.Checkpoint;
     }
 
-    // Empty if the block's key or decision is gone. A later block's checkpoint covers it.
+    // Returns an empty string if the block's signing key, or its consortium signature, is no longer available. The checkpoint of a later
+    // block then proves this block.
     private async ValueTask<string> SignAsync(BlockDraft draft, CancellationToken cancellationToken)
     {
         CheckSigner(draft.SignerKey);

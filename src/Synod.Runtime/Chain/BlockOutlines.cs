@@ -3,26 +3,26 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Caches the offsets of the parts of large blocks that were read before. A list of transactions that are far apart can then read one part
-/// of each block, and not all of it.
+/// Caches the <see cref="BlockOutline"/> of each large block that a shard has read. A query for transactions in many different blocks can
+/// then fetch only the needed part of each block, instead of the whole block.
 /// </summary>
-/// <param name="cache">The memory for the outlines of all shards.</param>
+/// <param name="cache">The cache that limits the memory of all shards' outlines.</param>
 internal sealed class BlockOutlines(BlockCache cache)
 {
-    // A smaller block is read as quickly as a part of it.
+    // Smaller blocks get no outline, because reading such a block whole is as quick as reading a part of it.
     private const int LargeBytes = 64 << 10;
 
-    // The objects around an outline, with its row's checkpoint, and the size of each part.
+    // Memory estimates: the fixed overhead of an outline, including the checkpoint in its row, and the size of each part.
     private const int BytesPerOutline = 1_024;
     private const int BytesPerPart = 32;
 
-    // Guarded by the cache's lock: in the order of the chain.
+    // Guarded by the cache's lock. Sorted by block height.
     private readonly List<Item> _outlines = [];
 
-    // Guarded by the cache's lock: the block of the last part that was asked for.
+    // Guarded by the cache's lock. The height of the block from which PartsOf last returned a part.
     private ulong _lastHeight;
 
-    /// <summary>Remembers the parts of a whole block.</summary>
+    /// <summary>Caches the outline of a block that was read whole, if the block is large.</summary>
     public void Add(ReadBlock block)
     {
         if (block.Bytes.Length < LargeBytes)
@@ -42,7 +42,7 @@ internal sealed class BlockOutlines(BlockCache cache)
         }
     }
 
-    /// <summary>Forgets all of them.</summary>
+    /// <summary>Removes all outlines of this shard from the cache.</summary>
     public void Clear()
     {
         lock (cache.Lock)
@@ -55,8 +55,8 @@ internal sealed class BlockOutlines(BlockCache cache)
     }
 
     /// <summary>
-    /// The parts that contain the given entries. A block is left out, to be read whole, if the previous request was for another part of it:
-    /// the caller is then probably scanning it.
+    /// Returns the block parts that contain the given entries, as far as their blocks have a cached outline. An entry is skipped if the
+    /// previously returned part was in the same block: the caller is then probably scanning that block, and should read it whole.
     /// </summary>
     public IReadOnlyList<OutlinedPart> PartsOf(IReadOnlyList<ulong> entries)
     {
@@ -84,7 +84,7 @@ internal sealed class BlockOutlines(BlockCache cache)
         return parts;
     }
 
-    // The last block that begins with this entry or before it; -1 for none.
+    // Returns the list index of the last outline whose block begins at or before this entry; -1 if there is none.
     private int IndexOf(ulong entry)
     {
         var from = 0;
@@ -126,14 +126,14 @@ internal sealed class BlockOutlines(BlockCache cache)
     }
 }
 
-/// <summary>Where the parts of a block are.</summary>
+/// <summary>Divides a block into parts of 64 entries, and records the byte ranges of each, so that a part can be read alone.</summary>
 /// <param name="Row">The block's row in the index.</param>
 /// <param name="Parts">The parts in order, each with a checksum that is valid only in this process.</param>
 internal sealed record BlockOutline(BlockRow Row, (BlockPart Part, int Sum)[] Parts)
 {
     private const int EntriesInPart = 64;
 
-    /// <summary>The outline of a whole block.</summary>
+    /// <summary>Computes the outline of a block that was read whole.</summary>
     public static BlockOutline Of(ReadBlock block) => new(
         block.Row,
         Array.ConvertAll(
@@ -142,7 +142,7 @@ internal sealed record BlockOutline(BlockRow Row, (BlockPart Part, int Sum)[] Pa
 
     public bool Has(ulong entry) => entry - Row.FirstIndex < (ulong)Row.EntryCount;
 
-    /// <summary>The part that has an entry.</summary>
+    /// <summary>Returns the part that contains the entry at a position in the shard's tree.</summary>
     public OutlinedPart PartOf(ulong entry)
     {
         var (part, sum) = Parts[(int)(entry - Row.FirstIndex) / EntriesInPart];
@@ -152,13 +152,13 @@ internal sealed record BlockOutline(BlockRow Row, (BlockPart Part, int Sum)[] Pa
 
 /// <summary>A part of a block, with the checksum that verifies its bytes.</summary>
 /// <param name="Row">The block's row in the index.</param>
-/// <param name="Sum">The sum of its bytes.</param>
+/// <param name="Sum">The checksum of the part's bytes.</param>
 internal readonly record struct OutlinedPart(BlockRow Row, BlockPart Part, int Sum)
 {
-    /// <summary>Where its bytes are.</summary>
+    /// <summary>The block's slot, and the byte ranges of this part's entries and attachments within the block.</summary>
     public ValueParts Place => new(new Slot(Row.Height), Part.Entries, Part.Attachments);
 
-    /// <summary>True if these are its entries, followed by its attachments.</summary>
+    /// <summary>True if the bytes match the part's checksum. They must be the part's entries, followed by its attachments.</summary>
     public bool Matches(ReadOnlySpan<byte> bytes)
     {
         var length = Part.Entries.End.Value - Part.Entries.Start.Value;

@@ -1,29 +1,35 @@
 namespace Synod.Runtime;
 
-/// <summary>One shard's blocks in the process's cache, by height and by entry.</summary>
+/// <summary>One shard's blocks in the process-wide block cache. A block can be found by its height, or by one of its entries.</summary>
 internal sealed class CachedBlocks(BlockCache cache, TimeProvider time)
 {
-    // The objects around a block, with its row's checkpoint, and the offsets of an entry and its attachment.
+    // Memory estimates: the fixed overhead of a block, including the checkpoint in its row, and the offsets that are kept for each entry
+    // and its attachment.
     private const int BytesPerBlock = 1_280;
     private const int BytesPerEntry = 32;
 
     private const int MinCapacity = 32;
 
-    // Use does not extend it: a deposed leader, or an acceptor that missed an erasure, has the erased metadata under the same hash.
+    // A block expires this long after it was read, however often it is used. That limits how long erased metadata can be served: a deposed
+    // leader, or an acceptor that missed an erasure, still has the metadata, and the block's hash does not reveal that.
     private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(1);
 
-    // Both guarded by the cache's lock. Parts of blocks are only in the second, and blocks without entries only in the first.
+    // Both dictionaries are guarded by the cache's lock. Partial blocks are only in _byEntry, and empty blocks only in _byHeight.
     private readonly Dictionary<ulong, Item> _byHeight = [];
 
     // Ranges that overlap compare as equal, so a range of one entry finds its block.
     private readonly SortedDictionary<(ulong First, ulong End), Item> _byEntry = new(
         Comparer<(ulong First, ulong End)>.Create(CompareRanges));
 
-    // Both written under the lock. A scan finds most entries in the block of the entry before, without the lock.
+    // Both fields are written under the lock. _last is the most recently used block: a scan finds most of its entries there, without taking
+    // the lock.
     private volatile Item? _last;
     private volatile int _generation;
 
-    /// <summary>How often the blocks were forgotten. Read it before a request is sent.</summary>
+    /// <summary>
+    /// Counts the calls of <see cref="Forget"/>. Read it before requesting a block from an acceptor, and pass it to <see cref="TryAdd"/>. A
+    /// read that began before the cache was cleared then cannot put its stale block into the cache.
+    /// </summary>
     public int Generation => _generation;
 
     /// <summary>The whole block at a height; null if it is not cached.</summary>
@@ -50,7 +56,10 @@ internal sealed class CachedBlocks(BlockCache cache, TimeProvider time)
         }
     }
 
-    /// <summary>Caches a block or a part in place of those that it overlaps; false if it was read in an earlier generation.</summary>
+    /// <summary>
+    /// Caches a block or a part of one, and evicts the cached items that overlap it. Returns false, and caches nothing, if
+    /// <see cref="Generation"/> has changed since the read began.
+    /// </summary>
     public bool TryAdd(ReadBlock block, int generation)
     {
         var item = new Item(this, block, time);
@@ -81,7 +90,7 @@ internal sealed class CachedBlocks(BlockCache cache, TimeProvider time)
         }
     }
 
-    /// <summary>Drops all blocks, and begins a new generation.</summary>
+    /// <summary>Evicts all of this shard's blocks, and increments <see cref="Generation"/>.</summary>
     public void Forget()
     {
         lock (cache.Lock)
@@ -136,7 +145,7 @@ internal sealed class CachedBlocks(BlockCache cache, TimeProvider time)
             owner._byEntry.Remove(Entries);
             owner._last = null;
 
-            // A shard whose blocks were evicted must not keep the table that they needed.
+            // Shrinks the dictionary, so that a shard whose blocks were evicted does not keep a large, empty hash table.
             if (owner._byHeight.EnsureCapacity(0) > Math.Max(MinCapacity, 4 * owner._byHeight.Count))
             {
                 owner._byHeight.TrimExcess();

@@ -2,12 +2,15 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>Finds the end of a chain by exponential search. It is only for progress: a gap or a failure makes it too low.</summary>
+/// <summary>
+/// Estimates the length of a chain by exponential search. Use the result only to report progress: it is too low if a slot is missing or a
+/// read fails.
+/// </summary>
 internal static class ChainEnd
 {
-    /// <summary>The last slot that has a record.</summary>
-    /// <param name="known">A slot that has one, or 0.</param>
-    /// <param name="has">Looks for a slot's record.</param>
+    /// <summary>Returns the number of the last slot for which a record was found.</summary>
+    /// <param name="known">The number of a slot that is known to have a record, or 0.</param>
+    /// <param name="has">Returns whether a slot has a record.</param>
     public static async Task<ulong> EstimateAsync(ulong known, Func<Slot, Task<bool>> has)
     {
         try
@@ -29,7 +32,7 @@ internal static class ChainEnd
         }
         catch (Exception e) when (e is StoreException or NoQuorumException)
         {
-            // The work itself reports the failure.
+            // Ignored: the replay or copy whose progress is being estimated reports such failures itself.
         }
 
         return known;

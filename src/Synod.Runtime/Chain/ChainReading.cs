@@ -8,23 +8,27 @@ namespace Synod.Runtime;
 /// <param name="cancellationToken">Ends the reading.</param>
 internal sealed class ChainReading(AcceptorSet acceptors, Slot first, ShardOptions options, CancellationToken cancellationToken)
 {
-    // Full blocks may follow many small ones. Including the read-ahead, this many full blocks take a quarter of a gigabyte.
+    // Limits the slots of one request, because blocks of the maximum size may follow many small ones. Including the read-ahead, this many
+    // such blocks take a quarter of a gigabyte.
     private const int MaxSlotsAtOnce = 128;
 
-    // For stores that end a range by its bytes.
+    // The higher limit for stores that cut a response short once it has too many bytes.
     private const int MaxSlotsOfBoundedRange = 1_000;
 
-    // One answered request, and the next one in flight.
+    // The number of requests that are sent ahead: typically one has been answered, and the next is in flight.
     private const int MaxAhead = 2;
 
     private readonly Queue<(int Limit, Task<IReadOnlyList<IReadOnlyList<SlotState>?>> Answers)> _asked = [];
     private ulong _next = first.Number;
     private int _limit = options.CatchUpSlots;
 
-    // The slot after the last range that came back short.
-    private ulong _beyond;
+    // The first slot after the requested range, for the last request that returned fewer slots than it asked for.
+    private ulong _afterShortRange;
 
-    /// <summary>The states of the next slots, as each acceptor has them, and whether more slots may follow them.</summary>
+    /// <summary>
+    /// Returns the next range of slots, with each acceptor's state of each slot. <c>AreFull</c> is false if fewer slots came back than were
+    /// requested, which may mean that the chain ends there.
+    /// </summary>
     /// <exception cref="NoQuorumException">No majority answered.</exception>
     public async ValueTask<(SlotState?[][] Slots, bool AreFull)> NextAsync()
     {
@@ -50,8 +54,8 @@ internal sealed class ChainReading(AcceptorSet acceptors, Slot first, ShardOptio
             bytes += largest;
         }
 
-        // Small blocks are read many at a time, since a request costs more than they do. The number grows slowly, since large ones may
-        // follow.
+        // Adapts the request size. Small blocks are read many at a time, since a request costs more than its blocks. The size at most
+        // doubles each time, since large blocks may follow.
         if (slots.Length == limit || bytes >= options.CatchUpBytes)
         {
             var maxSlots = Math.Min(acceptors.HasBoundedRanges ? MaxSlotsOfBoundedRange : MaxSlotsAtOnce, 2 * limit);
@@ -61,8 +65,8 @@ internal sealed class ChainReading(AcceptorSet acceptors, Slot first, ShardOptio
 
         if (slots.Length < limit)
         {
-            _beyond = _next - (ulong)_asked.Sum(later => later.Limit);
-            _next = _beyond - (ulong)(limit - slots.Length);
+            _afterShortRange = _next - (ulong)_asked.Sum(later => later.Limit);
+            _next = _afterShortRange - (ulong)(limit - slots.Length);
             _asked.Clear();
             return (slots, false);
         }
@@ -75,7 +79,10 @@ internal sealed class ChainReading(AcceptorSet acceptors, Slot first, ShardOptio
         return (slots, true);
     }
 
-    /// <summary>The states of the first slot that <see cref="NextAsync"/> will return; null if it was not asked for yet.</summary>
+    /// <summary>
+    /// Returns the acceptors' states of the first slot that <see cref="NextAsync"/> will return; null if that slot has not been requested
+    /// yet.
+    /// </summary>
     /// <exception cref="NoQuorumException">No majority answered.</exception>
     public async ValueTask<SlotState?[]?> PeekAsync()
     {
@@ -89,13 +96,13 @@ internal sealed class ChainReading(AcceptorSet acceptors, Slot first, ShardOptio
     }
 
     /// <summary>
-    /// True if the chain ends within the range that has just come back short. A store may end a range early at any slot, so only the slot
-    /// after the range tells.
+    /// Call this after <see cref="NextAsync"/> has returned fewer slots than it requested. Returns true if the chain ends within the
+    /// requested range. A store may cut any response short, so this reads the first slot after that range to find out.
     /// </summary>
     /// <exception cref="NoQuorumException">No majority answered.</exception>
     public async ValueTask<bool> EndsInRangeAsync()
     {
-        var answers = await acceptors.ReadAsync(new Slot(_beyond), 1, cancellationToken);
+        var answers = await acceptors.ReadAsync(new Slot(_afterShortRange), 1, cancellationToken);
         return !answers.Any(states => states?.Count > 0);
     }
 

@@ -2,12 +2,17 @@ using Microsoft.Extensions.Logging;
 
 namespace Synod.Runtime;
 
-/// <summary>Writes an index from a shard's votes, without leading the shard or standing by for it.</summary>
+/// <summary>Builds a shard's index by replaying the acceptors' votes, without becoming the shard's leader or standby.</summary>
 public static class ChainReplay
 {
-    /// <summary>Appends the chosen blocks to the ports' index, from its snapshot on. Writes no vote.</summary>
-    /// <param name="ports">Its acceptors, the index and the signer.</param>
-    /// <param name="known">A block that is known to be chosen, or null. The replay ends before it only if the votes do.</param>
+    /// <summary>
+    /// Loads the newest snapshot from the index in <paramref name="ports"/>, and appends the later chosen blocks to that index. Writes no
+    /// vote.
+    /// </summary>
+    /// <param name="ports">The shard's acceptors, the index to write, and the signer.</param>
+    /// <param name="known">
+    /// A block that is known to be chosen, or null. The replay reaches at least this block, unless the votes end earlier.
+    /// </param>
     /// <param name="log">Gets the progress.</param>
     /// <param name="cancellationToken">Ends the replay.</param>
     /// <exception cref="StoreException">The index cannot be written, or a vote is damaged.</exception>

@@ -3,25 +3,31 @@ using System.Runtime.CompilerServices;
 
 namespace Synod.Runtime;
 
-/// <content>Prefetch for readers that know their entries: neighbouring blocks as ranges, and the others at the same time.</content>
+/// <content>
+/// Prefetching for readers that know in advance which entries they need. Neighbouring blocks are fetched in one request, and separate
+/// ranges are fetched in parallel.
+/// </content>
 internal sealed partial class ChosenBlocks
 {
-    /// <summary>How many places of a list are read ahead at most.</summary>
+    /// <summary>The largest number of list items whose entries are prefetched at once.</summary>
     public const int ReadAhead = 128;
 
     private const int RangesAtOnce = 32;
 
-    // Reading the few blocks in between is cheaper than another request.
+    // Blocks whose heights differ by at most this much share a request: reading the blocks in between is cheaper than another request.
     private const int MaxGap = 4;
 
-    // Prefetched blocks must stay in the cache until they are used, beside those of other readers.
+    // Limits one prefetch, because its blocks must fit into the cache together with those of other readers until they are used.
     private const int MaxPrefetchedEntries = 16_384;
 
-    /// <summary>Enumerates places in the chain, and reads their entries ahead.</summary>
+    /// <summary>Enumerates items that each refer to an entry of the chain, and prefetches those entries' blocks into the cache.</summary>
     public IAsyncEnumerable<T> ReadAheadAsync<T>(IEnumerable<T> places, Func<T, ulong> entryOf, CancellationToken cancellationToken) =>
         ReadAheadAsync(places.ToAsyncEnumerable(), entryOf, ReadAhead, cancellationToken);
 
-    /// <summary>The same for a reader that may stop after <paramref name="expected"/> places. Further batches double in size.</summary>
+    /// <summary>
+    /// Enumerates items and prefetches their entries' blocks, for a reader that may stop early. The first batch has
+    /// <paramref name="expected"/> items, and each further batch twice as many, up to <see cref="ReadAhead"/>.
+    /// </summary>
     public async IAsyncEnumerable<T> ReadAheadAsync<T>(
         IAsyncEnumerable<T> places, Func<T, ulong> entryOf, int expected, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -47,13 +53,18 @@ internal sealed partial class ChosenBlocks
         }
     }
 
-    /// <summary>Reads ahead the entries that make up the state of transactions.</summary>
+    /// <summary>Prefetches the entries that created, resolved, changed or reversed these transactions.</summary>
     public async ValueTask PrefetchAsync(IEnumerable<TransactionPlace> places, CancellationToken cancellationToken) => await PrefetchAsync(
         [.. places.SelectMany(one => new[] { one.Creation, one.Resolution, one.Changed, one.ReversedBy }).OfType<ulong>().Order()],
         cancellationToken);
 
-    /// <summary>Reads the blocks of entries into the cache. A block that cannot be read is left to its reader.</summary>
-    /// <returns>For how many of the leading entries: fewer than all if the blocks are large, but at least one.</returns>
+    /// <summary>
+    /// Reads the blocks that contain these entries into the cache. A block that cannot be read is skipped, so the error surfaces when the
+    /// caller reads the entry itself.
+    /// </summary>
+    /// <returns>
+    /// How many entries were handled, counted from the first. That is fewer than all if their blocks are large, but at least one.
+    /// </returns>
     public async ValueTask<int> PrefetchAsync(ulong[] entries, CancellationToken cancellationToken)
     {
         var missing = Array.FindAll(entries, entry => _cached.OfEntry(entry) is null);
@@ -109,12 +120,13 @@ internal sealed partial class ChosenBlocks
         && row.Height - range[0].Height < MaxRangeBlocks
         && row.FirstIndex + (ulong)row.EntryCount - range[0].FirstIndex <= MaxRangeEntries;
 
-    // Stops at its first failure: with acceptors that are down, each further range would wait for its timeout.
+    // Reads ranges from the queue until it is empty or a read fails. If the acceptors are down, each further range would only wait for its
+    // own timeout.
     private async Task ReadEachAsync(ConcurrentQueue<List<BlockRow>> ranges, CancellationToken cancellationToken)
     {
         while (ranges.TryDequeue(out var rows))
         {
-            // Without the token: a semaphore that can be cancelled leaves the caller's scheduler.
+            // No token is passed, because a cancellable wait on a semaphore would continue outside the caller's task scheduler.
             await cache.Prefetches.WaitAsync(CancellationToken.None);
             try
             {

@@ -3,7 +3,8 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <content>
-/// Ranges of blocks, one request each. A range only fills the cache: if it fails, the reader asks for its block alone, and learns why.
+/// Reads ranges of consecutive blocks, with one request for each range. A range read only fills the cache. If it fails, the reader requests
+/// its own block alone, and gets the error from that request.
 /// </content>
 internal sealed partial class ChosenBlocks
 {
@@ -12,7 +13,8 @@ internal sealed partial class ChosenBlocks
     private const int MaxRangeEntries = 1_024;
     private const int MaxRangeBytes = 1 << 20;
 
-    // An export has this many requests in flight, so the last block that it received is this far from the one that it asks for.
+    // A cached block within this distance suggests that the reader is scanning the chain. An export has this many requests in flight, so
+    // the block that it requests can be this far from the last one that it received.
     private const int ScanDistance = 8;
 
     private readonly Lock _lock = new();
@@ -20,7 +22,10 @@ internal sealed partial class ChosenBlocks
     // Guarded by _lock.
     private readonly List<(ulong First, ulong Last, Task<bool> Read)> _running = [];
 
-    /// <summary>Reads small blocks for a copy of the chain, which would only flood the cache. It may return fewer, or none.</summary>
+    /// <summary>
+    /// Reads consecutive small blocks for a caller that copies the chain. It bypasses the cache, which such a caller would flood. It may
+    /// return fewer blocks than requested, or none.
+    /// </summary>
     public async ValueTask<SignedBlock[]> ReadUncachedAsync(ulong first, int limit, CancellationToken cancellationToken)
     {
         var rows = await index.BlocksAsync(shard, first, limit, cancellationToken);
@@ -32,7 +37,8 @@ internal sealed partial class ChosenBlocks
 
         try
         {
-            // The first vote selects the acceptor. The others are hashed together, which is faster.
+            // Only the first vote is checked here, to pick an acceptor that has the chosen block. The other votes are then hashed in one
+            // batch, which is faster.
             var votes = await acceptors.Holders.FindVotesAsync(new Slot(first), count, (vote, i) => i > 0 || IsChosen(vote, rows[0]));
             var hashes = BlockCodec.HashesOf(votes.Select(vote => vote.Value));
             var chosen = votes.TakeWhile((_, i) => hashes[i] == rows[i].Hash);
@@ -44,10 +50,14 @@ internal sealed partial class ChosenBlocks
         }
     }
 
-    /// <summary>Reads a block as a part of a range, if one is in flight or a cached neighbour suggests a scan; otherwise null.</summary>
+    /// <summary>
+    /// Reads a block as part of a range, if a range that covers it is in flight, or if a cached neighbour suggests that the caller is
+    /// scanning the chain. Returns null otherwise, and if the range read fails.
+    /// </summary>
     private async ValueTask<ReadBlock?> ScanAsync(BlockRow row, CancellationToken cancellationToken)
     {
-        // A range in flight may end before this block, as at the tip. The block then begins the next one.
+        // Two tries: a range in flight may stop before this block, for example at the end of the chain. The second try then begins a new
+        // range with this block.
         for (var ranges = 0; ranges < 2 && _cached.At(row.Height) is null; ranges++)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -70,7 +80,9 @@ internal sealed partial class ChosenBlocks
         return _cached.At(row.Height);
     }
 
-    // A scan moves away from the nearest cached block, in ranges that grow. The index has no sizes: the neighbour's is the estimate.
+    // Returns the height at which a range that begins at this block should end; null if no nearby block is cached. A scan is assumed to
+    // move away from the nearest cached block, and its ranges grow as it goes on. The index does not store block sizes, so the size of that
+    // cached block serves as the estimate.
     private ulong? EndOfScan(ulong height)
     {
         for (var distance = 1UL; distance <= ScanDistance; distance++)
@@ -105,8 +117,11 @@ internal sealed partial class ChosenBlocks
         return _running.Find(range => range.First <= first && last <= range.Last).Read;
     }
 
-    /// <summary>Reads from the first known row up or down to a height. Readers share the range, so none of them can cancel it.</summary>
-    /// <returns>False if it failed.</returns>
+    /// <summary>
+    /// Starts reading the blocks from the first of the <paramref name="known"/> rows up or down to the height <paramref name="end"/>.
+    /// Several readers may wait for the same range, so the read cannot be cancelled.
+    /// </summary>
+    /// <returns>False if the read failed.</returns>
     private Task<bool> BeginRange(List<BlockRow> known, ulong end)
     {
         var read = ReadRangeAsync(known, end, _cached.Generation);
@@ -149,7 +164,8 @@ internal sealed partial class ChosenBlocks
         }
     }
 
-    // In the order of the chain. They end early at the tip, and before large blocks.
+    // Returns the index rows of a range, sorted by height. The list stops early at the end of the chain, or where the range would have too
+    // many entries.
     private async ValueTask<List<BlockRow>> RowsAsync(List<BlockRow> known, ulong end)
     {
         var rows = new List<BlockRow> { known[0] };

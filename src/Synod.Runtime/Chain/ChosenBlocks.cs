@@ -3,8 +3,8 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Reads chosen blocks back from the acceptors. The index knows the hash of each, so the block itself can come from any acceptor: a copy
-/// that is not the chosen one does not have the hash.
+/// Reads chosen (committed) blocks back from the acceptors, and caches them. No majority is needed: the index has the hash of each chosen
+/// block, so one acceptor's vote is enough if it has that hash.
 /// </summary>
 internal sealed partial class ChosenBlocks(
     ShardKey shard, ShardAcceptors acceptors, TrailingIndex index, BlockCache cache, TimeProvider time)
@@ -12,7 +12,7 @@ internal sealed partial class ChosenBlocks(
     private readonly CachedBlocks _cached = new(cache, time);
     private readonly BlockOutlines _outlines = new(cache.Outlines);
 
-    /// <summary>The block at a height; null if none is chosen there as far as the index knows.</summary>
+    /// <summary>Returns the block at a height; null if the index has no block there.</summary>
     /// <exception cref="CorruptRecordException">No acceptor has the block that the index names.</exception>
     public async ValueTask<ReadBlock?> AtAsync(ulong height, CancellationToken cancellationToken)
     {
@@ -45,11 +45,11 @@ internal sealed partial class ChosenBlocks(
         return new SignedBlock(block.Bytes, block.Row.Checkpoint);
     }
 
-    /// <summary>The block that holds an entry, or a part of it that does.</summary>
+    /// <summary>Returns the block that contains an entry, or only the part of that block that contains it.</summary>
     /// <exception cref="CorruptRecordException">The index has no such entry, or no acceptor has its block.</exception>
     public async ValueTask<ReadBlock> OfEntryAsync(ulong entry, CancellationToken cancellationToken)
     {
-        // An entry of a chosen block is never in another one: the index need not be asked again.
+        // An entry never moves to another block, so a cached block can be used without consulting the index.
         if (_cached.OfEntry(entry) is { } cached)
         {
             return cached;
@@ -65,7 +65,7 @@ internal sealed partial class ChosenBlocks(
         return await WholeAsync(row, cancellationToken);
     }
 
-    /// <summary>The block of a row.</summary>
+    /// <summary>Returns the whole block that an index row describes.</summary>
     /// <exception cref="CorruptRecordException">No acceptor has it.</exception>
     public async ValueTask<ReadBlock> WholeAsync(BlockRow row, CancellationToken cancellationToken)
     {
@@ -81,7 +81,10 @@ internal sealed partial class ChosenBlocks(
         return Keep(row, vote, generation, rangeLength: 1);
     }
 
-    /// <summary>Clears the cache, and keeps running reads from filling it. Called after an erasure, and when the shard ends.</summary>
+    /// <summary>
+    /// Clears this shard's cached blocks, and prevents reads in progress from adding theirs. Called after an erasure, and when the shard
+    /// stops.
+    /// </summary>
     public void Forget()
     {
         index.Recent.Forget();
@@ -99,7 +102,8 @@ internal sealed partial class ChosenBlocks(
         await index.BlockOfEntryAsync(shard, entry, cancellationToken)
             ?? throw new CorruptRecordException($"The index of {shard} names entry {entry} and has no block for it.");
 
-    // Only for large blocks that were read before. Other blocks are read whole.
+    // Caches just the block parts that contain these entries. That works only for large blocks whose outline is cached from an earlier
+    // read. The caller reads any other block whole.
     private async ValueTask ReadPartsAsync(IReadOnlyList<ulong> entries, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -141,7 +145,7 @@ internal sealed partial class ChosenBlocks(
 
     private ReadBlock Keep(BlockRow row, Vote vote, int generation, int rangeLength)
     {
-        // The row's hash vouches for the header, but nothing vouches for the row's other fields.
+        // The block's header was verified against the row's hash. The row's other fields are unverified, so compare them with the header.
         var header = BlockCodec.FindHeader(vote.Value.Span)!;
         if (header.Timestamp != row.Timestamp || header.TreeSize != row.FirstIndex + (ulong)row.EntryCount)
         {

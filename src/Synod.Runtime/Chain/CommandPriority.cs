@@ -1,21 +1,30 @@
 namespace Synod.Runtime;
 
-/// <summary>Which commands an overloaded process still serves, and which it may drop.</summary>
+/// <summary>Classifies commands for an overloaded process: which ones it must still accept, and which ones it may drop.</summary>
 internal static class CommandPriority
 {
-    // A larger batch of posts and voids is bulk work.
-    private const int MaxEnds = 16;
+    // A larger batch of posts and voids counts as bulk work, and gets no priority.
+    private const int MaxPriorityCommands = 16;
 
-    /// <summary>True for a few posts, captures and voids. They must not wait until their reservations expire.</summary>
+    /// <summary>
+    /// True for a small batch that only posts, captures or voids pending transactions. It has priority under overload, because those
+    /// transactions could expire while it waits.
+    /// </summary>
     public static bool EndReservations(IReadOnlyList<Command> commands) =>
-        commands is not (TransactionBatch or StepBatch) && commands.Count is > 0 and <= MaxEnds
+        commands is not (TransactionBatch or StepBatch) && commands.Count is > 0 and <= MaxPriorityCommands
         && commands.All(command => command is PostPending or CapturePending or VoidPending);
 
-    /// <summary>True for steps of cross-shard commits. Other shards may hold money for them, and their coordinator is counted.</summary>
+    /// <summary>
+    /// True for steps of cross-shard transactions. They have priority under overload, because other shards may have set funds aside for
+    /// them, and the request that drives them already counts towards the load limits.
+    /// </summary>
     public static bool AreSteps(IReadOnlyList<Command> commands) =>
         commands is StepBatch or (not TransactionBatch and [CrossShardCommand, ..]);
 
-    /// <summary>True for the commands of clients, which need not be executed once their caller has given up.</summary>
+    /// <summary>
+    /// True for ordinary client commands, which may be dropped once their caller has given up. False for cross-shard steps, and for changes
+    /// of configuration entries or of the list of ledgers.
+    /// </summary>
     public static bool MayBeDropped(IReadOnlyList<Command> commands) =>
         commands is TransactionBatch || (!AreSteps(commands) && commands is not [ChangeSetting or CreateLedger or ChangeLedgerState, ..]);
 }

@@ -1,47 +1,48 @@
 namespace Synod.Runtime;
 
-/// <summary>Collects a block's corrections of the past: see <see cref="Correction"/>.</summary>
+/// <summary>Collects the <see cref="Correction"/>s for a block's postings whose effective date differs from the block's time.</summary>
 /// <param name="recordedAt">The time of the block.</param>
-/// <param name="dated">How many of its entries have a date.</param>
+/// <param name="dated">How many of the block's entries have an effective date. It only sizes the list.</param>
 internal sealed class CorrectedPast(Timestamp recordedAt, int dated)
 {
-    // The number of corrections for a committed leg of one account. A block may have thousands of such legs.
-    private const int OfLeg = 5;
+    // The number of corrections that a committed cross-shard leg with one account produces. The list is sized with it, since a block may
+    // have thousands of such legs.
+    private const int CorrectionsPerLeg = 5;
 
     private static readonly Amount One = new(1);
 
-    private readonly List<Correction> _corrections = new(OfLeg * dated);
+    private readonly List<Correction> _corrections = new(CorrectionsPerLeg * dated);
     private readonly Dictionary<AccountId, (UInt128 Debits, UInt128 Credits)> _sums = [];
 
     /// <summary>The corrections of the entries so far.</summary>
     public IReadOnlyList<Correction> Corrections => _corrections;
 
-    /// <summary>Adds an entry that has changed accounts.</summary>
+    /// <summary>Adds the corrections of an entry, if its effective date differs from the block's time.</summary>
     public void Add(in EntryEffect effect)
     {
-        // The clock of the shard that has decided may be ahead of this one's: a leg can be recorded before its date.
+        // The date may also be later than the block's time: a cross-shard leg is dated by its coordinator shard, whose clock may be ahead.
         if (effect.Date is not { } date || date == recordedAt)
         {
             return;
         }
 
         _corrections.Add(new Correction(Correction.OfNoAccount, new(date, effect.Index), false, One, Amount.Zero));
-        AddPassed(effect.Index);
+        CountSkippableEntry(effect.Index);
         if (effect.IsPlainStep(out var step))
         {
-            AddPassed(step.Prepared);
+            CountSkippableEntry(step.Prepared);
             var debits = step.IsDecision ? step.Posted.Amount : Amount.Zero;
             var credits = step.IsDecision ? Amount.Zero : step.Posted.Amount;
             Add(new Correction(effect.Accounts[0].Place, new(date, effect.Index), false, debits, credits));
             return;
         }
 
-        // A reservation that is posted in parts has only one prepared entry, which is counted with the last part. Counting it twice would
-        // make readers skip an unrelated entry.
+        // A pending transaction that is posted in parts has only one "prepared" entry, so that entry is counted only with the last part.
+        // Counting it twice would make reads by date skip an unrelated entry.
         var entry = effect.Entry;
         if (entry is HoldCommitted committed and not { Additions.Capture.IsLast: false })
         {
-            AddPassed(committed.Position);
+            CountSkippableEntry(committed.Position);
         }
 
         _sums.Clear();
@@ -53,7 +54,7 @@ internal sealed class CorrectedPast(Timestamp recordedAt, int dated)
             _sums[credit] = (debits, credits + amount.Value);
         }
 
-        // The other accounts are on other shards.
+        // Only this shard's accounts get corrections. Any other accounts of the transfers are on other shards.
         foreach (var account in effect.Accounts)
         {
             var (debits, credits) = _sums.GetValueOrDefault(account.Id);
@@ -70,7 +71,7 @@ internal sealed class CorrectedPast(Timestamp recordedAt, int dated)
         _corrections.Add(posted with { At = new(recordedAt, posted.At.Index), IsTakenBack = true });
     }
 
-    private void AddPassed(ulong? entry)
+    private void CountSkippableEntry(ulong? entry)
     {
         if (entry is { } position)
         {

@@ -1,23 +1,26 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Fetches from disk the past facts that the ledger's rules need. Memory holds accounts and open reservations; all other facts about a
-/// transaction are found through the index.
+/// Loads the facts about earlier transactions that are needed to execute commands, such as whether an id is already used. A shard keeps
+/// only accounts and open pending transactions in memory, and finds all other facts through its index.
 /// </summary>
 internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, ChosenBlocks blocks)
 {
-    /// <summary>The <see cref="Footprint"/> of earlier transactions above which a leader takes fewer commands into a block.</summary>
+    /// <summary>
+    /// The memory budget (<see cref="Footprint"/>) for the earlier transactions that one block's commands refer to. If they need more, the
+    /// leader puts fewer commands into the block.
+    /// </summary>
     public const int MaxBytes = 8 << 20;
 
     /// <summary>Reads the facts of earlier blocks that a batch of commands needs.</summary>
     /// <param name="state">
-    /// The state that they will be executed on. The index may be ahead of it if a newer leader shares the index. Those later entries are
-    /// ignored; if they matter, the acceptors refuse the block.
+    /// The state on which the commands will be executed. The index may be ahead of this state if a newer leader shares the index. Entries
+    /// beyond the state are ignored. That is safe, because the acceptors refuse a block from a leader that is behind.
     /// </param>
-    /// <param name="ahead">The facts that were read ahead for the leading commands; null for none.</param>
+    /// <param name="ahead">The lookup that was already made for the first commands; null if there was none.</param>
     /// <param name="cancellationToken">Stops the reading.</param>
     /// <param name="maxBytes">The limit of the transactions' <see cref="Footprint"/>.</param>
-    /// <returns>The facts, and the index's answer.</returns>
+    /// <returns>The facts, and the raw result of looking up the transaction ids in the index.</returns>
     /// <exception cref="HistoryTooLargeException">The transactions exceed the limit.</exception>
     public async ValueTask<(History History, IReadOnlyDictionary<TransactionId, TransactionPlace> LookUp)> ForAsync(
         IReadOnlyList<TakenCommands> commands, ShardState state, LookAhead? ahead, CancellationToken cancellationToken,
@@ -70,7 +73,8 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
     /// <param name="before">The current block, which is executed but not in the index.</param>
     /// <param name="cancellationToken">Stops the reading.</param>
     /// <returns>
-    /// The facts for the leading commands that the current block does not touch; null if all must be looked up after that block.
+    /// The lookup for the waiting commands, up to the first one that refers to a transaction which the current block changes. Null if all
+    /// commands must be looked up after the current block.
     /// </returns>
     public async ValueTask<LookAhead?> AheadAsync(
         IReadOnlyList<TakenCommands> waiting, BlockDraft before, CancellationToken cancellationToken)
@@ -101,14 +105,14 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
         }
         catch (StoreException)
         {
-            // The commands are looked up again, and a failure is then reported to their callers.
+            // The caller falls back to the normal lookup, which reports the failure to the clients if it happens again.
             return null;
         }
     }
 
     /// <summary>
-    /// The index's answer if it knows none of these commands' transactions; null if it knows one, or fails. The lookup runs in the
-    /// background. The caller must check the transactions that are not in the index yet.
+    /// Checks in the background that the index has none of the transactions that these commands refer to. Returns the empty lookup result
+    /// if so, and null if the index has one of them or fails. The caller must itself check the blocks that are not in the index yet.
     /// </summary>
     public async Task<IReadOnlyDictionary<TransactionId, TransactionPlace>?> FindNoneAsync(
         IReadOnlyList<TakenCommands> commands, CancellationToken cancellationToken)
@@ -121,12 +125,14 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
         }
         catch (StoreException)
         {
-            // The commands are looked up again, and a failure is then reported to their callers.
+            // The caller falls back to the normal lookup, which reports the failure to the clients if it happens again.
             return null;
         }
     }
 
-    /// <summary>The last aborted attempt at each transaction. Transactions without one are left out.</summary>
+    /// <summary>
+    /// Returns the last aborted attempt of each of these cross-shard transactions. Ids without an aborted attempt are omitted.
+    /// </summary>
     public async ValueTask<Dictionary<TransactionId, AbortedAttempt>> LastAbortsAsync(
         IReadOnlyCollection<TransactionId> ids, CancellationToken cancellationToken)
     {
@@ -142,11 +148,13 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
     private static long FootprintOf(KnownTransaction known) =>
         Footprint.Of(known.Creation) + Footprint.Of(known.Resolution) + Footprint.Of(known.NewestMetadata);
 
-    // A refund that is still reserved may get its date now, which is compared with that of its original.
+    // Returns the further transactions that must be loaded with this one: its pending refunds or, for a pending refund, its original. Such
+    // a refund may get its effective date now, and that date is compared with the original's.
     private static IEnumerable<TransactionId> RelatedTo(KnownTransaction known) =>
         known is { Creation: TransactionReserved { Original: { } original }, Resolution: null } ? [original] : known.PendingRefunds;
 
-    // The entries with accounts' first or newest metadata; null for none. Commands in columns never need any.
+    // Lists the entries that hold the account metadata which the commands need: an account's original metadata, or its newest for a
+    // ChangeAccount. Returns null if none is needed. Columnar batches never need account metadata.
     private static List<(AccountId Id, ulong Entry, bool IsNewest)>? NeededMetadata(IReadOnlyList<TakenCommands> commands, ShardState state)
     {
         List<(AccountId, ulong, bool)>? needed = null;
@@ -215,13 +223,13 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
             return places;
         }
 
-        // A block can pass only one lookup back to the index, so both are disposed of.
+        // A block can hand only one lookup result back to the index when it is appended. Here two are merged, so both are disposed of.
         (ahead.Places as IDisposable)?.Dispose();
         (places as IDisposable)?.Dispose();
         return ahead.With(places);
     }
 
-    // Commands of transactions on one shard need no aborts, so usually there is nothing to look up.
+    // Only cross-shard transactions can have aborted attempts, so usually there is nothing to look up.
     private async ValueTask<Dictionary<TransactionId, AbortedAttempt>?> AbortsAsync(
         IReadOnlyList<TakenCommands> commands, ShardState state, CancellationToken cancellationToken)
     {
@@ -273,7 +281,7 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
         return new AbortedAttempt(((TransactionAborted)block.Entry(entry)).Attempt, entry);
     }
 
-    /// <summary>A transaction from its entries.</summary>
+    /// <summary>Loads a transaction from the entries that created, resolved, changed and reversed it.</summary>
     public async ValueTask<KnownTransaction> LoadAsync(TransactionPlace place, CancellationToken cancellationToken)
     {
         var block = await blocks.OfEntryAsync(place.Creation, cancellationToken);
@@ -303,7 +311,10 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
         return known;
     }
 
-    /// <summary>Transactions that exist, with the ends that their reservations had when the tree had this many entries.</summary>
+    /// <summary>
+    /// Loads the transactions with these ids, and skips unknown ids. A resolution, reversal or metadata update is included only if it is
+    /// among the shard's first <paramref name="size"/> entries.
+    /// </summary>
     public async ValueTask<IReadOnlyList<KnownTransaction>> LoadAsync(
         IReadOnlyList<TransactionId> ids, ulong size, CancellationToken cancellationToken)
     {
@@ -331,9 +342,9 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
     };
 }
 
-/// <summary>The earlier transactions that some commands name are too large to be in memory together.</summary>
+/// <summary>Thrown if the earlier transactions that a block's commands refer to exceed their memory budget.</summary>
 internal sealed class HistoryTooLargeException(int fitting) : Exception($"Only {fitting} of the earlier transactions fit into memory.")
 {
-    /// <summary>How many of them did fit.</summary>
+    /// <summary>How many of the earlier transactions fitted into the budget.</summary>
     public int Fitting { get; } = fitting;
 }

@@ -2,11 +2,16 @@ using System.Collections.Concurrent;
 
 namespace Synod.Runtime;
 
-/// <summary>The damage that reads of a shard have found.</summary>
-/// <param name="generation">Returns the generation of its index, if that can be rebuilt while the shard runs.</param>
+/// <summary>Records the damaged blocks and the index damage that reads of a shard have found.</summary>
+/// <param name="generation">
+/// Returns the current generation of the shard's index; null if the index cannot be rebuilt while the shard runs. A rebuild changes the
+/// generation, and damage of an older generation is no longer listed.
+/// </param>
 internal sealed class FoundDamage(ShardKey shard, Func<string?> generation)
 {
-    /// <summary>This many damaged blocks have a common cause, such as a bad disk. Listing more would not help.</summary>
+    /// <summary>
+    /// The most damaged blocks that are recorded. So many point to a common cause, such as a bad disk, and listing more would not help.
+    /// </summary>
     private const int MaxBlocks = 100;
 
     private readonly ConcurrentDictionary<ulong, ShardDamage> _blocks = new();

@@ -4,10 +4,11 @@ namespace Synod.Runtime;
 
 /// <summary>Hashes the chosen blocks of a range of slots in the background, one batch ahead of their execution.</summary>
 /// <param name="state">The state before the range.</param>
-/// <param name="slots">The states of each slot, as each acceptor has them.</param>
+/// <param name="slots">For each slot, each acceptor's state of that slot.</param>
 internal sealed class HashedRange(ShardState state, SlotState?[][] slots)
 {
-    // A hand-over between threads costs as much as some small blocks.
+    // Blocks are hashed in batches up to these limits, because handing work to another thread costs as much as hashing several small
+    // blocks.
     private const int MaxBlocks = 128;
     private const int EnoughBytes = 128 << 10;
 
@@ -20,7 +21,9 @@ internal sealed class HashedRange(ShardState state, SlotState?[][] slots)
     private Task<List<HashedBlock>>? _ahead;
     private int _hashed;
 
-    /// <summary>The block of the next slot; null from the first slot on whose votes show no majority.</summary>
+    /// <summary>
+    /// Returns the hashed block of the next slot. Returns null at the first slot whose votes show no majority, and for all later slots.
+    /// </summary>
     public async ValueTask<HashedBlock?> NextAsync()
     {
         if (_ready.Count == 0)

@@ -3,13 +3,15 @@ namespace Synod.Runtime;
 /// <summary>Computes the index records for a block's entries.</summary>
 internal static class IndexEntries
 {
-    // A reference and two pairs, for an entry with metadata.
+    // Sizes the list of search terms: an entry with metadata typically has a reference and two key-value pairs.
     private const int UsualTerms = 3;
 
-    /// <param name="row">The block itself.</param>
+    /// <param name="row">The block's row in the index.</param>
     /// <param name="draft">The block as it was executed.</param>
-    /// <param name="lookUp">The index's answer about the block's transactions; null if it was not asked.</param>
-    /// <param name="erasures">Those of a rebuild; otherwise null.</param>
+    /// <param name="lookUp">The result of looking up the block's transaction ids in the index; null if they were not looked up.</param>
+    /// <param name="erasures">
+    /// While the index is being rebuilt, tracks the erased metadata that must not be indexed. Otherwise null.
+    /// </param>
     public static IndexedBlock Of(
         BlockRow row, BlockDraft draft, IReadOnlyDictionary<TransactionId, TransactionPlace>? lookUp, RebuildErasures? erasures)
     {
@@ -39,7 +41,7 @@ internal static class IndexEntries
             }
             else if (effect.Entry is AccountOpened)
             {
-                // An opening moves nothing: a statement begins with the first entry that does.
+                // Opening an account moves no money, so it gets no statement line.
                 continue;
             }
             else
@@ -70,13 +72,17 @@ internal static class IndexEntries
     }
 
     /// <summary>
-    /// The search terms of an entry's metadata. The terms of every version lead to the transaction's own entry, and stay when a later
-    /// version drops them: a search checks every entry that it finds. Accounts are not searched for by their metadata.
+    /// Returns the search terms of an entry's metadata. The terms of every metadata version point to the entry that created the
+    /// transaction. They stay in the index when a later version removes the pair, which is harmless because a search verifies every hit.
+    /// Account metadata has no search terms.
     /// </summary>
     public static IEnumerable<TermFact> TermsOf(Metadata metadata, Entry entry, ulong index) =>
         TargetOf(entry, index) is { } target ? metadata.Pairs.Select(pair => new TermFact(SearchTerm.Of(pair), target)) : [];
 
-    /// <summary>Every term that a transaction can have beside its metadata. A repeated erasure removes all others.</summary>
+    /// <summary>
+    /// Returns every search term of a transaction that does not come from its metadata: its reference and its accounts. A repeated erasure
+    /// keeps these terms, and removes all other terms of the transaction.
+    /// </summary>
     public static SearchTerm[] LastingTermsOf(TransactionEntry transaction) =>
     [
         SearchTerm.Of(transaction.Reference),
@@ -124,12 +130,13 @@ internal static class IndexEntries
             return;
         }
 
-        // LastingTermsOf must cover these.
+        // LastingTermsOf must include every term that is added below, or a repeated erasure would remove it.
         var index = effect.Index;
         AddTerm(terms, transaction.Reference, index);
         if (transaction.Agreement is not null || transaction.Additions?.Capture is not null)
         {
-            // Accounts of other shards have no statement here, and their shards do not have the transaction's entry.
+            // The transaction's accounts on other shards become search terms. Otherwise a search by such an account would not find the
+            // transaction: this shard has no statement lines for the account, and the account's shard lacks the transaction's entry.
             terms.AddRange(transaction.Transfers.SelectMany(t => new[] { t.Debit, t.Credit })
                 .Except(effect.Accounts.Select(account => account.Id))
                 .Select(account => new TermFact(SearchTerm.Of(account), index)));

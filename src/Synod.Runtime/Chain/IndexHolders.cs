@@ -2,14 +2,18 @@ using System.Runtime.CompilerServices;
 
 namespace Synod.Runtime;
 
-/// <summary>Counts the chains that use each shard of an index, and closes the shard when the last of them has ended.</summary>
+/// <summary>
+/// Reference counting for the shards of an index. It counts the <see cref="ShardChain"/> objects that use each shard, and closes the
+/// shard's part of the index when the last of them has ended.
+/// </summary>
 /// <remarks>
-/// A closed shard may lose its newest blocks. A chain that had already read its height would then take known ids for new. Two chains of one
-/// shard overlap while a leader or a standby that is ending has not finished, and its successor starts.
+/// Two chains of one shard overlap when a leader or standby is still stopping while its successor starts. The old chain must not close the
+/// index under the new one: closing may discard the index's newest blocks, and a chain that had already read the index's height would then
+/// treat used transaction ids as new.
 /// </remarks>
 internal sealed class IndexHolders(IShardIndex index)
 {
-    // Found by the index, so that no host can give two chains different counts.
+    // One instance for each index object, so all chains that share an index also share its counts, whichever host created them.
     private static readonly ConditionalWeakTable<IShardIndex, IndexHolders> All = [];
 
     private readonly Lock _lock = new();
@@ -20,7 +24,9 @@ internal sealed class IndexHolders(IShardIndex index)
 
     public static IndexHolders Of(IShardIndex index) => All.GetValue(index, one => new(one));
 
-    /// <summary>Counts a chain, once the shard is not being closed.</summary>
+    /// <summary>
+    /// Registers a chain as a user of the shard's index. If that index is being closed, waits for the close to finish first.
+    /// </summary>
     public async ValueTask EnterAsync(ShardKey shard)
     {
         while (true)
@@ -39,14 +45,17 @@ internal sealed class IndexHolders(IShardIndex index)
         }
     }
 
-    /// <summary>Ends the count of a chain that has no call running.</summary>
+    /// <summary>
+    /// Unregisters a chain, and closes the shard's index if that was its last user. The chain must have no index call in progress.
+    /// </summary>
     /// <exception cref="StoreException">See <see cref="IShardIndex.CloseAsync"/>.</exception>
     public async ValueTask LeaveAsync(ShardKey shard)
     {
         TaskCompletionSource closing;
         lock (_lock)
         {
-            // Before any allocation: a count that a full heap has left too high would keep the shard open permanently.
+            // Decrement before anything is allocated. Otherwise an OutOfMemoryException could leave the count too high, and the shard's
+            // index would never be closed.
             _counts[shard]--;
             if (_counts[shard] > 0)
             {

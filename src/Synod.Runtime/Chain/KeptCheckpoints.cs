@@ -1,31 +1,39 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Says which checkpoints an index always has. For a block of one payment, the checkpoint is most of the index's data, and it can
-/// be signed again from the block's header. The kept ones prove the other blocks when that is not possible.
+/// Decides which blocks must have their checkpoint stored in the index. Storing all would be wasteful: for a block with one payment, the
+/// checkpoint is most of the index's data, and it can be signed again from the block's header. If signing is no longer possible, a block is
+/// proved by the next stored checkpoint.
 /// </summary>
 /// <remarks>
-/// A block's checkpoint is left out only if it is optional. If the next block then has another signer, or the shard stops, it is added.
+/// Only a checkpoint for which <see cref="IsOptional"/> is true may be omitted. It is stored after all if the next block changes the
+/// signing key or the timeline, or if the shard stops after that block.
 /// </remarks>
 internal static class KeptCheckpoints
 {
     private const ulong Interval = 128;
 
-    // Beside a larger block a checkpoint costs little, and signing it again would mean reading the whole block.
+    // Blocks from these sizes on keep their checkpoint. It is small in comparison, and signing it again would mean reading the whole block.
     private const int LargeEntries = 64;
     private const int LargeBytes = 64 << 10;
 
-    /// <summary>The first height from this one on whose checkpoint is kept whatever its block has.</summary>
+    /// <summary>Rounds a height up to the next one whose checkpoint is always stored, regardless of the block's content.</summary>
     public static ulong NextFrom(ulong height) => (height + Interval - 1) / Interval * Interval;
 
-    /// <summary>False at each interval, for a large block, and for the first block of a key or a timeline.</summary>
+    /// <summary>
+    /// True if a block's checkpoint need not be stored. False for every 128th block, for a large block, and for the first block after a
+    /// change of signing key or timeline.
+    /// </summary>
     public static bool IsOptional(BlockDraft draft) =>
         draft.Height % Interval != 0 && draft.EntryCount < LargeEntries && !BeginsSigner(draft);
 
-    /// <summary>True for the first block of a key or a timeline.</summary>
+    /// <summary>True for the first block under a new signing key or timeline.</summary>
     public static bool BeginsSigner(BlockDraft draft) => draft.Signers.Newest?.Position >= draft.FirstIndex;
 
-    /// <summary>True if the newest block's optional checkpoint may be deferred. That of a shard's last block may not.</summary>
+    /// <summary>
+    /// True if signing the newest block's optional checkpoint may be deferred. False at every multiple of
+    /// <see cref="ILateCheckpoints.SignedEvery"/>, and for the final block of a shard that is being deleted.
+    /// </summary>
     public static bool MayWait(BlockDraft draft) => draft.Height % ILateCheckpoints.SignedEvery != 0 && !draft.Stage.HasEnded;
 
     /// <summary>True if a block that is not executed yet is small, and changes neither key nor timeline.</summary>
@@ -37,7 +45,7 @@ internal static class KeptCheckpoints
         }
         catch (FormatException)
         {
-            // Executing the block reports it.
+            // The malformed block is reported later, when it is executed.
             return false;
         }
     }

@@ -1,17 +1,18 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// The index's answer about waiting commands, read before the block before theirs was indexed. That block has no facts about them.
+/// An index lookup for the commands of the next block, made early, while the current block was not in the index yet. It is still valid,
+/// because it covers only commands whose transactions the current block does not change.
 /// </summary>
 /// <param name="commands">The commands, in the order in which they wait.</param>
-/// <param name="places">The existing transactions among those that the commands name.</param>
+/// <param name="places">The locations of those transactions that the commands refer to and that the index has.</param>
 internal sealed class LookAhead(
     IReadOnlyList<TakenCommands> commands, IReadOnlyDictionary<TransactionId, TransactionPlace> places)
 {
     /// <summary>How many groups of waiting commands it covers.</summary>
     public int Count => commands.Count;
 
-    /// <summary>The transactions that exist.</summary>
+    /// <summary>The locations of the transactions that the lookup found.</summary>
     public IReadOnlyDictionary<TransactionId, TransactionPlace> Places => places;
 
     /// <summary>True if the taken commands begin with the ones that were looked up.</summary>
@@ -19,7 +20,7 @@ internal sealed class LookAhead(
     {
         for (var i = 0; i < commands.Count; i++)
         {
-            // A caller that gave up in the meantime has left a gap.
+            // The lists differ if a caller has given up since the lookup, so that its commands were not taken.
             if (i >= taken.Count || taken[i] != commands[i])
             {
                 return false;
@@ -29,7 +30,7 @@ internal sealed class LookAhead(
         return true;
     }
 
-    /// <summary>These results, merged with those of further commands.</summary>
+    /// <summary>Returns this lookup's results merged with those of a later lookup for further commands.</summary>
     public IReadOnlyDictionary<TransactionId, TransactionPlace> With(IReadOnlyDictionary<TransactionId, TransactionPlace> further)
     {
         var all = new Dictionary<TransactionId, TransactionPlace>(places);

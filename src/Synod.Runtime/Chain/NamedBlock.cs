@@ -3,14 +3,15 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Finds a chosen block where the answering acceptors show no majority, because one of them was down. No block is proposed before the one
-/// that it names is chosen, so one vote in the next slot says which it is.
+/// Finds a slot's chosen block when the responding acceptors show no majority for it, for example because one acceptor is down. Each block
+/// contains the hash of its predecessor, and is proposed only after that predecessor is chosen. So any single vote in the next slot
+/// identifies the chosen block.
 /// </summary>
 internal static class NamedBlock
 {
-    /// <summary>The vote for the block that a vote of the next slot names; null if there is none.</summary>
-    /// <param name="states">The acceptors' states of a slot; null for one that is unknown.</param>
-    /// <param name="above">Their states of the next slot.</param>
+    /// <summary>Returns a vote for the block that a vote in the next slot has as its predecessor; null if there is none.</summary>
+    /// <param name="states">Each acceptor's state of the slot; null where that state is unknown.</param>
+    /// <param name="above">Each acceptor's state of the next slot.</param>
     public static Vote? Find(SlotState?[] states, SlotState?[] above)
     {
         if (VotesOf(above).FirstOrDefault() is not { } naming || !BlockCodec.TryReadPrevious(naming.Value, out var named))
@@ -18,7 +19,7 @@ internal static class NamedBlock
             return null;
         }
 
-        // The highest ballot counts, since a copy on a lower one may have metadata that was erased.
+        // Prefer the highest ballot: a vote for the same block at a lower ballot may still contain metadata that was erased.
         return VotesOf(states).Where(vote => BlockCodec.TryReadHash(vote.Value, out var hash) && hash == named).MaxBy(vote => vote.Ballot);
     }
 

@@ -15,23 +15,30 @@ internal sealed partial class ProgressLog(string work, ulong first, TimeProvider
     private (ulong Done, long At) _last = (first, time.GetTimestamp());
     private volatile string? _line;
 
-    /// <summary>Counts blocks, and logs warnings: a shard is unavailable meanwhile, or a copy is incomplete.</summary>
-    /// <param name="shard">The shard that the blocks belong to; null for work on several.</param>
+    /// <summary>
+    /// Creates a progress log that counts blocks. It logs at warning level, because until the work ends a shard is unavailable or a copy of
+    /// the chain is incomplete.
+    /// </summary>
+    /// <param name="shard">The shard that the blocks belong to; null if the work covers several shards.</param>
     public ProgressLog(string work, ulong first, TimeProvider time, ILogger log, ShardKey? shard = null)
         : this(work, first, time, "blocks", line => LogProgress(log, line, shard))
     {
     }
 
-    /// <summary>The fewest items between two lines, since the total may cost some fifty reads.</summary>
+    /// <summary>
+    /// The minimum number of items between two log lines. Each line needs the total, and finding that may cost about fifty reads.
+    /// </summary>
     public ulong MinItems { get; init; } = 1024;
 
-    /// <summary>The newest line, for a status; null before the first, and once the work is done. Any thread may read it.</summary>
+    /// <summary>
+    /// The latest progress message, for the status; null before the first message, and once the work is done. Any thread may read it.
+    /// </summary>
     public string? Line => _line;
 
-    /// <summary>True if it is time for a line.</summary>
+    /// <summary>True if enough time and enough items have passed since the last log line.</summary>
     public bool IsDue(ulong done) => done >= _last.Done + MinItems && time.GetElapsedTime(_last.At) >= Period;
 
-    /// <summary>Writes a line that <see cref="IsDue"/>, unless the work is done.</summary>
+    /// <summary>Logs the progress, unless the work is done. Call it only if <see cref="IsDue"/> returned true.</summary>
     public void Write(ulong done, ulong total)
     {
         if (total > done)

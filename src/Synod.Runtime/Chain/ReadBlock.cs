@@ -20,7 +20,7 @@ internal sealed record ReadBlock(BlockRow Row, ReadOnlyMemory<byte> Bytes, Store
     /// <summary>The position in the tree of the first entry that was read.</summary>
     public ulong FirstEntry => Row.FirstIndex + (ulong)(Part?.First ?? 0);
 
-    /// <summary>True if an entry was read.</summary>
+    /// <summary>True if the entry at this position in the tree is among the entries that were read.</summary>
     public bool Has(ulong entry) => entry - Row.FirstIndex < (ulong)Row.EntryCount && Block.Has(PositionOf(entry));
 
     /// <summary>An entry's canonical bytes.</summary>

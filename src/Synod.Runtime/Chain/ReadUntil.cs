@@ -1,14 +1,20 @@
 namespace Synod.Runtime;
 
-/// <summary>Where a catch-up stops.</summary>
+/// <summary>Says how far a catch-up reads the chain from the acceptors. It reads in ranges of slots, one request each.</summary>
 internal enum ReadUntil
 {
-    /// <summary>At the chain's end.</summary>
+    /// <summary>Stop at the end of the chain.</summary>
     End,
 
-    /// <summary>Within one range of the end. Use it while another process leads, which may make blocks as fast as they are read.</summary>
+    /// <summary>
+    /// Stop once the chain ends within the range that was last requested. Use this while another process leads, since that leader may add
+    /// blocks as fast as they are read.
+    /// </summary>
     LastRange,
 
-    /// <summary>At the first range that comes back short. That saves a request, but a store may end a range early.</summary>
+    /// <summary>
+    /// Stop at the first response with fewer slots than were requested. That saves a request, but may stop early, since a store may cut any
+    /// response short.
+    /// </summary>
     ShortRange,
 }

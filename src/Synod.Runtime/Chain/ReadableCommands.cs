@@ -1,19 +1,20 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Sorts commands into those whose history can be read while the index's blobs fail, and the others. The filters rule out nearly every new
-/// id, so most payments need no blob.
+/// During an outage of the index's blob storage, separates the commands whose history (earlier transactions) can still be read from those
+/// that need an unreachable blob. Most payments need no blob, because Bloom filters show that their ids are new.
 /// </summary>
 /// <param name="read">Reads the history of commands.</param>
 internal sealed class ReadableCommands(Func<IReadOnlyList<TakenCommands>, ValueTask<History>> read)
 {
-    // Each failed read may cost a round trip. After this many, the commands of a failed read are left out together.
+    // Limits the failed reads, since each may cost a round trip. Until the limit, a group of commands whose read fails is halved to find
+    // the culprits. After it, the whole group is left out.
     private int _failuresLeft = 256;
 
     /// <summary>The commands that must not be executed, and why.</summary>
     public List<(TakenCommands Commands, StoreException Why)> LeftOut { get; } = [];
 
-    /// <summary>The history of the commands that are not left out.</summary>
+    /// <summary>Returns the history of the readable commands, and adds all other commands to <see cref="LeftOut"/>.</summary>
     public async ValueTask<History> ReadAsync(IReadOnlyList<TakenCommands> commands)
     {
         while (true)
@@ -21,7 +22,7 @@ internal sealed class ReadableCommands(Func<IReadOnlyList<TakenCommands>, ValueT
             var readable = new List<TakenCommands>();
             foreach (var some in commands)
             {
-                await SortAsync(some, readable);
+                await FindReadableAsync(some, readable);
             }
 
             if (readable.Count == 0)
@@ -36,7 +37,7 @@ internal sealed class ReadableCommands(Func<IReadOnlyList<TakenCommands>, ValueT
             }
             catch (StoreException e) when (e.IsOfBlobs)
             {
-                // A page was evicted meanwhile.
+                // The commands were readable a moment ago, so an index page has been evicted from the cache since. Check them again.
                 _failuresLeft--;
                 if (_failuresLeft <= 0)
                 {
@@ -47,7 +48,7 @@ internal sealed class ReadableCommands(Func<IReadOnlyList<TakenCommands>, ValueT
         }
     }
 
-    private async ValueTask SortAsync(TakenCommands commands, List<TakenCommands> readable)
+    private async ValueTask FindReadableAsync(TakenCommands commands, List<TakenCommands> readable)
     {
         try
         {
@@ -64,8 +65,8 @@ internal sealed class ReadableCommands(Func<IReadOnlyList<TakenCommands>, ValueT
                 return;
             }
 
-            await SortAsync(new TakenCommands(source, first, count / 2), readable);
-            await SortAsync(new TakenCommands(source, first + (count / 2), count - (count / 2)), readable);
+            await FindReadableAsync(new TakenCommands(source, first, count / 2), readable);
+            await FindReadableAsync(new TakenCommands(source, first + (count / 2), count - (count / 2)), readable);
         }
     }
 }

@@ -1,15 +1,16 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// The newest blocks with their checkpoints, kept while a read replica is near the tip. Reading each back from the index and an acceptor
-/// would cost a good part of making it. They take their memory from the process's cache. A shard without a read replica keeps none.
+/// Keeps a shard's newest blocks and their checkpoints in memory while a read replica is nearly caught up. Reading each block back from the
+/// index and an acceptor would add substantially to the cost of producing it. The memory counts towards the process's block cache. A shard
+/// without a read replica keeps no blocks here.
 /// </summary>
 internal sealed class RecentBlocks
 {
     private const int MaxBlocks = 2 * BlockPage.MaxBlocks;
     private const int MaxBytes = 4 * BlockPage.EnoughBytes;
 
-    // The objects around a block, with its checkpoint.
+    // The estimated memory overhead of a cached block, including its checkpoint.
     private const int BytesPerBlock = 1_024;
 
     // Null until a replica has asked for a block.
@@ -21,10 +22,13 @@ internal sealed class RecentBlocks
     private int _bytes;
     private ulong _wantedUpTo;
 
-    /// <summary>How often the blocks were forgotten.</summary>
+    /// <summary>Counts the calls of <see cref="Forget"/>, so that <see cref="Add"/> can reject a block from before an erasure.</summary>
     public int Erasures => Volatile.Read(ref _erasures);
 
-    /// <summary>Finds a block. The call also has the following blocks kept as they arrive.</summary>
+    /// <summary>
+    /// Returns the block at a height; null if it is not kept. The call also signals that a replica is reading at this height, so
+    /// <see cref="Add"/> keeps the blocks that follow.
+    /// </summary>
     /// <param name="height">The block's height.</param>
     /// <param name="cache">The process's cache, which is the same in each call.</param>
     public SignedBlock? Find(ulong height, BlockCache cache)
@@ -38,7 +42,7 @@ internal sealed class RecentBlocks
     }
 
     /// <summary>Keeps the next block, if a read replica may ask for it soon.</summary>
-    /// <param name="erasures">The <see cref="Erasures"/> when the block was applied.</param>
+    /// <param name="erasures">The value that <see cref="Erasures"/> had when the block was applied.</param>
     public void Add(Block block, string checkpoint, int erasures)
     {
         if (_cache is not { } cache)
@@ -65,7 +69,10 @@ internal sealed class RecentBlocks
         }
     }
 
-    /// <summary>Drops all blocks, including those on their way here. Called after metadata was erased from the votes.</summary>
+    /// <summary>
+    /// Drops all blocks, and makes <see cref="Add"/> reject blocks that were applied before this call. Called after metadata was erased
+    /// from the votes.
+    /// </summary>
     public void Forget()
     {
         Interlocked.Increment(ref _erasures);

@@ -1,14 +1,21 @@
 namespace Synod.Runtime;
 
-/// <content>The chain's part in the <see cref="StateMemory"/> of its process, and its end when the heap is full.</content>
+/// <content>
+/// Reports the chain's memory to the process's <see cref="StateMemory"/>, and frees the state when the heap is full
+/// (docs/internals/out-of-memory.md).
+/// </content>
 internal sealed partial class ShardChain
 {
-    // All guarded by _lock. The outline is that of an earlier chain, until this one has reached its height.
+    // All guarded by _lock. _outline is what remains of the state of a previous chain that ran out of memory. Observe shows it until this
+    // chain has reached the same height.
     private ShardState? _outline;
     private bool _isDropped;
     private bool _isReplaced;
 
-    /// <summary>Null for a chain that is not counted, such as that of a command.</summary>
+    /// <summary>
+    /// Reports the state's size to the process's memory budget. Null for a chain whose memory is not tracked, such as one that a CLI
+    /// command replays.
+    /// </summary>
     public CountedState? Counted { get; init; }
 
     /// <inheritdoc cref="TrailingIndex.Shortage"/>
@@ -30,8 +37,9 @@ internal sealed partial class ShardChain
     }
 
     /// <summary>
-    /// Reads the state for the status and for background work. From a shortage until the next chain has caught up, that is the
-    /// <see cref="ShardState.Outline"/> of the dropped state. So heads, settings and the list of ledgers never go back.
+    /// Reads the state for the status and for background work. Unlike <see cref="Read"/>, it also works after the chain has run out of
+    /// memory. It then reads the <see cref="ShardState.Outline"/> of the dropped state, until the replacement chain has caught up. So
+    /// callers never see the head, the configuration entries or the list of ledgers move backwards.
     /// </summary>
     public T Observe<T>(Func<ShardState, T> read)
     {
@@ -41,11 +49,16 @@ internal sealed partial class ShardChain
         }
     }
 
-    /// <summary>True if a failure is to be handled as a full heap. A chain that has run out of memory may fail in any way.</summary>
+    /// <summary>
+    /// True if a failure should be handled as running out of memory. Once the chain has run out of memory, that holds for every failure,
+    /// since the chain may then fail in any way.
+    /// </summary>
     public bool IsShortage(Exception failure) => IsOutOfMemory || MemoryShortage.HasCaused(failure);
 
-    /// <summary>Frees the state after a shortage, so that other ledgers have its memory. The loop must have ended.</summary>
-    /// <returns>False if that was done before.</returns>
+    /// <summary>
+    /// Frees the state after the chain has run out of memory, so that other ledgers can use that memory. The shard's loop must have ended.
+    /// </summary>
+    /// <returns>False if the state was already freed.</returns>
     public bool TryDrop()
     {
         _snapshots.ForgetCopy();
@@ -62,7 +75,10 @@ internal sealed partial class ShardChain
         }
     }
 
-    /// <summary>Takes the place of a dropped chain, before the first load. That chain's waiting readers wake, and find this one.</summary>
+    /// <summary>
+    /// Makes this chain the replacement of one that ran out of memory. Call it before the first load. Readers that wait on the old chain
+    /// are woken, and then find this one.
+    /// </summary>
     /// <param name="dropped">The chain that has run out of memory.</param>
     /// <param name="publish">Makes this chain the one that readers find.</param>
     public void Replace(ShardChain dropped, Action publish)
@@ -86,7 +102,7 @@ internal sealed partial class ShardChain
             }
             catch (Exception e) when (MemoryShortage.HasCaused(e))
             {
-                // Noted under the lock, so that no query reads half of the block.
+                // Record the shortage while the lock is still held, so that no query can read a state with half of the block applied.
                 Shortage.Note(e);
                 throw;
             }
@@ -106,7 +122,8 @@ internal sealed partial class ShardChain
         WakeReaders();
     }
 
-    // A leader is limited by refusing commands, and must apply every block that is chosen.
+    // Throws if the chain has run out of memory. A chain that is loading or standing by also stops if the heap is nearly full. A leader
+    // does not: it must apply every chosen block, and limits its growth by refusing commands instead.
     private void RequireHeap()
     {
         Shortage.ThrowIfNoted();
@@ -128,7 +145,7 @@ internal sealed partial class ShardChain
         }
         finally
         {
-            // The new state counts once it replaces this one.
+            // Report the current state's size again. The decoded state is counted only once it replaces the current one.
             Counted?.Count(_state.Size);
         }
     }

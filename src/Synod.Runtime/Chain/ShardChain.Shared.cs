@@ -2,13 +2,15 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <content>The chain's part in an <see cref="ISharedIndex"/>, which other processes advance, and whose home may lose blocks.</content>
+/// <content>
+/// Support for an <see cref="ISharedIndex"/>. Other processes also append to such an index, and its blob storage may lose blocks.
+/// </content>
 internal sealed partial class ShardChain
 {
-    // After a failed snapshot. The warning should end soon after an outage does.
+    // The shorter snapshot interval that applies after a failed snapshot, so that the health warning clears soon after an outage ends.
     private const int RetrySnapshotAfterBlocks = 128;
 
-    // Replaying fewer blocks is quicker than loading a snapshot.
+    // A catch-up jumps to a newer snapshot only if that skips more blocks than this. Fewer are quicker to replay.
     private const int BlocksWorthSkipping = 4 * ISharedIndex.SnapshotEveryBlocks;
 
     private static readonly TimeSpan SkipPause = TimeSpan.FromSeconds(5);
@@ -18,7 +20,7 @@ internal sealed partial class ShardChain
     // Used by the loop only: the timestamp of the last try to skip ahead.
     private long? _skippedAt;
 
-    /// <summary>True until a leader takes the chain over from a standby.</summary>
+    /// <summary>True while this chain belongs to a standby. It becomes false when the process takes over as the shard's leader.</summary>
     public bool IsStandby { get; set; }
 
     /// <inheritdoc cref="ISharedIndex.TimeSinceWait"/>
@@ -28,7 +30,10 @@ internal sealed partial class ShardChain
 
     private bool HasManyNewBlocks => _shared is not null && _state.Height - _snapshot.Height >= (ulong)BlocksBetweenSnapshots;
 
-    /// <summary>Loads the snapshot, and applies the chosen blocks up to a known one at least, unless the votes end before it.</summary>
+    /// <summary>
+    /// Loads the newest snapshot, and applies the chosen blocks at least up to the block with this height and hash. Stops earlier only if
+    /// the votes end before that block.
+    /// </summary>
     public async Task ReplayAsync(ulong height, Hash256 hash, CancellationToken cancellationToken)
     {
         await LoadAsync(cancellationToken);
@@ -40,7 +45,8 @@ internal sealed partial class ShardChain
         }
         while (_state.Height > before && _state.Height < height);
 
-        // While an acceptor is down, the newest block may show no majority, and no successor names it.
+        // While an acceptor is down, the newest block may show no majority, and there is no later block that identifies it as chosen. So
+        // find it by the hash that the caller knows.
         if (_state.Height + 1 == height && await FindBlockAsync(height, hash, cancellationToken) is { } newest)
         {
             await ApplyAsync(newest.Value, cancellationToken);
@@ -49,8 +55,11 @@ internal sealed partial class ShardChain
         await Index.DrainAsync();
     }
 
-    /// <summary>Appends the blocks again that the index's home has lost. A second chain replays them, since the state has them.</summary>
-    /// <exception cref="StoreException">The index still lacks some.</exception>
+    /// <summary>
+    /// If the shared index has lost blocks from its storage, appends them again. This chain's state is already past those blocks, so a
+    /// second, temporary chain replays them.
+    /// </summary>
+    /// <exception cref="StoreException">The index still lacks some blocks.</exception>
     public async ValueTask RefillIndexAsync(CancellationToken cancellationToken)
     {
         if (_shared?.StateOf(shard).LacksBlocks != true)
@@ -74,7 +83,8 @@ internal sealed partial class ShardChain
         }
     }
 
-    // A standby's snapshots were left to its leader, which may have died before it saved one.
+    // Switches the shared index to the leader's role. A standby leaves the saving of snapshots to its leader, which may have died before it
+    // saved one. So the next snapshot is scheduled from the last one that the index really has.
     private void TakeIndexOver()
     {
         IsStandby = false;
@@ -82,7 +92,8 @@ internal sealed partial class ShardChain
         _snapshot.Height = Math.Min(_snapshot.Height, _shared?.StateOf(shard).SnapshotHeight ?? ulong.MaxValue);
     }
 
-    // A shard that was opened during an outage replays from block 1, and a standby may fall far behind.
+    // Loads the shared index's snapshot if it is far ahead of the state, and returns true if the state has advanced. That happens when a
+    // shard was opened during a blob outage and replays from block 1, or when a standby has fallen far behind.
     private async ValueTask<bool> TrySkipAheadAsync(CancellationToken cancellationToken)
     {
         var before = _state.Height;

@@ -5,28 +5,36 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// A shard's applied chain: the state after its newest block, the index on disk, and the signatures. The loop is the only
-/// writer; readers see the state between blocks.
+/// Applies a shard's chosen blocks in order, and holds the result: the state in memory, the index on disk, and the signed checkpoints. At a
+/// start it loads the newest snapshot, and replays the later blocks from the acceptors' votes.
 /// </summary>
+/// <remarks>
+/// The shard's main loop ("the loop") is the only writer. Other threads read the state under a lock, so they always see it between two
+/// blocks.
+/// </remarks>
 internal sealed partial class ShardChain(
     ShardKey shard, ShardAcceptors acceptors, IShardIndex index, ICheckpointSigner signer, ShardOptions options, TimeProvider clock,
     ILogger log, Func<ulong, byte[]?>? decisionOf = null)
 {
-    // The interval of snapshots grows by one entry for this many of their rows: see ShardOptions.SnapshotEveryEntries.
+    // A larger state gets fewer snapshots: the interval between them, in entries, is at least the state's row count divided by this. See
+    // ShardOptions.SnapshotEveryEntries.
     private const int RowsPerEntry = 4;
 
-    // The same for the directory's ledgers. Each of its entries is usually a block, which takes longer to replay.
+    // For the ledger directory, the snapshot interval also grows by one entry for this many ledgers. It grows more slowly than for rows,
+    // because each directory entry is usually a block of its own, which takes longer to replay.
     private const int LedgersPerEntry = 64;
 
-    // Replaying a small block costs as much as many entries of a large one. So a snapshot is also due after this many blocks, or on a large
-    // shard after one block for so many bytes of its last snapshot. That is a page, less than the block's own vote has written.
+    // Replaying one small block costs as much as many entries of a large block, so a snapshot is also due after a number of blocks. That
+    // number is MinBlocksBetweenSnapshots, or the last snapshot's size divided by SnapshotBytesPerBlock if that is more. Snapshots then
+    // cost at most one disk page for each block, which is less than the block's own vote writes.
     private const int MinBlocksBetweenSnapshots = 1_024;
     private const int SnapshotBytesPerBlock = 4_096;
 
-    // A catch-up appends such blocks in batches: one hand-over to another thread costs more than one of them.
+    // A catch-up appends blocks with at most this many entries to the index in batches, because handing such a block to another thread
+    // costs more than indexing it.
     private const int MaxEntriesInBatch = 16;
 
-    // Fewer new blocks and entries than these are replayed in less time than a snapshot's files would take to write and open.
+    // With fewer new blocks and entries than these, replaying them is quicker than writing and opening a snapshot.
     private const int BlocksWorthSnapshot = 256;
     private const int EntriesWorthSnapshot = 4_096;
 
@@ -40,20 +48,23 @@ internal sealed partial class ShardChain(
     // Written by the loop under _lock; read by the loop freely and by others under _lock.
     private ShardState _state = new(shard);
 
-    // Used by the loop only. This block is in the index, or is being appended to it.
+    // Used by the loop only. _indexHeight is the newest block that is in the index, or is being appended to it. _newestRow is the newest
+    // block whose row the index had at the load. It may be higher, since rows can survive a crash without the other records.
     private ulong _indexHeight;
     private ulong _newestRow;
 
     // Used by the loop only: the newest snapshot that was loaded or begun.
     private (ulong Height, ulong TreeSize) _snapshot;
 
-    // Used by the loop only: the newest block of a snapshot, while its votes cannot be read.
+    // Used by the loop only. The newest block of a snapshot whose load failed because that block could not be read from the votes.
     private (ulong Height, Hash256 Hash)? _unreadHead;
 
-    // Written by the loop, read by any thread: that of the catch-up under way.
+    // Written by the loop, read by any thread. The progress of the running catch-up; null if there is none.
     private volatile ProgressLog? _progress;
 
-    /// <summary>How far a long catch-up is, and the time left; otherwise null. Any thread may ask.</summary>
+    /// <summary>
+    /// Describes the progress and the remaining time of a long catch-up; null if none is running. Any thread may read it.
+    /// </summary>
     public string? Progress => _progress?.Line;
 
     /// <inheritdoc cref="TrailingSnapshots.Trouble"/>
@@ -62,13 +73,15 @@ internal sealed partial class ShardChain(
     /// <inheritdoc cref="TrailingSnapshots.IsRunning"/>
     public bool IsSavingSnapshot => _snapshots.IsRunning;
 
-    /// <summary>True while a read replica's source has more blocks waiting. For the loop only.</summary>
+    /// <summary>
+    /// True while this is a read replica's chain, and its source has more blocks to copy. Only the shard's loop may use it.
+    /// </summary>
     public bool IsCatchingUp { get; set; }
 
-    /// <summary>The state. For the loop only.</summary>
+    /// <summary>The shard's state after its newest block. Only the shard's loop may use it, since it is read without the lock.</summary>
     public ShardState State => _state;
 
-    /// <summary>The index. Readers find every block of the state in it.</summary>
+    /// <summary>The shard's index. A read finds every block that the state has applied, and waits for its append if necessary.</summary>
     public TrailingIndex Index { get; } = new(shard, index);
 
     /// <summary>Reads the state as it is between two blocks. Status and background work use <see cref="Observe"/> instead.</summary>
@@ -83,7 +96,7 @@ internal sealed partial class ShardChain(
     }
 
     /// <summary>Completes when the shard's tree has more entries than this, or when the chain ends.</summary>
-    /// <exception cref="TimeoutException">It has not in time.</exception>
+    /// <exception cref="TimeoutException">Neither happened within <paramref name="wait"/>.</exception>
     public async Task GrowthAsync(ulong size, TimeSpan wait, TimeProvider time, CancellationToken cancellationToken)
     {
         var waiter = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -110,7 +123,9 @@ internal sealed partial class ShardChain(
         }
     }
 
-    /// <summary>Starts from the newest snapshot, if it fits the chain.</summary>
+    /// <summary>
+    /// Loads the newest snapshot as the state, if there is a usable one, and checks that the acceptors have its newest block.
+    /// </summary>
     /// <returns>The height that it starts from; 0 for an empty state.</returns>
     /// <exception cref="CorruptRecordException">The index and the acceptors do not belong together.</exception>
     public async ValueTask<ulong> LoadAsync(CancellationToken cancellationToken)
@@ -118,7 +133,8 @@ internal sealed partial class ShardChain(
         RequireHeap();
         if (_unreadHead is var (height, hash))
         {
-            // Throws until the votes are repaired. That may take days, and decoding the snapshot for each try would be costly.
+            // An earlier load could not read this block from the votes. Try the block first, which throws until the votes are repaired.
+            // That may take days, and decoding the snapshot for each try would be costly.
             await FindBlockAsync(height, hash, cancellationToken);
         }
 
@@ -128,7 +144,7 @@ internal sealed partial class ShardChain(
 
         if (Index.IsShared)
         {
-            // A shared index has no rows beyond its height, and answers no query while it lacks blocks.
+            // No query is needed, since a shared index has no rows beyond its height. A query would also fail while the index lacks blocks.
             _newestRow = _indexHeight;
         }
         else
@@ -175,7 +191,10 @@ internal sealed partial class ShardChain(
         return state.Height;
     }
 
-    /// <summary>Continues from the state that a standby has read, if its newest block is among the votes.</summary>
+    /// <summary>
+    /// Turns a standby's chain into the leader's, and keeps the state that the standby has built. Checks that the acceptors have that
+    /// state's newest block.
+    /// </summary>
     /// <returns>The height that it starts from.</returns>
     /// <exception cref="CorruptRecordException">
     /// The block is not among the votes: votes were lost, or the standby read another chain.
@@ -192,7 +211,7 @@ internal sealed partial class ShardChain(
     }
 
     /// <summary>Applies blocks as long as the acceptors' votes show that they are chosen. Writes no vote.</summary>
-    /// <returns>The highest ballot that was seen on the slot after the last of them.</returns>
+    /// <returns>The highest promised ballot that was seen in the slot after the last applied block.</returns>
     public ValueTask<Ballot> CatchUpAsync(CancellationToken cancellationToken) =>
         CatchUpAsync(ReadUntil.End, cancellationToken, cancellationToken);
 
@@ -219,7 +238,8 @@ internal sealed partial class ShardChain(
         }
     }
 
-    // Returns null after a newer snapshot, and after a block that names another set: the votes that were read beyond it are the wrong ones.
+    // Catches up from one set of acceptors. Returns null if the caller must start again: after a jump to a newer snapshot, or after a block
+    // that switches to another set of acceptors. In both cases the votes that were read ahead no longer apply.
     private async ValueTask<Ballot?> CatchUpAsync(
         AcceptorSet set, ReadUntil until, CancellationToken stop, CancellationToken cancellationToken)
     {
@@ -227,7 +247,8 @@ internal sealed partial class ShardChain(
         var start = _state.Height;
         var progress = _progress = new ProgressLog($"Replaying {shard}", start, clock, log, shard);
 
-        // The slot after the newest block, if its votes show no majority. A vote in the slot after it may name its block.
+        // The acceptors' states of the slot after the newest applied block, if its votes show no majority. A vote in the following slot may
+        // still identify its chosen block (see NamedBlock).
         SlotState?[]? open = null;
         while (true)
         {
@@ -305,7 +326,9 @@ internal sealed partial class ShardChain(
     public ValueTask ApplyAsync(ReadOnlyMemory<byte> value, CancellationToken cancellationToken) =>
         ApplyAsync(value, next: null, cancellationToken);
 
-    /// <summary>The same, with the next block if that is known to be chosen.</summary>
+    /// <summary>
+    /// Executes and applies a chosen block. <paramref name="next"/> is the following block, if that is known to be chosen.
+    /// </summary>
     public async ValueTask ApplyAsync(ReadOnlyMemory<byte> value, ReadOnlyMemory<byte>? next, CancellationToken cancellationToken) =>
         await CommitAsync(_state.Replay(BlockCodec.Decode(value)), null, next, cancellationToken);
 
@@ -314,14 +337,17 @@ internal sealed partial class ShardChain(
     /// block of the state in the index, or wait for it. Appends that a crash interrupted are repeated from the chain.
     /// </summary>
     /// <param name="draft">The block.</param>
-    /// <param name="lookUp">The index's answer about the block's transactions; null if it was not asked.</param>
+    /// <param name="lookUp">The result of looking up the block's transaction ids in the index; null if they were not looked up.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     /// <exception cref="StoreException">An earlier block cannot be appended; nothing changed.</exception>
     public ValueTask CommitAsync(
         BlockDraft draft, IReadOnlyDictionary<TransactionId, TransactionPlace>? lookUp, CancellationToken cancellationToken) =>
         CommitAsync(draft, lookUp, next: null, cancellationToken);
 
-    /// <summary>The same during a catch-up. A block whose successor is known to be chosen may stay unsigned.</summary>
+    /// <summary>
+    /// Applies a chosen block to the state, and appends it to the index in the background. During a catch-up, <paramref name="next"/> is
+    /// the following block, if that is known to be chosen. This block's checkpoint may then stay unsigned.
+    /// </summary>
     public async ValueTask CommitAsync(
         BlockDraft draft, IReadOnlyDictionary<TransactionId, TransactionPlace>? lookUp, ReadOnlyMemory<byte>? next,
         CancellationToken cancellationToken)
@@ -332,7 +358,8 @@ internal sealed partial class ShardChain(
         {
             _indexing.CheckSigner(draft.SignerKey);
 
-            // The newest row is always read, since its hash shows whether all rows belong to this chain.
+            // Ignoring the successor at the index's newest row forces that row to be read and compared with this block. Its hash shows
+            // whether all the rows belong to this chain.
             var successor = header.Height == _newestRow ? null : next;
             if (successor is not null && draft.EntryCount <= MaxEntriesInBatch && !KeptCheckpoints.BeginsSigner(draft))
             {
@@ -365,7 +392,10 @@ internal sealed partial class ShardChain(
         }
     }
 
-    /// <summary>The index may lag behind the chain, never lead it: it is written after a block is chosen.</summary>
+    /// <summary>
+    /// Checks that the index has no block beyond the state. A block is indexed only after it is chosen, so after a catch-up the index must
+    /// not be ahead.
+    /// </summary>
     /// <exception cref="CorruptRecordException">The index is ahead, so votes were lost.</exception>
     public void CheckIndexIsNotAhead()
     {
@@ -382,7 +412,10 @@ internal sealed partial class ShardChain(
     /// <exception cref="CorruptRecordException">The signer has another key.</exception>
     public void CheckSigner() => _indexing.CheckSigner(_state.SignerKey);
 
-    /// <summary>Signs a block of the state again; empty without its key. The caller has checked its hash against the index.</summary>
+    /// <summary>
+    /// Signs the checkpoint of an applied block on demand. Returns an empty string if this process cannot sign with the block's key. The
+    /// caller must have checked the block's hash against the index.
+    /// </summary>
     /// <exception cref="StoreException">The key cannot sign now.</exception>
     public ValueTask<string> SignAsync(ReadOnlyMemory<byte> block, CancellationToken cancellationToken) =>
         SignAsync(BlockCodec.FindHeader(block.Span)!, cancellationToken);
@@ -393,7 +426,8 @@ internal sealed partial class ShardChain(
 
     /// <summary>Saves the newest checkpoint before the shard stops, and a snapshot, so that the next start replays no blocks.</summary>
     /// <remarks>
-    /// Where ledgers sleep or snapshots are costly, a few new blocks are left to be replayed, so small ledgers have no files.
+    /// If idle ledgers sleep, or snapshots are expensive in this index, the snapshot is skipped when there are only a few new blocks. The
+    /// next start replays them instead, and a small ledger needs no files.
     /// </remarks>
     public async ValueTask SnapshotAsync(CancellationToken cancellationToken)
     {
@@ -401,7 +435,10 @@ internal sealed partial class ShardChain(
         await _snapshots.DrainAsync();
     }
 
-    /// <summary>Like <see cref="SnapshotAsync"/>, but the snapshot is written in the background. It waits for an earlier one.</summary>
+    /// <summary>
+    /// Like <see cref="SnapshotAsync"/>, but returns while the snapshot is still being written. It first waits for any earlier snapshot to
+    /// finish.
+    /// </summary>
     public async ValueTask BeginLastSnapshotAsync(CancellationToken cancellationToken)
     {
         await _snapshots.DrainAsync();
@@ -420,7 +457,7 @@ internal sealed partial class ShardChain(
     /// <inheritdoc cref="TrailingSnapshots.EndAsync"/>
     public ValueTask WhenSnapshotEndsAsync() => _snapshots.EndAsync();
 
-    /// <summary>Ends the waits of readers. Then it waits until all writes have ended, and ignores their failures.</summary>
+    /// <summary>Wakes all waiting readers. Then waits until all snapshot and index writes have ended, and ignores their failures.</summary>
     public async ValueTask EndAsync()
     {
         lock (_lock)
@@ -428,7 +465,7 @@ internal sealed partial class ShardChain(
             WakeReaders();
         }
 
-        // A snapshot waits for the index.
+        // The snapshot is awaited first, because it may still use the index.
         await _snapshots.EndAsync();
         await Index.EndAsync();
     }
@@ -444,7 +481,7 @@ internal sealed partial class ShardChain(
         }
         catch (StoreException e)
         {
-            // The index is derived data, and the next start writes the rest again.
+            // Only logged: the index is derived data, and the next start appends whatever was not saved.
             LogIndexNotClosed(log, shard, e.Message);
         }
     }
@@ -459,7 +496,8 @@ internal sealed partial class ShardChain(
         var previousSigner = _state.Signers.Newest;
         return Index.AppendBehindAsync(draft, async () =>
         {
-            // The old key may be forgotten later. Its last checkpoint then proves its blocks.
+            // The signer changes with this block, so store the previous block's checkpoint now. The old key may be discarded later, and
+            // that checkpoint then proves all blocks under the old key.
             if (previous is not null && KeptCheckpoints.BeginsSigner(draft))
             {
                 await _indexing.KeepCheckpointAsync(previous, previousSigner!, cancellationToken);
@@ -482,8 +520,8 @@ internal sealed partial class ShardChain(
     private ValueTask<Vote?> FindBlockAsync(ulong height, Hash256 wanted, CancellationToken cancellationToken) => acceptors.FindBlockAsync(
         new Slot(height), v => BlockCodec.TryReadHash(v.Value, out var hash) && hash == wanted, cancellationToken);
 
-    // A state from an earlier life of the store must not stand in for lost votes, for example after an acceptor's file was restored or
-    // swapped. So its newest block must be among the votes.
+    // Checks that an acceptor has the state's newest block. Otherwise a snapshot or a standby's state could hide the loss of votes, for
+    // example after an acceptor's file was restored or swapped.
     private async ValueTask RequireHeadAsync(ShardState state, CancellationToken cancellationToken)
     {
         if (await FindBlockAsync(state.Height, state.HeadHash, cancellationToken) is null)
@@ -494,7 +532,8 @@ internal sealed partial class ShardChain(
         }
     }
 
-    // An audit of the stopped store then finds all blocks signed, and so does a start after the loss of the key.
+    // Stores the newest block's checkpoint, which proves all earlier blocks too. An audit of the stopped store then finds every block
+    // covered by a signature, and so does a start after the signing key was lost.
     private async ValueTask KeepNewestCheckpointAsync(CancellationToken cancellationToken)
     {
         if (!_indexing.TakesLateCheckpoints || _state.Head is not { } head || _state.Stage.HasEnded)
@@ -513,7 +552,8 @@ internal sealed partial class ShardChain(
         }
     }
 
-    // A shared index has its own rule. A catch-up does not ask before its last block, since it would write one snapshot after the other.
+    // Always false for a shared index, which uses HasManyNewBlocks instead. A catch-up checks this only at its last block, since it would
+    // otherwise write one snapshot after another.
     private bool IsSnapshotDueByBlocks()
     {
         var blocks = _state.Height - _snapshot.Height;

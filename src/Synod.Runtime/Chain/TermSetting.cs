@@ -3,17 +3,20 @@ using System.Globalization;
 namespace Synod.Runtime;
 
 /// <summary>
-/// The setting in which each shard has the newest term of its ledger's register of ids (docs/reference/formats.md, "Entry").
+/// The configuration entry in which each shard stores the newest term of its ledger's <see cref="IdRegister"/>. A term is a fencing number:
+/// a shard refuses new transaction ids that were claimed in an older term (docs/reference/formats.md, "Entry").
 /// </summary>
 internal static class TermSetting
 {
-    /// <summary>The setting's name.</summary>
+    /// <summary>The name of the configuration entry.</summary>
     public const string Name = "ids";
 
-    /// <summary>The term in the setting; 0 if the shard has none yet.</summary>
+    /// <summary>Parses the term from a shard's configuration entry; 0 if the shard has no such entry yet.</summary>
     public static long TermIn(Setting? setting) =>
         setting is null ? 0 : long.Parse(setting.Value, NumberStyles.None, CultureInfo.InvariantCulture);
 
-    /// <summary>The command that writes a term, if the setting is still the one that was read.</summary>
+    /// <summary>
+    /// Creates a compare-and-set command that stores a term, provided that the shard's entry is still <paramref name="read"/>.
+    /// </summary>
     public static ChangeSetting Change(Setting? read, long term) => new(Name, term.ToString(CultureInfo.InvariantCulture), read?.Position);
 }

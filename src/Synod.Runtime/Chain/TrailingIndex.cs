@@ -3,8 +3,8 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// A shard's index, to which the newest blocks are appended in the background while the loop makes the next one. Reads wait for those
-/// appends, so they find every block that the chain has applied.
+/// Wraps a shard's index so that blocks are appended in the background, while the shard's loop produces the next block. A read first waits
+/// for the appends that could affect its result, so it finds every block that the chain has applied.
 /// </summary>
 /// <remarks>
 /// Two appends may be in flight, so that one long write does not hold up the loop. They run in order, one at a time. A failed append is
@@ -17,7 +17,7 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     /// <summary>How many appends may be in flight.</summary>
     private const int MaxAppends = 2;
 
-    // A batch ends at either limit.
+    // A batch of blocks is appended once it reaches either limit.
     internal const int BatchBlocks = 512;
     private const int BatchBytes = 512 << 10;
 
@@ -25,9 +25,9 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     private readonly Lock _lock = new();
 
     // Guarded by _lock: the appends in flight, in order. Empty when everything is written.
-    private readonly List<Append> _behind = [];
+    private readonly List<Append> _appends = [];
 
-    // Guarded by _lock: the blocks after those of _behind, whose append has not begun.
+    // Guarded by _lock: the batch that is still being collected. Its blocks follow those of _appends.
     private Batch? _batch;
 
     private readonly WorkCount _calls = new();
@@ -41,7 +41,7 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     /// <summary>The damage that reads of the shard have found.</summary>
     public FoundDamage Damage { get; } = new(shard, () => (index as ISharedIndex)?.StateOf(shard).Generation);
 
-    /// <summary>Says whether this index, or the rest of its chain, has run out of memory.</summary>
+    /// <summary>Records whether this index, or any other part of its <see cref="ShardChain"/>, has run out of memory.</summary>
     public MemoryShortage Shortage { get; } = new(shard.Ledger);
 
     /// <summary>True for an <see cref="ISharedIndex"/>, whose reads may each take a round trip.</summary>
@@ -50,7 +50,10 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     /// <summary>The newest blocks that were appended, for read replicas.</summary>
     public RecentBlocks Recent { get; } = new();
 
-    /// <summary>Keeps the shard open until <see cref="CloseAsync()"/>. The loop calls it before its first read.</summary>
+    /// <summary>
+    /// Registers this object as a user of the shard's index, which then stays open until <see cref="CloseAsync()"/>. The shard's loop calls
+    /// it before its first read.
+    /// </summary>
     public async ValueTask HoldAsync()
     {
         if (!_isHeld)
@@ -63,7 +66,10 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         }
     }
 
-    /// <summary>Refuses new calls, waits for the running ones, and closes the shard. Call it after <see cref="EndAsync"/>.</summary>
+    /// <summary>
+    /// Refuses new calls, and waits for the running ones. Then closes the shard's index, unless another chain still uses it. Call it after
+    /// <see cref="EndAsync"/>.
+    /// </summary>
     /// <exception cref="StoreException">See <see cref="IShardIndex.CloseAsync"/>.</exception>
     public async ValueTask CloseAsync()
     {
@@ -79,10 +85,11 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
             wasHeld = _isHeld;
             _isHeld = false;
 
-            // The drafts of failed appends refer to the state.
+            // After running out of memory, discard the failed appends. Their drafts refer to the shard's state, and would keep it in
+            // memory.
             if (Shortage.Cause is not null)
             {
-                _behind.Clear();
+                _appends.Clear();
             }
         }
 
@@ -92,7 +99,10 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         }
     }
 
-    /// <summary>Runs a call of the index while the shard is open. A late read would open it again, and miss its newest blocks.</summary>
+    /// <summary>
+    /// Runs a call on the underlying index, or throws if this object is closed. A call after the close would reopen the shard's index,
+    /// which might then lack its newest blocks.
+    /// </summary>
     /// <exception cref="UnavailableException">The shard is closed, or has run out of memory.</exception>
     public async ValueTask<T> WhileOpenAsync<T>(Func<ValueTask<T>> call)
     {
@@ -111,7 +121,7 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         {
             var result = await call();
 
-            // The call may have seen half of a block.
+            // Check again: if an append ran out of memory meanwhile, the call may have seen half of a block.
             Shortage.ThrowIfNoted();
             return result;
         }
@@ -140,9 +150,9 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         }
     }
 
-    /// <summary>Appends a block in the background, after the earlier ones, and together with the next ones.</summary>
+    /// <summary>Adds a block to the current batch. The whole batch is later appended in the background, after all earlier blocks.</summary>
     /// <param name="block">The block.</param>
-    /// <param name="bytes">Its size.</param>
+    /// <param name="bytes">The block's size in bytes.</param>
     /// <param name="cancellationToken">Ends the append.</param>
     /// <exception cref="StoreException">An earlier block could not be written. This one was not added.</exception>
     public async ValueTask AddToBatchAsync(IndexedBlock block, int bytes, CancellationToken cancellationToken)
@@ -164,11 +174,14 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         }
     }
 
-    /// <summary>Waits until everything is written.</summary>
-    /// <exception cref="StoreException">It cannot be written now.</exception>
+    /// <summary>Waits until all pending blocks are appended to the index.</summary>
+    /// <exception cref="StoreException">A pending append fails, also when it is retried.</exception>
     public ValueTask DrainAsync() => DrainAsync(atMost: 0);
 
-    /// <summary>Fails all reads, running ones too, before a deleted shard's rows are dropped. They would miss rows otherwise.</summary>
+    /// <summary>
+    /// Makes all reads fail, including those in progress. Call it before a deleted shard's records are dropped from the index, since reads
+    /// could otherwise return incomplete results.
+    /// </summary>
     public void PrepareDrop() => _isDropped = true;
 
     /// <summary>Waits until all writes have ended, and ignores their failures.</summary>
@@ -178,7 +191,7 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         lock (_lock)
         {
             BeginBatch();
-            running = _behind.Count > 0 ? _behind[^1].Running : null;
+            running = _appends.Count > 0 ? _appends[^1].Running : null;
         }
 
         if (running is not null)
@@ -306,7 +319,8 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     /// <inheritdoc/>
     public async ValueTask<BlockRow?> BlockOfEntryAsync(ShardKey shard, ulong position, CancellationToken cancellationToken)
     {
-        // Older blocks need no wait. That keeps accounts readable while appends fail.
+        // Wait only if the entry may be in a pending append. Accounts, whose metadata is in older blocks, thus stay readable while appends
+        // fail.
         await DrainIfAnyAsync(draft => position >= draft.FirstIndex);
         return await UseAsync(() => index.BlockOfEntryAsync(shard, position, cancellationToken));
     }
@@ -340,8 +354,8 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         await NoteShortageOfAsync(() => index.SaveSnapshotAsync(shard, height, write, cancellationToken));
     }
 
-    /// <summary>Waits for the appends that concern these transactions. For new transactions there are none.</summary>
-    /// <exception cref="StoreException">It cannot be written now.</exception>
+    /// <summary>Waits for the pending appends if one of them may affect these transactions. For new ids that is usually not so.</summary>
+    /// <exception cref="StoreException">A pending append fails, also when it is retried.</exception>
     public ValueTask DrainForAsync(IReadOnlyCollection<TransactionId> ids) => DrainIfAnyAsync(draft => ids.Any(draft.Concerns));
 
     private ValueTask DrainIfAnyAsync(Predicate<BlockDraft> matters)
@@ -350,12 +364,12 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         lock (_lock)
         {
             BeginBatch();
-            if (_behind.Count == 0)
+            if (_appends.Count == 0)
             {
                 return default;
             }
 
-            drafts = [.. _behind.Select(append => append.Draft)];
+            drafts = [.. _appends.Select(append => append.Draft)];
         }
 
         return Array.Exists(drafts, draft => draft is null || matters(draft)) ? DrainAsync() : default;
@@ -407,23 +421,23 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     {
         try
         {
-            await RunningAsync(atMost);
+            await WaitForAppendsAsync(atMost);
         }
         catch (StoreException)
         {
-            // That append may have begun long ago. Only a new one shows whether the index can be written now.
-            await RunningAsync(atMost);
+            // Retry once: the failed append may have begun long ago, and only a new try shows whether the index can be written now.
+            await WaitForAppendsAsync(atMost);
         }
     }
 
-    private Task RunningAsync(int atMost)
+    private Task WaitForAppendsAsync(int atMost)
     {
         Shortage.ThrowIfNoted();
         lock (_lock)
         {
             RetryFailed();
             BeginBatch();
-            return _behind.Count > atMost ? _behind[^(atMost + 1)].Running : Task.CompletedTask;
+            return _appends.Count > atMost ? _appends[^(atMost + 1)].Running : Task.CompletedTask;
         }
     }
 
@@ -438,15 +452,16 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
 
     private void Begin(Append append)
     {
-        var before = _behind.Count > 0 ? _behind[^1].Running : Task.CompletedTask;
-        _behind.Add(append);
+        var before = _appends.Count > 0 ? _appends[^1].Running : Task.CompletedTask;
+        _appends.Add(append);
         try
         {
             append.Running = RunAsync(append, before);
         }
         catch (OutOfMemoryException e)
         {
-            // The append would count as written.
+            // The append has not started, but its default Running task is complete, so it would look written. Recording the shortage makes
+            // all later calls fail.
             Shortage.Note(e);
             throw;
         }
@@ -455,17 +470,17 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     private void RetryFailed()
     {
         // The appends after a failed one fail too, at once or soon.
-        var first = _behind.FindIndex(append => append.Running.IsFaulted);
+        var first = _appends.FindIndex(append => append.Running.IsFaulted);
         if (first < 0)
         {
             return;
         }
 
         var before = Task.CompletedTask;
-        for (var i = first; i < _behind.Count; i++)
+        for (var i = first; i < _appends.Count; i++)
         {
-            _behind[i].Running = RunAsync(_behind[i], before);
-            before = _behind[i].Running;
+            _appends[i].Running = RunAsync(_appends[i], before);
+            before = _appends[i].Running;
         }
     }
 
@@ -475,7 +490,8 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         await Task.Yield();
         if (TaskScheduler.Current != TaskScheduler.Default)
         {
-            // A grain runs one task at a time. The block's answers are queued by now, and must not wait for its signature.
+            // On a grain's scheduler, tasks run one at a time. Yield again, so that the responses to the block's callers, which are queued
+            // by now, do not wait for the block to be signed.
             await Task.Yield();
         }
 
@@ -498,7 +514,7 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
 
         lock (_lock)
         {
-            _behind.Remove(append);
+            _appends.Remove(append);
         }
     }
 

@@ -6,8 +6,8 @@ namespace Synod.Runtime;
 /// Writes a shard's snapshots in the background. The state is copied at once, and the copy is written while the loop makes the next blocks.
 /// </summary>
 /// <remarks>
-/// At most one snapshot is written at a time. Only the loop may call this class. An unexpected exception surfaces at the loop's next call.
-/// Copying and encoding change nothing, so a full heap there costs only the snapshot.
+/// At most one snapshot is written at a time. Only the shard's loop may call this class. An unexpected exception surfaces at the loop's
+/// next call. Copying and encoding do not modify the state, so running out of memory there only loses that snapshot.
 /// </remarks>
 internal sealed partial class TrailingSnapshots(ShardKey shard, ILogger log)
 {
@@ -15,8 +15,8 @@ internal sealed partial class TrailingSnapshots(ShardKey shard, ILogger log)
 
     private Task _newest = Task.CompletedTask;
 
-    // Its memory is reused, since many copies would pile up until a full collection. The reference is weak, since the copy also has
-    // pending transactions and grants that may have ended since.
+    // The previous copy of the state. The next snapshot reuses its memory, since old copies would otherwise pile up until a full garbage
+    // collection. The reference is weak, so that it does not keep pending transactions and grants alive that have ended since.
     private WeakReference<StateCopy>? _copy;
 
     private volatile string? _trouble;
@@ -34,7 +34,7 @@ internal sealed partial class TrailingSnapshots(ShardKey shard, ILogger log)
     /// <summary>
     /// Begins a snapshot of the current state, after the previous one has ended. A failed snapshot is logged and dropped.
     /// </summary>
-    /// <param name="state">The state, which has a block.</param>
+    /// <param name="state">The state to save. It must have applied at least one block.</param>
     /// <param name="index">Saves the snapshot, once it has all blocks of the state.</param>
     /// <param name="cancellationToken">Ends the writing.</param>
     public async ValueTask BeginAsync(ShardState state, TrailingIndex index, CancellationToken cancellationToken)
@@ -58,10 +58,13 @@ internal sealed partial class TrailingSnapshots(ShardKey shard, ILogger log)
         _newest = RunAsync(copy, index, cancellationToken);
     }
 
-    /// <summary>Frees the last copy, once it is written.</summary>
+    /// <summary>
+    /// Drops the reference to the last copy of the state, so that the next snapshot does not reuse it. A write in progress keeps the copy
+    /// alive until it ends.
+    /// </summary>
     public void ForgetCopy() => _copy = null;
 
-    /// <summary>Takes the size of a whole snapshot, if its stream tells it.</summary>
+    /// <summary>Sets <see cref="Bytes"/> to the length of a complete snapshot's stream, or to 0 if that length is unknown.</summary>
     public void NoteSize(Stream snapshot) => Volatile.Write(ref _bytes, snapshot.CanSeek ? snapshot.Length : 0);
 
     /// <summary>Waits until no snapshot is being written.</summary>
@@ -98,7 +101,7 @@ internal sealed partial class TrailingSnapshots(ShardKey shard, ILogger log)
             }
             catch (OutOfMemoryException)
             {
-                // Without the inner exception, which would count as a failure of the index.
+                // The OutOfMemoryException is not attached, because it would then be taken as the index itself running out of memory.
                 throw new StoreException(NoMemory);
             }
 

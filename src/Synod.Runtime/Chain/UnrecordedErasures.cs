@@ -4,10 +4,13 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// The erased entries of a restored chain whose records the restore has cut off. Read replicas and mirrors learn of an erasure only from
-/// its record, so the first leader writes these records again. The restore cannot, since its blocks would fork the old timeline. It leaves
-/// the positions in slot 0, which decides no block (docs/reference/formats.md, "Slot record").
+/// Handles erased metadata whose erasure records were lost because a restore cut off the end of the chain. Read replicas and mirrors learn
+/// of an erasure only from its record, so the first leader after the restore writes those records again.
 /// </summary>
+/// <remarks>
+/// The restore cannot write the records itself, since its blocks would fork the old timeline. It stores the positions of the erased entries
+/// in slot 0, which never holds a block (docs/reference/formats.md, "Slot record").
+/// </remarks>
 internal static class UnrecordedErasures
 {
     /// <summary>The most positions that a slot has room for.</summary>
@@ -15,7 +18,9 @@ internal static class UnrecordedErasures
 
     private static readonly Slot Place = new(0);
 
-    /// <summary>The positions of the entries that lack their metadata, and that no record in these blocks names.</summary>
+    /// <summary>
+    /// Returns the positions of the entries whose metadata is missing, although no erasure record in these blocks lists them.
+    /// </summary>
     public static ulong[] FindIn(IEnumerable<Block> chain)
     {
         var found = new SortedSet<ulong>();
@@ -37,7 +42,7 @@ internal static class UnrecordedErasures
         return [.. found];
     }
 
-    /// <summary>The record with which a restore gives an acceptor these positions.</summary>
+    /// <summary>Creates the record for slot 0 in which a restore stores these entry positions on an acceptor.</summary>
     public static NewSlot ToSlot(ShardKey shard, ReadOnlySpan<ulong> positions)
     {
         var value = new byte[positions.Length * sizeof(ulong)];
@@ -50,7 +55,10 @@ internal static class UnrecordedErasures
         return new NewSlot(shard, Place, new SlotState(ballot, new Vote(ballot, value)));
     }
 
-    /// <summary>True if a restored chain ends with the change of its origin, or with an erasure's record: it may lack records.</summary>
+    /// <summary>
+    /// True if erasure records may still have to be written. That is so if the chain was restored, and its last entry is either the change
+    /// of origin that began the new timeline, or an erasure record, after which more may be missing.
+    /// </summary>
     public static bool MayBeDue(ShardState state)
     {
         if (state.Key == ShardKey.Directory || state.Signers.Newest is not { } newest || newest.Origin == state.Signers[0].Origin)
@@ -62,7 +70,10 @@ internal static class UnrecordedErasures
         return newest.Position == last || state.Settings.GetValueOrDefault(MetadataErased.SettingName)?.Position == last;
     }
 
-    /// <summary>The records for the positions that the restore has left; empty if it left none.</summary>
+    /// <summary>
+    /// Reads the entry positions that a restore stored in slot 0, and returns the erasure records to write for them; empty if there are
+    /// none.
+    /// </summary>
     /// <exception cref="NoQuorumException">No majority answers.</exception>
     public static async ValueTask<Queue<MetadataErased>> ReadAsync(
         AcceptorSet acceptors, ChosenBlocks blocks, CancellationToken cancellationToken)

@@ -1,13 +1,17 @@
 namespace Synod.Runtime;
 
-/// <summary>Tells the failures that damaged votes cause in one ledger from those of a process or its store.</summary>
+/// <summary>Distinguishes failures that are caused by one ledger's damaged votes from failures of the process or its store.</summary>
 /// <remarks>
-/// No other process could read those votes, and no other ledger needs them. So such a failure counts against neither readiness nor a silo,
-/// and the shard tries again until the votes are repaired. Every ledger needs the directory, so its failures always count.
+/// Failing over would not help, since no other process could read those votes either, and other ledgers are not affected. So such a failure
+/// neither makes the process unready nor counts against its silo, and the shard retries until the votes are repaired. The ledger directory
+/// is the exception: every ledger needs it, so its failures always count.
 /// </remarks>
 internal static class VoteDamage
 {
-    /// <summary>The damaged vote that has caused a shard's failure; null for any other failure, and for the directory.</summary>
+    /// <summary>
+    /// Returns the error about the damaged vote that caused a shard's failure. Returns null if the failure has another cause, and always
+    /// for the ledger directory's shard.
+    /// </summary>
     public static CorruptRecordException? Find(ShardKey shard, Exception? failure) => failure switch
     {
         _ when shard == ShardKey.Directory => null,

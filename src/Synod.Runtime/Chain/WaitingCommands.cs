@@ -28,10 +28,10 @@ internal sealed class WaitingCommands(IReadOnlyList<Command> commands, Validity 
     /// <summary>The caller's trace activity; null if tracing is off.</summary>
     public Activity? Caller { get; } = ShardTracing.Caller;
 
-    /// <summary>The caller's id as their author.</summary>
+    /// <summary>The author to record for these commands: the id of the caller that submitted them.</summary>
     public AuthorId Author { get; } = Authorship.Of(commands);
 
-    /// <summary>How many of them are left to take.</summary>
+    /// <summary>How many commands the shard's loop has not taken yet.</summary>
     public int Left
     {
         get
@@ -47,16 +47,19 @@ internal sealed class WaitingCommands(IReadOnlyList<Command> commands, Validity 
 
     public Command this[int index] => commands[index];
 
-    /// <summary>The commands as columns; null if they are not.</summary>
+    /// <summary>The commands as a columnar batch of transactions; null if they were submitted in another form.</summary>
     public TransactionBatch? Transactions { get; } = commands as TransactionBatch;
 
-    /// <summary>The commands as steps in columns; null if they are not.</summary>
+    /// <summary>The commands as a columnar batch of cross-shard steps; null if they were submitted in another form.</summary>
     public StepBatch? Steps { get; } = commands as StepBatch;
 
-    /// <summary>True if the commands are columns. A command's object is then created on access.</summary>
+    /// <summary>True if the commands are a columnar batch. The indexer then has to create a command object at each access.</summary>
     public bool AreColumns => Transactions is not null || Steps is not null;
 
-    /// <summary>True if a full mailbox must take the commands too. Their callers are limited elsewhere.</summary>
+    /// <summary>
+    /// True if the shard's mailbox must accept these commands even when it is full (see <see cref="CommandPriority"/>). The load from their
+    /// callers is limited elsewhere.
+    /// </summary>
     public bool PassesFullQueue => CommandPriority.AreSteps(commands) || CommandPriority.EndReservations(commands);
 
     /// <inheritdoc cref="CommandPriority.MayBeDropped"/>
@@ -65,10 +68,11 @@ internal sealed class WaitingCommands(IReadOnlyList<Command> commands, Validity 
     /// <summary>True if nothing is left to take and everything is answered.</summary>
     public bool IsFinished => _done.Task.IsCompleted;
 
-    /// <summary>Why the commands may not go into this draft in its current state; null if they may.</summary>
+    /// <summary>Returns the error that prevents executing these commands in this draft of a block; null if they may be executed.</summary>
     public UnavailableException? RefusalIn(BlockDraft draft)
     {
-        // Not a refusal: callers that change a setting would read it and try again.
+        // The ledger is deleted. This is reported as unavailable, and not as a refused command, because a caller that changes a
+        // configuration entry would react to a refusal by reading the entry and trying again.
         if (draft.Stage.HasEnded)
         {
             return UnavailableException.Deleted(draft.Key.Ledger);
@@ -80,7 +84,8 @@ internal sealed class WaitingCommands(IReadOnlyList<Command> commands, Validity 
                 UnavailableReason.TooLate, "The command waited too long in the queue, and was not executed. Try again.");
         }
 
-        // Commands without a term fail too if they have a new id, so that no id bypasses the register.
+        // Fencing: new transaction ids must have been claimed in the id register's current term. Commands that carry no term fail too, so
+        // that no new id bypasses the register.
         if (validity.Term < TermSetting.TermIn(draft.FindSetting(TermSetting.Name)) && HasNewIds)
         {
             return new UnavailableException(
@@ -126,7 +131,7 @@ internal sealed class WaitingCommands(IReadOnlyList<Command> commands, Validity 
     }
 
     /// <summary>Answers consecutive commands. Earlier answers are not changed.</summary>
-    /// <param name="first">The first of them.</param>
+    /// <param name="first">The index of the first command to answer.</param>
     /// <param name="results">The result of each.</param>
     public void Answer(int first, ReadOnlySpan<Answer> results)
     {
@@ -146,8 +151,8 @@ internal sealed class WaitingCommands(IReadOnlyList<Command> commands, Validity 
     }
 
     /// <summary>
-    /// Answers all open commands. Those not taken never will be, and get <paramref name="notTaken"/>; those in a block under way get
-    /// <paramref name="taken"/>.
+    /// Gives every unanswered command a result, and prevents the loop from taking any more. Commands that the loop has not taken get
+    /// <paramref name="notTaken"/>. Those already in a block in progress get <paramref name="taken"/>.
     /// </summary>
     public void GiveUp(CommandResult notTaken, CommandResult taken)
     {
@@ -184,8 +189,8 @@ internal sealed class WaitingCommands(IReadOnlyList<Command> commands, Validity 
     }
 }
 
-/// <summary>Consecutive commands of one caller on their way through the loop.</summary>
+/// <summary>A range of one caller's commands that the shard's loop has taken for a block.</summary>
 /// <param name="Source">The caller's submission.</param>
-/// <param name="First">The first of them, counted from 0.</param>
-/// <param name="Count">How many.</param>
+/// <param name="First">The index of the range's first command within the submission.</param>
+/// <param name="Count">The number of commands in the range.</param>
 internal readonly record struct TakenCommands(WaitingCommands Source, int First, int Count);
