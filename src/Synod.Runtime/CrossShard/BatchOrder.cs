@@ -1,20 +1,23 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Makes a batch's results look as if it ran in order. Commands that span shards run concurrently, so a command can be refused for lack of
-/// something that an earlier one was about to provide. Such a command is <em>overtaken</em>, and is retried.
+/// Makes a batch's results look as if its commands ran in order. Cross-shard commands run concurrently, so a command can be refused for
+/// lack of something that an earlier command was about to provide, such as funds or an account. This class finds such <em>overtaken</em>
+/// refusals, so that the caller can retry those commands.
 /// </summary>
 internal static class BatchOrder
 {
     /// <summary>Finds the refused commands that might have succeeded if the earlier ones had finished first.</summary>
     /// <param name="commands">The batch.</param>
     /// <param name="results">The result of each command.</param>
-    /// <param name="isAcross">Whether the command at an index spanned several shards. The others keep their order anyway.</param>
-    /// <returns>Their indexes, in order.</returns>
+    /// <param name="isAcross">
+    /// Whether the command at an index spanned several shards. Single-shard commands keep their order among themselves.
+    /// </param>
+    /// <returns>The indexes of the commands to retry, in order.</returns>
     public static IReadOnlyList<int> FindOvertaken(
         IReadOnlyList<Command> commands, IReadOnlyList<CommandResult> results, Func<int, bool> isAcross)
     {
-        if (!results.Any(IsOpenToOthers))
+        if (!results.Any(MayDependOnOrder))
         {
             return [];
         }
@@ -24,15 +27,15 @@ internal static class BatchOrder
         var namesAcross = new HashSet<string>(StringComparer.Ordinal);
         for (var i = 0; i < commands.Count; i++)
         {
-            var own = NamesIn(commands[i]);
-            var isOvertaken = IsOpenToOthers(results[i]) && own.Any((isAcross(i) ? names : namesAcross).Contains);
+            var own = IdsIn(commands[i]);
+            var isOvertaken = MayDependOnOrder(results[i]) && own.Any((isAcross(i) ? names : namesAcross).Contains);
             if (isOvertaken)
             {
                 overtaken.Add(i);
             }
 
-            // An overtaken command counts too: a later one may depend on it. So does a repeat, which may be the answer to a command that
-            // was resent within this batch.
+            // Remember the ids of the commands that later ones may depend on. That includes a command that will be retried. It also
+            // includes an idempotent retry, since a command that was resent during this batch is reported as one.
             if (isOvertaken || results[i] is CommandResult.Done)
             {
                 names.UnionWith(own);
@@ -47,8 +50,8 @@ internal static class BatchOrder
     }
 
     /// <summary>
-    /// Where a range of commands must end, so that a replacement and another action on its reservation keep their order. The loser of
-    /// their race would be refused for good.
+    /// Returns where a slice of a batch must end, so that it does not contain both the replacement of a pending transaction and another
+    /// command on that same transaction. The two could run in either order, and the loser would be refused permanently.
     /// </summary>
     public static int EndBeforeRival(IReadOnlyList<Command> commands, int first, int end)
     {
@@ -66,16 +69,17 @@ internal static class BatchOrder
         return end;
     }
 
-    private static bool IsOpenToOthers(CommandResult result) => result is CommandResult.Refused
+    private static bool MayDependOnOrder(CommandResult result) => result is CommandResult.Refused
     {
         Why.Code: RefusalCode.InsufficientFunds or RefusalCode.AccountNotFound or RefusalCode.TransactionNotFound
             or RefusalCode.AccountNotEmpty or RefusalCode.DebitLimitExceeded,
     };
 
-    // The ids of accounts and transactions. If an account and a transaction share an id, that only costs a needless retry.
-    private static IEnumerable<string> NamesIn(Command command) => command switch
+    // Returns the account ids and transaction ids that a command mentions. If an account and a transaction share an id, that only costs a
+    // needless retry.
+    private static IEnumerable<string> IdsIn(Command command) => command switch
     {
-        SubmitTransaction { Replaces: { } replaced } submit => NamesIn(submit with { Replaces = null }).Append(replaced.Value),
+        SubmitTransaction { Replaces: { } replaced } submit => IdsIn(submit with { Replaces = null }).Append(replaced.Value),
         SubmitTransaction submit => submit.Transfers.SelectMany(t => new[] { t.Debit.Value, t.Credit.Value }).Append(submit.Id.Value),
         ReverseTransaction reverse => [reverse.Id.Value, reverse.Reverses.Value],
         CapturePending capture => [capture.Id.Value, capture.Reservation.Value],

@@ -1,22 +1,24 @@
 namespace Synod.Runtime;
 
-/// <summary>The new ids of some commands from their claim to its release. It is released once.</summary>
-/// <param name="register">The ledger's register.</param>
-/// <param name="claim">The register's answer.</param>
-/// <param name="commands">For each row of the claim, the number of its command; null if they are the same.</param>
+/// <summary>
+/// A claim on new transaction ids in the ledger's <see cref="IIdRegister"/>, held while their commands run. Release it exactly once.
+/// </summary>
+/// <param name="register">The ledger's id register.</param>
+/// <param name="claim">The claim as the id register granted it.</param>
+/// <param name="commands">For each claimed id, the index of its command; null if id number i belongs to command number i.</param>
 internal sealed class ClaimedIds(IIdRegister register, IdClaim claim, IReadOnlyList<int>? commands = null)
 {
-    /// <summary>The register's answer.</summary>
+    /// <summary>The claim as the id register granted it.</summary>
     public IdClaim Claim => claim;
 
-    /// <summary>Goes to the homes with the commands.</summary>
+    /// <summary>Carries the claim's term. Send it with the commands, so that a shard can refuse them if that term has ended.</summary>
     public Validity Validity => new(claim.Term);
 
     /// <summary>Releases the ids when no command was sent.</summary>
     public Task ReleaseUnusedAsync() =>
         SendAsync(new IdRelease(claim.Term, claim.Number, new ulong[claim.Heights.Count], [], IsTermOver: false));
 
-    /// <summary>Releases the ids, but for those whose commands may still take effect.</summary>
+    /// <summary>Releases the ids, except those whose commands have an unknown outcome and may still take effect.</summary>
     /// <param name="results">The results of all commands.</param>
     public Task ReleaseAsync(IReadOnlyList<CommandResult> results)
     {
@@ -41,7 +43,8 @@ internal sealed class ClaimedIds(IIdRegister register, IdClaim claim, IReadOnlyL
             }
         }
 
-        // The caller waits for the release only if a command is not done: it may then reuse the id, for another home or in the next term.
+        // Wait for the release only if some command did not succeed. The client may then reuse that id on another shard, or the command may
+        // be resent in the next term, so the register must have the release first.
         var sending = SendAsync(new IdRelease(claim.Term, claim.Number, heights, unknown.ToArray(), isTermOver));
         return areDone ? Task.CompletedTask : sending;
     }

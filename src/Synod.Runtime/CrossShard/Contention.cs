@@ -1,10 +1,11 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Retries commands that were refused because of holds on an account: the refusal is final only when it is certain that no hold made a
-/// difference (docs/internals/cross-shard.md).
+/// Tracks the retries of one command that a shard refused while an account had prepared legs (<see cref="Hold"/>s) of cross-shard
+/// transactions. Those legs may yet free or bring the missing funds. So the refusal is final only once it is certain that no prepared leg
+/// made a difference (docs/internals/cross-shard.md).
 /// </summary>
-/// <param name="resolver">Asks homes about the holds.</param>
+/// <param name="resolver">Asks the coordinator shards for the outcome of prepared legs.</param>
 /// <param name="timeout">How long to try.</param>
 internal sealed class Contention(HoldResolver resolver, TimeSpan timeout, TimeProvider time)
 {
@@ -13,20 +14,25 @@ internal sealed class Contention(HoldResolver resolver, TimeSpan timeout, TimePr
     private readonly HashSet<(int Shard, ulong Position)> _reserved = [];
     private TimeSpan _pause = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>The holds of a shard that are known to be only reserved, by their positions.</summary>
+    /// <summary>
+    /// Returns the entry positions of the shard's prepared legs that are known to belong to open pending transactions. A command does not
+    /// wait for those legs.
+    /// </summary>
     public ValueList<ulong> ReservedOn(IShard shard) =>
         new([.. _reserved.Where(hold => hold.Shard == shard.Key.Number).Select(hold => hold.Position).Order()]);
 
     /// <summary>True once there is no more time to try.</summary>
     public bool IsOver => time.GetElapsedTime(_start) > timeout;
 
-    /// <summary>The result for a command whose time is up.</summary>
+    /// <summary>Returns the "overloaded" result for a command that prepared legs have blocked until its timeout.</summary>
     public static CommandResult.Failed GivenUp(Refusal why) => new(new UnavailableException(
         UnavailableReason.Overloaded, $"Cross-shard transactions in progress block this request. Try again. {why.Detail}"));
 
-    /// <summary>Settles the decided holds among those that may have caused a refusal.</summary>
+    /// <summary>
+    /// Examines the prepared legs on the account that caused a refusal, and commits or releases those that are already decided.
+    /// </summary>
     /// <returns>
-    /// The undecided holds to wait for; an empty list to retry at once; null if the refusal is final.
+    /// The undecided legs to wait for; an empty list if the command should be retried at once; null if the refusal is final.
     /// </returns>
     public async ValueTask<IReadOnlyList<Hold>?> FindBlockersAsync(IShard shard, Refusal why, CancellationToken cancellationToken)
     {
@@ -42,13 +48,13 @@ internal sealed class Contention(HoldResolver resolver, TimeSpan timeout, TimePr
             return open.Settled > 0 ? [] : open.Undecided;
         }
 
-        // A reservation made after the refusal cannot have caused it. So the refusal is final only if each was already there at the
-        // previous try.
+        // Only legs of pending transactions are left. One that was created after the refusal cannot have caused it. So the refusal is final
+        // only if every such leg was already seen at the previous try.
         var areNew = open.Reserved.Count(h => _reserved.Add((shard.Key.Number, h.Position)));
         return areNew > 0 || holds.Count == 0 ? [] : null;
     }
 
-    /// <summary>Waits until the holds that may have made the difference are decided, or there is no more time.</summary>
+    /// <summary>Waits until the prepared legs that may have caused a refusal are decided, or the timeout has passed.</summary>
     public async ValueTask WaitAsync(IShard shard, Refusal why, CancellationToken cancellationToken)
     {
         while (!IsOver && await FindBlockersAsync(shard, why, cancellationToken) is { Count: > 0 })
@@ -57,7 +63,7 @@ internal sealed class Contention(HoldResolver resolver, TimeSpan timeout, TimePr
         }
     }
 
-    /// <summary>Pauses, so that other transactions can proceed.</summary>
+    /// <summary>Pauses with exponential backoff, so that other transactions can proceed.</summary>
     public async ValueTask PauseAsync(CancellationToken cancellationToken)
     {
         await Task.Delay(_pause, time, cancellationToken);

@@ -1,9 +1,15 @@
 namespace Synod.Runtime;
 
-/// <content>The same steps for the payments of different callers. No row waits for a refused row, or for another's late shard.</content>
+/// <content>
+/// Runs the two-phase commit for a <see cref="PaymentGroup"/>, whose payments come from different callers. So no payment waits for another
+/// one that was refused, or for a slow shard that only other payments need.
+/// </content>
 internal sealed partial class CrossShardBatch
 {
-    /// <summary>Completes when only refused rows, and those that need a late shard, are still in progress.</summary>
+    /// <summary>
+    /// Runs the group's cross-shard payments. The task completes once only refused payments, and those that need a slow shard, are still in
+    /// progress. Those continue in the background.
+    /// </summary>
     /// <param name="group">Receives each result as soon as it is known.</param>
     public async Task RunGatheredAsync(PaymentGroup group)
     {
@@ -15,7 +21,10 @@ internal sealed partial class CrossShardBatch
         await DecideVotedAsync(group, rows, votes);
     }
 
-    /// <summary>Decides the rows that have all their votes. The others follow as their participants answer.</summary>
+    /// <summary>
+    /// Sends the payments whose participants have all voted to their coordinator shards for the decision. The other payments follow in the
+    /// background as their votes arrive.
+    /// </summary>
     private async Task DecideVotedAsync(PaymentGroup group, int[] rows, Task[] votes)
     {
         var missing = Array.FindAll(votes, vote => !vote.IsCompleted);
@@ -37,18 +46,22 @@ internal sealed partial class CrossShardBatch
         }));
         await _ledger.Late.WaitAsync(decisions);
 
-        // The homes that have answered share their commits.
+        // The commits for all coordinator shards that have already responded are sent together. Those for each slow coordinator shard are
+        // sent separately, once it responds.
         foreach (var homes in Enumerable.Range(0, decisions.Length).GroupBy(home => decisions[home].IsCompleted ? -1 : home))
         {
             _ledger.InBackground(async () =>
             {
                 await decisions[homes.First()];
-                await TakeAsync(LegsByShard(Step.Commit, [.. homes.SelectMany(home => byHome[home])]), CommitAsync);
+                await RunStepAsync(LegsByShard(Step.Commit, [.. homes.SelectMany(home => byHome[home])]), CommitAsync);
             });
         }
     }
 
-    /// <summary>Finds the next step of each row that has not failed, and returns the rows that take it together.</summary>
+    /// <summary>
+    /// Computes the next step of each unfinished payment, and returns the rows that stay in the batch for that step. The other payments are
+    /// answered, or continue individually.
+    /// </summary>
     private int[] Advance(PaymentGroup group, IEnumerable<int> rows, Func<Row, Step> next)
     {
         var together = new List<int>();
@@ -68,7 +81,10 @@ internal sealed partial class CrossShardBatch
         return [.. together];
     }
 
-    /// <summary>Answers a row's caller: at once, or after the row has gone on alone.</summary>
+    /// <summary>
+    /// Takes a payment out of the batch, and responds to its caller: at once if it has a result, and otherwise after running it
+    /// individually.
+    /// </summary>
     private void Detach(PaymentGroup group, int row)
     {
         var number = _rows[row].Number;

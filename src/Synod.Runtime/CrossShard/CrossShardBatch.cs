@@ -1,9 +1,13 @@
 namespace Synod.Runtime;
 
-/// <summary>Drives the transactions of a batch whose accounts are on several shards (docs/internals/cross-shard.md, "Batches").</summary>
+/// <summary>
+/// Runs the two-phase commit for all cross-shard transactions of a batch together, so that each step costs one message for each shard, and
+/// not one for each transaction (docs/internals/cross-shard.md, "Batches").
+/// </summary>
 /// <remarks>
-/// Postings in one asset take each step together, with one <see cref="StepBatch"/> for each shard. Every other transaction goes on alone,
-/// as a <see cref="CrossShardTransaction"/>, and so does a posting after any refusal: a repeated step finds its hold again.
+/// Only transactions that post immediately and use one asset are batched, in one <see cref="StepBatch"/> for each shard and step. Every
+/// other transaction runs individually, as a <see cref="CrossShardTransaction"/>. So does a batched transaction after any refusal. That is
+/// safe because steps are idempotent: a repeated prepare finds the leg that is already prepared.
 /// </remarks>
 internal sealed partial class CrossShardBatch
 {
@@ -11,11 +15,14 @@ internal sealed partial class CrossShardBatch
     private readonly RoutedBatch _batch;
     private readonly CommandResults _results;
 
-    // Shards answer at the same time, and each answer changes other rows or legs.
+    // No lock is needed: the shards' responses are handled concurrently, but each response changes different rows or legs.
     private readonly Row[] _rows;
     private readonly Leg[] _legs;
 
-    /// <summary>Asks for the facts at once, so that they are there when the ids are claimed.</summary>
+    /// <summary>
+    /// Creates the batch, and immediately asks the shards for the accounts' assets and the last aborted attempts. Those requests thus run
+    /// while the caller claims the transaction ids.
+    /// </summary>
     /// <param name="ledger">The shards.</param>
     /// <param name="results">Receives the outcome of each transaction across shards.</param>
     public CrossShardBatch(CrossShardLedger ledger, RoutedBatch batch, CommandResults results)
@@ -56,26 +63,27 @@ internal sealed partial class CrossShardBatch
         None,
     }
 
-    /// <summary>Completes when all shards have sent their facts.</summary>
+    /// <summary>Completes when all shards have reported the accounts' assets and the transactions' last aborted attempts.</summary>
     public Task Facts { get; }
 
     /// <summary>Completes when every transaction has its result. The commits follow in the background.</summary>
-    /// <param name="validity">The term in which the ids were claimed.</param>
+    /// <param name="validity">Carries the id register's term in which the transaction ids were claimed.</param>
     public async Task RunAsync(Validity validity)
     {
         try
         {
             await Facts;
             Advance(Step.Prepare, AfterFacts);
-            await TakeAsync(LegsByShard(Step.Prepare), PrepareAsync);
+            await RunStepAsync(LegsByShard(Step.Prepare), PrepareAsync);
             Advance(Step.Prepare, AfterVotes);
-            await TakeAsync(RowsByHome(Step.Decide), (home, rows) => DecideAsync(home, rows, validity));
-            _ledger.InBackground(() => TakeAsync(LegsByShard(Step.Commit), CommitAsync));
+            await RunStepAsync(RowsByHome(Step.Decide), (home, rows) => DecideAsync(home, rows, validity));
+            _ledger.InBackground(() => RunStepAsync(LegsByShard(Step.Commit), CommitAsync));
             await RunAloneAsync([.. Enumerable.Range(0, _rows.Length).Where(row => _rows[row].Next == Step.Alone)], validity);
         }
         catch (Exception e) when (e is UnavailableException or StoreException or NoQuorumException)
         {
-            // Only queries throw. So each row without a result was refused by its home, or was never sent for a decision.
+            // Only queries throw; a submitted command reports its failure as a result. So a transaction that still lacks a result was
+            // either refused by its coordinator shard or never sent there, and has had no effect.
             var failed = new Answer(ServiceAnswer.NotExecuted(e));
             Array.ForEach(_rows, row => _results.TryAnswer(row.Number, failed));
         }
@@ -91,7 +99,8 @@ internal sealed partial class CrossShardBatch
         var facts = await shard.AskAsync(new FindStepFacts(LegsOn(shard, [.. rows, .. RowsOf(legs)]), rows.Length), CancellationToken.None);
         for (var i = 0; i < rows.Length; i++)
         {
-            (_rows[rows[i]].Asset, _rows[rows[i]].Attempt) = (facts.Assets[i], facts.LastAborts[i] + 1);
+            _rows[rows[i]].Asset = facts.Assets[i];
+            _rows[rows[i]].Attempt = facts.LastAborts[i] + 1;
         }
 
         for (var i = 0; i < legs.Length; i++)
@@ -100,8 +109,8 @@ internal sealed partial class CrossShardBatch
         }
     }
 
-    // A repeat is answered by its home alone. On its own, a transaction confirms whether an account is really missing, and finds the
-    // right refusal.
+    // A transaction leaves the batch if its id is already known, since its coordinator shard can answer the retry alone. It also leaves if
+    // an account seems to be missing or the assets differ. The individual run confirms that, and finds the right refusal.
     private Step AfterFacts(Row row)
     {
         var fits = row.Asset != default && !_batch.IsKnown(row.Number);
@@ -130,7 +139,8 @@ internal sealed partial class CrossShardBatch
         {
             if (leg.Vote.From is CommandResult.Failed failed)
             {
-                // The home is not asked, so the transaction has no effect. A repeat reuses any hold, or HoldExpiry ends it.
+                // The coordinator shard is never asked to decide, so the transaction has no effect. A leg that was prepared is reused by a
+                // retry, or released by HoldExpiry.
                 return End(row, new Answer(ServiceAnswer.NotExecuted(failed.Why)));
             }
 
@@ -161,7 +171,8 @@ internal sealed partial class CrossShardBatch
             }
             else if (answer.From is CommandResult.Done)
             {
-                // The earlier decision may name other votes: the home is asked about these holds.
+                // The transaction was decided earlier, possibly with other prepared legs than these. So ask the coordinator shard whether
+                // to commit or release each of these legs.
                 var id = _batch.Transactions.IdOf(row.Number);
                 var legs = _legs[row.Legs];
                 _ledger.InBackground(
@@ -190,8 +201,8 @@ internal sealed partial class CrossShardBatch
             [.. alone.Select(one => (one.Command.Id, one.Row.Home, new TransferList(one.Command.Transfers)))], CancellationToken.None);
         await Task.WhenAll(alone.Select(async one =>
         {
-            // A row keeps the attempt that it began with. If that attempt was aborted meanwhile, another client may already have received a
-            // refusal.
+            // A transaction keeps the attempt number that it had in the batch. If that attempt was aborted meanwhile, another client may
+            // already have received a refusal, so a newer attempt must not start silently.
             var (row, command) = one;
             var before = new PriorFacts(_batch.IsKnown(row.Number), row.Attempt > 0 ? row.Attempt - 1 : lastAborts[command.Id], assets);
             var transaction = new CrossShardTransaction(
@@ -217,20 +228,20 @@ internal sealed partial class CrossShardBatch
         }
     }
 
-    private Task TakeAsync(int[][] byShard, Func<IShard, int[], Task> take) => Task.WhenAll(Start(byShard, take));
+    private Task RunStepAsync(int[][] byShard, Func<IShard, int[], Task> take) => Task.WhenAll(Start(byShard, take));
 
     private Task[] Start(int[][] byShard, Func<IShard, int[], Task> take) =>
         [.. byShard.Select((some, shard) => some.Length == 0 ? Task.CompletedTask : take(_ledger.Shards[shard], some))];
 
     private int[][] RowsByHome(Step next, int[]? among = null) =>
-        ByShard(_rows.Length, row => Takes(row, next, among) ? _rows[row].Home : -1);
+        ByShard(_rows.Length, row => IsAtStep(row, next, among) ? _rows[row].Home : -1);
 
     private int[][] LegsByShard(Step next, int[]? among = null) =>
-        ByShard(_legs.Length, leg => Takes(_legs[leg].Row, next, among) ? _legs[leg].Shard : -1);
+        ByShard(_legs.Length, leg => IsAtStep(_legs[leg].Row, next, among) ? _legs[leg].Shard : -1);
 
-    private bool Takes(int row, Step next, int[]? among) => (among is null || among.Contains(row)) && _rows[row].Next == next;
+    private bool IsAtStep(int row, Step next, int[]? among) => (among is null || among.Contains(row)) && _rows[row].Next == next;
 
-    // The numbers below a count for each shard, in order. Those of the shard -1 are left out.
+    // Groups the indexes from 0 to count - 1 by shard, in order. An index for which shardOf returns -1 is omitted.
     private int[][] ByShard(int count, Func<int, int> shardOf)
     {
         var lists = new List<int>?[_ledger.Shards.Count];
@@ -267,18 +278,18 @@ internal sealed partial class CrossShardBatch
     /// <summary>A transaction across shards, and its progress.</summary>
     private struct Row
     {
-        // Its number in the batch.
+        // The transaction's index in the batch.
         public int Number;
         public int Home;
         public Range Legs;
         public Step Next;
 
-        // 0 until its home was asked.
+        // The attempt number; 0 until the coordinator shard has reported the last aborted attempt.
         public int Attempt;
         public Asset Asset;
     }
 
-    /// <summary>A participant's part in a transaction. Those of one row are in the order of their shards.</summary>
+    /// <summary>One participant shard's part of a transaction. The legs of one transaction are sorted by shard number.</summary>
     private struct Leg
     {
         public int Row;

@@ -2,46 +2,50 @@ namespace Synod.Runtime;
 
 /// <summary>The state and helpers that all transactions across the shards of one ledger share.</summary>
 /// <param name="shards">The shards, in the order of their numbers.</param>
-/// <param name="layout">Where its accounts are.</param>
+/// <param name="layout">Maps each account of the ledger to its shard.</param>
 /// <param name="options">The timeouts.</param>
 internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout layout, ShardOptions options, TimeProvider time)
 {
-    // More commits are worth a block of their own, and would delay the callers of the next one.
+    // Up to this many commits wait to ride in the participant's next block. A larger batch gets a block of its own, since it would delay
+    // the clients of that next block.
     private const int MaxRiders = 16;
 
     /// <summary>The shards, in the order of their numbers.</summary>
     public IReadOnlyList<IShard> Shards => shards;
 
-    /// <summary>Where its accounts are.</summary>
+    /// <summary>Maps each account of the ledger to its shard.</summary>
     public ShardLayout Layout => layout;
 
-    /// <summary>Asks homes about holds.</summary>
+    /// <summary>Asks the coordinator shards for the outcome of prepared legs, and applies it.</summary>
     public HoldResolver Resolver { get; } = new(shards, options.HoldTimeout);
 
-    /// <summary>Limits the pauses that readers of sums ask of the shards.</summary>
+    /// <summary>Limits how much of the time the shards are paused for reads of consistent sums across shards.</summary>
     public PauseBudget Pauses { get; } = new(time);
 
-    /// <summary>The shards that gathered payments do not wait for.</summary>
+    /// <summary>Tracks the shards that are currently slow, so that a <see cref="PaymentGroup"/> does not wait for them.</summary>
     public LateShards Late { get; } = new(shards.Count, time);
 
-    /// <summary>Counts the work of <see cref="InBackground"/>.</summary>
+    /// <summary>Counts the running background tasks, such as those of <see cref="InBackground"/>.</summary>
     public WorkCount Background { get; } = new();
 
     /// <summary>How long a read is repeated while writes invalidate it.</summary>
     public TimeSpan Patience => options.SubmitTimeout;
 
-    /// <summary>The failure of a read that was repeated for <see cref="Patience"/>.</summary>
+    /// <summary>The error for a read that concurrent writes have kept invalidating for longer than <see cref="Patience"/>.</summary>
     public static UnavailableException TooBusy => new(
         UnavailableReason.Overloaded, "The accounts change faster than they can be read together. Try again, or read fewer accounts.");
 
-    /// <summary>Sends commits that no client waits for. A participant that misses them asks the home later.</summary>
+    /// <summary>
+    /// Sends a participant the commits of its decided legs. No client waits for them. If they are lost, the participant later asks the
+    /// coordinator shard for the outcome.
+    /// </summary>
     public static async Task CommitAsync(IShard participant, IReadOnlyList<Command> commits) => await participant.SubmitAsync(
         commits, new Validity { IsRider = commits.Count <= MaxRiders }, CancellationToken.None);
 
-    /// <summary>For a command that may be refused because of holds.</summary>
+    /// <summary>Creates the retry state for a command that may be refused because of other transactions' prepared legs.</summary>
     public Contention NewContention() => new(Resolver, options.SubmitTimeout, time);
 
-    /// <summary>The newest block of each shard; no older than this call.</summary>
+    /// <summary>Returns the head of each shard. Each shard confirms its leadership first, so no head is older than this call.</summary>
     public async Task<ShardHead[]> HeadsAsync(CancellationToken cancellationToken) => await Task.WhenAll(shards.Select(async shard =>
     {
         await shard.ConfirmAsync(cancellationToken);
@@ -65,10 +69,11 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
     }
 
     /// <summary>
-    /// Reads so that every decision from before the read is visible. After the read, the homes are asked about its holds. If none was
-    /// decided, the answer stands; otherwise the decided legs are committed, and the read is repeated.
+    /// Runs a read so that it reflects every cross-shard transaction that was decided before it, even if a participant has not posted its
+    /// leg yet. After the read, the coordinator shards are asked about the prepared legs that it saw. If none of them is decided, the
+    /// result stands. Otherwise the decided legs are committed or released, and the read is repeated.
     /// </summary>
-    /// <returns>The answer, and those of its holds that were reserved all the time.</returns>
+    /// <returns>The read's result, and the prepared legs that belonged to open pending transactions throughout the read.</returns>
     /// <exception cref="UnavailableException">New decisions keep invalidating the read, or a shard does not answer.</exception>
     public async ValueTask<(T Answer, IReadOnlySet<(int Shard, ulong Position)> Reserved)> ReadAsync<T>(
         Func<ValueTask<T>> read, Func<T, IEnumerable<(IShard Shard, IReadOnlyList<Hold> Holds)>> heldIn,
@@ -86,7 +91,8 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
                 {
                     var open = await Resolver.ResolveAsync(shard, holds, cancellationToken);
 
-                    // A reservation from after the read may follow a decision that the read has missed.
+                    // A newly seen pending transaction also repeats the read. It may have been reserved only after the read, and after
+                    // another decision that the read missed.
                     var known = reserved.Count;
                     reserved.UnionWith(open.Reserved.Select(h => (shard.Key.Number, h.Position)));
                     hasChanged |= open.Settled > 0 || reserved.Count > known;
@@ -105,7 +111,10 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
         }
     }
 
-    /// <summary>Fetches the facts that a batch's transactions need before they begin, with one request to each shard.</summary>
+    /// <summary>
+    /// Fetches what a batch's cross-shard transactions need before they begin: their accounts' assets, and their last aborted attempts.
+    /// Each shard gets at most one request for each of the two.
+    /// </summary>
     public async ValueTask<(Dictionary<TransactionId, int> LastAborts, Dictionary<AccountId, Asset> Assets)> PriorFactsAsync(
         IReadOnlyList<(TransactionId Id, int Home, TransferList Transfers)> transactions, CancellationToken cancellationToken)
     {
@@ -124,7 +133,10 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
                 .Where(a => a.Second is not null).ToDictionary(a => a.First, a => a.Second!.Value));
     }
 
-    /// <summary>Starts work that has no waiting caller. If it fails, a later read or the hold keeper does it.</summary>
+    /// <summary>
+    /// Starts committing or releasing legs in the background. A failure of a shard or store is ignored, because a later read or
+    /// <see cref="HoldExpiry"/> resolves those legs.
+    /// </summary>
     public void InBackground(Func<Task> work)
     {
         Background.Begin();
@@ -138,7 +150,7 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
             }
             catch (Exception e) when (e is UnavailableException or StoreException or NoQuorumException)
             {
-                // The participants ask by themselves (HoldExpiry).
+                // Ignored: each participant later asks the coordinator shard about its remaining legs (see HoldExpiry).
             }
             finally
             {
@@ -149,10 +161,10 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
 }
 
 /// <summary>
-/// The facts with which a transaction across shards begins. They are fetched for a whole batch at once, and may be stale, which costs at
-/// most one attempt.
+/// What a cross-shard transaction needs to know before its first attempt. These facts are fetched for a whole batch at once. They may be
+/// stale, which wastes at most one attempt.
 /// </summary>
-/// <param name="IsKnown">True if the transaction may have an entry at its home.</param>
-/// <param name="LastAbort">The last attempt at it that its home has aborted; 0 for none.</param>
+/// <param name="IsKnown">True if the coordinator shard may already have a transaction with this id.</param>
+/// <param name="LastAbort">The number of the transaction's last aborted attempt; 0 if there is none.</param>
 /// <param name="Assets">The assets of the accounts that were found, for the whole batch.</param>
 internal readonly record struct PriorFacts(bool IsKnown, int LastAbort, IReadOnlyDictionary<AccountId, Asset> Assets);

@@ -1,23 +1,27 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Drives one transaction whose accounts are on several shards from its request to its answer (docs/internals/cross-shard.md).
+/// Makes one transaction atomic across several shards, by two-phase commit (docs/internals/cross-shard.md). First each participant shard
+/// prepares its leg, that is, it checks its part of the transaction and sets the funds aside as a <see cref="Hold"/>. Then the coordinator
+/// shard (<c>home</c>) decides the transaction in one entry, and the client gets its response. The participants commit their legs in the
+/// background. An attempt that cannot go on is aborted, and may be followed by a new one.
 /// </summary>
 /// <remarks>
-/// The object may be lost at any time: all durable state is in the chains, and any reader or keeper that finds its holds resolves them.
-/// Several objects may drive the same transaction at once.
+/// This class is the protocol's router: it drives the steps and stores nothing, so its process may crash at any time. All durable state is
+/// in the shards' chains, and any reader or <see cref="HoldExpiry"/> resolves the legs that are left behind. Several routers may drive the
+/// same transaction at once.
 /// </remarks>
 /// <param name="ledger">The shards.</param>
 /// <param name="command">The client's command: a <see cref="SubmitTransaction"/> or a <see cref="ReverseTransaction"/>.</param>
-/// <param name="home">The shard that decides.</param>
-/// <param name="before">The facts that were fetched before it began.</param>
-/// <param name="validity">The term in which its id was claimed.</param>
+/// <param name="home">The coordinator shard, which decides the transaction.</param>
+/// <param name="before">The accounts' assets and the transaction's earlier attempts, as fetched beforehand.</param>
+/// <param name="validity">Carries the id register's term in which the transaction's id was claimed.</param>
 internal sealed class CrossShardTransaction(
     CrossShardLedger ledger, Command command, TransactionId id, IShard home, TransferList transfers, PriorFacts before, Validity validity)
 {
     private readonly bool _isPending = command is SubmitTransaction { Pending: not null } or ReverseTransaction { Pending: not null };
 
-    // Computed amounts may be lower than the held ones.
+    // Set if the amounts are computed. The final amounts may then be lower than those that the participants have prepared.
     private readonly ValueList<Formula>? _formulas = (command as SubmitTransaction)?.Formulas;
     private readonly Amount? _total = (command as SubmitTransaction)?.Total;
     private readonly Contention _contention = ledger.NewContention();
@@ -28,20 +32,21 @@ internal sealed class CrossShardTransaction(
     private readonly SortedDictionary<int, EntryReference> _votes = [];
     private Asset[] _assets = [];
 
-    // The transfers that an attempt holds, if amounts are computed; null otherwise.
+    // If the amounts are computed, the transfers with the estimated amounts that the current attempt prepares. Otherwise null.
     private TransferList? _estimated;
     private int _attempt;
 
-    // Set when a participant may hold a leg: then the attempt must be decided, one way or the other.
+    // True if a participant may have prepared a leg. The attempt must then be either committed or aborted, and cannot just be dropped.
     private bool _mayBeHeld;
 
-    // Set once a preview has shown that the total passes if its empty last source, on another shard, may be closed or frozen.
+    // Only for a transaction that collects a total from several source accounts. If true, the last source, which is on another shard and
+    // pays nothing, may be closed or frozen. See TrySkipEmptySourceAsync.
     private bool _skipsEmptySource;
 
-    /// <summary>The shard that decides.</summary>
+    /// <summary>The coordinator shard, which decides the transaction.</summary>
     public IShard Home => home;
 
-    /// <summary>The term in which its id was claimed.</summary>
+    /// <summary>Carries the id register's term in which the transaction's id was claimed.</summary>
     public Validity Validity => validity;
 
     /// <summary>Runs the transaction. Failures are returned as results too.</summary>
@@ -49,7 +54,7 @@ internal sealed class CrossShardTransaction(
     {
         try
         {
-            // A repeat is answered by the home alone. Preparing it again would only write useless entries.
+            // The coordinator shard alone can answer an idempotent retry. Preparing the legs again would only write useless entries.
             if (before.IsKnown && await EarlierResultAsync() is { } known)
             {
                 return known;
@@ -72,12 +77,16 @@ internal sealed class CrossShardTransaction(
         }
         catch (Exception e) when (e is UnavailableException or StoreException or NoQuorumException)
         {
-            // Requests for a decision never throw, so the home was not asked.
+            // A request for the decision reports its failure as a result, and never throws. So no such request is outstanding, and the
+            // transaction was not executed.
             return ServiceAnswer.NotExecuted(e);
         }
     }
 
-    /// <summary>Finds the accounts' assets. They never change, so a mismatch is refused before any leg is held.</summary>
+    /// <summary>
+    /// Finds the accounts' assets, and returns a refusal if an account is missing or a transfer mixes assets. An account's asset never
+    /// changes, so this can be checked before any leg is prepared.
+    /// </summary>
     private async Task<Refusal?> FindAssetsAsync()
     {
         var found = new Dictionary<AccountId, Asset>();
@@ -85,7 +94,8 @@ internal sealed class CrossShardTransaction(
         {
             if (!before.Assets.TryGetValue(account, out var asset))
             {
-                // "No such account" is a read too, and counts only after leadership is confirmed.
+                // A deposed leader may not know the account. So "no such account" is reported only after the shard has confirmed its
+                // leadership.
                 var shard = ledger.Shards[ledger.Layout.ShardOf(account)];
                 await shard.ConfirmAsync(CancellationToken.None);
                 if ((await shard.AssetsAsync([account], CancellationToken.None))[0] is not { } opened)
@@ -107,7 +117,8 @@ internal sealed class CrossShardTransaction(
     }
 
     /// <summary>
-    /// Estimates the amounts to hold from the home's current balances. If the final amounts are higher, a new attempt begins.
+    /// For a transaction with computed amounts, estimates the amounts to prepare from the current balances on the coordinator shard. If the
+    /// final amounts turn out higher, a new attempt begins.
     /// </summary>
     private async Task EstimateAsync()
     {
@@ -143,8 +154,8 @@ internal sealed class CrossShardTransaction(
     }
 
     /// <summary>
-    /// Begins a new attempt if the estimate of a total has changed. With a stale one, the last account may have been refused an amount that
-    /// the others can pay.
+    /// Estimates again how a total is divided among its source accounts, and moves on to the next attempt number. Returns true if the
+    /// estimate has changed. With the stale estimate, the last source may have been refused an amount that the others can now pay.
     /// </summary>
     private async Task<bool> TryEstimateAgainAsync()
     {
@@ -154,7 +165,9 @@ internal sealed class CrossShardTransaction(
         return !stale.Equals(Estimated);
     }
 
-    /// <summary>Asks every participant to hold its leg. Returns null once all do, and otherwise the transaction's result.</summary>
+    /// <summary>
+    /// Asks every participant to prepare its leg. Returns null once all have done so, and otherwise the transaction's result.
+    /// </summary>
     private async Task<CommandResult?> PrepareAsync()
     {
         while (true)
@@ -169,7 +182,7 @@ internal sealed class CrossShardTransaction(
                 }
                 else if (results[i] is CommandResult.Previewed)
                 {
-                    // A previewed leg has no entry. Its abort is a preview too.
+                    // A preview writes no entry, so the vote is a placeholder. An abort of this attempt would be only a preview too.
                     _votes.Add(asked[i], default);
                     _mayBeHeld = true;
                 }
@@ -178,7 +191,7 @@ internal sealed class CrossShardTransaction(
             _mayBeHeld |= results.Any(r => r is CommandResult.Done or CommandResult.Failed { Why: OutcomeUnknownException });
             if (results.OfType<CommandResult.Failed>().FirstOrDefault() is { } failed)
             {
-                // The home was not asked to commit. Abort, so that any held legs are released.
+                // The coordinator shard has not been asked to decide. Abort, so that any prepared legs are released.
                 await AbortAsync();
                 return ServiceAnswer.NotExecuted(failed.Why);
             }
@@ -189,7 +202,7 @@ internal sealed class CrossShardTransaction(
                 return null;
             }
 
-            var (again, result) = await MeetAsync(ledger.Shards[asked[refused]], ((CommandResult.Refused)results[refused]).Why);
+            var (again, result) = await HandleRefusalAsync(ledger.Shards[asked[refused]], ((CommandResult.Refused)results[refused]).Why);
             if (!again)
             {
                 return result;
@@ -197,7 +210,7 @@ internal sealed class CrossShardTransaction(
         }
     }
 
-    /// <summary>Asks the home to decide. Null if the attempt was abandoned for a new one.</summary>
+    /// <summary>Asks the coordinator shard to decide. Returns null if this attempt was abandoned, and a new one must begin.</summary>
     private async Task<CommandResult?> DecideAsync()
     {
         while (true)
@@ -221,13 +234,13 @@ internal sealed class CrossShardTransaction(
                     await AbortAsync();
                     return result;
                 case CommandResult.Refused { Why.Code: RefusalCode.Undecided } refused:
-                    // Another coordinator aborted this attempt, and may be running the next. A retry here could execute a transaction whose
-                    // refusal that coordinator has already reported.
-                    ledger.InBackground(ResolveOwnAsync);
+                    // Another router aborted this attempt, and may be running the next one. A retry here could execute a transaction that
+                    // the other router has already reported as refused.
+                    ledger.InBackground(ResolveOwnLegsAsync);
                     return new CommandResult.Failed(new OutcomeUnknownException(
                         refused.Why.Detail + " Repeat it with the same id to learn the outcome."));
                 case CommandResult.Refused refused:
-                    var (again, answer) = await MeetAsync(home, refused.Why);
+                    var (again, answer) = await HandleRefusalAsync(home, refused.Why);
                     if (!again)
                     {
                         return answer;
@@ -240,12 +253,15 @@ internal sealed class CrossShardTransaction(
         }
     }
 
-    /// <summary>Handles a refusal: either retry, perhaps with a new attempt and no votes, or answer.</summary>
-    private async Task<(bool Again, CommandResult? Result)> MeetAsync(IShard shard, Refusal why)
+    /// <summary>
+    /// Handles a shard's refusal of a step. Returns either that the step should be tried again, or the transaction's result. Before a retry
+    /// it may abort the attempt, which clears the votes.
+    /// </summary>
+    private async Task<(bool Again, CommandResult? Result)> HandleRefusalAsync(IShard shard, Refusal why)
     {
         if (why.Code == RefusalCode.Undecided)
         {
-            return await MeetAnotherAttemptAsync(shard, why);
+            return await HandleOtherAttemptAsync(shard, why);
         }
 
         if (why.Code is RefusalCode.EstimateTooLow or RefusalCode.Unsettled && _contention.IsOver)
@@ -264,13 +280,14 @@ internal sealed class CrossShardTransaction(
         var found = await _contention.FindBlockersAsync(shard, why, CancellationToken.None);
         if (found is null && why.Code == RefusalCode.Unsettled)
         {
-            // Only reservations are left. The next request for a decision lists them as known.
+            // Only legs of pending transactions are left on the account. The next request for a decision lists them, so that the
+            // coordinator shard no longer waits for them.
             return (true, null);
         }
 
         if (found is not { } blockers)
         {
-            return await MeetWithoutBlockersAsync(shard, why);
+            return await HandleUncontendedRefusalAsync(shard, why);
         }
 
         if (_contention.IsOver)
@@ -284,9 +301,10 @@ internal sealed class CrossShardTransaction(
             return (true, null);
         }
 
-        if (blockers.All(IsOutranked))
+        if (blockers.All(HasPriorityOver))
         {
-            // Lower-ranked transactions release their holds before they wait, so this cannot deadlock.
+            // This transaction has priority over all that block it, so it waits and keeps its prepared legs. That cannot deadlock, because
+            // a transaction with lower priority releases its legs before it waits.
             await _contention.PauseAsync(CancellationToken.None);
             return (true, null);
         }
@@ -301,8 +319,11 @@ internal sealed class CrossShardTransaction(
         return (true, null);
     }
 
-    /// <summary>Ends the attempt after a refusal that no other transaction has caused. Only a total may try again.</summary>
-    private async Task<(bool Again, CommandResult? Result)> MeetWithoutBlockersAsync(IShard shard, Refusal why)
+    /// <summary>
+    /// Aborts the attempt after a refusal that was not caused by another transaction's prepared legs. The refusal is final, except for a
+    /// transaction that collects a total from several source accounts, which may get another attempt.
+    /// </summary>
+    private async Task<(bool Again, CommandResult? Result)> HandleUncontendedRefusalAsync(IShard shard, Refusal why)
     {
         await AbortAsync();
         var isOfStatus = why.Code is RefusalCode.AccountClosed or RefusalCode.AccountFrozen;
@@ -324,8 +345,9 @@ internal sealed class CrossShardTransaction(
         shard != home && Estimated[^1].Amount.IsZero && ledger.Layout.ShardOf(Estimated[^1].Debit) == shard.Key.Number;
 
     /// <summary>
-    /// Lets the next attempt skip the last source, unless the transaction would be refused anyway. Such a leg raises the store's format
-    /// before the home decides, so the whole transaction is previewed first.
+    /// Handles a total whose last source account pays nothing, but is closed or frozen: the next attempt may skip that account. Preparing
+    /// such a leg raises the store format before the coordinator shard decides. So the whole transaction is previewed first, and is retried
+    /// only if the preview succeeds.
     /// </summary>
     private async Task<(bool Again, CommandResult? Result)> TrySkipEmptySourceAsync()
     {
@@ -345,9 +367,10 @@ internal sealed class CrossShardTransaction(
     }
 
     /// <summary>
-    /// Handles a participant that holds another attempt at this transaction, from an earlier try or from another coordinator.
+    /// Handles a shard that already has a prepared leg of another attempt at this transaction, left by an earlier try or by another router.
+    /// Retries if that leg can be resolved, and otherwise reports an unknown outcome.
     /// </summary>
-    private async Task<(bool Again, CommandResult? Result)> MeetAnotherAttemptAsync(IShard shard, Refusal why)
+    private async Task<(bool Again, CommandResult? Result)> HandleOtherAttemptAsync(IShard shard, Refusal why)
     {
         var hold = await shard.FindHoldAsync(id, CancellationToken.None);
         var open = hold is null
@@ -363,12 +386,13 @@ internal sealed class CrossShardTransaction(
             why.Detail + " Repeat it with the same id to learn the outcome.")));
     }
 
-    // The transaction with more attempts wins, so that none starves. Ties go to the smaller id.
-    private bool IsOutranked(Hold other) => _attempt != other.Attempt
+    // True if this transaction has priority over the one that owns the other leg. The transaction with more attempts wins, so that none
+    // starves. Ties go to the smaller id.
+    private bool HasPriorityOver(Hold other) => _attempt != other.Attempt
         ? _attempt > other.Attempt
         : string.CompareOrdinal(id.Value, other.Id.Value) < 0;
 
-    /// <summary>Aborts the attempt at the home, and releases its holds.</summary>
+    /// <summary>Aborts the attempt on the coordinator shard, and releases its prepared legs in the background.</summary>
     private async Task AbortAsync()
     {
         if (!_mayBeHeld)
@@ -385,7 +409,7 @@ internal sealed class CrossShardTransaction(
         }
         else
         {
-            ledger.InBackground(ResolveOwnAsync);
+            ledger.InBackground(ResolveOwnLegsAsync);
         }
 
         _votes.Clear();
@@ -393,29 +417,33 @@ internal sealed class CrossShardTransaction(
     }
 
     /// <summary>
-    /// Asks the home once more before refusing. Another coordinator may have executed the transaction, and its effects may be the cause of
-    /// the refusal.
+    /// Returns the refusal, unless the coordinator shard has an earlier result for this transaction. Another router may have executed the
+    /// transaction meanwhile, and its effects may be the very cause of the refusal.
     /// </summary>
     private async Task<CommandResult> RefuseAsync(Refusal why) => await EarlierResultAsync() ?? new CommandResult.Refused(why);
 
-    /// <summary>The home's answer about the transaction; null if it was not decided.</summary>
+    /// <summary>Asks the coordinator shard for the transaction's earlier result; null if the transaction has not been decided.</summary>
     private async Task<CommandResult?> EarlierResultAsync()
     {
-        // Without votes the home decides nothing, and only reports an earlier decision.
+        // A request without votes cannot decide anything, so the coordinator shard only reports an earlier decision.
         var question = new DecideTransaction(
             command, new Agreement(int.MaxValue, new ValueList<Asset>([]), new ValueList<LegVote>([])));
         var result = await SubmitAsync(home, question);
         return result is CommandResult.Refused { Why.Code: RefusalCode.Undecided } ? null : result;
     }
 
-    /// <summary>Tells the participants. One that misses the message asks the home later.</summary>
+    /// <summary>
+    /// Sends the decision to the participants, so that they commit their legs. A participant that misses it later asks the coordinator
+    /// shard. The legs of a pending transaction stay prepared.
+    /// </summary>
     private async Task FollowAsync(CommandResult.Done decided)
     {
         if (decided.IsRepeat || _formulas is not null || (command as SubmitTransaction)?.Pending?.PostAt <= decided.Place.Timestamp)
         {
-            // Another coordinator decided, perhaps with other votes, computed amounts may be below the held ones, or the reservation was
-            // due at once. So the home is asked about our holds.
-            await ResolveOwnAsync();
+            // The commits cannot be built here in three cases: another router got the decision, perhaps with other legs; the computed
+            // amounts may be below the prepared ones; or the pending transaction was due for posting at once. So ask the coordinator shard
+            // for the outcome of each leg.
+            await ResolveOwnLegsAsync();
         }
         else if (!_isPending)
         {
@@ -436,7 +464,7 @@ internal sealed class CrossShardTransaction(
         _ => null,
     };
 
-    private async Task ResolveOwnAsync()
+    private async Task ResolveOwnLegsAsync()
     {
         foreach (var shard in _participants.Select(p => ledger.Shards[p]))
         {

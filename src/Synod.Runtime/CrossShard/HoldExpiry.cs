@@ -3,18 +3,21 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Resolves a shard's holds periodically, so that none lasts for ever. A transaction's coordinator may be lost, and no reader may ever ask
-/// about its hold.
+/// Periodically asks the coordinator shards about a shard's prepared legs (<see cref="Hold"/>s), and commits or releases them. A leg that
+/// stays undecided for too long has its attempt aborted. Without this, a leg could block funds forever: its router may have crashed, and no
+/// reader may ever come across it.
 /// </summary>
-/// <param name="ledger">The shards of its ledger, including the homes.</param>
+/// <param name="ledger">All shards of the ledger, including the legs' coordinator shards.</param>
 /// <param name="options">How often it checks.</param>
 /// <param name="log">Logs unexpected errors.</param>
 internal sealed partial class HoldExpiry(IShard shard, CrossShardLedger ledger, ShardOptions options, TimeProvider time, ILogger log)
 {
-    // A reservation may last for years. The older it is, the less often its home is asked.
-    private const int MaxWait = 16;
+    // The longest interval, in rounds, between two checks of one leg. A pending transaction may last for years, so the interval for its leg
+    // doubles after each check, up to this limit.
+    private const int MaxRoundsBetweenChecks = 16;
 
-    // By position. A hold's age is measured locally, since its block's time may come from another clock that is ahead.
+    // The prepared legs, keyed by their entries' positions. A leg's age is measured with the local clock, since its block's time may come
+    // from another clock that is ahead.
     private Dictionary<ulong, Watch> _watched = [];
     private string? _failure;
 
@@ -28,7 +31,7 @@ internal sealed partial class HoldExpiry(IShard shard, CrossShardLedger ledger, 
             // Without the token: a cancelled delay would continue on the thread pool, not on the caller's scheduler.
             await Task.Delay(options.HoldCheckPeriod, time, CancellationToken.None);
             _failure = null;
-            await TryAsync(() => LookAsync(cancellationToken), cancellationToken);
+            await TryAsync(() => CheckHoldsAsync(cancellationToken), cancellationToken);
             _failure ??= _watched.Values.Select(watch => watch.Trouble).FirstOrDefault(trouble => trouble is not null);
             (shard as Shard)?.NoteRound(BackgroundWork.Holds, _failure);
         }
@@ -43,26 +46,26 @@ internal sealed partial class HoldExpiry(IShard shard, CrossShardLedger ledger, 
         catch (Exception e) when (
             cancellationToken.IsCancellationRequested || e is UnavailableException or StoreException or NoQuorumException)
         {
-            // The next round retries, unless the keeper is stopping.
+            // The next round retries, unless this loop is stopping.
         }
         catch (Exception e)
         {
-            // This loop has no caller that could restart it, and without it holds could last for ever. So it survives every exception.
+            // Nothing would restart this loop, and without it prepared legs could last forever. So it survives every exception.
             LogCheckFailed(log, e, shard.Key);
             _failure = $"The prepared cross-shard legs of {shard.Key} cannot be resolved. {e.Message}";
         }
     }
 
-    private async Task LookAsync(CancellationToken cancellationToken)
+    private async Task CheckHoldsAsync(CancellationToken cancellationToken)
     {
         var holds = await shard.HoldsAsync(cancellationToken);
         _watched = holds.ToDictionary(
             h => h.Position, h => _watched.TryGetValue(h.Position, out var watch) ? watch : new Watch(time.GetTimestamp()));
 
-        // Holds that are new since the last round are probably still being decided.
+        // Legs that are new since the last round are not due yet, since they are probably still being decided.
         var due = holds.Where(h => _watched[h.Position].IsDue()).ToArray();
 
-        // Each home separately, so that one that does not answer does not delay the others.
+        // Each coordinator shard is asked separately, so that the failure of one does not keep the others from being asked.
         foreach (var home in due.GroupBy(h => h.Home))
         {
             await TryAsync(
@@ -107,15 +110,15 @@ internal sealed partial class HoldExpiry(IShard shard, CrossShardLedger ledger, 
 
         public long Since => since;
 
-        /// <summary>Describes the refusal of the hold's commit; null if there was none.</summary>
+        /// <summary>A health warning if the shard has refused to commit this leg; otherwise null.</summary>
         public string? Trouble { get; set; }
 
-        /// <summary>Counts a round; true if the home should be asked in it.</summary>
+        /// <summary>Counts down one round, and returns true if the leg's coordinator shard should be asked in this round.</summary>
         public bool IsDue() => --_left <= 0;
 
         public void WaitLonger()
         {
-            _wait = Math.Min(2 * _wait, MaxWait);
+            _wait = Math.Min(2 * _wait, MaxRoundsBetweenChecks);
             _left = _wait;
         }
     }

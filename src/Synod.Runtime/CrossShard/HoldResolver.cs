@@ -3,20 +3,22 @@ using System.Collections.ObjectModel;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Asks homes about held legs, and has the participants commit or release them. Every reader that finds a hold may do it, at any time and
-/// repeatedly: a hold is identified by the entry that made it, and the home's decision about it never changes.
+/// Resolves prepared legs (<see cref="Hold"/>s): it asks each leg's coordinator shard (its home) for the decision, and has the participant
+/// commit or release the leg accordingly. Any reader that finds a leg may do this, at any time and repeatedly. That is safe because a leg
+/// is identified by the entry that created it, and the decision about it never changes.
 /// </summary>
 /// <param name="shards">The ledger's shards, in the order of their numbers.</param>
-/// <param name="timeout">How long a leg may be held without a decision before its attempt is aborted.</param>
+/// <param name="timeout">How long a leg may stay prepared without a decision before its attempt is aborted.</param>
 internal sealed class HoldResolver(IReadOnlyList<IShard> shards, TimeSpan timeout)
 {
     /// <summary>
-    /// The most holds that are settled at a time, so that other callers get their turn. A home may end thousands at once.
+    /// The most legs to resolve in one call, so that other callers of the shard are not held up. A coordinator shard may decide thousands
+    /// at once.
     /// </summary>
     public const int HoldsAtOnce = 1_000;
 
-    /// <summary>Settles a participant's hold of a transaction, if it has one and that is decided.</summary>
-    /// <exception cref="UnavailableException">The home or the participant does not answer.</exception>
+    /// <summary>Commits or releases a participant's prepared leg of a transaction, if there is such a leg and it is decided.</summary>
+    /// <exception cref="UnavailableException">The coordinator shard or the participant does not respond.</exception>
     public async Task ResolveAsync(IShard participant, TransactionId id)
     {
         if (await participant.FindHoldAsync(id, CancellationToken.None) is { } hold)
@@ -25,9 +27,9 @@ internal sealed class HoldResolver(IReadOnlyList<IShard> shards, TimeSpan timeou
         }
     }
 
-    /// <summary>Settles those of a participant's holds that are decided.</summary>
-    /// <returns>The holds that remain.</returns>
-    /// <exception cref="UnavailableException">A home or the participant does not answer.</exception>
+    /// <summary>Commits or releases those of a participant's prepared legs that are decided, and aborts overdue ones.</summary>
+    /// <returns>How many legs were resolved, and which ones remain.</returns>
+    /// <exception cref="UnavailableException">A coordinator shard or the participant does not respond.</exception>
     public async Task<OpenHolds> ResolveAsync(IShard participant, IReadOnlyList<Hold> holds, CancellationToken cancellationToken)
     {
         if (holds.Count == 0)
@@ -35,12 +37,14 @@ internal sealed class HoldResolver(IReadOnlyList<IShard> shards, TimeSpan timeou
             return new OpenHolds(0, [], [], ReadOnlyDictionary<ulong, Refusal>.Empty);
         }
 
-        // Uses the participant's clock, which dated the holds.
+        // Measure the legs' age with the participant's clock, since their timestamps come from that clock.
         var now = (await participant.HeadAsync(cancellationToken)).Now.ToDateTimeOffset();
         return await ResolveAsync(participant, holds, h => now - h.Since.ToDateTimeOffset() > timeout, cancellationToken);
     }
 
-    /// <summary>Settles decided holds, with the caller's own test of which holds are overdue.</summary>
+    /// <summary>
+    /// Commits or releases the decided legs, and aborts the undecided ones for which <paramref name="isOverdue"/> is true.
+    /// </summary>
     public async Task<OpenHolds> ResolveAsync(
         IShard participant, IReadOnlyList<Hold> holds, Func<Hold, bool> isOverdue, CancellationToken cancellationToken)
     {
@@ -61,7 +65,8 @@ internal sealed class HoldResolver(IReadOnlyList<IShard> shards, TimeSpan timeou
             undecided.AddRange(Of(asked, HoldOutcome.Undecided));
             reserved.AddRange(Of(asked, HoldOutcome.Reserved));
 
-            // The home reports the parts of a reservation one at a time, so it is asked again until the last part, or a refused one.
+            // For a pending transaction that is posted in parts, the coordinator shard reports one part at a time. So ask again, until the
+            // last part is reached or the participant refuses a part.
             holds =
             [
                 .. from a in asked
@@ -76,7 +81,7 @@ internal sealed class HoldResolver(IReadOnlyList<IShard> shards, TimeSpan timeou
             asked.Where(a => a.Second.Outcome == outcome).Select(a => a.First);
     }
 
-    /// <returns>The holds whose commits the participant refuses.</returns>
+    /// <returns>The positions of the legs that the participant refuses to commit, with the reasons.</returns>
     private static async Task<List<(ulong Position, Refusal Why)>> SubmitAsync(
         IShard participant, Command[] commands, CancellationToken cancellationToken)
     {
@@ -105,7 +110,8 @@ internal sealed class HoldResolver(IReadOnlyList<IShard> shards, TimeSpan timeou
         return refusals;
     }
 
-    // The late repeat of a recorded part is refused for its date too, if the books were settled in between.
+    // True if the participant's leg still awaits this commit. A refusal alone does not show that: a late duplicate of an already recorded
+    // commit is also refused for its date, if the books were closed in between.
     private static async Task<bool> IsUnrecordedAsync(IShard participant, CommitHold commit, CancellationToken cancellationToken)
     {
         await participant.ConfirmAsync(cancellationToken);
@@ -122,7 +128,8 @@ internal sealed class HoldResolver(IReadOnlyList<IShard> shards, TimeSpan timeou
             return decisions;
         }
 
-        // Their coordinator may be lost. One that is still alive learns of the abort from its next request.
+        // Abort the overdue attempts, since their router may have crashed. A router that is still alive learns of the abort from its next
+        // request.
         await home.SubmitAsync([.. overdue.Select(h => new AbortTransaction(h.Id, h.Attempt))], cancellationToken);
         return await home.DecisionsAsync(participant, holds, cancellationToken);
     }
@@ -139,10 +146,12 @@ internal sealed class HoldResolver(IReadOnlyList<IShard> shards, TimeSpan timeou
     };
 }
 
-/// <summary>The result of settling holds.</summary>
-/// <param name="Settled">How many were decided, and are now recorded.</param>
-/// <param name="Undecided">The holds that their homes have not decided.</param>
-/// <param name="Reserved">The holds of pending transactions.</param>
-/// <param name="Refused">Why the participant does not commit some decided holds, by their positions. A sound ledger has none.</param>
+/// <summary>The result of resolving prepared legs with <see cref="HoldResolver"/>.</summary>
+/// <param name="Settled">How many legs were decided, and have now been committed or released.</param>
+/// <param name="Undecided">The legs that their coordinator shards have not decided yet.</param>
+/// <param name="Reserved">The legs that stay prepared because they belong to open pending transactions.</param>
+/// <param name="Refused">
+/// The decided legs that the participant refuses to commit: the reason for each, by the leg's position. Empty in a healthy ledger.
+/// </param>
 internal sealed record OpenHolds(
     int Settled, IReadOnlyList<Hold> Undecided, IReadOnlyList<Hold> Reserved, IReadOnlyDictionary<ulong, Refusal> Refused);

@@ -1,42 +1,52 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// The register of a ledger of several shards, in this process (<see cref="IdRegister"/>) or behind the network. It knows which
-/// transaction id is on its way to which home, so that no id reaches two (docs/internals/cross-shard.md, "Unique ids").
+/// Keeps transaction ids unique across the shards of a ledger, although each shard knows only its own ids. Before a new id is sent to its
+/// coordinator shard (its home), it is claimed here for that shard, so it cannot reach two shards at once (docs/internals/cross-shard.md,
+/// "Unique ids"). The implementation is an <see cref="IdRegister"/>, or a proxy to one in another process.
 /// </summary>
 public interface IIdRegister
 {
-    /// <summary>Claims each id for its home, unless it is claimed for another one.</summary>
-    /// <exception cref="UnavailableException">No term can begin now, since a shard does not answer.</exception>
+    /// <summary>Claims each transaction id for its coordinator shard, unless the id is already claimed for another shard.</summary>
+    /// <exception cref="UnavailableException">
+    /// The register must first write a new term to every shard, and a shard does not respond.
+    /// </exception>
     ValueTask<IdClaim> ClaimAsync(IdsAndHomes ids, CancellationToken cancellationToken);
 
-    /// <summary>Ends a claim. A release may be repeated or lost: then the claim lasts until its term ends.</summary>
+    /// <summary>
+    /// Releases a claim. Repeating a release is harmless. If a release is lost, the claim lasts until the register's term ends.
+    /// </summary>
     /// <exception cref="UnavailableException">The register was not reached.</exception>
     ValueTask ReleaseAsync(IdRelease release);
 }
 
-/// <summary>New ids and their homes, a row each.</summary>
+/// <summary>The new transaction ids to claim, and the coordinator shard (home) of each, as two parallel arrays.</summary>
 /// <param name="Hashes">The <see cref="HashOf">hash</see> of each id.</param>
-/// <param name="Homes">The number of each id's home.</param>
+/// <param name="Homes">The number of each id's coordinator shard.</param>
 public sealed record IdsAndHomes(ReadOnlyMemory<ulong> Hashes, ReadOnlyMemory<byte> Homes)
 {
     /// <summary>
-    /// 64 bits that stand for an id in every process. Two ids with one hash only wait for each other, if they are on their way to different
-    /// homes at the same time.
+    /// Returns a 64-bit hash of an id, which is the same in every process. A collision is harmless: if both ids are in flight to different
+    /// shards at the same time, one merely has to wait for the other.
     /// </summary>
     internal static ulong HashOf(TransactionId id) => Fnv.Of(id.AsSpan());
 }
 
-/// <summary>The register's answer to a claim.</summary>
-/// <param name="Term">The register's term, with which the commands go to their homes.</param>
+/// <summary>A claim on transaction ids, as the <see cref="IIdRegister"/> granted it.</summary>
+/// <param name="Term">
+/// The register's fencing number. The commands carry it, and a shard refuses them if it has recorded a newer term.
+/// </param>
 /// <param name="Number">The claim's number in this term.</param>
-/// <param name="Heights">For each shard, a block up to which it has all ids that are not claimed any more.</param>
-/// <param name="Denied">The rows whose ids are claimed for other homes.</param>
+/// <param name="Heights">
+/// For each shard, the height that a lookup of the ids must cover. Every id that the shard has accepted, and that is no longer claimed, is
+/// in a block up to this height.
+/// </param>
+/// <param name="Denied">The indexes of the requested ids that are already claimed for other shards.</param>
 public sealed record IdClaim(long Term, long Number, IReadOnlyList<ulong> Heights, IReadOnlyList<int> Denied);
 
-/// <summary>The end of a claim.</summary>
+/// <summary>A request to release an <see cref="IdClaim"/>, with the outcome of its commands.</summary>
 /// <param name="Term">The claim's term.</param>
-/// <param name="Heights">For each shard, the newest block that has one of its ids; 0 for none.</param>
-/// <param name="Unknown">The rows whose commands may still take effect. Their ids stay claimed.</param>
-/// <param name="IsTermOver">True if a home has a newer term.</param>
+/// <param name="Heights">For each shard, the height of the newest block that contains one of the claimed ids; 0 if there is none.</param>
+/// <param name="Unknown">The indexes of the claimed ids whose commands may still take effect. Those ids stay claimed.</param>
+/// <param name="IsTermOver">True if a shard refused a command because it has a newer term. The register must then begin a new term.</param>
 public sealed record IdRelease(long Term, long Number, IReadOnlyList<ulong> Heights, IReadOnlyList<int> Unknown, bool IsTermOver);

@@ -1,18 +1,19 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// The register of ids in the process that leads shard 0 (docs/internals/cross-shard.md, "Unique ids"). Its claims are only in memory. So
-/// it begins a term before its first claim: it writes a higher number into every shard's chain, and from then on the homes refuse commands
-/// that were claimed in an older one.
+/// Prevents two shards of a ledger from accepting the same transaction id, by tracking the ids that are in flight to each shard
+/// (docs/internals/cross-shard.md, "Unique ids"). It runs in the process that leads shard 0. Its claims are only in memory, so a new
+/// register must fence off the claims of earlier ones. Before its first claim it therefore begins a <em>term</em>: it writes a higher
+/// number into every shard's chain, and from then on the shards refuse ids that were claimed in an older term.
 /// </summary>
-/// <remarks>A second register of the same ledger ends the terms of the first and the reverse. That slows both and harms neither.</remarks>
+/// <remarks>If two registers of one ledger run at once, each keeps ending the other's term. That slows both, but is safe.</remarks>
 /// <param name="shards">The ledger's shards, in the order of their numbers.</param>
 /// <param name="options">The timeouts.</param>
 public sealed class IdRegister(IReadOnlyList<IShard> shards, ShardOptions options, TimeProvider time) : IIdRegister
 {
     private readonly object _lock = new();
 
-    // Both guarded by _lock. There are no claims before the first term, and between two.
+    // Both guarded by _lock. _claims is null before the first term, and while a new term has yet to begin.
     private TermClaims? _claims;
     private Task _beginning = Task.CompletedTask;
 
@@ -24,7 +25,8 @@ public sealed class IdRegister(IReadOnlyList<IShard> shards, ShardOptions option
             Task beginning;
             lock (_lock)
             {
-                // Only a new term ends a claim whose process was lost, or whose outcome is unknown.
+                // A claim this old is probably never released: its process has crashed, or its outcome is unknown. Only a new term can end
+                // such a claim safely, so begin one.
                 if (_claims?.OldestSince is { } since && time.GetElapsedTime(since) > options.ClaimTimeout)
                 {
                     _claims = null;
@@ -35,7 +37,12 @@ public sealed class IdRegister(IReadOnlyList<IShard> shards, ShardOptions option
                     return _claims.Claim(ids, time.GetTimestamp());
                 }
 
-                beginning = _beginning = _beginning.IsCompleted ? BeginTermAsync() : _beginning;
+                if (_beginning.IsCompleted)
+                {
+                    _beginning = BeginTermAsync();
+                }
+
+                beginning = _beginning;
             }
 
             await beginning.WaitAsync(cancellationToken);
@@ -61,8 +68,8 @@ public sealed class IdRegister(IReadOnlyList<IShard> shards, ShardOptions option
     }
 
     /// <summary>
-    /// The pause of a process that has lost to a newer term so many times in a row. It grows, so that the winner gets its commands through
-    /// before it loses in turn.
+    /// Returns the backoff for a process that has been fenced by a newer term <paramref name="losses"/> times in a row. It grows
+    /// exponentially, so that the competing process can finish its commands before it is fenced in turn.
     /// </summary>
     internal static TimeSpan PauseAfter(int losses, ShardOptions options) => losses <= 1
         ? TimeSpan.Zero
@@ -71,7 +78,8 @@ public sealed class IdRegister(IReadOnlyList<IShard> shards, ShardOptions option
 
     private async Task BeginTermAsync()
     {
-        // Yields, since the caller holds the lock. The author is then cleared: the caller is not the author of the term's entries.
+        // Yield, since the caller holds the lock. Then clear the author, so that the term's entries are not attributed to the client whose
+        // request happened to start the term.
         await Task.Yield();
         Authorship.Current = AuthorId.None;
         var start = time.GetTimestamp();
@@ -118,11 +126,14 @@ public sealed class IdRegister(IReadOnlyList<IShard> shards, ShardOptions option
         return (await shard.SettingsAsync(CancellationToken.None)).FirstOrDefault(setting => setting.Name == TermSetting.Name);
     }
 
-    /// <summary>The height of the block that has the term in a new entry; null if the shard's term has changed since it was read.</summary>
+    /// <summary>
+    /// Writes a term to a shard, and returns the height of the block with the new entry. Returns null if the shard's term has changed since
+    /// it was read.
+    /// </summary>
     private static async Task<ulong?> TryWriteAsync(IShard shard, Setting? read, long term) =>
         (await shard.SubmitAsync([TermSetting.Change(read, term)], CancellationToken.None))[0] switch
         {
-            // A repeat may be the entry of another register with the same number.
+            // Only a new entry counts. An idempotent retry may have matched the entry of another register that chose the same term.
             CommandResult.Done { IsRepeat: false } done => done.Place.Height,
             CommandResult.Failed { Why: UnavailableException why } => throw new UnavailableException(why.Reason, why.Message, why),
             CommandResult.Failed { Why: var unknown } => throw new UnavailableException(

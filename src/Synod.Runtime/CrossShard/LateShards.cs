@@ -4,14 +4,14 @@ namespace Synod.Runtime;
 /// <param name="count">How many shards the ledger has.</param>
 internal sealed class LateShards(int count, TimeProvider time)
 {
-    /// <summary>A shard is late from a call that takes longer than this, until one takes less.</summary>
+    /// <summary>A shard counts as late once a call to it takes longer than this, and until a later call is faster.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(50);
 
     // Needs no lock: a stale value only changes how long one step waits.
     private readonly bool[] _isLate = new bool[count];
 
     /// <summary>Waits until each shard has answered or is late.</summary>
-    /// <param name="calls">For each shard, a call that has just begun, or a completed task.</param>
+    /// <param name="calls">Indexed by shard number: a call that has just begun, or a completed task if the shard was not called.</param>
     public Task WaitAsync(Task[] calls) => Task.WhenAll(calls.Select((call, shard) =>
     {
         var watching = call.IsCompleted ? call : WatchAsync(shard, call);

@@ -1,12 +1,12 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Admits the readers that pause a ledger's shards one at a time, in the order of their arrival. So this process pauses a shard for at most
-/// a fifth of the time.
+/// Limits how much readers can slow down writes. A read of consistent sums may briefly pause a ledger's shards. This class admits such
+/// reads one at a time, in order of arrival, and spaces them so that this process pauses a shard for at most a fifth of the time.
 /// </summary>
 internal sealed class PauseBudget(TimeProvider time)
 {
-    // The least time from the start of a pause to the start of the next, in lengths of the first.
+    // The next pause starts no earlier than this many times the previous pause's length after the start of that previous pause.
     private const int Spacing = 5;
 
     private readonly Lock _lock = new();
@@ -17,12 +17,14 @@ internal sealed class PauseBudget(TimeProvider time)
     // Used only by the reader whose turn it is.
     private (long Start, TimeSpan Length) _last = (time.GetTimestamp(), TimeSpan.Zero);
 
-    /// <summary>Runs an attempt in its turn.</summary>
-    /// <param name="attempt">Begins pauses. If it does not throw, it has ended them.</param>
-    /// <param name="length">After this time the pauses end by themselves.</param>
-    /// <param name="patience">How long to wait for the turn.</param>
+    /// <summary>
+    /// Waits for the earlier readers and for the required gap after the last pause, and then runs a read that pauses the shards.
+    /// </summary>
+    /// <param name="attempt">The read. It pauses the shards, and has resumed them when it returns without an exception.</param>
+    /// <param name="length">The time after which paused shards resume on their own.</param>
+    /// <param name="patience">How long to wait for the earlier readers.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <exception cref="UnavailableException">The turn has not come in time.</exception>
+    /// <exception cref="UnavailableException">The earlier readers did not finish in time.</exception>
     public async Task<T> RunAsync<T>(Func<Task<T>> attempt, TimeSpan length, TimeSpan patience, CancellationToken cancellationToken)
     {
         // Synchronous continuations: otherwise WhenAll would leave the caller's scheduler.
@@ -50,7 +52,8 @@ internal sealed class PauseBudget(TimeProvider time)
         }
         catch (TimeoutException)
         {
-            // An attempt that outlasts its pauses continues outside its turn.
+            // If the read has started, its pauses have expired by now, so it continues while the next reader is admitted. If it has not
+            // started, the wait timed out, which is reported below.
         }
         finally
         {

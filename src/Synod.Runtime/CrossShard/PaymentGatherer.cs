@@ -1,9 +1,14 @@
 namespace Synod.Runtime;
 
-/// <summary>Forms groups of the single payments of one ledger (docs/internals/cross-shard.md, "Gathered payments").</summary>
+/// <summary>
+/// Combines concurrent single payments to a ledger with several shards into groups, which run as batches and so share their messages to the
+/// shards (docs/internals/cross-shard.md, "Gathered payments"). While few payments are in progress, each runs alone.
+/// </summary>
 /// <param name="shards">The ledger's shards, in the order of their numbers.</param>
 /// <param name="runAlone">Executes a payment that is in no group.</param>
-/// <param name="runGroup">Starts a group, and completes when the next one should start. Its exception goes to all callers.</param>
+/// <param name="runGroup">
+/// Starts a group, and completes when the next group should start. If it throws, every caller in the group gets the exception.
+/// </param>
 /// <param name="maxAlone">See <see cref="ShardOptions.MaxLonePayments"/>.</param>
 internal sealed class PaymentGatherer(
     IReadOnlyList<IShard> shards, Func<IReadOnlyList<Command>, CancellationToken, ValueTask<IReadOnlyList<CommandResult>>> runAlone,
@@ -18,10 +23,13 @@ internal sealed class PaymentGatherer(
 
     private readonly Lock _lock = new();
 
-    // Guarded by _lock, with their content. Only authors with a payment in progress have a lane.
+    // The dictionary and its lanes are guarded by _lock. Only authors with a payment in progress have a lane.
     private readonly Dictionary<AuthorId, Lane> _lanes = [];
 
-    /// <summary>Executes commands: in a group if they are one small posting, and enough others are in progress.</summary>
+    /// <summary>
+    /// Executes commands. They join a group if they are a single small transaction that posts immediately, and enough other payments of the
+    /// same author are in progress.
+    /// </summary>
     /// <remarks>A group belongs to no trace, so a payment whose trace is recorded runs alone.</remarks>
     public ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(IReadOnlyList<Command> commands, CancellationToken cancellationToken) =>
         ShardTracing.Caller is not { Recorded: true } && AsSmallPosting(commands) is { } posting
@@ -66,7 +74,8 @@ internal sealed class PaymentGatherer(
         }
     }
 
-    // A single payment's result has its transaction. In a group, a home leaves it out for a repeat, and one of version 1.7 always does.
+    // Reads the transaction for a result that lacks it, since the caller of a single payment expects it there. In a group, the coordinator
+    // shard omits the transaction for an idempotent retry, and a shard of version 1.7 always omits it.
     private async Task<TransactionView?> TryReadAsync(TransactionId id, CommandResult.Done done, CancellationToken cancellationToken)
     {
         try
@@ -90,7 +99,8 @@ internal sealed class PaymentGatherer(
                 _lanes.Add(author, lane = new Lane(author));
             }
 
-            // The count dips whenever a group is answered, so gathering ends at a lower one than it begins.
+            // Hysteresis: the count of payments in progress dips whenever a group is answered, so grouping stops at half the count at which
+            // it starts.
             var limit = lane.IsRunning ? maxAlone / 2 : maxAlone;
             if (++lane.InProgress <= limit || lane.Waiting.Exists(other => other.Id == payment.Id))
             {
@@ -100,7 +110,7 @@ internal sealed class PaymentGatherer(
             lane.Waiting.Add(payment);
             if (!lane.IsRunning || lane.Waiting.Count == MaxPayments)
             {
-                // A group has no caller's trace or request context. Both methods yield first, so nothing runs under the lock.
+                // A group must not inherit one caller's trace or request context. Both methods yield first, so nothing runs under the lock.
                 using var flow = ExecutionContext.SuppressFlow();
                 _ = lane.IsRunning ? RunFullAsync(author, lane.Take()) : RunInTurnAsync(lane);
                 lane.IsRunning = true;
@@ -164,7 +174,9 @@ internal sealed class PaymentGatherer(
         }
     }
 
-    /// <summary>The payments of one author. A shard records one author for all commands of a call.</summary>
+    /// <summary>
+    /// The payments in progress of one author. A group never mixes authors, because a shard records one author for all commands of a call.
+    /// </summary>
     private sealed class Lane(AuthorId author)
     {
         public AuthorId Author => author;
@@ -184,7 +196,7 @@ internal sealed class PaymentGatherer(
     }
 }
 
-/// <summary>A single payment, and its caller's result.</summary>
+/// <summary>A payment that waits to run in a group, and the result that its caller awaits.</summary>
 /// <param name="posting">A batch of this one payment.</param>
 internal sealed class WaitingPayment(TransactionBatch posting)
 {
@@ -192,6 +204,8 @@ internal sealed class WaitingPayment(TransactionBatch posting)
 
     public TransactionId Id => posting.IdOf(0);
 
-    /// <summary>Gets null if the payment had no effect, and must run again alone.</summary>
+    /// <summary>
+    /// Completes with the payment's result, or with null if the payment had no effect and must run again outside the group.
+    /// </summary>
     public TaskCompletionSource<CommandResult?> Result { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 }

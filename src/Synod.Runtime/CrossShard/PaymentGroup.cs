@@ -1,22 +1,28 @@
 namespace Synod.Runtime;
 
-/// <summary>The callers of gathered payments whose ids are claimed. Each is answered as soon as its own payment has ended.</summary>
+/// <summary>
+/// A running group of payments from different callers (see <see cref="PaymentGatherer"/>), whose ids are already claimed. Each caller gets
+/// its response as soon as its own payment has ended.
+/// </summary>
 /// <param name="payments">The payments, by their numbers in the batch.</param>
 /// <param name="claim">The claim of their ids.</param>
-/// <param name="validity">Goes to the homes with the payments.</param>
+/// <param name="validity">The conditions, such as the claim's term, that are sent to the shards with the payments.</param>
 /// <param name="background">Counts the group's work, which goes on after a caller is answered.</param>
 internal sealed class PaymentGroup(WaitingPayment[] payments, SharedClaim claim, Validity validity, WorkCount background)
 {
-    /// <summary>Goes to the homes with the payments.</summary>
+    /// <summary>The conditions, such as the claim's term, that are sent to the shards with the payments.</summary>
     public Validity Validity => validity;
 
-    /// <summary>The same for a call that decides these payments. One that is done then does not wait for a lost copy of the call.</summary>
+    /// <summary>
+    /// Returns the <see cref="Validity"/> for a call that decides these payments, with a callback that ends each payment as soon as its
+    /// result is final. A finished payment then does not wait while the call finds out what became of a lost message.
+    /// </summary>
     public Validity ValidityFor(int[] numbers) => validity with { OnFinal = (index, result) => End(numbers[index], result) };
 
     /// <inheritdoc cref="SharedClaim.HasEnded"/>
     public bool HasEnded(int number) => claim.HasEnded(number);
 
-    /// <summary>Ends a payment, unless it has ended.</summary>
+    /// <summary>Records a payment's result and responds to its caller, unless the payment already has a result.</summary>
     public void End(int number, CommandResult result) => _ = EndAsync(number, result);
 
     /// <summary>Runs a step of some payments. An exception ends these payments and no others, so the task never fails.</summary>
@@ -29,7 +35,7 @@ internal sealed class PaymentGroup(WaitingPayment[] payments, SharedClaim claim,
         }
         catch (Exception e) when (e is UnavailableException or StoreException or NoQuorumException)
         {
-            // Only queries throw these, so no home is deciding the payments.
+            // Only queries throw these exceptions. So no shard is deciding the payments, and they were not executed.
             Array.ForEach(numbers, number => End(number, ServiceAnswer.NotExecuted(e)));
         }
         catch (Exception e)
@@ -47,7 +53,8 @@ internal sealed class PaymentGroup(WaitingPayment[] payments, SharedClaim claim,
         }
     }
 
-    // CommandSender resends only whole calls. A shard may take part of a call into a block, and then drain, or find the rest expired.
+    // True for a failure after which the payment must be resent individually, because CommandSender resends only whole calls. A shard may
+    // execute part of a call, and reject the rest because it is shutting down, or because the term or the deadline has passed.
     private static bool MustRunAlone(CommandResult result) => result is CommandResult.Failed
     {
         Why: UnavailableException { Reason: UnavailableReason.TermOver or UnavailableReason.Draining or UnavailableReason.TooLate },

@@ -1,12 +1,12 @@
 namespace Synod.Runtime;
 
-/// <summary>Transactions in columns, with the home of each.</summary>
+/// <summary>A columnar batch of transactions, together with the coordinator shard (home) of each.</summary>
 internal sealed class RoutedBatch
 {
     private readonly byte[] _shards;
     private readonly int _shardCount;
 
-    // Null if each transaction concerns its home only.
+    // For each transaction, whether it has accounts on several shards. Null if none has.
     private bool[]? _isAcross;
 
     private RoutedBatch(TransactionBatch transactions, int shardCount)
@@ -22,11 +22,14 @@ internal sealed class RoutedBatch
     /// <summary>True if any transaction has accounts on several shards.</summary>
     public bool HasAcross => _isAcross is not null;
 
-    /// <summary>The ids that have an entry already, with their homes. Set when the ids are claimed.</summary>
+    /// <summary>The batch's ids that a shard already has, each with that shard's number. Set when the ids are claimed.</summary>
     public Dictionary<TransactionId, int> Known { get; set; } = [];
 
-    /// <summary>Finds the home of each transaction; null if one reads balances or replaces, or if an id occurs for two shards.</summary>
-    /// <param name="layout">Where the ledger's accounts are.</param>
+    /// <summary>
+    /// Finds the coordinator shard of each transaction. Returns null if the batch must be routed command by command instead: if a
+    /// transaction has formulas, a total or bounds, if it replaces a pending transaction, or if one id would go to two shards.
+    /// </summary>
+    /// <param name="layout">Maps each account of the ledger to its shard.</param>
     public static RoutedBatch? TryRoute(TransactionBatch transactions, ShardLayout layout)
     {
         var routed = new RoutedBatch(transactions, layout.Shards);
@@ -50,22 +53,22 @@ internal sealed class RoutedBatch
         return routed;
     }
 
-    /// <summary>The shard of a transaction, by its number.</summary>
+    /// <summary>Returns the coordinator shard of the transaction at an index of the batch.</summary>
     public int ShardOf(int number) => _shards[number];
 
-    /// <summary>The shard of a transaction; null if it is not in the batch.</summary>
+    /// <summary>Returns the coordinator shard of the transaction with this id; null if the id is not in the batch.</summary>
     public int? ShardOf(TransactionId id) => Transactions.Find(id) is >= 0 and var number ? _shards[number] : null;
 
     /// <summary>True if a transaction has accounts on several shards.</summary>
     public bool IsAcross(int number) => _isAcross is not null && _isAcross[number];
 
-    /// <summary>True if a transaction's id has an entry at its home already.</summary>
+    /// <summary>True if the transaction's coordinator shard already has a transaction with its id.</summary>
     public bool IsKnown(int number) => Known.Count > 0 && Known.ContainsKey(Transactions.IdOf(number));
 
     /// <summary>The numbers of the transactions that have accounts on several shards, in order.</summary>
     public int[] Across() => [.. Enumerable.Range(0, _shards.Length).Where(IsAcross)];
 
-    /// <summary>The ids and homes of the transactions, for the register.</summary>
+    /// <summary>Returns the transactions' hashed ids and coordinator shards, for a claim in the id register.</summary>
     public IdsAndHomes ToClaim()
     {
         var hashes = new ulong[_shards.Length];
@@ -89,7 +92,9 @@ internal sealed class RoutedBatch
         return ids;
     }
 
-    /// <summary>The numbers of the transactions that concern one shard only, for each shard that has any, in order.</summary>
+    /// <summary>
+    /// Groups the single-shard transactions by shard, and returns their indexes in order. Shards without any are omitted.
+    /// </summary>
     public IEnumerable<(int Shard, int[] Numbers)> Parts()
     {
         var counts = new int[_shardCount];

@@ -1,11 +1,11 @@
 namespace Synod.Runtime;
 
-/// <summary>One claim for the ids of payments that end at different times.</summary>
+/// <summary>One claim in the id register for a group of payments that end at different times.</summary>
 /// <remarks>
-/// A refused id must be free before its caller is answered, but the register releases only whole claims. So the ids in progress are claimed
-/// a second time, and then the first claim is released.
+/// The id of a refused payment must be free again before its caller gets the response, but the register releases only whole claims. So the
+/// ids of the unfinished payments are claimed a second time, and then the first claim is released.
 /// </remarks>
-/// <param name="register">The ledger's register.</param>
+/// <param name="register">The ledger's id register.</param>
 /// <param name="batch">The payments.</param>
 /// <param name="claimed">The claim of all their ids.</param>
 internal sealed class SharedClaim(IIdRegister register, RoutedBatch batch, ClaimedIds claimed)
@@ -20,7 +20,7 @@ internal sealed class SharedClaim(IIdRegister register, RoutedBatch batch, Claim
     private int _ended;
     private Task _releasing = Task.CompletedTask;
 
-    // Used by one release at a time.
+    // The current claim, and how many ids it covers. It needs no lock, since releases run one after another.
     private (ClaimedIds Ids, int Count) _held = (claimed, batch.Transactions.Count);
 
     /// <summary>True if a payment has its result.</summary>
@@ -85,7 +85,8 @@ internal sealed class SharedClaim(IIdRegister register, RoutedBatch batch, Claim
                 return again;
             }
 
-            // A claim in another term does not protect the commands that were sent in this one.
+            // The register has begun a new term, and a claim in that term does not protect commands that were sent in the old one. So give
+            // it back, and keep the old claim.
             await again.ReleaseUnusedAsync();
         }
         catch (Exception e) when (e is UnavailableException or StoreException or NoQuorumException)

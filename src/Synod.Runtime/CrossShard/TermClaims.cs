@@ -2,32 +2,34 @@ using System.Runtime.InteropServices;
 
 namespace Synod.Runtime;
 
-/// <summary>The claims of one term of a register. Not thread-safe.</summary>
+/// <summary>The transaction ids that an <see cref="IdRegister"/> has claimed during one term. Not thread-safe.</summary>
 /// <remarks>
-/// An id that a command of this term has brought into a chain, or still may, is either claimed for that shard or in one of its blocks up to
-/// <see cref="IdClaim.Heights"/>.
+/// The invariant: if a command of this term has written an id to a shard, or still may, then either the id is claimed for that shard, or it
+/// is in one of that shard's blocks up to <see cref="IdClaim.Heights"/>.
 /// </remarks>
-/// <param name="heights">For each shard, the block that has the term's entry. No older term brings an id into a later block.</param>
+/// <param name="heights">
+/// For each shard, the height of the block that recorded this term. No later block can contain an id from an older term.
+/// </param>
 internal sealed class TermClaims(long term, ulong[] heights)
 {
     private const int MaxIdleCapacity = 256;
 
-    // One id may be claimed several times for its home: by a command and its repeats.
+    // Claims are counted, since a command and its retries may claim one id several times for the same shard.
     private readonly Dictionary<Key, (byte Home, int Claims)> _ids = [];
     private readonly Dictionary<long, LinkedListNode<Claimed>> _unreleased = [];
 
-    // Claims that still have an id, the oldest first.
+    // The claims that still hold at least one id, the oldest first.
     private readonly LinkedList<Claimed> _byAge = [];
     private long _lastNumber;
 
-    /// <summary>The term.</summary>
+    /// <summary>The term's number.</summary>
     public long Term => term;
 
-    /// <summary>When the oldest claim was made that still has an id; null if no id is claimed.</summary>
+    /// <summary>The timestamp of the oldest claim that still holds an id; null if no id is claimed.</summary>
     public long? OldestSince => _byAge.First?.Value.Since;
 
     /// <inheritdoc cref="IIdRegister.ClaimAsync"/>
-    /// <param name="now">The steady clock.</param>
+    /// <param name="now">The current timestamp of the monotonic clock.</param>
     public IdClaim Claim(IdsAndHomes ids, long now)
     {
         var hashes = ids.Hashes.Span;
@@ -50,7 +52,7 @@ internal sealed class TermClaims(long term, ulong[] heights)
         return new IdClaim(term, _lastNumber, heights.ToArray(), denied.ToArray());
     }
 
-    /// <summary>Ends a claim of this term, unless it has ended.</summary>
+    /// <summary>Releases a claim of this term. Does nothing if the claim was already released.</summary>
     public void Release(IdRelease release)
     {
         if (!_unreleased.Remove(release.Number, out var claim))
@@ -78,7 +80,7 @@ internal sealed class TermClaims(long term, ulong[] heights)
             _byAge.Remove(claim);
         }
 
-        // An idle ledger must not keep the room that a large batch needed.
+        // Shrink the dictionaries, so that an idle ledger does not keep the memory that a large batch needed.
         if (_unreleased.Count == 0 && _ids.EnsureCapacity(0) > MaxIdleCapacity)
         {
             _ids.TrimExcess();
@@ -88,7 +90,8 @@ internal sealed class TermClaims(long term, ulong[] heights)
 
     private sealed record Claimed(ReadOnlyMemory<ulong> Hashes, IReadOnlyList<int> Denied, long Since);
 
-    // Clients choose ids, and so their hashes. HashCode has a random seed in each process, which keeps them from filling one bucket.
+    // Clients choose the ids, so they could pick hashes that all fall into one bucket of the dictionary. HashCode prevents that, since it
+    // has a random seed in each process.
     private readonly record struct Key(ulong Hash)
     {
         public override int GetHashCode() => HashCode.Combine((uint)Hash, (uint)(Hash >> 32));

@@ -1,19 +1,21 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Finds the shard of every command of a batch. An id is a name within the whole ledger and a shard sees only its own ids. So new ids are
-/// claimed in the register, and then all shards are asked about them: once for the batch, all at the same time.
+/// Finds the shard for each command of a batch. A transaction id must be unique in the whole ledger, but a shard knows only its own ids. So
+/// new ids are first claimed in the <see cref="IIdRegister"/>, and then all shards are asked whether they already have them. That takes one
+/// request to each shard for the whole batch, sent in parallel.
 /// </summary>
 /// <param name="shards">The ledger's shards, two or more, in the order of their numbers.</param>
-/// <param name="layout">Where its accounts are.</param>
+/// <param name="layout">Maps each account of the ledger to its shard.</param>
 /// <param name="register">The ledger's register of ids.</param>
 internal sealed class TransactionRouter(IReadOnlyList<IShard> shards, ShardLayout layout, IIdRegister register)
 {
-    // The estimate for the other shards' legs would not see the release.
+    // A cross-shard replacement cannot have computed amounts. The other shards' legs are prepared from an estimate, and that estimate would
+    // not include the funds that the replaced transaction releases.
     private static readonly Refusal ComputedSuccessor = new(
         RefusalCode.FormulasApart, "A replacement with accounts on several shards cannot have a total or a formula. Give its amounts.");
 
-    // Null if one of them is behind the network.
+    // The shards, if all of them are in this process; null if any is remote.
     private readonly Shard[]? _local = shards.All(shard => shard is Shard) ? [.. shards.Cast<Shard>()] : null;
     private readonly ulong[] _anyHeights = new ulong[shards.Count];
 
@@ -24,7 +26,10 @@ internal sealed class TransactionRouter(IReadOnlyList<IShard> shards, ShardLayou
         return found.TryGetValue(id, out var shard) ? shards[shard] : null;
     }
 
-    /// <summary>Routes each command and claims the new ids; the claim is null if there are none. If this throws, none is claimed.</summary>
+    /// <summary>
+    /// Routes each command, and claims the new transaction ids. The returned claim is null if there are no new ids. If this throws, no id
+    /// stays claimed.
+    /// </summary>
     public async ValueTask<(IReadOnlyList<Route> Routes, ClaimedIds? Claimed)> RouteAsync(
         IReadOnlyList<Command> commands, CancellationToken cancellationToken)
     {
@@ -39,26 +44,27 @@ internal sealed class TransactionRouter(IReadOnlyList<IShard> shards, ShardLayou
         var ids = Array.ConvertAll(rows, i => NewId(commands[i])!.Value);
         var wanted = new IdsAndHomes(Array.ConvertAll(ids, IdsAndHomes.HashOf), Array.ConvertAll(rows, i => (byte)routes[i].Shard));
         var claimed = new ClaimedIds(register, await register.ClaimAsync(wanted, cancellationToken), rows);
-        var holders = await LookAsync(ids, claimed, cancellationToken);
+        var holders = await FindExistingIdsAsync(ids, claimed, cancellationToken);
         var denied = claimed.Claim.Denied.ToHashSet();
         for (var row = 0; row < rows.Length; row++)
         {
             int? holder = holders.TryGetValue(ids[row], out var shard) ? shard : null;
-            routes[rows[row]] = Judge(ids[row], routes[rows[row]].Shard, holder, denied.Contains(row));
+            routes[rows[row]] = RouteNewId(ids[row], routes[rows[row]].Shard, holder, denied.Contains(row));
         }
 
         return (routes, claimed);
     }
 
     /// <summary>
-    /// Claims all ids of a batch for their shards. Returns null, and claims none, if an id is claimed for another shard or known there.
+    /// Claims all ids of a batch for their coordinator shards. Returns null, and releases the claim, if any id is already claimed for a
+    /// different shard, or exists on a different shard.
     /// </summary>
     public async ValueTask<ClaimedIds?> TryClaimAsync(RoutedBatch batch, CancellationToken cancellationToken)
     {
         var claimed = new ClaimedIds(register, await register.ClaimAsync(batch.ToClaim(), cancellationToken));
         if (claimed.Claim.Denied.Count == 0)
         {
-            var holders = await LookAsync(batch.Ids(), claimed, cancellationToken);
+            var holders = await FindExistingIdsAsync(batch.Ids(), claimed, cancellationToken);
             if (holders.All(holder => batch.ShardOf(holder.Key) == holder.Value))
             {
                 batch.Known = holders;
@@ -70,10 +76,13 @@ internal sealed class TransactionRouter(IReadOnlyList<IShard> shards, ShardLayou
         return null;
     }
 
-    /// <summary>Lets the transactions of a batch release their claimed ids one by one.</summary>
+    /// <summary>Wraps a batch's claim, so that its transactions can release their ids at different times.</summary>
     public SharedClaim Share(RoutedBatch batch, ClaimedIds claimed) => new(register, batch, claimed);
 
-    /// <summary>The answer to a command whose id is claimed, and may become free again.</summary>
+    /// <summary>
+    /// Returns the retryable failure for a command whose id another transaction in progress is using. That transaction may still fail and
+    /// free the id, so this is not a final conflict.
+    /// </summary>
     public static CommandResult.Failed OnItsWay(TransactionId id) => new(new UnavailableException(
         UnavailableReason.Overloaded, $"A transaction with the id '{id}' and other content is in progress."));
 
@@ -86,7 +95,7 @@ internal sealed class TransactionRouter(IReadOnlyList<IShard> shards, ShardLayou
         _ => null,
     };
 
-    // Commands that name an earlier transaction get their routes later.
+    // Routes a command by its accounts. A command that refers to an earlier transaction is routed later, in FollowReferencesAsync.
     private Route RouteByAccounts(Command command) => command switch
     {
         OpenAccount open => new Route(ShardOf(open.Id)),
@@ -103,7 +112,10 @@ internal sealed class TransactionRouter(IReadOnlyList<IShard> shards, ShardLayou
         _ => default,
     };
 
-    /// <summary>Commands that name a transaction go to the shard that has it, or that it goes to in this batch.</summary>
+    /// <summary>
+    /// Routes each command that refers to a transaction to the shard that has that transaction. If this same batch creates the transaction,
+    /// the command goes to the same shard as its creation.
+    /// </summary>
     private async ValueTask FollowReferencesAsync(IReadOnlyList<Command> commands, Route[] routes, CancellationToken cancellationToken)
     {
         var named = commands.Select(ReferenceOf).OfType<TransactionId>().Distinct().ToArray();
@@ -141,7 +153,8 @@ internal sealed class TransactionRouter(IReadOnlyList<IShard> shards, ShardLayou
         }
     }
 
-    // One block must have both entries. If no shard has the reservation, the successor's home reports that.
+    // A replacement must go to the shard of the pending transaction that it replaces, because one block must end the old transaction and
+    // create the new one. If no shard has the old transaction, the replacement's own shard reports that.
     private static Route RouteSuccessor(Route route, TransactionId replaced, Dictionary<TransactionId, int> holders)
     {
         if (route.Answer is not null || !holders.TryGetValue(replaced, out var home) || home == route.Shard)
@@ -162,7 +175,8 @@ internal sealed class TransactionRouter(IReadOnlyList<IShard> shards, ShardLayou
         var missing = ids.Where(id => !found.ContainsKey(id)).ToArray();
         if (missing.Length > 0)
         {
-            // "No such transaction" is a read too, and counts only after leadership is confirmed.
+            // A deposed leader may not know the transaction. So confirm each shard's leadership, and look again, before reporting it
+            // missing.
             await Task.WhenAll(shards.Select(s => s.ConfirmAsync(cancellationToken).AsTask()));
             foreach (var (id, shard) in await FindHoldersAsync(missing, _anyHeights, cancellationToken))
             {
@@ -173,8 +187,11 @@ internal sealed class TransactionRouter(IReadOnlyList<IShard> shards, ShardLayou
         return found;
     }
 
-    /// <summary>Finds the claimed ids that an earlier, ended claim has put into a chain. If this throws, the claim is released.</summary>
-    private async ValueTask<Dictionary<TransactionId, int>> LookAsync(
+    /// <summary>
+    /// Finds which of the claimed ids already exist, and on which shard. The lookup covers all blocks up to the claim's heights, so it sees
+    /// the ids of all released claims. If this throws, the claim is released.
+    /// </summary>
+    private async ValueTask<Dictionary<TransactionId, int>> FindExistingIdsAsync(
         IReadOnlyList<TransactionId> ids, ClaimedIds claimed, CancellationToken cancellationToken)
     {
         try
@@ -209,15 +226,17 @@ internal sealed class TransactionRouter(IReadOnlyList<IShard> shards, ShardLayou
         return holders;
     }
 
-    private static Route Judge(TransactionId id, int home, int? holder, bool isDenied)
+    private static Route RouteNewId(TransactionId id, int home, int? holder, bool isDenied)
     {
         if (holder is null)
         {
-            // A claimed transaction may still fail, so it is no reason for a final refusal.
+            // If the id is claimed for another shard, that other transaction may still fail. So the result is retryable, and not a
+            // conflict.
             return isDenied ? new Route(home, Answer: OnItsWay(id)) : new Route(home);
         }
 
-        // If the home already has the id, the command is a repeat or a conflict there, and needs no claim.
+        // If the command's own shard already has the id, that shard treats it as an idempotent retry or a conflict, so a denied claim does
+        // not matter.
         return holder == home
             ? new Route(home, IsKnown: true)
             : new Route(Answer: new CommandResult.Refused(new Refusal(
@@ -237,7 +256,9 @@ internal sealed class TransactionRouter(IReadOnlyList<IShard> shards, ShardLayou
         _ => null,
     };
 
-    /// <summary>True if an account outside the home shard is credited, and debited by a later transfer.</summary>
+    /// <summary>
+    /// True if a transfer credits an account outside the coordinator shard, and a later transfer debits that same account.
+    /// </summary>
     private bool PassesOn(IReadOnlyList<Transfer> transfers, int home)
     {
         var paid = new HashSet<AccountId>();
@@ -261,7 +282,7 @@ internal sealed class TransactionRouter(IReadOnlyList<IShard> shards, ShardLayou
 }
 
 /// <summary>The destination of a command.</summary>
-/// <param name="Shard">The number of the shard, if there is no answer yet.</param>
-/// <param name="IsKnown">True if the transaction already has an entry there: the command is a repeat, or a conflict.</param>
-/// <param name="Answer">Its result, if that is already known; otherwise null.</param>
+/// <param name="Shard">The number of the shard that executes the command, unless the command already has an answer.</param>
+/// <param name="IsKnown">True if that shard already has the transaction's id, so the command is an idempotent retry or a conflict.</param>
+/// <param name="Answer">The command's result, if routing has already determined it; otherwise null.</param>
 internal readonly record struct Route(int Shard = 0, bool IsKnown = false, CommandResult? Answer = null);
