@@ -1,8 +1,9 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Makes one page of a ledger's events. A page is complete only up to the earliest place at which a shard's answer ends. So the shards that
-/// limit it are asked again, each time for twice as many entries.
+/// Merges the events of a ledger's shards into one ordered page. Each shard scans a limited number of entries, so the merged page is
+/// complete only up to the earliest point at which a shard stopped. The shards that stopped too early are therefore asked to continue, each
+/// time for about twice as many entries.
 /// </summary>
 internal sealed class EventMerge
 {
@@ -26,7 +27,7 @@ internal sealed class EventMerge
 
     private IEnumerable<int> Shards => Enumerable.Range(0, _from.Length);
 
-    /// <summary>Reads the page that begins at the given positions, without waiting.</summary>
+    /// <summary>Reads the page that begins at the given position in each shard. It does not wait for new events.</summary>
     /// <exception cref="HistoryLostException">A position is not in its shard's history.</exception>
     public static Task<EventPage> ReadAsync(
         LedgerShards ledger, EventFilter filter, ShardPosition[] from, int limit, CancellationToken cancellationToken) =>
@@ -57,7 +58,10 @@ internal sealed class EventMerge
         };
     }
 
-    /// <summary>Reads on until the page is full or a budget is spent; false if a setback has voided the answers so far.</summary>
+    /// <summary>
+    /// Keeps reading until the page is full, or the budget of time or entries is spent. Returns false if a shard was recovered with data
+    /// loss meanwhile, which invalidates what was read so far.
+    /// </summary>
     private async Task<bool> TryFillAsync(long start, CancellationToken cancellationToken)
     {
         var end = Shards.Sum(EntriesRead) + ShardReads.MaxLookedAt;
@@ -71,17 +75,21 @@ internal sealed class EventMerge
             }
         }
 
-        // A shard that was at its end may have grown meanwhile. Later events of the others must not overtake its new ones.
+        // Ask the shards that were at their end once more, since they may have grown meanwhile. Otherwise later events of other shards
+        // could appear before their new ones.
         return !hasReadOn || await TryReadOnAsync(
             [.. Shards.Where(shard => _read[shard].Last is null).Select(shard => (shard, FirstAllowance))], cancellationToken);
     }
 
-    /// <summary>Divides entries among the shards whose answers end before a full page would, the earliest first.</summary>
+    /// <summary>
+    /// Plans the next round of reads. It divides a budget of entries to scan among the shards that stopped before the end of a full page,
+    /// beginning with the shard that is furthest behind. An empty list means that reading is done.
+    /// </summary>
     private List<(int Shard, int Allowance)> PlanRound(int budget)
     {
         if (_read.SelectMany(page => page.Events).Sum(PageSize.Of) >= 2 * PageSize.Max)
         {
-            // Twice a page, since some of these events are after the page's end.
+            // Enough bytes were read. The limit is twice a page's size, since some of these events will fall after the page's end.
             return [];
         }
 

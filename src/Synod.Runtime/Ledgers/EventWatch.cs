@@ -1,12 +1,13 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Reads a ledger's new entries once for all readers of this process that wait with a prefix, and wakes only those that an event concerns.
-/// It hands out positions, never events: a woken reader reads for itself.
+/// Runs one shared scan of a ledger's new entries for all readers in this process that wait for events with an account prefix. It wakes a
+/// reader only when an event matches that reader's filter, so readers do not each scan every new block. A woken reader gets the position at
+/// which to continue, and reads the events itself.
 /// </summary>
 /// <remarks>
-/// A waiting reader has no event between its own position and the scan's. That holds because it joins only at or beyond the scan's
-/// position, and leaves before the scan passes an event that fits.
+/// The invariant: no event between a waiting reader's position and the scan's position matches that reader's filter. It holds because a
+/// reader joins only at or beyond the scan's position, and is woken before the scan moves past a matching event.
 /// </remarks>
 internal sealed class EventWatch
 {
@@ -19,7 +20,8 @@ internal sealed class EventWatch
     public async ValueTask<IReadOnlyList<ulong>> WaitAsync(
         LedgerShards ledger, EventFilter filter, EventPage empty, TimeSpan wait, CancellationToken cancellationToken)
     {
-        // A reader that is catching up would begin the scan in the past, and delay all who join it.
+        // A reader that has not reached the end of the chain does not join. It would start the shared scan in the past, and delay every
+        // reader that joins later.
         var mayShare = empty.IsAtEnd && filter is { Prefix.Length: > 0, HasBalances: false };
         if (!mayShare || Join(ledger, filter, ledger.PositionsIn(empty.Next)) is not var (scan, reader))
         {
@@ -35,7 +37,7 @@ internal sealed class EventWatch
         return ShardPositions.Join([.. reader.From.Zip(scanned, (own, shared) => own.Entries < shared.Entries ? shared : own)]);
     }
 
-    // Positions of different timelines cannot be compared: only a shard knows whether one was lost.
+    // False if the timelines differ. Such positions cannot be compared, since only the shard knows which entries a recovery has lost.
     private static bool IsAtOrBeyond(ShardPosition[] these, ShardPosition[] those) =>
         these.Zip(those).All(pair => pair.First.Timeline == pair.Second.Timeline && pair.First.Entries >= pair.Second.Entries);
 
@@ -64,7 +66,7 @@ internal sealed class EventWatch
 
     private async Task RunAsync(LedgerShards ledger, Scan scan)
     {
-        // The caller holds the lock.
+        // Yield first, since the caller holds the lock.
         await Task.Yield();
         using var stop = new CancellationTokenSource();
         var reading = ReadAsync(ledger, scan, stop.Token);
@@ -84,20 +86,21 @@ internal sealed class EventWatch
                 var page = await EventMerge.ReadAsync(ledger, filter, scan.Position, PageSize, stop);
                 lock (_lock)
                 {
-                    // If a reader has widened the filter meanwhile, the page may lack its events, and is read again.
+                    // If a new reader has widened the filter meanwhile, the page may lack that reader's events. The scan then stays where
+                    // it is, and reads the page again.
                     if (filter == scan.Filter)
                     {
                         scan.Advance(page.Events, ledger.PositionsIn(page.Next));
                     }
                 }
 
-                // On a busy ledger nothing above has to wait.
+                // On a busy ledger the calls above may all complete synchronously, so yield to let other work run.
                 await Task.Yield();
             }
         }
         catch (Exception)
         {
-            // Each reader meets the failure in its own read, and reports it.
+            // Wake all readers. Each then reads for itself, and reports the failure if it persists.
             lock (_lock)
             {
                 scan.WakeAll();
@@ -111,7 +114,7 @@ internal sealed class EventWatch
 
         public ShardPosition[] From => from;
 
-        /// <summary>Gets the scan's position at the moment when the reader leaves.</summary>
+        /// <summary>Completes when the reader leaves the scan, with the scan's position at that moment.</summary>
         public TaskCompletionSource<ShardPosition[]> Woken { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 

@@ -3,43 +3,47 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Synod.Runtime;
 
-/// <summary>Raises the format of a store that is in use. A process checks the format only when it opens the store.</summary>
-/// <param name="store">The declared format; null for a store that declares none.</param>
+/// <summary>
+/// Raises the store format safely while the store is in use. A process checks the format only when it opens the store, so an older process
+/// that is already running would not notice a raise. This class therefore refuses to raise the format until every running process supports
+/// and allows the new one.
+/// </summary>
+/// <param name="store">Reads and writes the store's format number; null for a store that has none.</param>
 /// <param name="time">The clock for timeouts.</param>
 public sealed partial class FormatGate(IStoreFormat? store, TimeProvider time) : IFormatGate
 {
-    // The status must also answer while the store does not.
+    // The timeout for reading the format for the status, which must respond even while the store does not.
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(1);
 
-    // The newest format that needs no more checks.
+    // The highest format that the store is known to have, and for which no check of the other processes is outstanding.
     private volatile int _settled;
 
     // A lower bound of the store's format.
     private volatile int _known = store?.FormatAtOpening ?? StoreFormats.First;
 
-    // True from the raise of a format until the check after it has passed.
+    // True from just before the format is raised until the second check of the other processes has passed.
     private volatile bool _isInDoubt;
 
     /// <inheritdoc cref="ShardOptions.MaxFormat"/>
     public int? MaxFormat { get; init; }
 
-    /// <summary>Names this process in a refusal.</summary>
+    /// <summary>This process's name in the error message, if its own <see cref="MaxFormat"/> prevents a raise.</summary>
     public string ProcessName { get; init; } = "this process";
 
-    /// <summary>Gets a warning for each raise.</summary>
+    /// <summary>Receives a warning each time that the store format is raised.</summary>
     public ILogger Log { get; init; } = NullLogger.Instance;
 
-    /// <summary>The other processes of the store; null if there are none.</summary>
+    /// <summary>The other processes that use the store; null if there are none.</summary>
     public IFormatPeers? Peers { get; init; }
 
-    /// <summary>Warns if the store is above <see cref="MaxFormat"/>.</summary>
+    /// <summary>Has a warning if the store's format is already above <see cref="MaxFormat"/>; otherwise empty.</summary>
     public IReadOnlyList<string> Warnings => _known > MaxFormat
         ? [$"The store already has format {_known}, so --max-format {MaxFormat} (MaxFormat in .NET) cannot keep it open to "
                 + "older versions. "
             + $"It keeps the features of format {_known}. Set the option to {_known}, or remove it."]
         : [];
 
-    /// <summary>The cause of a raise that an operator asks for.</summary>
+    /// <summary>The pseudo-feature that is given as the reason when an operator explicitly raises the store to the newest format.</summary>
     internal static StoreFeature OnRequest { get; } = new(StoreFormats.Newest, "an operator's request");
 
     /// <summary>Logs the <see cref="Warnings"/>, at a start.</summary>
@@ -97,11 +101,12 @@ public sealed partial class FormatGate(IStoreFormat? store, TimeProvider time) :
         }
     }
 
-    /// <summary>True if the store has a format, and no process is known to be too old for it.</summary>
+    /// <summary>True if the store has at least this format, and no running process is known to be too old for it.</summary>
     /// <exception cref="UnavailableException">The store does not answer.</exception>
     public async ValueTask<bool> HasAsync(int format, CancellationToken cancellationToken)
     {
-        // An older silo may have opened the store before the raise, and joined after it. It would post a grant without its expiry.
+        // The store's format alone is not enough: an older silo may have opened the store before the format was raised, and joined the
+        // cluster afterwards. Such a silo would, for example, post a grant without its expiry.
         if (Peers?.IsAnyKnownOlder(format) == true)
         {
             return false;
@@ -135,7 +140,7 @@ public sealed partial class FormatGate(IStoreFormat? store, TimeProvider time) :
     }
 
     /// <summary>Throws if this process's <see cref="MaxFormat"/> forbids a format that the store does not have yet.</summary>
-    /// <exception cref="UpgradeIncompleteException">It does.</exception>
+    /// <exception cref="UpgradeIncompleteException"><see cref="MaxFormat"/> forbids the format.</exception>
     /// <exception cref="StoreException">The store does not answer.</exception>
     public async ValueTask CheckLimitAsync(int format, CancellationToken cancellationToken)
     {
@@ -159,12 +164,12 @@ public sealed partial class FormatGate(IStoreFormat? store, TimeProvider time) :
             LogRaising(Log, cause.DescribeRaiseFrom(_known));
         }
 
-        // Written even if a read shows the format: an interrupted raise may have reached only some copies.
+        // Write even if the store already shows this format: an interrupted raise may have reached only some of the places that store it.
         await store.RaiseAsync(cause.Format, cancellationToken);
         _known = Math.Max(_known, cause.Format);
     }
 
-    /// <summary>The format, for the status; null if the store declares none or does not answer.</summary>
+    /// <summary>Reads the store format for the status; null if the store has no format number or does not respond.</summary>
     public async ValueTask<int?> TryReadAsync()
     {
         if (store is null)
@@ -183,8 +188,11 @@ public sealed partial class FormatGate(IStoreFormat? store, TimeProvider time) :
         }
     }
 
-    /// <summary>Throws if a running process is known to be too old for a read. <see cref="MaxFormat"/> forbids no read.</summary>
-    /// <exception cref="UpgradeIncompleteException">One is.</exception>
+    /// <summary>
+    /// Throws if a running process is known to be too old to serve a query that needs this feature. <see cref="MaxFormat"/> is not checked,
+    /// since it never forbids a query.
+    /// </summary>
+    /// <exception cref="UpgradeIncompleteException">A running process is too old.</exception>
     /// <exception cref="StoreException">The processes cannot be listed.</exception>
     internal async ValueTask CheckVersionsAsync(StoreFeature feature, CancellationToken cancellationToken)
     {
@@ -244,19 +252,21 @@ public sealed partial class FormatGate(IStoreFormat? store, TimeProvider time) :
     private static partial void LogRaising(ILogger log, string warning);
 }
 
-/// <summary>The other processes of a store, which may stand in the way of a newer format.</summary>
+/// <summary>The other processes that use a store. An old or restricted one among them prevents raising the store format.</summary>
 public interface IFormatPeers
 {
-    /// <summary>Lists those that may be running.</summary>
+    /// <summary>Lists the other processes that may be running.</summary>
     /// <exception cref="StoreException">The list cannot be read.</exception>
     ValueTask<IReadOnlyList<FormatPeer>> ListAsync(CancellationToken cancellationToken);
 
-    /// <summary>True if this process knows without a request that one of them does not read a format.</summary>
+    /// <summary>
+    /// True if this process already knows, without sending a request, that another process cannot read this store format.
+    /// </summary>
     bool IsAnyKnownOlder(int format) => false;
 }
 
-/// <summary>Another process of a store.</summary>
-/// <param name="Name">Names it for an operator.</param>
+/// <summary>Another process that uses the same store, and the store formats that it supports.</summary>
+/// <param name="Name">The process's name, as messages to an operator show it.</param>
 /// <param name="NewestFormat">The newest format that it reads; null if that is unknown.</param>
 /// <param name="MaxFormat">Its <see cref="ShardOptions.MaxFormat"/>.</param>
 public sealed record FormatPeer(string Name, int? NewestFormat, int? MaxFormat);

@@ -1,12 +1,12 @@
 namespace Synod.Runtime;
 
 /// <summary>A client's query to a ledger. The record has the query's arguments, and the logic for answering it from the shards.</summary>
-/// <typeparam name="T">The answer.</typeparam>
+/// <typeparam name="T">The type of the query's result.</typeparam>
 public interface ILedgerQuestion<T>
 {
-    /// <summary>The kind, for logs, traces and metrics: one word of a small set.</summary>
+    /// <summary>The query's name in logs, traces and metrics: one word from a small, fixed set.</summary>
     string Kind { get; }
 
-    /// <summary>Answers it.</summary>
+    /// <summary>Runs the query against the ledger's shards.</summary>
     internal ValueTask<T> AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken);
 }

@@ -1,18 +1,24 @@
 namespace Synod.Runtime;
 
-/// <summary>Gets the store format that a large index needs. It never raises that of a store which an earlier release created.</summary>
+/// <summary>
+/// Raises the store format when an index has grown so large that it needs to split its runs. If an earlier release created the store, the
+/// operator is only advised to raise the format, since that would prevent a rollback.
+/// </summary>
 internal static class IndexFormat
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
     private static StoreFeature Feature => StoreFeature.SplitIndex;
 
-    /// <summary>Waits until splits are due, and ends when they are allowed. The gate must know the store's other processes.</summary>
-    /// <param name="splits">Those of the process's index; null if it never splits.</param>
-    /// <param name="gate">The process's gate.</param>
-    /// <param name="store">The declared format; null for a store that declares none, and so has none to protect.</param>
-    /// <param name="time">The clock of the pauses.</param>
-    /// <param name="stop">Ends it.</param>
+    /// <summary>
+    /// Waits until the index needs splits, and then retries until the store format allows them. <paramref name="gate"/> must know the
+    /// store's other processes.
+    /// </summary>
+    /// <param name="splits">Says whether this process's index needs splits and may make them; null if the index never splits.</param>
+    /// <param name="gate">Checks and raises the store format.</param>
+    /// <param name="store">The store's format number; null for a store that has none, and so has no older format to preserve.</param>
+    /// <param name="time">The clock for the pauses between retries.</param>
+    /// <param name="stop">Cancels the waiting.</param>
     public static async Task KeepAsync(IndexSplits? splits, FormatGate gate, IStoreFormat? store, TimeProvider time, CancellationToken stop)
     {
         if (splits is null)
@@ -22,7 +28,7 @@ internal static class IndexFormat
 
         await splits.Due.WaitAsync(stop);
 
-        // The index has called while it appends a block.
+        // The index completes Due in the middle of appending a block. Yield, so that the work below does not run inside that append.
         await Task.Yield();
         while (!splits.AreAllowed && !await TryAllowAsync(splits, gate, store, stop))
         {

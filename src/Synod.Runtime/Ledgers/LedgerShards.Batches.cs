@@ -1,6 +1,8 @@
 namespace Synod.Runtime;
 
-/// <content>Atomic batches and previews. One shard decides all of their items, so they are sent, and sent again, as a whole.</content>
+/// <content>
+/// Atomic batches and previews. One shard decides all items of such a batch, so it is always sent and retried as a whole.
+/// </content>
 public sealed partial class LedgerShards
 {
     /// <summary>Executes a batch: see <see cref="ILedgerService.SubmitBatchAsync"/>.</summary>
@@ -39,7 +41,7 @@ public sealed partial class LedgerShards
         }
     }
 
-    // Without the caller's token: the claims must be settled even if the caller gives up.
+    // Takes no cancellation token, because the claim on the transaction ids must be released even if the caller gives up.
     private async Task<CommandResult[]> RunTogetherAsync(Command[] items, IReadOnlyList<Route> routes, ClaimedIds? ids, Validity switches)
     {
         CommandResult[] results;
@@ -49,11 +51,15 @@ public sealed partial class LedgerShards
         }
         catch (Exception e) when (e is UnavailableException or StoreException or NoQuorumException)
         {
-            // Only queries throw, and none follows an accepted batch.
+            // Only queries throw, and no query runs after the shard has accepted the batch. So the batch was not executed.
             results = ForAll(items, ServiceAnswer.NotExecuted(e));
         }
 
-        await (ids?.ReleaseAsync(results) ?? Task.CompletedTask);
+        if (ids is not null)
+        {
+            await ids.ReleaseAsync(results);
+        }
+
         return results;
     }
 
@@ -61,7 +67,7 @@ public sealed partial class LedgerShards
     {
         var results = routes.Select(route => route.Answer!).ToArray();
         var mayCross = !validity.IsAtomic && items.Length == 1;
-        if (!mayCross && FindApart(items, routes) is >= 0 and var apart)
+        if (!mayCross && FindItemOnOtherShard(items, routes) is >= 0 and var apart)
         {
             return ForAll(items, Apart(apart));
         }
@@ -83,9 +89,10 @@ public sealed partial class LedgerShards
             return [across];
         }
 
-        foreach (var (item, result) in routed.Zip(await InsistAsync(home, Array.ConvertAll(routed, item => items[item]), validity)))
+        var answers = await SubmitWithRetriesAsync(home, Array.ConvertAll(routed, item => items[item]), validity);
+        foreach (var (item, result) in routed.Zip(answers))
         {
-            // Only the home knows the accounts of a reversal.
+            // CrossShard can still come up here, because only the coordinator shard knows which accounts a reversal affects.
             if (result is CommandResult.Refused { Why: ({ Item: not null } or { Code: RefusalCode.CrossShard }) and var refusal })
             {
                 var faulty = refusal.Item is { } sent ? routed[sent] : item;
@@ -99,8 +106,11 @@ public sealed partial class LedgerShards
         return results;
     }
 
-    /// <summary>Sends the items to their home until no refusal depends on a hold.</summary>
-    private async Task<IReadOnlyList<CommandResult>> InsistAsync(IShard home, Command[] items, Validity validity)
+    /// <summary>
+    /// Sends the items to their shard, and resends them as long as a refusal may be due to prepared legs of cross-shard transactions. Gives
+    /// up after the submit timeout.
+    /// </summary>
+    private async Task<IReadOnlyList<CommandResult>> SubmitWithRetriesAsync(IShard home, Command[] items, Validity validity)
     {
         var contention = _across.NewContention();
         while (true)
@@ -110,7 +120,7 @@ public sealed partial class LedgerShards
             foreach (var (item, result) in results.Index().DistinctBy(pair => pair.Item))
             {
                 if (result is CommandResult.Refused { Why: var why }
-                    && await MayChangeAsync(home, items[why.Item ?? item], why, contention))
+                    && await ShouldRetryAsync(home, items[why.Item ?? item], why, contention))
                 {
                     doubted = why;
                 }
@@ -126,12 +136,15 @@ public sealed partial class LedgerShards
         }
     }
 
-    /// <summary>Settles the holds that may have caused a refusal, or waits for them. Returns false if the refusal is final.</summary>
-    private async Task<bool> MayChangeAsync(IShard home, Command item, Refusal why, Contention contention)
+    /// <summary>
+    /// Resolves the prepared legs that may have caused a refusal, or waits for them. Returns true if the item should be retried, and false
+    /// if the refusal is final.
+    /// </summary>
+    private async Task<bool> ShouldRetryAsync(IShard home, Command item, Refusal why, Contention contention)
     {
         if (why.Code == RefusalCode.Undecided)
         {
-            // Its id belongs to a leg with other content, which may still be released.
+            // A prepared leg of a different transaction has the item's id. That leg may still be released, which would free the id.
             await _across.Resolver.ResolveAsync(home, TransactionRouter.NewId(item)!.Value);
             await contention.PauseAsync(CancellationToken.None);
             return true;
@@ -146,9 +159,10 @@ public sealed partial class LedgerShards
         return blockers is not null || why.Code == RefusalCode.Unsettled;
     }
 
-    // The first item with another home, or an account elsewhere; -1 for none. An item whose claim was denied counts too, since another item
-    // of this batch may have its id.
-    private int FindApart(Command[] items, IReadOnlyList<Route> routes)
+    // Returns the index of the first item that does not stay on the batch's shard, because it is routed to another shard or has an account
+    // there; -1 if there is none. An item whose id claim was denied is checked too, since the rival claim may come from another item of
+    // this batch.
+    private int FindItemOnOtherShard(Command[] items, IReadOnlyList<Route> routes)
     {
         int[] placed = [.. Enumerable.Range(0, items.Length).Where(item => routes[item].Answer is not CommandResult.Refused)];
         return placed.FirstOrDefault(
@@ -167,7 +181,7 @@ public sealed partial class LedgerShards
 
     private static CommandResult[] ForAll(Command[] items, CommandResult result) => [.. Enumerable.Repeat(result, items.Length)];
 
-    // A preview never takes effect.
+    // A preview never takes effect, so "outcome unknown" would be misleading. Report such a result as unavailable instead.
     private static CommandResult[] WithoutUnknownPreviews(IReadOnlyList<CommandResult> results, Validity switches) =>
     [
         .. results.Select(result => switches.IsPreview && result is CommandResult.Failed { Why: OutcomeUnknownException why }

@@ -4,8 +4,8 @@ namespace Synod.Runtime;
 public sealed partial class LedgerShards
 {
     /// <summary>
-    /// A change applies to every decision after its answer. Holds from before the change may be decided later, so the answer waits until
-    /// they are resolved.
+    /// Delays the response to an account change until the account's older prepared legs are resolved. The change must apply to every
+    /// transaction that is decided after the response, but those legs were checked before the change and could be decided later.
     /// </summary>
     private async Task<CommandResult> ResolveBeforeAsync(IShard shard, ChangeAccount change, CommandResult.Done done)
     {
@@ -38,7 +38,10 @@ public sealed partial class LedgerShards
     /// Closes the books for the time before a date. First every shard stops deciding transactions effective before the date. Then all
     /// earlier decisions are recorded by their participants, and each shard records that its books are settled.
     /// </summary>
-    /// <returns>The first shard's result, marked as new if any shard's is; or the refusal or failure of a shard.</returns>
+    /// <returns>
+    /// The refusal or failure of a shard, if there is one. Otherwise one shard's result, which is an idempotent retry only if it is one on
+    /// every shard.
+    /// </returns>
     public async ValueTask<CommandResult> CloseBooksAsync(Timestamp before, CancellationToken cancellationToken)
     {
         var heads = await Task.WhenAll(shards.Select(shard => shard.HeadAsync(cancellationToken).AsTask()));
@@ -49,10 +52,12 @@ public sealed partial class LedgerShards
                 RefusalCode.EffectiveInFuture, $"The books cannot be closed before {before}, which is in the future. It is now {now}."));
         }
 
-        // A shard that cannot write shows its head, but refuses this read. The other shards must not close without it.
+        // This read also checks availability: a shard that cannot write still reports its head, but fails here. The other shards must not
+        // close their books without it.
         var settings = await Task.WhenAll(shards.Select(shard => shard.SettingsAsync(cancellationToken).AsTask()));
 
-        // A sealed shard takes both steps, since it cannot tell a new closing from one that another shard has begun.
+        // Refuse a new closing of a sealed ledger here. A sealed shard itself accepts both steps of a closing, since it cannot tell a new
+        // closing from one that another shard has already begun.
         if (settings.Any(one => ShardStage.In(one).State != LedgerState.Open) && heads.All(head => head.Closing.Before < before))
         {
             return new CommandResult.Refused(ShardStage.Sealed(info.Name));
@@ -74,7 +79,7 @@ public sealed partial class LedgerShards
         }
     }
 
-    // "Unavailable" would wrongly claim that nothing happened.
+    // Reports an unknown outcome for a closing that stopped halfway. "Unavailable" would wrongly claim that nothing happened.
     private static CommandResult.Failed HalfClosed(UnavailableException why) =>
         new(new OutcomeUnknownException($"The closing has begun. Repeat the request to complete it. {why.Message}", why));
 
@@ -91,7 +96,7 @@ public sealed partial class LedgerShards
         };
     }
 
-    /// <summary>Has a shard record all legs that their homes have decided.</summary>
+    /// <summary>Makes a shard commit or release all of its prepared legs that their coordinator shards have decided.</summary>
     internal async Task ResolveAsync(IShard shard, CancellationToken cancellationToken)
     {
         await shard.ConfirmAsync(cancellationToken);
@@ -109,7 +114,7 @@ public sealed partial class LedgerShards
             return await ShardOf(owner.Account!.Value).EraseMetadataAsync(owner, cancellationToken);
         }
 
-        // Finding the shard is a read too: the transaction may be in a block that this process has not seen.
+        // Confirm leadership before searching for the transaction's shard: it may be in a block that this process has not seen yet.
         await ConfirmAsync(cancellationToken);
         return await FindShardAsync(transaction, cancellationToken) is { } home
             ? await home.EraseMetadataAsync(owner, cancellationToken)

@@ -6,14 +6,18 @@ namespace Synod.Runtime;
 /// <content>Commands that concern more than one shard (docs/internals/cross-shard.md).</content>
 public sealed partial class LedgerShards
 {
-    /// <summary>Resolves a shard's holds periodically, until it is cancelled.</summary>
-    /// <param name="shard">The shard, as its host sees it.</param>
+    /// <summary>
+    /// Periodically commits or releases the prepared cross-shard legs that are left on a shard. Runs until it is cancelled.
+    /// </summary>
+    /// <param name="shard">The shard whose legs are checked, as the process that hosts it accesses it.</param>
     /// <param name="log">Logs unexpected errors.</param>
     /// <param name="cancellationToken">Ends it, within <see cref="ShardOptions.HoldCheckPeriod"/>.</param>
     public Task KeepHoldsAsync(IShard shard, ILogger log, CancellationToken cancellationToken) =>
         new HoldExpiry(shard, _across, options, time, log).RunAsync(cancellationToken);
 
-    /// <summary>The transactions across shards among some commands, by the commands' indexes.</summary>
+    /// <summary>
+    /// Creates a <see cref="CrossShardTransaction"/> for each command that has accounts on several shards, keyed by the command's index.
+    /// </summary>
     private async ValueTask<IReadOnlyDictionary<int, CrossShardTransaction>> FindAcrossAsync(
         IReadOnlyList<Command> commands, IReadOnlyList<Route> routes, Validity validity, CancellationToken cancellationToken)
     {
@@ -31,7 +35,8 @@ public sealed partial class LedgerShards
             if (commands[i] is ReverseTransaction reverse
                 && await RefundAsync(shards[routes[i].Shard], reverse, originals, cancellationToken) is { } refund)
             {
-                // The decided amounts must equal the held ones, even if other refunds come in between.
+                // Fix the refund's amounts now. The coordinator shard must decide exactly the amounts that the participants prepared, even
+                // if other refunds happen in between.
                 refunds.Add(i, reverse with { Amounts = refund.Now, IsRest = reverse.Amounts is null });
                 transfers = refund.Transfers;
             }
@@ -53,7 +58,8 @@ public sealed partial class LedgerShards
             new PriorFacts(routes[f.Key].IsKnown, known.LastAborts[f.Value.Id], known.Assets), validity));
     }
 
-    // Null if nothing, or less than the requested amount, is left to undo. The home then reports the reason.
+    // Computes the transfers of a refund from its original. Returns null if the original is missing or not posted, or if nothing or too
+    // little is left to refund. The coordinator shard then reports the reason.
     private static async ValueTask<Refund?> RefundAsync(
         IShard home, ReverseTransaction reverse, Dictionary<TransactionId, TransactionView?> originals, CancellationToken cancellationToken)
     {
@@ -76,14 +82,18 @@ public sealed partial class LedgerShards
         var validity = transaction.Validity;
         Follow(home, command, result);
 
-        // The command asked for the whole rest, but another refund has reduced or raised it meanwhile. So it is tried again.
+        // The command asked to refund the whole remainder, but another refund has changed that remainder meanwhile. So try again with the
+        // new amounts.
         return command is ReverseTransaction { Amounts: null }
             && result is CommandResult.Refused { Why.Code: RefusalCode.AmountExceedsOriginal }
                 ? await RunAcrossAsync(home, command, validity) ?? (await home.SubmitAsync([command], validity, CancellationToken.None))[0]
                 : result;
     }
 
-    /// <summary>Retries a command whose refusal may depend on holds, after asking their homes.</summary>
+    /// <summary>
+    /// Retries a refused command if the refusal may not be final, for example because prepared legs of cross-shard transactions caused it.
+    /// Otherwise returns the refusal.
+    /// </summary>
     private async Task<CommandResult> ReconsiderAsync(IShard shard, Command command, Validity validity, CommandResult.Refused refused)
     {
         try
@@ -110,7 +120,10 @@ public sealed partial class LedgerShards
         return across.TryGetValue(0, out var transaction) ? await RunAsync(transaction, command) : null;
     }
 
-    /// <summary>Retries a command that was refused because of an account's holds, until the answer is certain.</summary>
+    /// <summary>
+    /// Retries a command that was refused while an account had prepared legs, until the result no longer depends on those legs or the
+    /// timeout has passed.
+    /// </summary>
     private async Task<CommandResult> RetryAsync(IShard shard, Command command, Validity validity, CommandResult.Refused refused)
     {
         var contention = _across.NewContention();
@@ -143,7 +156,8 @@ public sealed partial class LedgerShards
     }
 
     /// <summary>
-    /// Retries a command whose id belongs to a leg held on the shard. That leg has other content, and may still be released.
+    /// Retries a command whose id is in use by a prepared leg of a different transaction on the shard. That leg may still be released,
+    /// which frees the id. If the leg remains, the result is a retryable failure.
     /// </summary>
     private async Task<CommandResult> RetryAfterHoldAsync(IShard shard, Command command, Validity validity)
     {
@@ -159,7 +173,8 @@ public sealed partial class LedgerShards
     }
 
     /// <summary>
-    /// Tells the participants how a reservation ended, or that a part of it is posted. One that misses the message asks the home later.
+    /// If a command has posted, captured, voided or replaced a pending transaction, updates that transaction's legs on the other shards in
+    /// the background. A participant that misses the update later asks the coordinator shard.
     /// </summary>
     private void Follow(IShard home, Command command, CommandResult result)
     {

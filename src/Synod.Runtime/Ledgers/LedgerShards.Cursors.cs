@@ -1,14 +1,16 @@
 namespace Synod.Runtime;
 
-/// <content>Checks that the positions which a reader sends back are of this ledger, and not from another store.</content>
+/// <content>Checks that the cursors which readers send back belong to this ledger, and do not come from another store.</content>
 public sealed partial class LedgerShards
 {
     /// <inheritdoc cref="EventPage.LedgerCreatedAt"/>
-    /// <remarks>Also null for the list of ledgers, and for a router that was made without reading that list.</remarks>
+    /// <remarks>
+    /// Also null for the ledger directory, and if this object was created without reading the ledger's record from that directory.
+    /// </remarks>
     internal Timestamp? CreatedAt => info.Members is null && info.CreatedAt != default ? info.CreatedAt : null;
 
-    /// <summary>A reader's position in each shard. An empty list stands for the start.</summary>
-    /// <exception cref="HistoryLostException">The list is of another store.</exception>
+    /// <summary>Validates an event cursor, and returns the reader's position in each shard. An empty cursor means the start.</summary>
+    /// <exception cref="HistoryLostException">The cursor comes from another store.</exception>
     internal ShardPosition[] PositionsIn(IReadOnlyList<ulong> list)
     {
         if (list.Count == 0)
@@ -19,7 +21,7 @@ public sealed partial class LedgerShards
         var positions = ShardPositions.Split(list);
         if (positions.Length != shards.Count)
         {
-            throw RefuseEvents(DescribeShapes(positions.Length));
+            throw RefuseEvents(DescribeShardCounts(positions.Length));
         }
 
         if (CreatedAt is { } createdAt && ShardPositions.IsOfAnotherLedger(list, createdAt))
@@ -30,7 +32,10 @@ public sealed partial class LedgerShards
         return positions;
     }
 
-    /// <summary>Checks that no shard has answered a read of events with a position before the reader's.</summary>
+    /// <summary>
+    /// Checks that a read of events did not end before the reader's position in any shard. That would mean that the reader has seen entries
+    /// which this store lacks.
+    /// </summary>
     /// <exception cref="HistoryLostException">A shard ends before the reader's position.</exception>
     internal void RequireReached(ShardPosition[] from, IReadOnlyList<ShardPosition> next)
     {
@@ -44,19 +49,21 @@ public sealed partial class LedgerShards
         }
     }
 
-    /// <summary>Checks that a page's cursor, or a value of <c>known</c>, has an item for each shard.</summary>
-    /// <param name="count">The number of its items; null if it has none.</param>
-    /// <exception cref="HistoryLostException">It has another number.</exception>
+    /// <summary>
+    /// Checks that a page's cursor, or the value of a request's <c>known</c> parameter, has exactly one item for each shard.
+    /// </summary>
+    /// <param name="count">The number of items; null if the request has no such value.</param>
+    /// <exception cref="HistoryLostException">The number of items differs from the number of shards.</exception>
     internal void RequireOnePerShard(int? count)
     {
         if (count is { } items && items != shards.Count)
         {
             throw new HistoryLostException(
-                $"The cursor or the value of 'known' is from another store. {DescribeShapes(items)} Start again without it.");
+                $"The cursor or the value of 'known' is from another store. {DescribeShardCounts(items)} Start again without it.");
         }
     }
 
-    private string DescribeShapes(int count) =>
+    private string DescribeShardCounts(int count) =>
         $"Its number of shards is {count}, and that of the ledger '{info.Name}' is {shards.Count}.";
 
     private HistoryLostException RefuseEvents(string why) =>

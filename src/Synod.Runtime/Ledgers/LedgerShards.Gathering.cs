@@ -1,20 +1,23 @@
 namespace Synod.Runtime;
 
-/// <content>Single payments that take their steps together (docs/internals/cross-shard.md, "Gathered payments").</content>
+/// <content>
+/// Runs the groups of single payments that <see cref="PaymentGatherer"/> forms (docs/internals/cross-shard.md, "Gathered payments").
+/// </content>
 public sealed partial class LedgerShards
 {
     // A race may make a second gatherer, which is harmless.
     private PaymentGatherer Gatherer => field ??= new(shards, SubmitInSlicesAsync, RunGroupAsync, options.MaxLonePayments);
 
-    // Throws only before any payment is sent.
+    // Runs a group of payments as one batch. It can throw only before any payment has been sent to a shard.
     private async Task RunGroupAsync(WaitingPayment[] payments)
     {
-        // Postings with different ids always have routes.
+        // TryRoute cannot fail here: a group has only plain postings, and their ids differ.
         var batch = RoutedBatch.TryRoute(TransactionBatch.Concat(Array.ConvertAll(payments, one => one.Posting)), info.Layout)!;
         var across = batch.HasAcross ? new CrossShardBatch(_across, batch, new CommandResults(payments.Length)) : null;
         if (await TryClaimInTimeAsync(batch, across?.Facts ?? Task.CompletedTask) is not { } ids)
         {
-            // The cause may be a single id, which another shard has, or whose page of the index cannot be read.
+            // Let each payment run alone, since a single id may be the cause: another shard may have that id, or its index page may be
+            // unreadable.
             Array.ForEach(payments, one => one.Result.TrySetResult(null));
             return;
         }
@@ -32,7 +35,10 @@ public sealed partial class LedgerShards
             across is null ? Task.CompletedTask : group.RunAsync(batch.Across(), () => across.RunGatheredAsync(group)));
     }
 
-    /// <summary>Claims a group's ids, and waits for its facts. Returns null if either fails or is slow.</summary>
+    /// <summary>
+    /// Claims a group's transaction ids, and waits for <paramref name="facts"/>, the lookup of assets and earlier attempts. Returns null if
+    /// either fails or is slow, and then releases the claim in the background.
+    /// </summary>
     private async Task<ClaimedIds?> TryClaimInTimeAsync(RoutedBatch batch, Task facts)
     {
         var claiming = _router.TryClaimAsync(batch, CancellationToken.None).AsTask();
@@ -43,7 +49,13 @@ public sealed partial class LedgerShards
             return await claiming;
         }
 
-        _across.InBackground(async () => await ((await claiming)?.ReleaseUnusedAsync() ?? Task.CompletedTask));
+        _across.InBackground(async () =>
+        {
+            if (await claiming is { } unused)
+            {
+                await unused.ReleaseUnusedAsync();
+            }
+        });
         return null;
     }
 

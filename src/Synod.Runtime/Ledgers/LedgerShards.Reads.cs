@@ -1,18 +1,18 @@
 namespace Synod.Runtime;
 
-/// <content>Questions: the records say how the shards answer them together.</content>
+/// <content>Queries. Each <see cref="ILedgerQuestion{T}"/> combines the shards' results itself, with the helpers in this file.</content>
 public sealed partial class LedgerShards
 {
-    /// <summary>The readers of events that wait in this process.</summary>
+    /// <summary>The shared scan for the readers in this process that wait for new events.</summary>
     internal EventWatch Watch { get; } = new();
 
-    /// <summary>Answers a client's question.</summary>
+    /// <summary>Runs a client's query against the ledger.</summary>
     public ValueTask<T> AskAsync<T>(ILedgerQuestion<T> question, CancellationToken cancellationToken)
     {
         return question.AnswerAsync(this, cancellationToken);
     }
 
-    /// <summary>Asks every shard the same, and returns the answers in the order of the shards.</summary>
+    /// <summary>Sends the same query to every shard, and returns the results in shard order.</summary>
     internal Task<T[]> AskEachAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken) =>
         Task.WhenAll(shards.Select(shard => shard.AskAsync(question, cancellationToken).AsTask()));
 
@@ -20,11 +20,11 @@ public sealed partial class LedgerShards
     internal Task<ShardHead[]> HeadsAsync(CancellationToken cancellationToken) =>
         Task.WhenAll(shards.Select(shard => shard.HeadAsync(cancellationToken).AsTask()));
 
-    /// <summary>The <see cref="ShardPositions"/> after those blocks.</summary>
+    /// <summary>Returns a cursor (<see cref="ShardPositions"/>) that points after the newest known block of each shard.</summary>
     internal async Task<ulong[]> EndsAsync(CancellationToken cancellationToken) =>
         ShardPositions.Join([.. (await HeadsAsync(cancellationToken)).Select(head => new ShardPosition(head.Entries, head.Timeline))]);
 
-    /// <summary>Asks each shard to <see cref="ReadShardEvents"/>.</summary>
+    /// <summary>Reads a page of events from each shard, beginning at that shard's position in <paramref name="from"/>.</summary>
     /// <exception cref="HistoryLostException">A position is not in its shard's history.</exception>
     internal async Task<ShardEvents[]> ReadEventsAsync(
         EventFilter filter, ShardPosition[] from, int limit, int mostLookedAt, CancellationToken cancellationToken)
@@ -38,7 +38,10 @@ public sealed partial class LedgerShards
         };
     }
 
-    /// <summary>Waits until any shard has more entries or fails, at most as long as one question to a shard may take.</summary>
+    /// <summary>
+    /// Waits until any shard has more entries than its item in <paramref name="sizes"/>, or fails. The wait is shortened to the time that
+    /// one query to a shard may take.
+    /// </summary>
     internal async Task GrowthAsync(IReadOnlyList<ulong> sizes, TimeSpan wait, CancellationToken cancellationToken)
     {
         using var enough = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -48,7 +51,7 @@ public sealed partial class LedgerShards
         cancellationToken.ThrowIfCancellationRequested();
     }
 
-    /// <summary>The ledger with its newest blocks and its timelines.</summary>
+    /// <summary>Returns a description of the ledger, with each shard's head and the ledger's recoveries with data loss.</summary>
     internal async Task<LedgerView> ViewAsync(CancellationToken cancellationToken)
     {
         var heads = await HeadsAsync(cancellationToken);
@@ -57,7 +60,8 @@ public sealed partial class LedgerShards
             return new LedgerView(info, heads);
         }
 
-        // A shard may have missed a timeline that was set back at once, or a read replica may not have copied its beginning yet.
+        // Merge the recoveries that all shards know, since a single shard may lack one. It may have skipped a timeline that the next
+        // recovery replaced at once, or a read replica may not have copied the start of the timeline yet.
         var ofShards = await AskEachAsync(new ListSetbacks(), cancellationToken);
         var setbacks = ofShards.SelectMany(own => own).OrderBy(one => one.Began).DistinctBy(one => one.Timeline).Select(first => first with
         {

@@ -1,10 +1,11 @@
 namespace Synod.Runtime;
 
-/// <content>A large batch for several shards runs in slices, one after another, which bounds its cross-shard work in memory.</content>
+/// <content>Runs a large batch for several shards in slices, one after another. That bounds the memory of its cross-shard work.</content>
 public sealed partial class LedgerShards
 {
-    // Cross-shard work goes on when its caller gives up. A caller with more than this waits for it, so that its memory stays counted.
-    private const long MaxAbandoned = 4 << 20;
+    // Cross-shard work continues after its caller cancels. If the work takes more bytes than this, cancellation is ignored and the caller
+    // keeps waiting, so that the memory stays counted in the caller's budget.
+    private const long MaxAbandonedBytes = 4 << 20;
 
     private ValueTask<IReadOnlyList<CommandResult>> SubmitInSlicesAsync(
         IReadOnlyList<Command> commands, CancellationToken cancellationToken)
@@ -15,7 +16,7 @@ public sealed partial class LedgerShards
             return SubmitEachSliceAsync(commands, cancellationToken);
         }
 
-        return SubmitToSeveralAsync(commands, cost > MaxAbandoned ? CancellationToken.None : cancellationToken);
+        return SubmitToSeveralAsync(commands, cost > MaxAbandonedBytes ? CancellationToken.None : cancellationToken);
     }
 
     private async ValueTask<IReadOnlyList<CommandResult>> SubmitEachSliceAsync(
@@ -40,7 +41,8 @@ public sealed partial class LedgerShards
                     results.TryAnswer(next++, CommandResults.AnswerOf(answers, i).WithoutBlock());
                 }
 
-                // Further slices would overtake the failed command, and each could wait as long for the same shard.
+                // Stop after a failure. Later slices would run before the failed command's retry, and each could wait just as long for the
+                // same shard.
                 if (FindFailure(answers) is { } failure)
                 {
                     FailRest(failure);

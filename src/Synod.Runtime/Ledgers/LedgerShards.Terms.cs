@@ -1,9 +1,15 @@
 namespace Synod.Runtime;
 
-/// <content>Commands whose ids were claimed in a term that is over (docs/internals/cross-shard.md, "Unique ids").</content>
+/// <content>
+/// Retries commands that a shard rejected because their ids were claimed in an outdated term of the <see cref="IdRegister"/>
+/// (docs/internals/cross-shard.md, "Unique ids").
+/// </content>
 public sealed partial class LedgerShards
 {
-    /// <summary>Executes commands on several shards. Commands whose term was over are claimed and sent again.</summary>
+    /// <summary>
+    /// Executes commands on several shards. If a shard rejects a command because the id register's term has ended, the command's id is
+    /// claimed again and the command is resent.
+    /// </summary>
     private async ValueTask<IReadOnlyList<CommandResult>> SubmitToSeveralAsync(
         IReadOnlyList<Command> commands, CancellationToken cancellationToken)
     {
@@ -11,7 +17,7 @@ public sealed partial class LedgerShards
         var results = await SubmitInOneTermAsync(commands, cancellationToken);
         try
         {
-            for (var losses = 1; FindLeftOver(results) is [_, ..] left && time.GetElapsedTime(start) < options.SubmitTimeout; losses++)
+            for (var losses = 1; FindToResend(results) is [_, ..] left && time.GetElapsedTime(start) < options.SubmitTimeout; losses++)
             {
                 await Task.Delay(IdRegister.PauseAfter(losses, options), time, cancellationToken);
                 var again = await SubmitInOneTermAsync(Select(commands, left), cancellationToken);
@@ -37,8 +43,11 @@ public sealed partial class LedgerShards
         ? SubmitBatchAsync(transactions, cancellationToken)
         : RouteAndSubmitAsync(commands, cancellationToken);
 
-    /// <summary>The commands whose term was over, and later refused commands, which may have depended on them.</summary>
-    private static int[] FindLeftOver(IReadOnlyList<CommandResult> results)
+    /// <summary>
+    /// Returns the indexes of the commands to resend: those that failed because the id register's term had ended, and all later refused
+    /// commands, which may have depended on them.
+    /// </summary>
+    private static int[] FindToResend(IReadOnlyList<CommandResult> results)
     {
         List<int>? left = null;
         for (var i = 0; i < results.Count; i++)

@@ -1,17 +1,21 @@
 namespace Synod.Runtime;
 
-/// <summary>The shards of one ledger, and which of them a command goes to.</summary>
+/// <summary>
+/// Presents the shards of one ledger as a single ledger. It routes each command to its shard, keeps transaction ids unique across the
+/// shards, and runs a two-phase commit for transactions with accounts on several shards (docs/internals/cross-shard.md). If the ledger has
+/// only one shard, commands go straight to that shard.
+/// </summary>
 /// <param name="info">The ledger.</param>
 /// <param name="shards">Its shards, in the order of their numbers.</param>
 /// <param name="options">The timeouts.</param>
-/// <param name="register">Its register of ids. A ledger of one shard never asks it.</param>
+/// <param name="register">Keeps transaction ids unique across the shards. A ledger with one shard never uses it.</param>
 public sealed partial class LedgerShards(
     LedgerInfo info, IReadOnlyList<IShard> shards, ShardOptions options, TimeProvider time, IIdRegister register)
 {
     private readonly TransactionRouter _router = new(shards, info.Layout, register);
     private readonly CrossShardLedger _across = new(shards, info.Layout, options, time);
 
-    /// <summary>A ledger whose register of ids is in this process.</summary>
+    /// <summary>Creates the object with an <see cref="IdRegister"/> of its own, in this process.</summary>
     public LedgerShards(LedgerInfo info, IReadOnlyList<IShard> shards, ShardOptions options, TimeProvider time)
         : this(info, shards, options, time, new IdRegister(shards, options, time))
     {
@@ -29,10 +33,10 @@ public sealed partial class LedgerShards(
     /// <summary>The state shared by transactions across the shards, and by reads that must see them atomically.</summary>
     internal CrossShardLedger Across => _across;
 
-    /// <summary>Admits one long statement at a time, since each takes up to 64 MiB while it is built.</summary>
+    /// <summary>Allows only one long balance proof with history to be built at a time, since each takes up to 64 MiB.</summary>
     internal SemaphoreSlim LongStatements { get; } = new(1);
 
-    /// <summary>Admits one change of the noted read replicas at a time.</summary>
+    /// <summary>Allows only one update at a time of the configuration entries that list the ledger's known read replicas.</summary>
     internal SemaphoreSlim NotingFollower { get; } = new(1);
 
     /// <summary>The shard that an account is on.</summary>
@@ -61,7 +65,8 @@ public sealed partial class LedgerShards(
         return shards is [var only] ? only.SubmitAsync(commands, cancellationToken) : Gatherer.SubmitAsync(commands, cancellationToken);
     }
 
-    // Clients may not submit these: steps of transactions come from other shards, and settings and stated balances from services.
+    // Rejects internal commands, which clients must not submit: the steps of cross-shard transactions, and the commands with which services
+    // record configuration entries, balances or a chart of accounts.
     private static void ThrowIfStep(IReadOnlyList<Command> commands)
     {
         for (var i = 0; i < commands.Count; i++)
@@ -73,7 +78,8 @@ public sealed partial class LedgerShards(
         }
     }
 
-    // In columns, unless a transaction reads balances or replaces, or an id is in conflict: those are routed one by one.
+    // Executes a batch in its columnar form. It falls back to routing each command separately if a transaction depends on balances,
+    // replaces a pending transaction, or has an id that conflicts with another shard's.
     private async ValueTask<IReadOnlyList<CommandResult>> SubmitBatchAsync(
         TransactionBatch transactions, CancellationToken cancellationToken)
     {
@@ -93,7 +99,7 @@ public sealed partial class LedgerShards(
                 : results;
     }
 
-    // Without the caller's token: the claims must be settled even if the caller gives up.
+    // Takes no cancellation token, because the claim on the transaction ids must be released even if the caller gives up.
     private async Task RunAsync(RoutedBatch batch, CrossShardBatch? across, ClaimedIds ids, CommandResults results)
     {
         await Task.WhenAll(
@@ -126,7 +132,10 @@ public sealed partial class LedgerShards(
         return await RunOvertakenAsync(commands, results, overtaken, start, cancellationToken);
     }
 
-    /// <summary>Tries the overtaken commands again (<see cref="BatchOrder"/>), until none is left or the batch's time is over.</summary>
+    /// <summary>
+    /// Retries the commands that may have been refused only because they ran before an earlier command of the batch (see
+    /// <see cref="BatchOrder"/>), until none is left or the submit timeout has passed.
+    /// </summary>
     private async ValueTask<IReadOnlyList<CommandResult>> RunOvertakenAsync(
         IReadOnlyList<Command> commands, CommandResult[] results, IReadOnlyList<int> overtaken, long start,
         CancellationToken cancellationToken)
@@ -153,7 +162,7 @@ public sealed partial class LedgerShards(
     }
 
     /// <summary>Executes commands concurrently.</summary>
-    /// <returns>The result of each, and the indexes of the overtaken ones.</returns>
+    /// <returns>The result of each command, and the indexes of the refused ones that <see cref="BatchOrder"/> says to retry.</returns>
     private async Task<(CommandResult[] Results, IReadOnlyList<int> Overtaken)> RunAsync(
         IReadOnlyList<Command> commands, CancellationToken cancellationToken)
     {
@@ -166,7 +175,11 @@ public sealed partial class LedgerShards(
         catch
         {
             // Nothing was submitted yet, so the claims can be released.
-            await (ids?.ReleaseUnusedAsync() ?? Task.CompletedTask);
+            if (ids is not null)
+            {
+                await ids.ReleaseUnusedAsync();
+            }
+
             throw;
         }
 
@@ -174,7 +187,7 @@ public sealed partial class LedgerShards(
         return (results, BatchOrder.FindOvertaken(commands, results, across.ContainsKey));
     }
 
-    // Without the caller's token: the claims must be settled even if the caller gives up.
+    // Takes no cancellation token, because the claim on the transaction ids must be released even if the caller gives up.
     private async Task<CommandResult[]> RunAsync(
         IReadOnlyList<Command> commands, IReadOnlyList<Route> routes, ClaimedIds? ids,
         IReadOnlyDictionary<int, CrossShardTransaction> across)
@@ -197,7 +210,11 @@ public sealed partial class LedgerShards(
             .Where(shard => routed[shard] is not null)
             .Select(shard => SubmitToAsync(shards[shard], routed[shard]!, commands, ids?.Validity ?? default, results))
             .Concat(across.Select(async a => results[a.Key] = await RunAsync(a.Value, commands[a.Key]))));
-        await (ids?.ReleaseAsync(results) ?? Task.CompletedTask);
+        if (ids is not null)
+        {
+            await ids.ReleaseAsync(results);
+        }
+
         return results;
     }
 
