@@ -7,7 +7,7 @@ public sealed class CopyGauges : IDisposable
 {
     private readonly Meter _meter = new(ShardTracing.Name);
 
-    /// <summary>Reports on a read replica until it is disposed of.</summary>
+    /// <summary>Creates the gauges. They report on the read replica until this object is disposed of.</summary>
     public CopyGauges(Follower follower)
     {
         Add("synod.copy.height", "{block}", "The newest block of the copy.", chain => chain.Shard.Read(state => state.Height));

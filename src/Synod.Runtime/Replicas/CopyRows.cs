@@ -4,8 +4,10 @@ using System.Text.Json;
 namespace Synod.Runtime;
 
 /// <summary>
-/// The rows that a read replica keeps beside its votes while it closes idle copies (docs/reference/formats.md, "Read replicas"): a head for
-/// each copy, change rows, and its positions. All are derived. Any method may throw a <see cref="StoreException"/>.
+/// The bookkeeping rows of a read replica that closes idle ledgers (docs/reference/formats.md, "Read replicas"). They let it know a closed
+/// ledger's newest block without opening the ledger. There is a head (the newest block's height, hash and time) for each ledger, a change
+/// row for each stored head, and one progress record, the <see cref="FollowerNote"/>. All are derived data. Any method may throw a
+/// <see cref="StoreException"/>.
 /// </summary>
 [SuppressMessage("Reliability", "CA1001", Justification = "No wait handle of the semaphore is used.")]
 internal sealed class CopyRows(FollowerPorts ports)
@@ -13,24 +15,27 @@ internal sealed class CopyRows(FollowerPorts ports)
     private const int RowsAtOnce = 1_000;
 
     private readonly IAlarmStore _rows = ports.Votes.Alarms ?? throw new ArgumentException("The votes have no alarms.", nameof(ports));
-    private readonly SemaphoreSlim _noting = new(1);
+    private readonly SemaphoreSlim _writingNote = new(1);
     private readonly AlarmDamage _damage = new();
     private readonly Lock _lock = new();
     private volatile FollowerNote? _note;
     private volatile SleepingHead? _newest;
 
-    /// <summary>The same rows, for the read replica's own list of heads.</summary>
+    /// <summary>A reader of the stored heads, from which this read replica answers its own clients' requests for ledgers' heads.</summary>
     public StoreAlarms Stored { get; } = new(StoreAcceptors.Fixed([ports.Votes]), StoreAlarms.ListTimeout, ports.Time);
 
-    /// <summary>The positions; null if no copy was ever closed.</summary>
+    /// <summary>The replica's saved progress record; null if it has none, because it has never begun to close idle ledgers.</summary>
     public FollowerNote? Note => _note;
 
-    /// <summary>The stored head with the newest block; null for none.</summary>
+    /// <summary>Among the stored heads of all ledgers, the head whose block has the latest time; null if no head is stored.</summary>
     public SleepingHead? Newest => _newest;
 
     private Timestamp Now => Timestamp.From(ports.Time.GetUtcNow());
 
-    /// <summary>Reads the note, and the head that it names. Without that head, it looks through all for the newest.</summary>
+    /// <summary>
+    /// Loads the progress record and <see cref="Newest"/>. The record names the ledger with the newest head. If the record or that head is
+    /// missing, this scans all stored heads to find the newest.
+    /// </summary>
     public async Task LoadAsync()
     {
         _note = await NewReader().ReadNoteAsync<FollowerNote>(FollowerNote.Name, CancellationToken.None) is { Sources: not null } note
@@ -38,24 +43,27 @@ internal sealed class CopyRows(FollowerPorts ports)
             : null;
         if (LedgerName.TryParse(_note?.Newest, out var ledger) && await FindHeadAsync(ledger) is { } newest)
         {
-            NoteNewest(newest);
+            UpdateNewest(newest);
             return;
         }
 
         LedgerName? after = null;
         while (await _rows.ReadHeadsAsync(after, RowsAtOnce, CancellationToken.None) is [.., var last] page)
         {
-            NoteNewest(page.MaxBy(head => head.Time)!);
+            UpdateNewest(page.MaxBy(head => head.Time)!);
             after = last.Ledger;
         }
     }
 
     public ValueTask<SleepingHead?> FindHeadAsync(LedgerName ledger) => _rows.FindHeadAsync(ledger, CancellationToken.None);
 
-    /// <summary>The damaged rows that any read has skipped since the last call.</summary>
+    /// <summary>Returns descriptions of the damaged rows that reads have skipped since the last call.</summary>
     public string[] TakeDamage() => [.. _damage.Take(), .. _rows.TakeDamage()];
 
-    /// <summary>Stores the head of a copy whose blocks are durable.</summary>
+    /// <summary>
+    /// Stores a ledger's head with a change row, unless the stored head is already as high. The ledger's blocks up to that head must be
+    /// durable.
+    /// </summary>
     public async Task StoreAsync(SleepingHead head)
     {
         if ((await FindHeadAsync(head.Ledger))?.Height >= head.Height)
@@ -63,14 +71,16 @@ internal sealed class CopyRows(FollowerPorts ports)
             return;
         }
 
-        // The note comes first: after a crash, only a head that is missing is stored again.
-        NoteNewest(head);
+        // Update the progress record before storing the head. After a crash, this method repeats its work only if the head is missing, so
+        // the other order could leave the record outdated.
+        UpdateNewest(head);
         if (_note?.Newest != _newest!.Ledger.Value)
         {
             await ChangeNoteAsync(note => note);
         }
 
-        // A reader of the change rows asks by the times of blocks, which are from the source's clock.
+        // Readers query the change rows by block times, which come from the source's clock. So the row's time must not be earlier than its
+        // block's time, even if this replica's clock is behind.
         await _rows.AddChangeAsync(new ChangeRow(head.Time > Now ? head.Time : Now, head), CancellationToken.None);
         await _rows.RaiseHeadAsync(head, CancellationToken.None);
     }
@@ -84,13 +94,15 @@ internal sealed class CopyRows(FollowerPorts ports)
         }
     }
 
-    /// <summary>The heads that were stored since a time; null if the change rows do not reach back so far, or one is damaged.</summary>
+    /// <summary>
+    /// Returns the ledger heads that were stored since a time; null if the change rows do not reach back so far, or a row is damaged.
+    /// </summary>
     public async Task<SleepingHead[]?> ReadChangedAsync(Timestamp since, CancellationToken cancellationToken) =>
         _note is not null && ports.Time.GetUtcNow() - since.ToDateTimeOffset() <= ChangedLedgers.MaxAge
             ? await ChangedLedgers.ReadHeadsAsync(NewReader(), since, cancellationToken)
             : null;
 
-    /// <summary>Deletes some change rows that no reader may ask for.</summary>
+    /// <summary>Deletes one batch of the change rows that are so old that no reader can ask for them any more.</summary>
     /// <returns>True if more may be left.</returns>
     public async Task<bool> TrimAsync()
     {
@@ -98,10 +110,12 @@ internal sealed class CopyRows(FollowerPorts ports)
         return await _rows.DeleteChangesAsync(before, RowsAtOnce, CancellationToken.None) == RowsAtOnce;
     }
 
-    /// <summary>Changes the note, or writes the first one. It also names the <see cref="Newest"/> head there.</summary>
+    /// <summary>
+    /// Updates the progress record, or creates it. It also writes into the record which ledger has the <see cref="Newest"/> head.
+    /// </summary>
     public async Task ChangeNoteAsync(Func<FollowerNote, FollowerNote> change)
     {
-        await _noting.WaitAsync();
+        await _writingNote.WaitAsync();
         try
         {
             var note = change(_note ?? new FollowerNote(0, new Dictionary<string, SourcePosition>())) with
@@ -118,14 +132,14 @@ internal sealed class CopyRows(FollowerPorts ports)
         }
         finally
         {
-            _noting.Release();
+            _writingNote.Release();
         }
     }
 
     private StoreAlarms NewReader() =>
         new(StoreAcceptors.Fixed([ports.Votes]), StoreAlarms.ListTimeout, ports.Time) { OnDamage = _damage.Add };
 
-    private void NoteNewest(SleepingHead head)
+    private void UpdateNewest(SleepingHead head)
     {
         lock (_lock)
         {
@@ -137,9 +151,11 @@ internal sealed class CopyRows(FollowerPorts ports)
     }
 }
 
-/// <summary>How far a read replica that closes idle copies has got.</summary>
-/// <param name="Ledgers">This many ledgers, by age, were fetched at least once.</param>
-/// <param name="Sources">The position in each source's changes, by its address.</param>
+/// <summary>
+/// The progress record of a read replica that closes idle ledgers. It lets a restart continue without checking every ledger again.
+/// </summary>
+/// <param name="Ledgers">How many ledgers, counted in the order of their creation, have been fetched at least once.</param>
+/// <param name="Sources">For each source, by its address: how far the replica has processed that source's list of changed ledgers.</param>
 internal sealed record FollowerNote(int Ledgers, IReadOnlyDictionary<string, SourcePosition> Sources)
 {
     public const string Name = "follower";
@@ -147,12 +163,19 @@ internal sealed record FollowerNote(int Ledgers, IReadOnlyDictionary<string, Sou
     /// <summary>The ledger whose stored head has the newest block; null for none.</summary>
     public string? Newest { get; init; }
 
-    /// <summary>The copies of all ledgers whose tombstones are up to this position of the directory's tree are purged.</summary>
+    /// <summary>
+    /// A position in the chain of the directory (the list of ledgers). Every deleted ledger whose tombstone is at or before this position
+    /// has been purged from this replica.
+    /// </summary>
     public ulong Purged { get; init; }
 }
 
-/// <summary>A read replica's position in the changes of one source. The times are microseconds of that source's clock.</summary>
-/// <param name="Time">The copy has all that the source had then.</param>
+/// <summary>
+/// How far a read replica has processed one source's list of changed ledgers. The times are microseconds of that source's clock.
+/// </summary>
+/// <param name="Time">The replica has all blocks that the source had at this time.</param>
 /// <param name="ComparedAt">When the last weekly comparison of all heads began.</param>
-/// <param name="Origin">The directory's origin then, which names the timeline.</param>
+/// <param name="Origin">
+/// The origin (log name) of the ledger directory at that time. It identifies the timeline, so the replica can detect a new timeline.
+/// </param>
 internal sealed record SourcePosition(long Time, long ComparedAt, string Origin);

@@ -2,27 +2,36 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>A read replica's votes of a ledger whose tombstone it has verified. It reads a few slots of each shard, and no chain.</summary>
+/// <summary>
+/// Inspects and purges the blocks that a read replica still stores for a deleted ledger, whose tombstone it has verified. It reads a few
+/// slots of each shard directly, and never loads the ledger's chains.
+/// </summary>
 internal sealed class DeletedCopy(LedgerDeletion deletion, FollowerPorts ports)
 {
     private IEnumerable<BlockHeader> Ends => deletion.Ends.Select(end => end.Header);
 
     private string Source => $"The ledger {deletion.Name}";
 
-    // A stub after the end of shard 0 marks a complete purge, so that later starts need not repeat it.
+    // The slot after the last block of shard 0. A purge writes a stub there as its final step, so that later starts know that the purge is
+    // complete and do not repeat it.
     private (ShardKey Shard, ulong Height) Mark => (new(deletion.Name, 0), deletion.Ends[0].Header.Height + 1);
 
-    /// <summary>True if nothing was copied, or the purge is complete.</summary>
+    /// <summary>Returns true if the replica stores no blocks of the ledger: it never replicated any, or the purge is complete.</summary>
     public async Task<bool> IsGoneAsync() => SlotStub.Is(await ReadAsync(Mark.Shard, Mark.Height))
         || (await Task.WhenAll(Ends.Select(end => ReadAsync(end.Shard, 1)))).All(state => state is null);
 
-    /// <summary>True if a purge has begun. The rest of the copy is useless then.</summary>
+    /// <summary>
+    /// Returns true if a purge has already overwritten block 1 of shard 0. The ledger's remaining blocks are useless then.
+    /// </summary>
     public async Task<bool> IsBrokenAsync() => SlotStub.Is(await ReadAsync(Mark.Shard, 1));
 
-    /// <summary>True for the evidence of <see cref="FindContradictionAsync"/>.</summary>
+    /// <summary>Returns true if the given evidence was produced by <see cref="FindContradictionAsync"/> for this ledger.</summary>
     public bool IsNamedIn(Discrepancy evidence) => evidence.Source == Source;
 
-    /// <summary>Evidence that the copy has another history than the tombstone; null if none shows.</summary>
+    /// <summary>
+    /// Compares the replicated blocks with each shard's last block header in the tombstone. Returns evidence if they belong to different
+    /// histories, and null if no contradiction is found.
+    /// </summary>
     public async Task<Discrepancy?> FindContradictionAsync()
     {
         foreach (var end in Ends)
@@ -44,12 +53,14 @@ internal sealed class DeletedCopy(LedgerDeletion deletion, FollowerPorts ports)
         return null;
     }
 
-    /// <summary>Destroys the copy's blocks, index and checkpoints. Its shards must have ended.</summary>
-    /// <exception cref="StoreException">Some may be left.</exception>
+    /// <summary>
+    /// Destroys the ledger's blocks, index and checkpoints on this replica. The ledger's shards must have been shut down first.
+    /// </summary>
+    /// <exception cref="StoreException">The purge failed, and some of the data may be left.</exception>
     public async Task PurgeAsync(CancellationToken stop)
     {
         await new StubWriter(deletion, Timeout.InfiniteTimeSpan, ports.Time).WriteAsync(StoredAcceptor.Over(ports.Votes)!, stop);
-        var beyond = await FindBeyondAsync();
+        var beyond = await FindSlotsAfterEndAsync();
         foreach (var (shard, height) in beyond.Where(slot => slot != Mark))
         {
             await StubAsync(shard, height, stop);
@@ -63,11 +74,15 @@ internal sealed class DeletedCopy(LedgerDeletion deletion, FollowerPorts ports)
         }
 
         await StubAsync(Mark.Shard, Mark.Height, stop);
-        await (beyond.Contains(Mark) ? ports.Votes.DestroyReplacedAsync(stop) : default);
+        if (beyond.Contains(Mark))
+        {
+            await ports.Votes.DestroyReplacedAsync(stop);
+        }
     }
 
-    // Only a copy of another history has blocks after the ends.
-    private async Task<List<(ShardKey Shard, ulong Height)>> FindBeyondAsync()
+    // Finds the stored slots after each shard's last block according to the tombstone. There are blocks in such slots only if the replica
+    // has followed a forked history.
+    private async Task<List<(ShardKey Shard, ulong Height)>> FindSlotsAfterEndAsync()
     {
         var found = new List<(ShardKey, ulong)>();
         foreach (var end in Ends)
@@ -84,7 +99,8 @@ internal sealed class DeletedCopy(LedgerDeletion deletion, FollowerPorts ports)
     private async Task StubAsync(ShardKey shard, ulong height, CancellationToken stop) =>
         await new StoredAcceptor(shard, ports.Votes).AskAsync(SlotStub.For(new Slot(height)), stop);
 
-    // A read flushes buffered votes, the tombstone's among them. A damaged record exists, and proves nothing.
+    // Reading a slot also flushes the buffered blocks, so the tombstone's block is durable before anything is purged. A damaged record is
+    // returned as an empty slot state: it counts as existing, but cannot prove a contradiction.
     private async Task<SlotState?> ReadAsync(ShardKey shard, ulong height)
     {
         try

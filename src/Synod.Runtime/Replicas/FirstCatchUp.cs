@@ -3,19 +3,22 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Keeps a new read replica unready until it has the heights that its source had (docs/operate/followers.md, "Readiness"). It only
-/// watches the copying. It reads the source's heads one page at a time, so its memory does not grow with the number of ledgers.
+/// Makes a new read replica fail its readiness check until it has reached the block heights that its source had, so that a load balancer
+/// sends it no reads while its balances are old (docs/operate/followers.md, "Readiness"). This class only observes the replication, and
+/// copies nothing itself. It reads the source's heights one page at a time, so its memory does not grow with the number of ledgers.
 /// </summary>
 /// <param name="directory">The copy of the list of ledgers.</param>
 internal sealed partial class FirstCatchUp(FollowedLedger directory, ChangesHost host, FollowerSources sources, ILogger log)
 {
-    /// <summary>A ledger cannot be copied if it fails without progress for this long, while its source answers otherwise.</summary>
+    /// <summary>
+    /// Readiness stops waiting for a ledger that has failed without progress for this long, while its source answers other requests.
+    /// </summary>
     public static readonly TimeSpan MaxFailure = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
 
-    // Null once the replica has caught up.
+    // The reason why the replica has not caught up yet, as a sentence for the operator; null once it has caught up.
     private volatile string? _obstacle;
 
     /// <summary>Why the replica is not ready; null once it has caught up.</summary>
@@ -25,10 +28,10 @@ internal sealed partial class FirstCatchUp(FollowedLedger directory, ChangesHost
 
     private TimeProvider Time => host.Ports.Time;
 
-    /// <summary>Reads whether an earlier start has caught up.</summary>
+    /// <summary>Reads from the disk whether the replica already caught up in an earlier run. If so, it is ready at once.</summary>
     public void Load() => _obstacle = host.Ports.Notes.HasCaughtUp ? null : "No source has answered yet.";
 
-    /// <summary>Ends when the replica has caught up, and has noted that for its later starts.</summary>
+    /// <summary>Completes when the replica has caught up, and has recorded that fact on disk for its later starts.</summary>
     public Task RunAsync(CancellationToken stop) => MemoryShortage.OutlastAsync(() => CatchUpAsync(stop), Time);
 
     private async Task CatchUpAsync(CancellationToken stop)
@@ -58,7 +61,8 @@ internal sealed partial class FirstCatchUp(FollowedLedger directory, ChangesHost
         }
         catch (SourceException)
         {
-            // Either this ledger fails, or the whole source does. Only the second ends the wait.
+            // Find out whether only this ledger fails or the whole source, by asking for the directory's height. If the whole source fails,
+            // this call throws, and the caller tries another source.
             await FollowedChain.ReadHeightAsync(source, ShardKey.Directory, stop);
             return null;
         }
@@ -70,7 +74,7 @@ internal sealed partial class FirstCatchUp(FollowedLedger directory, ChangesHost
         Message = "{Shard} cannot be copied, so the replica's readiness does not wait for it.")]
     private static partial void LogSkipped(ILogger log, ShardKey shard);
 
-    /// <summary>Runs a step with one source after the other, until it succeeds.</summary>
+    /// <summary>Tries a step with each usable source in order, and keeps retrying until the step succeeds with one of them.</summary>
     private async Task RepeatAsync(Func<IBlockSource, Task> step, CancellationToken stop)
     {
         while (true)
@@ -104,7 +108,7 @@ internal sealed partial class FirstCatchUp(FollowedLedger directory, ChangesHost
     private async Task AwaitDirectoryAsync(IBlockSource source, CancellationToken stop)
     {
         var height = await FollowedChain.ReadHeightAsync(source, ShardKey.Directory, stop);
-        await AwaitAsync(source, FindObstacleAsync, stop);
+        await WaitWhileBlockedAsync(source, FindObstacleAsync, stop);
 
         Task<string?> FindObstacleAsync()
         {
@@ -117,7 +121,7 @@ internal sealed partial class FirstCatchUp(FollowedLedger directory, ChangesHost
     /// <returns>The page's last ledger; null if no page follows.</returns>
     private async Task<LedgerName?> AwaitPageAsync(IBlockSource source, LedgerName? after, CancellationToken stop)
     {
-        // A source that lists no heads is asked for each shard's checkpoint.
+        // If the source cannot list its shards' heights, use an empty page. Each shard's height is then read from its checkpoint.
         var page = await source.ReadHeadPageAsync(after, stop) ?? new ShardHeights(default, new Dictionary<ShardKey, ulong>());
         List<Goal> goals =
         [
@@ -126,7 +130,7 @@ internal sealed partial class FirstCatchUp(FollowedLedger directory, ChangesHost
                let shard = new ShardKey(name, number)
                select new Goal(shard) { Height = page.Heights.TryGetValue(shard, out var height) ? height : null },
         ];
-        await AwaitAsync(source, FindObstacleAsync, stop);
+        await WaitWhileBlockedAsync(source, FindObstacleAsync, stop);
         return page.Next;
 
         async Task<string?> FindObstacleAsync()
@@ -148,9 +152,15 @@ internal sealed partial class FirstCatchUp(FollowedLedger directory, ChangesHost
         }
     }
 
-    /// <summary>Waits until there is no obstacle, as long as the source answers.</summary>
-    /// <exception cref="SourceException">It does not. The failures of ledgers then say nothing about those ledgers.</exception>
-    private async Task AwaitAsync(IBlockSource source, Func<Task<string?>> findObstacle, CancellationToken stop)
+    /// <summary>
+    /// Polls <paramref name="findObstacle"/> until it returns null, which means that nothing is left to wait for. Between polls, it checks
+    /// that the source still answers.
+    /// </summary>
+    /// <exception cref="SourceException">
+    /// The source does not answer, or was dropped. A ledger's failures during such an outage do not show that the ledger itself cannot be
+    /// replicated.
+    /// </exception>
+    private async Task WaitWhileBlockedAsync(IBlockSource source, Func<Task<string?>> findObstacle, CancellationToken stop)
     {
         var pause = MinPause;
         while (await findObstacle() is { } obstacle)
@@ -166,7 +176,10 @@ internal sealed partial class FirstCatchUp(FollowedLedger directory, ChangesHost
         }
     }
 
-    /// <summary>True if the shard has its height, is deleted, or cannot be copied.</summary>
+    /// <summary>
+    /// Returns true if readiness need not wait for a shard any longer: the shard has reached the source's height, its ledger is deleted, or
+    /// it cannot be replicated.
+    /// </summary>
     private async Task<bool> IsSettledAsync(Goal goal, IBlockSource source, CancellationToken stop)
     {
         if (host.Directory.FindListed(goal.Shard.Ledger) is not { IsDeleted: false })
@@ -188,7 +201,8 @@ internal sealed partial class FirstCatchUp(FollowedLedger directory, ChangesHost
             return true;
         }
 
-        // A shortage of memory may pass, like a refusal. A copy that is closed between two attempts has not recovered.
+        // Running out of memory may be temporary, so it is timed like a refusal by the source. The failure timer is reset only by progress
+        // or by an open ledger without a failure: a ledger that was merely closed between two attempts has not recovered.
         var failsNow = goal.Height is null || copy is { IsOutOfMemory: true };
         var refusedAt = failsNow ? Time.GetTimestamp() : copy?.RefusedAt;
         if (own > goal.OwnHeight || (copy is not null && refusedAt is null))
@@ -202,7 +216,8 @@ internal sealed partial class FirstCatchUp(FollowedLedger directory, ChangesHost
             return false;
         }
 
-        // Only a new failure counts. After an outage, a ledger keeps its old one while it waits for its turn.
+        // Measure up to the latest failure, and not up to now. After an outage of the source, a ledger still shows its old failure while it
+        // waits to be retried, and that wait must not count.
         goal.FailingSince ??= Time.GetTimestamp();
         if (Time.GetElapsedTime(goal.FailingSince.Value, refusedAt.Value) < MaxFailure)
         {
@@ -219,7 +234,8 @@ internal sealed partial class FirstCatchUp(FollowedLedger directory, ChangesHost
 
     private async Task SaveAsync()
     {
-        // Otherwise a crash could leave a ready replica without the blocks that it has waited for.
+        // Flush the buffered blocks before recording the catch-up. Otherwise a crash could leave a ready replica without the blocks that it
+        // has waited for.
         await directory.Chains[0].FlushAsync();
         await host.Ports.Notes.KeepCaughtUpAsync();
     }

@@ -2,19 +2,19 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <content>Signatures of new blocks, and the comparison of the copy with a source.</content>
+/// <content>Verifies the signatures of fetched blocks, and compares the replicated chain with a source's chain to detect forks.</content>
 internal sealed partial class FollowedChain
 {
-    /// <summary>The height of a source's newest checkpoint of a shard, which is not verified.</summary>
+    /// <summary>Returns the height of a source's newest checkpoint of a shard. The checkpoint's signature is not verified.</summary>
     /// <exception cref="SourceException">The source cannot be used now.</exception>
     public static async ValueTask<ulong> ReadHeightAsync(IBlockSource source, ShardKey shard, CancellationToken stop) =>
         (await ProveAsync(source, shard, 0, null, stop)).Checkpoint.Height;
 
-    /// <summary>Checks that a source's chain and the copy are one history: the longer one continues the other.</summary>
+    /// <summary>Checks that a source's chain and the replicated chain have not forked: one must be a prefix of the other.</summary>
     /// <remarks>It may run while blocks are copied.</remarks>
     /// <returns>True if the source has all blocks of the copy.</returns>
     /// <exception cref="SourceException">The source cannot be used now.</exception>
-    /// <exception cref="DiscrepancyException">They are two histories.</exception>
+    /// <exception cref="DiscrepancyException">The two chains have forked.</exception>
     public async ValueTask<bool> CompareAsync(IBlockSource source, CancellationToken stop)
     {
         if (Chain.Read(state => state.Head) is not { } head)
@@ -30,7 +30,8 @@ internal sealed partial class FollowedChain
                 return true;
             }
 
-            // Two checkpoints of one height need no proof to contradict each other.
+            // The chains have forked. Prefer the source's checkpoint at this replica's height as evidence, since two different checkpoints
+            // of one height contradict each other without any further proof.
             if (await ProveAsync(source, 0, head.Height, stop) is var same && same.Checkpoint.BlockHash != head.Hash())
             {
                 (proof, theirs) = same;
@@ -53,7 +54,10 @@ internal sealed partial class FollowedChain
             source, $"It has another history of {Key} than this copy, at block {height} or before. {guilt}", proof.Note.ToString(), height);
     }
 
-    /// <summary>A checkpoint with only the signatures of trusted keys; null if there is none, or one is wrong.</summary>
+    /// <summary>
+    /// Returns the checkpoint with all signatures removed except those of trusted keys; null if no trusted key has signed it, or a trusted
+    /// key's signature is invalid.
+    /// </summary>
     public SignedNote? KeepTrusted(SignedNote checkpoint, string origin)
     {
         var keys = VerifiersOf(origin, Shard.Read(state => state.Signers));
@@ -61,9 +65,14 @@ internal sealed partial class FollowedChain
         return FindProblem(checkpoint, keys) is null ? new SignedNote(checkpoint.Text, [.. lines.DistinctBy(line => line.KeyId)]) : null;
     }
 
-    /// <summary>The longest hash-linked prefix of the blocks that a trusted key's checkpoint covers; never empty.</summary>
-    /// <param name="source">Their source.</param>
-    /// <param name="first">The first block, executed. Its key signs all of them.</param>
+    /// <summary>
+    /// Verifies fetched blocks, and returns the longest prefix of them that is hash-linked and covered by a checkpoint from a trusted key.
+    /// The result is never empty.
+    /// </summary>
+    /// <param name="source">The source that sent the blocks.</param>
+    /// <param name="first">
+    /// The result of executing the first block. Its signing key must have signed the checkpoints of all returned blocks.
+    /// </param>
     /// <param name="stop">Stops the waiting.</param>
     private async ValueTask<List<VerifiedBlock>> VerifyAsync(
         IBlockSource source, BlockDraft first, SignedBlock[] blocks, CancellationToken stop)
@@ -99,12 +108,14 @@ internal sealed partial class FollowedChain
             return run[..signed];
         }
 
-        await RequireVouchedAsync(source, run[^1].Header, first.Signers, stop);
+        await VerifyByNewestCheckpointAsync(source, run[^1].Header, first.Signers, stop);
         return run;
     }
 
-    // Verifies a block through the source's newest checkpoint. Used when the block's own key is gone, or is older than the trusted keys.
-    private async ValueTask RequireVouchedAsync(IBlockSource source, BlockHeader header, SignerHistory signers, CancellationToken stop)
+    // Verifies a block by a consistency proof from the block to the source's newest checkpoint, which a trusted key must have signed. This
+    // is needed when the block has no checkpoint because its signing key is gone, or when that key is older than the trusted keys.
+    private async ValueTask VerifyByNewestCheckpointAsync(
+        IBlockSource source, BlockHeader header, SignerHistory signers, CancellationToken stop)
     {
         var (proof, newest) = await ProveAsync(source, header.TreeSize, null, stop);
         if (FindProblem(proof.Note, VerifiersOf(newest.Origin, signers)) is not null)
@@ -133,10 +144,13 @@ internal sealed partial class FollowedChain
     private VerifierKey[] VerifiersOf(string origin, SignerHistory signers) =>
         [.. _trust.KeysOf(Key, signers, _ledger.Members).Select(key => _trust.VerifierOf(Key, origin, key)).Distinct()];
 
-    /// <param name="source">The accused.</param>
-    /// <param name="fault">What does not fit.</param>
-    /// <param name="theirs">The checkpoint that it has shown.</param>
-    /// <param name="height">The block of the copy whose checkpoint contradicts that; null for the newest.</param>
+    /// <summary>Builds the exception with the evidence against a source: its checkpoint, and this replica's checkpoint.</summary>
+    /// <param name="source">The source that has sent false data or a forked history.</param>
+    /// <param name="fault">A description of the discrepancy.</param>
+    /// <param name="theirs">The checkpoint that the source has sent.</param>
+    /// <param name="height">
+    /// The height of the replicated block whose checkpoint contradicts the source's; null for the newest block.
+    /// </param>
     private async ValueTask<DiscrepancyException> AccuseAsync(IBlockSource source, string fault, string theirs, ulong? height = null)
     {
         var newest = Shard.Read(state => state.Height);
@@ -144,12 +158,16 @@ internal sealed partial class FollowedChain
             ? signed
             : await Chain.Index.BlockAsync(Key, newest, CancellationToken.None);
 
-        // The source's text is shown to operators only if it is a valid note, since a note has no control characters.
+        // The source's checkpoint is untrusted text. It is shown to operators only if it parses as a signed note, which cannot contain
+        // control characters.
         return new DiscrepancyException(
             new Discrepancy(source.Name, Key.ToString(), fault, row?.Checkpoint ?? "", SignedNote.TryParse(theirs, out _) ? theirs : ""));
     }
 
-    /// <summary>Reads a block's checkpoint, with only the key's signature. Returns its fault, or null.</summary>
+    /// <summary>
+    /// Parses and verifies a block's checkpoint, and returns what is wrong with it; null if it is valid or the text is empty. For a valid
+    /// checkpoint, <paramref name="note"/> receives it with only the signature of <paramref name="key"/>.
+    /// </summary>
     private static string? ReadCheckpoint(string text, BlockHeader header, VerifierKey key, out SignedNote? note)
     {
         note = null;

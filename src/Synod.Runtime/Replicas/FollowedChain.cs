@@ -4,7 +4,10 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>Copies the chain of one shard. A block is written only after it was executed, and a trusted key has vouched for it.</summary>
+/// <summary>
+/// Replicates the chain of one shard from a source that is not trusted. It fetches blocks in batches, executes each block again, and checks
+/// that a checkpoint signed by a trusted key covers it. Only then is the block stored and shown to readers.
+/// </summary>
 internal sealed partial class FollowedChain
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(20);
@@ -12,10 +15,12 @@ internal sealed partial class FollowedChain
     // Requests are at least this far apart, unless blocks are waiting. A request for each block would cost the source much more.
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(50);
 
-    // A batch asks for no page after this time. Following begins anew each minute, and drops a batch that is still being fetched.
+    // A batch requests no further page once it has taken this long. FollowedLedger restarts the replication each minute and discards a
+    // batch that is still being fetched, so without this limit a slow source might never complete one.
     private static readonly TimeSpan BatchTime = TimeSpan.FromSeconds(1);
 
-    // A long catch-up gives up its turn after so many batches, so that other shards get theirs.
+    // Only a few shards may fetch from a source at once. A shard that is far behind releases its permit after this many batches, so that
+    // other shards are not starved.
     private const int BatchesPerTurn = 8;
 
     private readonly LedgerInfo _ledger;
@@ -27,11 +32,11 @@ internal sealed partial class FollowedChain
     // The verified checkpoints of the newest blocks, by height. The index takes its signatures from here, in the background.
     private volatile Dictionary<ulong, SignedNote> _signed = [];
     private long _answeredAt;
-    private volatile SourceWatch? _sleepsOn;
+    private volatile SourceWatch? _waitingOn;
 
-    // Null unless the source has more blocks waiting.
+    // The progress report of a running catch-up; null unless the source has more blocks waiting.
     private volatile ProgressLog? _catchUp;
-    private IDisposable? _turn;
+    private IDisposable? _permit;
     private bool _isLoaded;
     private int _format = StoreFormats.First;
 
@@ -55,24 +60,29 @@ internal sealed partial class FollowedChain
             options, log);
     }
 
-    /// <summary>Answers reads from the copy.</summary>
+    /// <summary>The shard that answers reads from the replicated chain.</summary>
     public Shard Shard { get; }
 
     public CopyRole Copy => CopyRole.Of(Shard);
 
-    /// <summary>The time since it has taken a page of blocks, even an empty one, or seen an unchanged head, or since its start.</summary>
+    /// <summary>
+    /// The time since a source last answered for this shard, with a page of blocks (even an empty one) or with a list of heads that showed
+    /// no new block. Before the first answer, it is the time since this object was created.
+    /// </summary>
     public TimeSpan Silence => _ports.Time.GetElapsedTime(AnsweredAt);
 
-    /// <summary>A sentence on how far a long catch-up is; null for none.</summary>
+    /// <summary>A sentence for operators about the progress of a long catch-up; null if none is running.</summary>
     public string? Progress => _catchUp?.Line;
 
-    private long AnsweredAt => Math.Max(_sleepsOn?.AnsweredAt ?? long.MinValue, Volatile.Read(ref _answeredAt));
+    private long AnsweredAt => Math.Max(_waitingOn?.AnsweredAt ?? long.MinValue, Volatile.Read(ref _answeredAt));
 
     private ShardKey Key => Shard.Key;
 
     private ShardChain Chain => Shard.Chain;
 
-    /// <summary>Applies the written blocks that the state lacks: at a start, and after a write with an unknown outcome.</summary>
+    /// <summary>
+    /// Applies the stored blocks that the in-memory state lacks. This is needed at a start, and after a write with an unknown outcome.
+    /// </summary>
     public async ValueTask LoadAsync()
     {
         if (!_isLoaded)
@@ -83,16 +93,21 @@ internal sealed partial class FollowedChain
             _isLoaded = true;
         }
 
-        // The next run replaces the kept checkpoints, so the blocks of an interrupted one must be durable first.
+        // The next group of fetched blocks overwrites the saved checkpoints. So first flush any blocks that an interrupted group has left
+        // in the buffer.
         await FlushAsync();
         await Chain.CatchUpAsync(CancellationToken.None);
         Chain.CheckIndexIsNotAhead();
 
-        // Only the index finds a repeated id, and the votes were written before it had checked them.
+        // Wait until the index has checked all stored blocks. Only the index can detect a duplicate transaction id, and blocks are stored
+        // before it checks them.
         await Chain.Index.DrainAsync();
     }
 
-    /// <summary>Replaces a copy that was dropped. The next <see cref="LoadAsync"/> reads it from the disk.</summary>
+    /// <summary>
+    /// Gives the shard a new, empty state after its old state was dropped for lack of memory. The next <see cref="LoadAsync"/> reads the
+    /// chain from the disk.
+    /// </summary>
     public void Reopen()
     {
         _isLoaded = false;
@@ -103,7 +118,10 @@ internal sealed partial class FollowedChain
     /// <exception cref="StoreException">The disk fails.</exception>
     public ValueTask FlushAsync() => (_ports.Votes as BufferedVotes)?.FlushAsync() ?? default;
 
-    /// <summary>Waits until a promotion would keep all blocks of the copy: they are durable, and the index has taken them.</summary>
+    /// <summary>
+    /// Waits until all replicated blocks are durable and the index has accepted them, so that they would survive the promotion of this
+    /// replica to a server.
+    /// </summary>
     /// <exception cref="StoreException">The disk fails, or the index refuses a block.</exception>
     public async ValueTask RequireSoundAsync()
     {
@@ -116,11 +134,13 @@ internal sealed partial class FollowedChain
         await Chain.Index.DrainAsync();
     }
 
-    /// <summary>Copies a source's blocks until it is stopped, which happens only between two blocks, or until it throws.</summary>
-    /// <param name="watch">The watch over its heads.</param>
+    /// <summary>
+    /// Replicates blocks from a source continuously, until it is cancelled or throws. Cancellation takes effect only between two blocks.
+    /// </summary>
+    /// <param name="watch">Polls the source's shard heights, and limits the concurrent requests to the source.</param>
     /// <param name="shards">All shards of the ledger.</param>
-    /// <param name="answered">Called after each turn.</param>
-    /// <param name="stop">Ends it with an <see cref="OperationCanceledException"/>.</param>
+    /// <param name="answered">Called each time that the source has answered and its blocks, if any, are stored.</param>
+    /// <param name="stop">Ends the replication with an <see cref="OperationCanceledException"/>.</param>
     /// <exception cref="SourceException">The source cannot be used now.</exception>
     /// <exception cref="DiscrepancyException">The source lies.</exception>
     public async Task FollowAsync(
@@ -143,7 +163,9 @@ internal sealed partial class FollowedChain
         }
     }
 
-    /// <summary>Copies a source's blocks until it has no more, or the copy has a height. It waits for none.</summary>
+    /// <summary>
+    /// Replicates blocks until the chain has reached <paramref name="height"/>, or the source has no more. It does not wait for new blocks.
+    /// </summary>
     /// <exception cref="SourceException">The source cannot be used now.</exception>
     /// <exception cref="DiscrepancyException">The source lies.</exception>
     public async Task FetchAsync(IBlockSource source, SourceWatch watch, ulong height, CancellationToken stop)
@@ -158,11 +180,14 @@ internal sealed partial class FollowedChain
         _catchUp = null;
     }
 
-    /// <summary>True if the copy has the block of a listed head. Without a hash, any block of that height counts.</summary>
+    /// <summary>
+    /// Returns true if the replica has the block that a source lists as its newest. If the listing has no hash, only the height is
+    /// compared.
+    /// </summary>
     public async ValueTask<bool> HasAsync(ListedHead head) => head.Height <= Chain.State.Height
         && (head.Hash is null || (await Chain.Index.BlockAsync(Key, head.Height, CancellationToken.None))?.Hash == head.Hash);
 
-    /// <summary>Ends an idle copy, and frees its files and its cached blocks.</summary>
+    /// <summary>Closes an idle shard, and frees its files and its cached blocks.</summary>
     public async Task CloseAsync()
     {
         try
@@ -187,14 +212,17 @@ internal sealed partial class FollowedChain
         await Chain.EndAsync();
     }
 
-    /// <summary>Copies the blocks of one turn. It fetches the next batch while it executes one.</summary>
+    /// <summary>
+    /// Takes a permit for requests to the source, and replicates up to <see cref="BatchesPerTurn"/> batches of blocks. It prefetches the
+    /// next batch while it executes the current one.
+    /// </summary>
     private async Task<(bool IsEmpty, bool IsFull)> CopySomeAsync(
         IBlockSource source, SourceWatch watch, TimeSpan wait, IReadOnlyList<Shard> shards, CancellationToken stop)
     {
-        using var turn = _turn = await watch.TakeTurnAsync(stop);
+        using var permit = _permit = await watch.TakeTurnAsync(stop);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var start = Chain.State.Height;
-        var fetching = FetchBatchAsync(source, start + 1, turn is null ? wait : TimeSpan.Zero, end.Token);
+        var fetching = FetchBatchAsync(source, start + 1, permit is null ? wait : TimeSpan.Zero, end.Token);
         try
         {
             for (var count = 1; ; count++)
@@ -227,13 +255,16 @@ internal sealed partial class FollowedChain
         }
         finally
         {
-            // No request may outlive the turn.
+            // Cancel the prefetch and wait for it, so that no request is still running when the permit is released.
             end.Cancel();
             await ((Task)fetching).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }
     }
 
-    /// <summary>Fetches a batch: a page of large blocks, or as many pages of small ones as have that size. They share flushes.</summary>
+    /// <summary>
+    /// Fetches pages of blocks until they total <see cref="BlockPage.EnoughBytes"/>, the source has no more, or <see cref="BatchTime"/> has
+    /// passed. Joining small pages lets their blocks share disk flushes.
+    /// </summary>
     /// <returns>The blocks, and whether more may be waiting.</returns>
     private async Task<(List<SignedBlock> Blocks, bool IsFull)> FetchBatchAsync(
         IBlockSource source, ulong from, TimeSpan wait, CancellationToken stop)
@@ -259,7 +290,8 @@ internal sealed partial class FollowedChain
         }
         catch (SourceException) when (blocks.Count > 0)
         {
-            // A source that fails often must still bring the copy forward. The next batch asks again, and reports a lasting failure.
+            // Return the pages fetched so far, so that replication progresses even with a source that fails often. The next batch asks
+            // again, and reports the failure if it persists.
         }
 
         return (blocks, isFull);
@@ -276,7 +308,7 @@ internal sealed partial class FollowedChain
 
     private async Task SleepAsync(SourceWatch watch, CancellationToken stop)
     {
-        _sleepsOn = watch;
+        _waitingOn = watch;
         try
         {
             await watch.UntilGrownAsync(Key, Chain.State.Height, stop);
@@ -284,11 +316,11 @@ internal sealed partial class FollowedChain
         finally
         {
             Volatile.Write(ref _answeredAt, AnsweredAt);
-            _sleepsOn = null;
+            _waitingOn = null;
         }
     }
 
-    /// <summary>Takes the leading blocks that one key signs, and returns how many they are.</summary>
+    /// <summary>Verifies, executes and stores the leading blocks that have the same signing key, and returns their number.</summary>
     private async ValueTask<int> TakeAsync(IBlockSource source, SignedBlock[] blocks, IReadOnlyList<Shard> shards, CancellationToken stop)
     {
         using var hashed = new BlockHasher(Chain.State).Hash(blocks, block => block.Bytes).GetEnumerator();
@@ -303,7 +335,7 @@ internal sealed partial class FollowedChain
                 throw await AccuseAsync(source, $"Block {draft.Height} of {Key} is signed with a replaced key.", block.Checkpoint);
             }
 
-            await AwaitNamedAsync(source, draft.Block, block.Checkpoint, shards, stop);
+            await AwaitDependenciesAsync(source, draft.Block, block.Checkpoint, shards, stop);
             if (draft.Stage != Chain.State.Stage)
             {
                 await UntilAsync(_trust.Directory, list => draft.Stage.IsCoveredBy(list.DeletionOf(Key.Ledger)), stop);
@@ -313,7 +345,8 @@ internal sealed partial class FollowedChain
             await WriteAsync(draft, block.Bytes, next: i + 1 < run.Count ? run[i + 1].Block : null);
             if ((i + 1) % TrailingIndex.BatchBlocks == 0)
             {
-                // The votes are written while the index appends the same blocks, and the next ones are executed.
+                // Start flushing the buffered blocks in the background. The flush then overlaps with indexing these blocks and executing
+                // the next ones.
                 (_ports.Votes as BufferedVotes)?.BeginFlush();
             }
         }
@@ -345,7 +378,8 @@ internal sealed partial class FollowedChain
         }
     }
 
-    // The index is not flushed, and a read replica cannot sign again. So the checkpoints are durable before their blocks are.
+    // Saves the blocks' checkpoints durably, before the blocks themselves are written. The index has checkpoints too, but may lose them in
+    // a crash because it is not flushed, and a read replica cannot sign them again.
     private async ValueTask KeepCheckpointsAsync(List<VerifiedBlock> run)
     {
         await Chain.Index.DrainAsync();
@@ -359,9 +393,12 @@ internal sealed partial class FollowedChain
         _signed = signed;
     }
 
-    /// <summary>Waits until the other shards have all that a block depends on. So the copy is a consistent cut at every moment.</summary>
-    /// <exception cref="DiscrepancyException">They have other entries than the block names.</exception>
-    private async ValueTask AwaitNamedAsync(
+    /// <summary>
+    /// Waits until the ledger's other shards have replicated all entries that a block depends on. This keeps the replicated shards a
+    /// consistent cut at every moment.
+    /// </summary>
+    /// <exception cref="DiscrepancyException">Another shard has a different entry than the one that the block refers to.</exception>
+    private async ValueTask AwaitDependenciesAsync(
         IBlockSource source, Block block, string checkpoint, IReadOnlyList<Shard> shards, CancellationToken stop)
     {
         foreach (var (_, shard, needed, named) in Dependency.Of(block, Chain.State))
@@ -382,13 +419,14 @@ internal sealed partial class FollowedChain
     {
         while (other.Read(state => isThere(state) ? default(ulong?) : state.TreeSize) is { } size)
         {
-            // The other shard may need the turn.
-            _turn?.Dispose();
+            // Release the permit for requests to the source before waiting. The other shard may need it to fetch the awaited blocks.
+            _permit?.Dispose();
             await other.Chain.GrowthAsync(size, Timeout.InfiniteTimeSpan, _ports.Time, stop);
         }
     }
 
-    // The last block of a run is never buffered. So a copy that shows the source's newest block has it on disk, with all before it.
+    // Stores and applies a block. Blocks are buffered, except the last of a verified group (next is null), whose write flushes the buffer.
+    // So once the replica shows the source's newest block, that block and all earlier ones are on disk.
     private async ValueTask WriteAsync(BlockDraft draft, ReadOnlyMemory<byte> bytes, SignedBlock? next)
     {
         if (draft.StoreFormat > _format)
@@ -396,7 +434,8 @@ internal sealed partial class FollowedChain
             await RaiseFormatAsync(draft);
         }
 
-        // Erases first, and then writes the block that records the erasure. After a crash, only unwritten blocks are fetched again.
+        // Erase the metadata before writing the block that records the erasure. After a crash only unwritten blocks are fetched again, so
+        // the other order could skip an erasure.
         foreach (var erased in OtherThanPostings(draft.Block).Select(MetadataErased.In).OfType<MetadataErased>())
         {
             await Copy.EraseAsync(erased);
@@ -426,7 +465,7 @@ internal sealed partial class FollowedChain
         }
         catch (UpgradeIncompleteException e)
         {
-            // The copy stays at the block before, and serves reads.
+            // The block needs a newer store format than is allowed. The replica stays at the previous block, and keeps serving reads.
             throw new StoreException($"Block {draft.Height} has {draft.DescribeFormat()}. {e.Message}", e);
         }
 
@@ -437,7 +476,8 @@ internal sealed partial class FollowedChain
     private static IEnumerable<Entry> OtherThanPostings(Block block) =>
         Enumerable.Range(0, block.Entries.Count).Where(i => !block.OnlyPosts(i)).Select(i => block.Entries[i]);
 
-    // An unreadable answer proves nothing against the source: a proxy may have sent it, or a newer version.
+    // A response that cannot be parsed is treated as a temporary failure, and not as evidence against the source. It may come from a proxy,
+    // or from a newer version of Synod.
     private T Parse<T>(Func<T> parse) => Parse(Key, parse);
 
     private static T Parse<T>(ShardKey shard, Func<T> parse)

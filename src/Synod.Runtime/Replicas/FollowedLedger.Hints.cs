@@ -1,24 +1,35 @@
 namespace Synod.Runtime;
 
-/// <content>A ledger of one shard that has no loop, since a request would wake it at the source. It asks only if a head differs.</content>
+/// <content>
+/// Replication of a single-shard ledger that may sleep at its source. Polling would wake the ledger there, so it has no replication loop.
+/// It contacts the source only when a <see cref="HeadHint"/> shows that the source's newest block differs from its own.
+/// </content>
 internal sealed partial class FollowedLedger
 {
-    /// <summary>True once this object has had all blocks that the preferred source had, or had listed.</summary>
+    /// <summary>
+    /// True once this ledger has caught up at least once since it was opened: it had all blocks that the preferred source had, or had
+    /// listed.
+    /// </summary>
     public bool WasWhole { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
-    /// <summary>True if a warning would vanish with this copy.</summary>
-    /// <remarks>A missing time zone does not count. It would keep the copies of all tenants open.</remarks>
+    /// <summary>
+    /// True if the ledger has a health warning or known damage. Such a ledger is kept open, because closing it would hide the warning.
+    /// </summary>
+    /// <remarks>The warning about a missing time zone does not count, because it could keep the ledgers of all tenants open.</remarks>
     public bool HasFault => Troubles.Any(trouble => trouble.Work is not BackgroundWork.TimeZones) || Shards[0].Damage.Count > 0;
 
     private ulong Height => Shards[0].Read(state => state.Height);
 
     private IBlockSource? Preferred => _sources.Usable.FirstOrDefault(one => _sources.WatchOf(one).Problem is null);
 
-    /// <summary>Fetches the blocks that a hint shows, and compares the copy with a source whose head does not fit it.</summary>
-    /// <returns>False if that must be repeated. It never throws.</returns>
+    /// <summary>
+    /// Fetches the new blocks that a hint announces. If the listed head does not match the replicated chain, it checks the listing source
+    /// for a fork.
+    /// </summary>
+    /// <returns>False if the check must be retried. This method never throws.</returns>
     public Task<bool> CheckAsync(HeadHint hint, CancellationToken stop) => CopyAsync(end => TakeHintAsync(hint, end), stop);
 
-    /// <summary>Ends an idle copy. Another object may open it afterwards.</summary>
+    /// <summary>Closes an idle ledger. This object is unusable afterwards, but a new object can open the ledger again.</summary>
     public Task CloseAsync() => _chains[0].CloseAsync();
 
     private async Task<bool> TakeHintAsync(HeadHint hint, CancellationToken stop)
@@ -50,7 +61,8 @@ internal sealed partial class FollowedLedger
             return false;
         }
 
-        // Blocks that only another source has are taken once the preferred one fails.
+        // If the listing source has blocks that the followed source lacks, the check is not done and will be retried. Those blocks are
+        // fetched from the listing source only once the preferred source fails.
         _problems.Clear();
         var isDone = !isAhead || followed == lister;
         WasWhole |= isDone && (lister is null || lister == Preferred);
@@ -76,7 +88,10 @@ internal sealed partial class FollowedLedger
         }
     }
 
-    /// <returns>The first source that answers and has all blocks of the copy; null for none.</returns>
+    /// <returns>
+    /// The source that the blocks were fetched from, which is the first one that answers and is not behind this replica; null if there is
+    /// none.
+    /// </returns>
     private async Task<IBlockSource?> FetchFromFirstAsync(ulong height, CancellationToken stop)
     {
         foreach (var source in _sources.Usable)
@@ -90,7 +105,8 @@ internal sealed partial class FollowedLedger
         return null;
     }
 
-    // A block that does not continue the copy leads to a comparison. So only a source without a new block needs one here.
+    // Fetches blocks up to a height. A forked source is detected when one of its blocks does not fit the replicated chain. So an explicit
+    // comparison is needed only if the source had no new block.
     private async Task FetchAsync(IBlockSource source, ulong height, CancellationToken stop)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, _sources.Dropped(source));
@@ -124,7 +140,8 @@ internal sealed partial class FollowedLedger
         }
     }
 
-    // A crash can leave a whole copy without its stored head. Asking for the source's head wakes nothing.
+    // Returns true if the replica already has the source's newest block. That happens if it crashed after fetching a new ledger and before
+    // storing the ledger's head. Asking for the head, unlike asking for blocks, does not wake the ledger at the source.
     private async Task<bool> HasHeadOfAsync(IBlockSource source, CancellationToken stop) =>
         Height > 0 && await source.ReadHeadsOfAsync(Router.Info.Name, stop) is { } heads
         && ListedHead.In(heads, Router.Info.Name) is { } head && head.Height == Height && await _chains[0].HasAsync(head);
@@ -136,7 +153,7 @@ internal sealed partial class FollowedLedger
             return;
         }
 
-        // Only the source that would be followed is expected to have all blocks.
+        // It is a failure only if the preferred source is behind this replica. Other sources may lag.
         if (!await CompareAsync(source, stop) && source == Preferred)
         {
             throw LacksBlocks;

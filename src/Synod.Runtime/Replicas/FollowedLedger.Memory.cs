@@ -1,14 +1,15 @@
 namespace Synod.Runtime;
 
 /// <content>
-/// A copy that runs out of memory. All its shards are dropped and loaded again together, since a part of them is not a consistent cut.
+/// Recovery of a replicated ledger that has run out of memory. The in-memory state of all its shards is dropped and reloaded together,
+/// because a mix of loaded and half-loaded shards would not be a consistent cut.
 /// </content>
 internal sealed partial class FollowedLedger
 {
-    /// <summary>True from a shortage of memory until the copy is loaded again.</summary>
+    /// <summary>True from the moment that the ledger runs out of memory until it has been reloaded from the disk.</summary>
     public bool IsOutOfMemory => IsDropped || Array.Exists(_chains, chain => chain.Shard.IsOutOfMemory);
 
-    /// <summary>True from a shortage of memory until the shards are replaced.</summary>
+    /// <summary>True from the moment that the ledger runs out of memory until its shards get new, empty states to reload into.</summary>
     private bool IsDropped => Array.Exists(_chains, chain => chain.Shard.Chain.IsOutOfMemory);
 
     private Exception? ShortageCause => Shards.Select(shard => shard.Chain.Shortage.Cause).FirstOrDefault(cause => cause is not null);
@@ -16,7 +17,9 @@ internal sealed partial class FollowedLedger
     private string? MemoryTrouble =>
         IsOutOfMemory ? $"The copy of the ledger {Router.Info.Name} is not followed now. {NewRefusal().Message}" : null;
 
-    /// <summary>Loads a copy again that has run out of memory, if its pause is over and there is room. It never throws.</summary>
+    /// <summary>
+    /// Reloads a ledger that has run out of memory, if its retry delay has passed and there is enough free memory. It never throws.
+    /// </summary>
     public Task RecoverAsync() => CopyAsync(_ => Task.FromResult(true), CancellationToken.None);
 
     private bool IsShortage(Exception failure) => IsDropped || MemoryShortage.HasCaused(failure);
@@ -25,7 +28,8 @@ internal sealed partial class FollowedLedger
         ? new UnavailableException(why.Reason, why.Message, ShortageCause)
         : new UnavailableException(UnavailableReason.Starting, Shards[0].Chain.Shortage.NewRefusal().Message, ShortageCause);
 
-    // A copy without a loop has only its readers to load it again. The shards are not replaced while blocks may be copied.
+    // A sleeping ledger has no replication loop to recover it after it ran out of memory, so a read does that. The recovery is skipped
+    // while _copying is held, because the shards' states must not be replaced during replication.
     private async ValueTask LoadForReaderAsync()
     {
         if (IsDropped && _copying.Wait(0))
@@ -43,7 +47,8 @@ internal sealed partial class FollowedLedger
         await LoadAsync(again: false);
     }
 
-    // The caller holds _copying. The load ends before any comparison, which would take a half-loaded index for another history.
+    // The caller holds _copying. The reload must finish before any comparison with a source, which would mistake a half-loaded index for a
+    // fork.
     private async Task<bool> TryRecoverAsync() => await TryReplaceAsync() && await TryLoadAsync();
 
     // The caller holds _copying.
@@ -83,7 +88,7 @@ internal sealed partial class FollowedLedger
         }
         catch (Exception e) when (MemoryShortage.HasCaused(e))
         {
-            // Dropping allocates too. It is repeated before the shards are replaced.
+            // Dropping the state allocates memory too, and so can fail. TryReplaceAsync repeats the drop before it reloads.
         }
         finally
         {
@@ -91,7 +96,8 @@ internal sealed partial class FollowedLedger
         }
     }
 
-    // The caller holds _loading. The first shard's schedule decides for all.
+    // Frees the in-memory state of all shards. The caller holds _loading. The first shard's retry schedule decides when all shards are
+    // reloaded, so it is told how much memory they need together.
     private async Task DropAsync(Exception cause)
     {
         _isLoaded = false;
@@ -103,7 +109,8 @@ internal sealed partial class FollowedLedger
         Shards[0].Reopening.RaiseStateBytes(Shards.Sum(shard => shard.Chain.Counted?.NeededBytes ?? 0));
     }
 
-    // The index appends in the background, so an idle loop would not notice that it has run out of memory.
+    // Waits until a shard runs out of memory, and then throws. The index is written in the background, so an idle replication loop would
+    // not otherwise notice that the index has run out of memory.
     private async Task FailAtShortageAsync(CancellationToken stop)
     {
         var noted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

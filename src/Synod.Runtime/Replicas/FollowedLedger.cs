@@ -5,8 +5,9 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Copies one ledger. All its shards follow the same source, and only after all of them were compared with it: so a fork in one shard keeps
-/// the source's blocks out of the others too.
+/// Replicates one ledger, with a <see cref="FollowedChain"/> for each shard. It follows the first source that works, and regularly compares
+/// the other sources with its own chains to detect forks. All shards follow the same source, and only after every shard was compared with
+/// that source. So a fork in one shard keeps the source's blocks out of the other shards too.
 /// </summary>
 [SuppressMessage("Reliability", "CA1001", Justification = "No timer and no wait handle is used.")]
 internal sealed partial class FollowedLedger
@@ -27,14 +28,15 @@ internal sealed partial class FollowedLedger
     // Held while blocks may be copied.
     private readonly SemaphoreSlim _copying = new(1);
 
-    // The latest failure with each source, until it answers again.
+    // For each failing source, the message of its latest failure. The entry is removed when the source answers again.
     private readonly ConcurrentDictionary<IBlockSource, string> _problems = new();
     private volatile IBlockSource? _followed;
     private volatile string? _stopped;
     private volatile string? _unreadable;
     private volatile bool _isLoaded;
 
-    // The timestamp of the latest of the problems; NoRefusal if this replica's own disk was its cause.
+    // The timestamp of the latest failure in _problems; NoRefusal if that failure was caused by this replica's own disk and not by a
+    // source.
     private long _refusedAt = NoRefusal;
 
     public FollowedLedger(
@@ -52,24 +54,31 @@ internal sealed partial class FollowedLedger
 
     public LedgerShards Router { get; }
 
-    /// <summary>True once the copy was read, or has a fault that its shards report.</summary>
+    /// <summary>
+    /// True once the ledger is loaded from the disk, or has stopped with a fault, which its shards then report to readers.
+    /// </summary>
     public bool IsLoaded => (_isLoaded && !IsDropped) || _stopped is not null;
 
     /// <summary>Why sources cannot be used now, a sentence for each.</summary>
     public IEnumerable<string> Problems => _sources.Usable.Select(source => _problems.GetValueOrDefault(source)).OfType<string>();
 
-    /// <summary>False if every source has failed or is dropped, or the copying has ended.</summary>
+    /// <summary>True if at least one source is usable and not failing, and no fault has ended the replication.</summary>
     public bool HasSource => _stopped is null && !_sources.Usable.All(_problems.ContainsKey);
 
     /// <summary>True if the copy cannot be read, or a fault has ended the copying.</summary>
     public bool IsStopped => _stopped is not null || _unreadable is not null;
 
-    /// <summary>The timestamp of the latest failure; null if the ledger has a source, or this replica's own disk has failed.</summary>
+    /// <summary>
+    /// When no source works for this ledger, the timestamp of the latest failure. Null if a source works, or if the latest failure was
+    /// caused by this replica's own disk.
+    /// </summary>
     public long? RefusedAt => !HasSource && Volatile.Read(ref _refusedAt) is not NoRefusal and var at ? at : null;
 
     public IReadOnlyList<FollowedChain> Chains => _chains;
 
-    /// <summary>The failures of its other work in the background, and the fault that has ended the copying.</summary>
+    /// <summary>
+    /// The ledger's health warnings: the fault that has stopped its replication, if any, and the failures of its shards' background tasks.
+    /// </summary>
     public IEnumerable<Trouble> Troubles =>
     [
         .. Trouble.Of(BackgroundWork.Following, _stopped ?? _unreadable ?? MemoryTrouble),
@@ -78,14 +87,20 @@ internal sealed partial class FollowedLedger
 
     private SourceException LacksBlocks => new($"It lacks blocks of the ledger {Router.Info.Name} that this copy has.");
 
-    /// <summary>Reads the copy, unless that is done. Any thread may call it.</summary>
+    /// <summary>Loads the ledger from the replica's disk, unless it is loaded already. Any thread may call it.</summary>
     public ValueTask LoadAsync() => IsLoaded ? default : LoadForReaderAsync();
 
-    /// <summary>True if a load has failed because this copy is damaged or too large. Other copies may still be readable.</summary>
+    /// <summary>
+    /// Returns true if a load has failed because this ledger is damaged or does not fit in memory, and not because the whole store fails.
+    /// Other ledgers may still be readable then.
+    /// </summary>
     public bool IsOwnFault(Exception failure) =>
         IsOutOfMemory || failure is CorruptRecordException or NoQuorumException { Damage: not null };
 
-    /// <summary>Reports such a fault, and gives it to readers. A later load still tries again.</summary>
+    /// <summary>
+    /// Records that the ledger cannot be loaded (see <see cref="IsOwnFault"/>). The fault is then shown in the status and returned to
+    /// readers. A later load still tries again.
+    /// </summary>
     public void NoteUnreadable(Exception fault)
     {
         if (IsOutOfMemory)
@@ -101,12 +116,15 @@ internal sealed partial class FollowedLedger
         }
     }
 
-    /// <summary>Follows and compares until it is stopped, or the copy has a fault that needs an operator. It never throws.</summary>
+    /// <summary>
+    /// Replicates the ledger and checks the other sources for forks, until it is stopped or hits a fault that needs an operator. It never
+    /// throws.
+    /// </summary>
     public async Task RunAsync(CancellationToken stop)
     {
         await CopyAsync(FollowAndCompareAsync, stop);
 
-        // Nothing else than a shortage of memory ends the copying without a fault or a request.
+        // If replication has ended without a fault and without a request to stop, the ledger has run out of memory. Retry after a pause.
         while (_stopped is null && !stop.IsCancellationRequested && !_halted.IsCancellationRequested)
         {
             await Task.Delay(RetryPause, _ports.Time, stop)
@@ -126,7 +144,7 @@ internal sealed partial class FollowedLedger
     /// <summary>Finishes running work, and saves snapshots for the next start.</summary>
     public Task EndAsync() => Task.WhenAll(_chains.Select(chain => chain.EndAsync()));
 
-    // The shards answer only when all are read, since a part of them is not a consistent cut.
+    // Loads all shards, and only then opens them for reads, because a partly loaded ledger is not a consistent cut.
     private async ValueTask LoadAsync(bool again)
     {
         await _loading.WaitAsync();
@@ -161,7 +179,10 @@ internal sealed partial class FollowedLedger
         }
     }
 
-    /// <summary>Runs the only work that may add blocks; false if it has failed or was stopped. It never throws.</summary>
+    /// <summary>
+    /// Runs replication work under the lock that admits one writer of blocks at a time. Returns false if the work has failed or was
+    /// stopped. It never throws.
+    /// </summary>
     private async Task<bool> CopyAsync(Func<CancellationToken, Task<bool>> work, CancellationToken stop)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, _halted.Token);
@@ -239,8 +260,9 @@ internal sealed partial class FollowedLedger
     }
 
     /// <summary>
-    /// Waits for a period, and for further ones while the heads give no reason to compare. Their number is random, so that thousands of
-    /// ledgers do not queue for their turns at the same moment.
+    /// Waits until the next comparison with a source is due. That takes one <see cref="Period"/>, and longer while
+    /// <paramref name="mayGoOn"/> finds no reason to compare. The longest wait is randomized, so that thousands of ledgers do not send
+    /// their requests at the same moment.
     /// </summary>
     private async Task PassPeriodAsync(Func<bool> mayGoOn, CancellationToken stop)
     {
@@ -254,7 +276,9 @@ internal sealed partial class FollowedLedger
         }
     }
 
-    /// <summary>Follows a source for one period.</summary>
+    /// <summary>
+    /// Replicates all shards from a source, until <see cref="PassPeriodAsync"/> says that it is time to choose and compare a source again.
+    /// </summary>
     private async Task FollowAsync(IBlockSource source, CancellationToken stop)
     {
         _followed = source;
@@ -263,7 +287,8 @@ internal sealed partial class FollowedLedger
             await LoadAsync(again: true);
             if (!await CompareAsync(source, stop))
             {
-                // The source may fork in the shard where it is behind. Its other shards would then refer to entries of that fork.
+                // Do not follow a source that is behind in any shard. It could still fork in that shard, and its other shards would then
+                // refer to entries of the fork.
                 throw LacksBlocks;
             }
 
@@ -286,7 +311,8 @@ internal sealed partial class FollowedLedger
         }
     }
 
-    // A run that was interrupted leaves blocks in the buffer, which all shards share.
+    // Flushes the blocks that interrupted replication may have left in the write buffer. All shards share that buffer, so one flush is
+    // enough.
     private async ValueTask TryFlushAsync()
     {
         try
@@ -312,12 +338,15 @@ internal sealed partial class FollowedLedger
         return hasAll;
     }
 
-    /// <summary>Works with a source; false if that failed for a reason that may pass, or that another source may not have.</summary>
+    /// <summary>
+    /// Runs work that uses a source. Returns false, and records the problem, if the work fails for a reason that may be temporary or
+    /// specific to this source. A source that is caught with false data is dropped.
+    /// </summary>
     private async Task<bool> TryAsync(IBlockSource source, Func<Task> work)
     {
         if (_sources.WatchOf(source).Problem is not null && _problems.ContainsKey(source))
         {
-            // The watch tries the source for all ledgers.
+            // The source is known to be down. Its SourceWatch retries it on behalf of all ledgers, so this ledger sends no request.
             return false;
         }
 
@@ -346,7 +375,8 @@ internal sealed partial class FollowedLedger
         return false;
     }
 
-    // Waits for all tasks. A failure is thrown in preference to the cancellations that it causes.
+    // Cancels the other tasks as soon as one task ends, and waits for all of them. A failure is thrown in preference to the cancellations
+    // that it causes.
     private static async Task UntilOneEndsAsync(Task[] tasks, CancellationTokenSource end) =>
         await Task.WhenAll(tasks.Select(async task =>
         {

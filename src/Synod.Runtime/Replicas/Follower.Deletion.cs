@@ -3,18 +3,21 @@ using Microsoft.Extensions.Logging;
 
 namespace Synod.Runtime;
 
-/// <content>Deleted ledgers. Only a tombstone in the verified directory ends a copy, never the answer of a source.</content>
+/// <content>
+/// How a read replica handles deleted ledgers. It stops replicating a ledger, and purges it, only because of a tombstone in its verified
+/// copy of the directory. A source's unsigned response that a ledger is deleted is never enough.
+/// </content>
 public sealed partial class Follower
 {
     private const int MaxEndingAtOnce = 16;
 
     private static readonly TimeSpan PurgePause = TimeSpan.FromSeconds(5);
 
-    // The copies that still answer reads, and are not followed any more.
+    // Deleted ledgers that this replica has not purged. They still answer reads, but are no longer replicated.
     private readonly ConcurrentDictionary<LedgerName, FollowedLedger> _kept = new();
     private readonly RoundFailures _deletionFailures;
 
-    /// <summary>The deleted ledgers whose copies it still has.</summary>
+    /// <summary>The deleted ledgers whose data this read replica still keeps.</summary>
     public IReadOnlyList<LedgerName> KeptDeleted => [.. _kept.Keys.OrderBy(name => name.Value, StringComparer.Ordinal)];
 
     private bool KeepsDeleted => _ports.KeepsDeleted || Witness is not null;
@@ -24,14 +27,19 @@ public sealed partial class Follower
     private protected override IReadOnlyList<LedgerName> Kept => KeptDeleted;
 
     /// <summary>
-    /// For a promotion: purges all copies of deleted ledgers, even those that are evidence. The read replica must not run.
+    /// Purges all deleted ledgers from this replica, even those kept as evidence of a fork, before the replica is promoted to a server.
+    /// <see cref="RunAsync"/> must not be running.
     /// </summary>
-    /// <exception cref="StoreException">Some may be left.</exception>
+    /// <exception cref="StoreException">The purge failed, and some of the data may be left.</exception>
     public async Task PurgeKeptAsync()
     {
         foreach (var info in ListDeleted(List.Deletions.Values))
         {
-            await (_kept.GetValueOrDefault(info.Name)?.EndAsync() ?? Task.CompletedTask);
+            if (_kept.TryGetValue(info.Name, out var kept))
+            {
+                await kept.EndAsync();
+            }
+
             Close(info.Name);
             if (new DeletedCopy(info.Deletion!, _ports) is var copy && !await copy.IsGoneAsync())
             {
@@ -60,7 +68,10 @@ public sealed partial class Follower
         }
     }
 
-    /// <returns>The reason if there is a copy, and it cannot be read. A purge needs only its votes.</returns>
+    /// <returns>
+    /// Why the deleted ledger cannot be loaded; null if it was loaded, or there is nothing to load. Such a fault does not prevent a purge,
+    /// which needs only the stored slots.
+    /// </returns>
     private async ValueTask<string?> LoadDeletedAsync(LedgerInfo info)
     {
         var copy = new DeletedCopy(info.Deletion!, _ports);
@@ -82,7 +93,10 @@ public sealed partial class Follower
         }
     }
 
-    /// <summary>Ends the copy of each ledger whose tombstone arrives, until it is stopped.</summary>
+    /// <summary>
+    /// Watches the replicated directory until it is stopped. For each new tombstone, it stops replicating the deleted ledger, and purges or
+    /// keeps its data.
+    /// </summary>
     private async Task EndDeletedAsync(CancellationToken stop)
     {
         var begun = new HashSet<LedgerName>();
@@ -122,18 +136,22 @@ public sealed partial class Follower
         }
     }
 
-    /// <summary>Waits for the work on the tombstones up to a position, and then spares later starts the copies that are gone.</summary>
+    /// <summary>
+    /// Waits until the tombstones up to a position of the directory have been handled. It then saves that position, so that later starts
+    /// need not check the purged ledgers again.
+    /// </summary>
     private async Task NotePurgedAsync(Task[] work, ulong position, CancellationToken stop)
     {
         await Task.WhenAll(work);
 
-        // A stop ends the work unfinished. A note would tell the next start that ledgers sleep.
+        // Save nothing after a stop, which leaves the work unfinished. Also save nothing unless this replica closes idle ledgers, because
+        // the next start takes any progress record to mean that the source's ledgers sleep.
         if (stop.IsCancellationRequested || !_closesCopies)
         {
             return;
         }
 
-        // Each start loads the copies that are kept.
+        // Keep the saved position before the tombstone of every ledger that is kept, because each start must load those ledgers.
         var purged = List.Read(state => _kept.Keys.Select(name => state.DeletionOf(name).Position - 1).Append(position).Min());
         try
         {
@@ -149,7 +167,11 @@ public sealed partial class Follower
     private async Task EndDeletedAsync(LedgerInfo info, CancellationToken stop)
     {
         await _open.RemoveAsync(info.Name, ledger => _kept[info.Name] = ledger);
-        await (_kept.GetValueOrDefault(info.Name)?.HaltAsync() ?? Task.CompletedTask);
+        if (_kept.TryGetValue(info.Name, out var kept))
+        {
+            await kept.HaltAsync();
+        }
+
         for (var pause = TimeSpan.Zero; !stop.IsCancellationRequested; pause = PurgePause)
         {
             try
@@ -166,7 +188,7 @@ public sealed partial class Follower
             }
             catch (OperationCanceledException) when (stop.IsCancellationRequested)
             {
-                // The next start goes on.
+                // The next start of the replica finishes the deletion.
             }
             catch (Exception e)
             {
@@ -176,17 +198,23 @@ public sealed partial class Follower
         }
     }
 
+    /// <summary>
+    /// Purges a deleted ledger from this replica, unless the replica keeps deleted ledgers or the ledger's blocks are evidence of a fork.
+    /// </summary>
     /// <returns>A warning if the copy is kept, and lacks entries or cannot be read.</returns>
     private async Task<string?> SettleAsync(LedgerInfo info, CancellationToken stop)
     {
-        // The copy may have been closed.
+        // Load the ledger first, since it may have been closed for being idle.
         var fault = await LoadDeletedAsync(info);
         await _rows.DropAsync(info.Name);
         var copy = new DeletedCopy(info.Deletion!, _ports);
         var ledger = _kept.GetValueOrDefault(info.Name);
-        await (ledger?.EndAsync() ?? Task.CompletedTask);
+        if (ledger is not null)
+        {
+            await ledger.EndAsync();
+        }
 
-        // Evidence is never purged, although damage may hide the contradiction that an earlier start has found.
+        // A ledger that an earlier start has recorded as evidence of a fork is not purged, even if damage now hides the contradiction.
         var isEvidence = ledger is not null && Evidence.Any(copy.IsNamedIn);
         if (await copy.IsGoneAsync())
         {
@@ -195,7 +223,10 @@ public sealed partial class Follower
         else if (ledger is not null && await copy.FindContradictionAsync() is { } evidence)
         {
             LogContradiction(_log, evidence, info.Name);
-            await (isEvidence ? default : _ports.Notes.KeepEvidenceAsync(evidence));
+            if (!isEvidence)
+            {
+                await _ports.Notes.KeepEvidenceAsync(evidence);
+            }
         }
         else if (fault is not null && (KeepsDeleted || isEvidence))
         {
@@ -203,7 +234,8 @@ public sealed partial class Follower
         }
         else if (ledger is not null && KeepsDeleted)
         {
-            // The service serves a shard's last entry only for a moment, and that entry says no more than the tombstone.
+            // Do not warn if only a shard's very last entry is missing. The source serves that entry only for a moment, and it says no more
+            // than the tombstone.
             var lacking = ledger.Shards.Zip(info.Deletion!.Ends, (shard, end) => (end.Header.TreeSize, Own: shard.Read(s => s.TreeSize)));
             return lacking.Any(one => one.Own + 1 < one.TreeSize)
                 ? $"The copy of the deleted ledger '{info.Name}' is kept, and lacks its last entries. Erasures may be among them: "

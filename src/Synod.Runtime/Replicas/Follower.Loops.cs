@@ -1,9 +1,12 @@
 namespace Synod.Runtime;
 
-/// <content>The work in the background. Each ledger has a loop, until a source says that its ledgers sleep.</content>
+/// <content>
+/// The read replica's background work. Each ledger has its own replication loop, until a source reports that its ledgers sleep. From then
+/// on, <see cref="SleepingCopies"/> replicates the ledgers that can sleep.
+/// </content>
 public sealed partial class Follower
 {
-    /// <summary>Follows all ledgers, including new ones, and checks the copy's records, until it is stopped.</summary>
+    /// <summary>Replicates all ledgers, including new ones, and scrubs the stored blocks for damage, until it is stopped.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         using var untilClosing = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -24,8 +27,10 @@ public sealed partial class Follower
     private Task RunFollowingAsync(Func<CancellationToken, Task> loop, CancellationToken stop) =>
         _background.RunAsync(BackgroundWork.Following, loop, stop);
 
-    /// <summary>Starts the loops of the ledgers that the directory's new blocks add.</summary>
-    /// <param name="untilClosing">Ends the loops of the ledgers that may sleep.</param>
+    /// <summary>Starts a replication loop for each ledger in the directory, and for each ledger that is added later.</summary>
+    /// <param name="untilClosing">
+    /// Cancelled when a source reports that its ledgers sleep. That ends the loops of the ledgers that can sleep.
+    /// </param>
     /// <param name="stop">Ends all loops.</param>
     private async Task FollowListedAsync(CancellationTokenSource untilClosing, CancellationToken stop)
     {
@@ -44,7 +49,8 @@ public sealed partial class Follower
                     isWatching = true;
                     loops.Add(RunFollowingAsync(token => WatchAsync(answered, untilClosing, token), stop));
 
-                    // A loop's first request would wake its ledger.
+                    // Before starting more loops, wait for a source to say whether its ledgers sleep. A loop's first request would wake its
+                    // ledger.
                     await answered.StayOnScheduler().WaitAsync(stop);
                 }
 
@@ -67,22 +73,32 @@ public sealed partial class Follower
     private async Task FollowAsync(LedgerInfo info, CancellationToken stop)
     {
         using var use = await _open.UseAsync(info);
-        await (use?.Ledger.RunAsync(stop) ?? Task.CompletedTask);
+        if (use is not null)
+        {
+            await use.Ledger.RunAsync(stop);
+        }
     }
 
-    /// <summary>Polls the heads. Once a source says that its ledgers sleep, their copies follow hints instead of loops.</summary>
+    /// <summary>
+    /// Polls the sources for their shards' heights. Once a source reports that its ledgers sleep, this ends those ledgers' replication
+    /// loops, and runs <see cref="SleepingCopies"/> instead.
+    /// </summary>
     private async Task WatchAsync(TaskCompletionSource answered, CancellationTokenSource untilClosing, CancellationToken stop)
     {
         var sleeps = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var watching = _sources.WatchAsync(Take, stop);
         try
         {
-            await (_closesCopies ? Task.CompletedTask : sleeps.StayOnScheduler().WaitAsync(stop));
+            if (!_closesCopies)
+            {
+                await sleeps.StayOnScheduler().WaitAsync(stop);
+            }
+
             await _sleeping.RunAsync(_ledgersAtStart, stop);
         }
         catch (OperationCanceledException)
         {
-            // No source has let its ledgers sleep.
+            // The replica was stopped before any source reported that its ledgers sleep.
         }
 
         await watching;
@@ -109,7 +125,7 @@ public sealed partial class Follower
     {
         _closesCopies = true;
 
-        // The weekly check then walks through the stored heads.
+        // Closed ledgers are not in memory, so the weekly scrub must now find the ledgers through their stored heads.
         _check?.LedgersSleep = true;
     }
 }

@@ -4,14 +4,16 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// A verified copy of all ledgers of another service (docs/operate/followers.md). It answers reads, and refuses writes. Its votes are those
-/// of a restored store, so a server can go on from them.
+/// A read replica: a verified copy of all ledgers of another service, its source (docs/operate/followers.md). It does not trust the source.
+/// It executes every block again and checks its signature, and keeps evidence if a source shows a forked history. It answers reads, and
+/// refuses writes. It stores blocks in the same form as a restored store, so it can be promoted to a server.
 /// </summary>
 public sealed partial class Follower : LedgerService, ILedgerService
 {
     private const int MaxProblems = 10;
 
-    // More copies are loaded only once it is known that their ledgers do not sleep.
+    // With more ledgers than this, a start does not load those that can sleep. They are loaded later, once it is known that the source does
+    // not let them sleep.
     private const int MaxLoadedAtStart = 5_000;
 
     private readonly FollowerPorts _ports;
@@ -27,15 +29,17 @@ public sealed partial class Follower : LedgerService, ILedgerService
     private readonly SleepingCopies _sleeping;
     private readonly FirstCatchUp _firstCatchUp;
 
-    // True from the first sign that a source lets ledgers sleep.
+    // True if this replica closes idle ledgers. It does so from the first sign that a source lets its ledgers sleep.
     private volatile bool _closesCopies;
     private int _ledgersAtStart;
 
-    /// <summary>A read replica that has read nothing yet.</summary>
-    /// <param name="trusted">The keys that it trusts.</param>
+    /// <summary>
+    /// Creates a read replica. Call <see cref="LoadAsync"/> to read its disk, and then <see cref="RunAsync"/> to replicate.
+    /// </summary>
+    /// <param name="trusted">The verifier keys whose checkpoints the replica accepts.</param>
     /// <param name="options">The timeouts.</param>
-    /// <param name="log">Gets failures of sources, and evidence.</param>
-    /// <param name="check">The ports for the weekly check of its records; null for a copy that is not checked.</param>
+    /// <param name="log">The log for failures of sources, and for evidence against them.</param>
+    /// <param name="check">The ports for the weekly scrub of the stored blocks; null for no scrub.</param>
     public Follower(FollowerPorts ports, IReadOnlyList<VerifierKey> trusted, ShardOptions options, ILogger log, MendingPorts? check = null)
     {
         _background = new BackgroundTasks(log);
@@ -50,7 +54,7 @@ public sealed partial class Follower : LedgerService, ILedgerService
         _format = new FormatGate(ports.Format, ports.Time) { MaxFormat = options.MaxFormat, Log = log };
         ports.Index.Splits?.NoteFormat(ports.Format?.FormatAtOpening);
 
-        // With this option, a small copy is closed without a snapshot.
+        // Setting SleepAfter lets a small ledger be closed without saving a snapshot.
         var closing = options with { SleepAfter = OpenCopies.IdleTime };
         _make = info => new FollowedLedger(info, ports, sources, trust, _closesCopies ? closing : options, log);
         _directory = _make(new LedgerInfo(LedgerName.Directory, 1, default));
@@ -60,7 +64,7 @@ public sealed partial class Follower : LedgerService, ILedgerService
         _sleeping = new SleepingCopies(host, sources, log);
         _firstCatchUp = new FirstCatchUp(_directory, host, sources, log);
 
-        // The check reads through the buffer, or it would take buffered blocks for lost.
+        // The scrub must read through the write buffer. Otherwise it would report blocks that are still buffered as lost.
         _check = check is null ? null : new VoteRepair(
             check with { Acceptors = () => [.. check.Acceptors().Select(one => one with { Votes = ports.Votes })] },
             () => Shards.Concat(_kept.Values.SelectMany(ledger => ledger.Shards)), log);
@@ -69,7 +73,7 @@ public sealed partial class Follower : LedgerService, ILedgerService
             : null;
     }
 
-    /// <summary>Counts the state of the open copies.</summary>
+    /// <summary>Tracks how much memory the state of the open ledgers uses.</summary>
     internal StateMemory StateMemory { get; }
 
     /// <summary>Cosigns checkpoints; null without a <see cref="FollowerPorts.Witness"/>.</summary>
@@ -96,7 +100,7 @@ public sealed partial class Follower : LedgerService, ILedgerService
         .. _background.Troubles,
     ];
 
-    /// <summary>The newest block of each open shard, and the keys that its chain names; the directory's first.</summary>
+    /// <summary>For each open shard, its newest block and the history of its signing keys. The directory's shard comes first.</summary>
     public IReadOnlyList<CopiedHead> Heads => [.. Ledgers.SelectMany(HeadsOf)];
 
     /// <inheritdoc/>
@@ -115,14 +119,14 @@ public sealed partial class Follower : LedgerService, ILedgerService
     /// <summary>True once a source has said that its ledgers sleep, in this run or an earlier one.</summary>
     public bool ClosesCopies => _closesCopies;
 
-    /// <summary>The chains of the open copies.</summary>
+    /// <summary>The chains of all ledgers that are open in memory.</summary>
     internal IEnumerable<FollowedChain> Chains => Ledgers.SelectMany(ledger => ledger.Chains);
 
-    /// <summary>The chains that have a loop.</summary>
+    /// <summary>The chains that have their own replication loop. The chains of sleeping ledgers have none.</summary>
     internal IEnumerable<FollowedChain> FollowedChains =>
         Ledgers.Where(ledger => !_closesCopies || !OpenCopies.MayClose(ledger.Router.Info)).SelectMany(ledger => ledger.Chains);
 
-    /// <summary>The copies that have no loop.</summary>
+    /// <summary>Replicates the sleeping ledgers, which have no replication loop of their own.</summary>
     internal SleepingCopies Sleeping => _sleeping;
 
     /// <summary>The copy of the list of ledgers.</summary>
@@ -155,7 +159,8 @@ public sealed partial class Follower : LedgerService, ILedgerService
 
     private IEnumerable<FollowedLedger> Ledgers => _open.All.Prepend(_directory);
 
-    // A closed copy that is being opened has a stored head, and no fault.
+    // The shards that the status and the scrub see. A closed ledger that is just being reopened is left out, since its stored head stands
+    // for it, and it has no fault to report.
     private IEnumerable<Shard> Shards =>
         Ledgers.Where(ledger => ledger.IsLoaded || ledger.IsOutOfMemory || !_closesCopies).SelectMany(ledger => ledger.Shards);
 
@@ -164,10 +169,14 @@ public sealed partial class Follower : LedgerService, ILedgerService
         (_open.Find(ledger) is { IsLoaded: true } open ? open : _directory).Shards[0]
             .Read(state => state.Signers.TimelineOf(state.TreeSize));
 
-    /// <summary>As <see cref="Unavailable"/>. A new replica is also unready until it has caught up, although it answers reads.</summary>
+    /// <summary>
+    /// The readiness check: returns why the replica is not ready, or null. Besides the reasons in <see cref="Unavailable"/>, a new replica
+    /// is unready until it has caught up with its source, although it answers reads.
+    /// </summary>
     public override ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken)
     {
-        // A list of ledgers without a block is starting too, but does not say what it waits for.
+        // A directory that has no block yet also reports Starting. Prefer the catch-up's message then, because it says what the replica
+        // waits for.
         var unavailable = Unavailable;
         return new(unavailable is null or { Reason: UnavailableReason.Starting } ? _firstCatchUp.Unavailable ?? unavailable : unavailable);
     }
@@ -187,7 +196,10 @@ public sealed partial class Follower : LedgerService, ILedgerService
     };
 
     /// <inheritdoc/>
-    /// <remarks>The base class leaves this member to the interface's default, so this class names the interface again.</remarks>
+    /// <remarks>
+    /// The base class does not implement this member, and so gets the interface's default. This class lists <see cref="ILedgerService"/>
+    /// again in its declaration, so that calls through the interface reach this method.
+    /// </remarks>
     public ValueTask RaiseFormatAsync(CancellationToken cancellationToken) => _format.RequireAsync(FormatGate.OnRequest, cancellationToken);
 
     /// <inheritdoc/>
@@ -202,7 +214,10 @@ public sealed partial class Follower : LedgerService, ILedgerService
         LedgerName ledger, IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken) =>
         throw Shard.OnlyFollows;
 
-    /// <summary>Erases only in the kept copy of a deleted ledger, which no erasure of the source can reach any more.</summary>
+    /// <summary>
+    /// Erases metadata in a deleted ledger that this replica keeps, because the source can no longer send erasures for such a ledger. For
+    /// any other ledger the call is refused, like all writes.
+    /// </summary>
     public override ValueTask<MetadataErasure?> EraseMetadataAsync(
         LedgerName ledger, MetadataOwner owner, CancellationToken cancellationToken) =>
         KeepsDeleted && _kept.ContainsKey(ledger) ? base.EraseMetadataAsync(ledger, owner, cancellationToken) : throw Shard.OnlyFollows;
@@ -224,7 +239,7 @@ public sealed partial class Follower : LedgerService, ILedgerService
         return await base.AskAsync(ledger, question, cancellationToken);
     }
 
-    /// <summary>Reads the copy, and asks no source. Call it before <see cref="RunAsync"/>.</summary>
+    /// <summary>Loads the replica's data from its own disk, without contacting a source. Call it before <see cref="RunAsync"/>.</summary>
     /// <exception cref="UnavailableException">The copy cannot be read.</exception>
     public async Task LoadAsync() => await ServiceAnswer.OfAsync(async () =>
     {
@@ -243,7 +258,10 @@ public sealed partial class Follower : LedgerService, ILedgerService
             using var use = await _open.UseAsync(info);
             try
             {
-                await (use?.Ledger.LoadAsync() ?? default);
+                if (use is not null)
+                {
+                    await use.Ledger.LoadAsync();
+                }
             }
             catch (Exception e) when (use!.Ledger.IsOwnFault(e))
             {
@@ -255,7 +273,9 @@ public sealed partial class Follower : LedgerService, ILedgerService
         return true;
     });
 
-    /// <summary>As <see cref="Heads"/>, for all ledgers. It opens each closed copy in turn. The read replica must not run.</summary>
+    /// <summary>
+    /// Like <see cref="Heads"/>, but includes the closed ledgers, which it opens one at a time. <see cref="RunAsync"/> must not be running.
+    /// </summary>
     /// <exception cref="UnavailableException">A copy cannot be read.</exception>
     public async Task<IReadOnlyList<CopiedHead>> ListCopiedAsync() => await ServiceAnswer.OfAsync<IReadOnlyList<CopiedHead>>(async () =>
     {
@@ -269,7 +289,10 @@ public sealed partial class Follower : LedgerService, ILedgerService
                 heads.AddRange(HeadsOf(use.Ledger));
             }
 
-            await (wasOpen ? Task.CompletedTask : _open.ReleaseAsync(info.Name));
+            if (!wasOpen)
+            {
+                await _open.ReleaseAsync(info.Name);
+            }
         }
 
         return heads;
@@ -281,7 +304,10 @@ public sealed partial class Follower : LedgerService, ILedgerService
         await Task.WhenAll(Ledgers.Concat(_kept.Values).Select(ledger => ledger.EndAsync()));
         try
         {
-            await (_closesCopies ? _open.StoreHeadsAsync() : Task.CompletedTask);
+            if (_closesCopies)
+            {
+                await _open.StoreHeadsAsync();
+            }
         }
         catch (StoreException e)
         {
@@ -292,7 +318,10 @@ public sealed partial class Follower : LedgerService, ILedgerService
     internal FollowedChain? FindChain(ShardKey shard) =>
         (shard.Ledger == LedgerName.Directory ? _directory : _open.Find(shard.Ledger))?.Chains.ElementAtOrDefault(shard.Number);
 
-    /// <summary>Opens a ledger's copy, and keeps it open; null if the ledger is not listed, or is deleted.</summary>
+    /// <summary>
+    /// Opens and loads a ledger, and keeps it open until the result is disposed of. Returns null if the directory does not list the ledger,
+    /// or it is deleted.
+    /// </summary>
     /// <exception cref="UnavailableException">The copy cannot be read.</exception>
     internal async Task<CopyUse?> UseAsync(LedgerName ledger)
     {
@@ -356,12 +385,15 @@ public sealed partial class Follower : LedgerService, ILedgerService
     private static partial void LogHeadsNotStored(ILogger log, string reason);
 }
 
-/// <summary>The end of a read replica's copy of a shard.</summary>
-/// <param name="Height">Its newest block; 0 for none.</param>
+/// <summary>The newest block that a read replica has of a shard.</summary>
+/// <param name="Height">The height of the newest block; 0 if there is none.</param>
 /// <param name="Timestamp">That block's time.</param>
-/// <param name="Signers">The keys that its chain names.</param>
+/// <param name="Signers">The history of the shard's signing keys, as its chain records them.</param>
 public sealed record CopiedHead(ShardKey Shard, ulong Height, Timestamp Timestamp, SignerHistory Signers)
 {
-    /// <summary>The same with its first timed work; null without a block, and for a ledger that never sleeps.</summary>
+    /// <summary>
+    /// The newest block as a sleeping ledger's head, which also has the time of the ledger's next timed work, such as an expiry. Null if
+    /// the shard has no block, or its ledger never sleeps.
+    /// </summary>
     public SleepingHead? Sleeping { get; init; }
 }

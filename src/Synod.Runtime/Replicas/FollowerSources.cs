@@ -4,7 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Runtime;
 
 /// <summary>
-/// The sources of a read replica. One that has lied about any ledger is dropped for all, as long as the evidence is kept.
+/// The services that a read replica copies from. A source that has sent false data or a forked history for any ledger is no longer used for
+/// any ledger, until an operator removes the evidence.
 /// </summary>
 internal sealed partial class FollowerSources(FollowerPorts ports, BackgroundTasks background, ILogger log)
 {
@@ -20,14 +21,16 @@ internal sealed partial class FollowerSources(FollowerPorts ports, BackgroundTas
     public IEnumerable<IBlockSource> Usable =>
         ports.Sources.Where(source => !ports.Notes.Evidence.Any(evidence => evidence.Source == source.Name));
 
-    /// <summary>Cancelled when a source is dropped.</summary>
+    /// <summary>Returns a token that is cancelled when the source is dropped because of evidence against it.</summary>
     public CancellationToken Dropped(IBlockSource source) => _dropped[source].Token;
 
     public SourceWatch WatchOf(IBlockSource source) => _watches[source];
 
     /// <summary>Polls the heads of each source until it is dropped, or the read replica stops.</summary>
-    /// <param name="answered">Gets each list; null from a source that lists no heads.</param>
-    /// <param name="stop">Ends it.</param>
+    /// <param name="answered">
+    /// Called with each list of heads that a source returns, or with null if that source cannot list its heads.
+    /// </param>
+    /// <param name="stop">Stops the polling.</param>
     public Task WatchAsync(Action<IBlockSource, ShardHeights?> answered, CancellationToken stop) =>
         ForEachAsync((source, end) => WatchOf(source).RunAsync(heads => answered(source, heads), end), stop);
 
@@ -40,13 +43,16 @@ internal sealed partial class FollowerSources(FollowerPorts ports, BackgroundTas
             await background.RunAsync(BackgroundWork.Following, token => work(source, token), end.Token);
         }));
 
-    /// <summary>Notes a failure; true if it is the first since a success, and so worth a line in the log.</summary>
+    /// <summary>
+    /// Records that a source has failed. Returns true if this is its first failure since a success, so that the caller logs an outage only
+    /// once.
+    /// </summary>
     public bool NoteFailure(IBlockSource source) => _failing.TryAdd(source, true);
 
     /// <summary>Notes that a source was followed or compared without a failure.</summary>
     public void NoteSuccess(IBlockSource source) => _failing.TryRemove(source, out _);
 
-    /// <summary>Reports and keeps evidence against a source, and ends all following of it.</summary>
+    /// <summary>Logs and saves evidence against a source, and stops all replication from that source.</summary>
     public async Task DropAsync(IBlockSource source, Discrepancy evidence)
     {
         LogDropped(log, evidence, evidence.Shard);

@@ -13,14 +13,21 @@ internal sealed class FollowerTrust(IReadOnlyList<VerifierKey> file, Func<Shard>
     /// <summary>The copy of the list of ledgers.</summary>
     public Shard Directory => directory();
 
-    /// <summary>The public keys that are trusted for a shard: those of the file, and the successors that they have signed.</summary>
-    /// <param name="signers">The keys that its chain names.</param>
-    /// <param name="members">The hash of its first member list, as the list of ledgers has it; null without a consortium.</param>
+    /// <summary>
+    /// Returns the public keys that are trusted for a shard: those in the file of trusted keys, and each successor that a trusted key has
+    /// signed in a key rotation.
+    /// </summary>
+    /// <param name="signers">The history of the shard's signing keys, as its chain records them.</param>
+    /// <param name="members">
+    /// For a consortium ledger, the hash of its first member list as the directory records it; otherwise null.
+    /// </param>
     public IReadOnlyList<ReadOnlyMemory<byte>> KeysOf(ShardKey shard, SignerHistory signers, Hash256? members)
     {
         if (members is not null)
         {
-            // Replay has verified each change since the first list. A later list in the file vouches for blocks without a checkpoint.
+            // If the first member list is right, the newest one is trusted too, because replaying the chain has verified each change of
+            // members. The consortium's lists in the trust file are added, since a later list can vouch for old blocks that have no
+            // checkpoint.
             return signers is [{ Members: { } first }, ..] && first.Hash == members
                 ? [signers.Newest!.Key, .. file.Where(key => key.Members?.Origin == first.Origin).Select(key => key.PublicKey)]
                 : [];
@@ -32,15 +39,19 @@ internal sealed class FollowerTrust(IReadOnlyList<VerifierKey> file, Func<Shard>
         return keys;
     }
 
-    /// <summary>The verifier of a key for a shard. If the file says that the key was replaced, it refuses larger trees.</summary>
+    /// <summary>
+    /// Returns the verifier of a public key for a shard. If the trust file says that the key was replaced, the verifier rejects checkpoints
+    /// of trees that are larger than the tree at the replacement.
+    /// </summary>
     public VerifierKey VerifierOf(ShardKey shard, string origin, ReadOnlyMemory<byte> key) =>
         FindReplaced(shard, origin, key) ?? VerifierKey.For(origin, key);
 
-    /// <summary>True if a key is among others.</summary>
+    /// <summary>Returns true if <paramref name="keys"/> contains a key with the same bytes as <paramref name="key"/>.</summary>
     public static bool Has(IEnumerable<ReadOnlyMemory<byte>> keys, ReadOnlyMemory<byte> key) =>
         keys.Any(one => one.Span.SequenceEqual(key.Span));
 
-    // If the file names a key's successor, any other successor is forged.
+    // Adds each key that a trusted key has signed as its successor. A key whose replacement is already in the trust file is skipped,
+    // because any other successor of it must be forged.
     private void AddSuccessors(ShardKey shard, SignerHistory signers, List<ReadOnlyMemory<byte>> keys)
     {
         foreach (var (before, next) in signers.Zip(signers.Skip(1)))
@@ -52,8 +63,9 @@ internal sealed class FollowerTrust(IReadOnlyList<VerifierKey> file, Func<Shard>
         }
     }
 
-    // A key that a different one has replaced cannot escape its size limit by using another origin. A key that names itself as its
-    // successor goes on in a new timeline, and is limited only under the old origin.
+    // Finds the trust file's record that a key was replaced for a shard, which limits the tree sizes that the key may sign. If a different
+    // key replaced it, the limit applies under every origin, so that it cannot be evaded by renaming the log. If the key is its own
+    // successor, it continues in a new timeline, and the limit applies only under the old origin.
     private VerifierKey? FindReplaced(ShardKey shard, string origin, ReadOnlyMemory<byte> key)
     {
         var replaced = file.Where(known => known.Replacement is not null && known.PublicKey.Span.SequenceEqual(key.Span)

@@ -6,8 +6,9 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// A read replica as a witness of C2SP tlog-witness (docs/operate/witnesses.md). It cosigns only trees that are in its copy, so its
-/// cosignature also says that it has executed and stored every entry.
+/// Lets a read replica act as a witness by the C2SP tlog-witness protocol (docs/operate/witnesses.md): it cosigns the checkpoints of only
+/// one history of each shard. It cosigns only trees that it has replicated, so its cosignature also says that it has executed and stored
+/// every entry.
 /// </summary>
 public sealed partial class FollowerWitness
 {
@@ -20,7 +21,7 @@ public sealed partial class FollowerWitness
     private readonly Cosigner _cosigner;
     private readonly ILogger _log;
     private readonly OriginHashes _origins = new();
-    private readonly ConcurrentDictionary<ShardKey, SemaphoreSlim> _turns = new();
+    private readonly ConcurrentDictionary<ShardKey, SemaphoreSlim> _cosignLocks = new();
     private readonly ConcurrentDictionary<ShardKey, string> _forks = new();
 
     internal FollowerWitness(Follower follower, Cosigner cosigner, ICosignedNotes notes, TimeProvider time, ILogger log)
@@ -32,13 +33,18 @@ public sealed partial class FollowerWitness
         _log = log;
     }
 
-    /// <summary>The key for a policy's <c>witness</c> line.</summary>
+    /// <summary>The witness's public key, which verifiers put in the <c>witness</c> line of their policy file.</summary>
     public Ed25519Key Key => _cosigner.Key;
 
-    /// <summary>For each shard, the first signed checkpoint since the start that contradicts the copy.</summary>
+    /// <summary>
+    /// Warnings about forks. For each shard, the warning has the first validly signed checkpoint since this process started that
+    /// contradicts the replicated chain.
+    /// </summary>
     internal IEnumerable<string> Forks => _forks.Values;
 
-    /// <summary>Answers <c>add-checkpoint</c>.</summary>
+    /// <summary>
+    /// Handles the witness protocol's <c>add-checkpoint</c> request: verifies the offered checkpoint, and cosigns or refuses it.
+    /// </summary>
     public async Task<WitnessAnswer> AddCheckpointAsync(ReadOnlyMemory<byte> body, CancellationToken cancellationToken)
     {
         CheckpointProof request;
@@ -58,7 +64,7 @@ public sealed partial class FollowerWitness
             : UnknownLog;
     }
 
-    /// <summary>Answers a monitor with the checkpoint that it has cosigned last.</summary>
+    /// <summary>Handles a monitor's request for the checkpoint of a log that this witness has cosigned last.</summary>
     /// <param name="originHash">SHA-256 of the log's origin, in hex.</param>
     public async Task<WitnessAnswer> ShowCheckpointAsync(string originHash)
     {
@@ -92,7 +98,9 @@ public sealed partial class FollowerWitness
             return UnknownLog;
         }
 
-        // All readers have checkpoints of four lines, with which they could keep this witness ahead of the service's requests.
+        // Accept only the three-line checkpoints that the service sends to witnesses. Any reader can obtain four-line checkpoints, which
+        // have a height. By submitting those, a reader could keep this witness ahead of the service, whose own requests would then be
+        // refused.
         return chain.KeepTrusted(request.Note, offered.Origin) is not { } note
                 ? new(HttpStatusCode.Forbidden, "No trusted key has signed this checkpoint.\n")
             : offered.Height > 0 ? new(HttpStatusCode.BadRequest, "This witness takes only checkpoints of three lines.\n")
@@ -122,7 +130,7 @@ public sealed partial class FollowerWitness
 
     private async Task<WitnessAnswer> CosignAsync(FollowedChain chain, CheckpointProof request, Checkpoint offered)
     {
-        var turn = _turns.GetOrAdd(chain.Shard.Key, _ => new SemaphoreSlim(1));
+        var turn = _cosignLocks.GetOrAdd(chain.Shard.Key, _ => new SemaphoreSlim(1));
         await turn.WaitAsync();
         try
         {
@@ -145,7 +153,9 @@ public sealed partial class FollowerWitness
         }
     }
 
-    /// <summary>The protocol's refusal of a request that does not continue the last cosigned checkpoint; otherwise null.</summary>
+    /// <summary>
+    /// Returns the protocol's error response if the offered checkpoint does not provably extend the last cosigned one; otherwise null.
+    /// </summary>
     private async Task<WitnessAnswer?> FindRefusalAsync(FollowedChain chain, CheckpointProof request, Checkpoint offered)
     {
         var last = await LastAsync(chain) is { } note ? Checkpoint.ParseAny(note.Text) : null;
@@ -157,13 +167,15 @@ public sealed partial class FollowerWitness
             : new(HttpStatusCode.UnprocessableEntity, "This tree does not continue the one that this witness has cosigned.\n");
     }
 
-    // A new timeline is a new log, of which nothing is cosigned yet.
+    // Returns the shard's last cosigned checkpoint, or null. A checkpoint from an earlier timeline is ignored, because a new timeline is a
+    // new log.
     private async Task<SignedNote?> LastAsync(FollowedChain chain) =>
         await _notes.ReadCosignedAsync(chain.Shard.Key) is { } note && Checkpoint.ParseAny(note.Text).Origin == OriginOf(chain)
             ? note
             : null;
 
-    // The caller has no key, so only the status names files.
+    // Turns a storage failure into a 503 response. The caller is not authenticated, so the details, which may name files, go only to the
+    // replica's status.
     private static async Task<WitnessAnswer> GuardAsync(FollowedChain chain, Task<WitnessAnswer> answer)
     {
         try
@@ -177,7 +189,7 @@ public sealed partial class FollowerWitness
         }
     }
 
-    // Null before the first block, and in a consortium.
+    // Returns the shard's origin (its log name in checkpoints); null before the first block, and for a consortium ledger.
     private static string? OriginOf(FollowedChain chain) =>
         chain.Shard.Read(state => state.Signers.Members is null ? state.Signers.Newest?.Origin : null);
 

@@ -3,18 +3,24 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// The hints that a read replica has not checked yet: at most one for each ledger, and a limited number at a time. A check that fails is
-/// repeated. Any thread may use it.
+/// A read replica's work queue of ledgers to check against a source. Each item is a <see cref="HeadHint"/>, a sign that a ledger may have
+/// new blocks. The queue merges hints for the same ledger, runs a limited number of checks at once, and retries failed checks. It is
+/// thread-safe.
 /// </summary>
-/// <param name="checkAsync">Returns false if it must be repeated. It never throws.</param>
+/// <param name="checkAsync">Checks one hint, and returns false if the check must be retried. It never throws.</param>
 /// <param name="time">The clock for pauses.</param>
-/// <param name="stop">No check begins after it.</param>
+/// <param name="stop">Once this token is cancelled, no new check begins.</param>
 internal sealed class HintQueue(Func<HeadHint, Task<bool>> checkAsync, TimeProvider time, CancellationToken stop)
 {
-    /// <summary>A pass over all ledgers goes on while fewer hints than these wait for their first check.</summary>
+    /// <summary>
+    /// Back-pressure: a scan of all ledgers adds more hints only while fewer than this many hints wait for their first check.
+    /// </summary>
     public const int Batch = 1_000;
 
-    /// <summary>The same for all hints that wait, failed ones included. A full disk fails them all, and a copy may stay open.</summary>
+    /// <summary>
+    /// Back-pressure: a scan of all ledgers adds more hints only while fewer than this many hints wait in total, including failed ones. A
+    /// full disk makes every check fail, and each failed check may keep a ledger open in memory.
+    /// </summary>
     public const int MaxWaiting = 10 * Batch;
 
     private const int MaxPauseSeconds = 30;
@@ -22,7 +28,8 @@ internal sealed class HintQueue(Func<HeadHint, Task<bool>> checkAsync, TimeProvi
     private readonly Lock _lock = new();
     private readonly WorkCount _work = new();
 
-    // All guarded by _lock. A name in a line may be waiting no more. One that is running or has failed is put in a line later.
+    // All guarded by _lock. _fresh and _backlog only give the order, and may contain a ledger that is no longer in _waiting. A ledger whose
+    // check is running or has failed is enqueued later, when the check ends or its retry is due.
     private readonly Dictionary<LedgerName, Entry> _waiting = [];
     private readonly Dictionary<LedgerName, Entry> _running = [];
     private readonly Queue<LedgerName> _fresh = [];
@@ -32,7 +39,10 @@ internal sealed class HintQueue(Func<HeadHint, Task<bool>> checkAsync, TimeProvi
     private int _workers;
     private long? _catchingUpSince;
 
-    /// <summary>Identifies the hints that were added so far, for <see cref="HasChecked"/>.</summary>
+    /// <summary>
+    /// The sequence number of the newest hint. Pass it to <see cref="HasChecked"/> later, to learn whether all hints added until now have
+    /// been checked.
+    /// </summary>
     public long Mark => Locked(() => _added);
 
     public bool HasRoom => Locked(() => _waiting.Count < MaxWaiting && _waiting.Values.Count(entry => entry.Failures == 0) < Batch);
@@ -40,14 +50,20 @@ internal sealed class HintQueue(Func<HeadHint, Task<bool>> checkAsync, TimeProvi
     /// <summary>The ledgers whose checks wait, run or have failed.</summary>
     public LedgerName[] Unchecked => Locked(() => _waiting.Keys.Union(_running.Keys).ToArray());
 
-    /// <summary>The age of the oldest unchecked hint, or of the catching up if that is older; zero without either.</summary>
+    /// <summary>
+    /// How long the oldest unchecked hint has waited, or how long the caller has been catching up (see <see cref="SetCatchingUp"/>),
+    /// whichever is longer; zero if neither applies.
+    /// </summary>
     public TimeSpan Age => Locked(() =>
     {
         var oldest = _waiting.Values.Concat(_running.Values).Select(entry => (long?)entry.AddedAt).Append(_catchingUpSince).Min();
         return oldest is { } since ? time.GetElapsedTime(since) : TimeSpan.Zero;
     });
 
-    /// <summary>Says whether the caller holds back overdue hints until there is room. They count towards the <see cref="Age"/>.</summary>
+    /// <summary>
+    /// Records whether the caller has overdue hints that it cannot add until the queue has room. The time spent in that state counts
+    /// towards <see cref="Age"/>.
+    /// </summary>
     public void SetCatchingUp(bool isCatchingUp)
     {
         lock (_lock)
@@ -78,12 +94,13 @@ internal sealed class HintQueue(Func<HeadHint, Task<bool>> checkAsync, TimeProvi
         StartWorkers();
     }
 
-    /// <summary>Repeats the failed checks whose pause is over. It doubles with each failure.</summary>
+    /// <summary>Requeues the failed checks whose retry delay has passed. The delay doubles with each failure.</summary>
     public void Retry()
     {
         lock (_lock)
         {
-            // One reading for both passes: a hint that fell due between them would be in no line.
+            // Read the clock once for both the loop and the removal. Otherwise a hint that became due between the two would be removed from
+            // _failed without being requeued.
             var now = time.GetTimestamp();
             foreach (var (ledger, _) in _failed.Where(failed => IsDue(failed, now)))
             {
@@ -96,7 +113,7 @@ internal sealed class HintQueue(Func<HeadHint, Task<bool>> checkAsync, TimeProvi
         StartWorkers();
     }
 
-    /// <summary>Waits for the running checks, after the stop.</summary>
+    /// <summary>Waits for the running checks to finish. Call it after the stop token was cancelled.</summary>
     public Task EndAsync() => _work.WhenIdleAsync();
 
     private bool IsDue((LedgerName Ledger, long FailedAt) failed, long now) => !_waiting.TryGetValue(failed.Ledger, out var entry)
@@ -120,7 +137,8 @@ internal sealed class HintQueue(Func<HeadHint, Task<bool>> checkAsync, TimeProvi
 
     private async Task WorkAsync()
     {
-        // The caller polls the heads, and must not wait for a disk.
+        // Yield, so that the checks do not run inside the caller. The caller is the loop that polls the source, and must not wait for the
+        // disk.
         await Task.Yield();
         while (Take() is { } entry)
         {
@@ -130,7 +148,7 @@ internal sealed class HintQueue(Func<HeadHint, Task<bool>> checkAsync, TimeProvi
         _work.End();
     }
 
-    // Null ends the worker.
+    // Returns the next hint to check. If there is none, it returns null and counts the calling worker as ended.
     private Entry? Take()
     {
         lock (_lock)
@@ -179,28 +197,44 @@ internal sealed class HintQueue(Func<HeadHint, Task<bool>> checkAsync, TimeProvi
     private sealed record Entry(HeadHint Hint, long Number, long AddedAt, int Failures);
 }
 
-/// <summary>A reason to look at the copy of a ledger of one shard.</summary>
+/// <summary>
+/// A sign that a read replica should check a single-shard ledger against a source: the source has listed the ledger's head (its newest
+/// block), or the ledger is new. A hint is unsigned, so it only triggers a check and proves nothing.
+/// </summary>
 /// <param name="Ledger">The ledger.</param>
-/// <param name="Lister">The source whose list gave the reason; null for a ledger that is new in the directory.</param>
-/// <param name="Head">The head in that list; null if the list lacks the ledger.</param>
+/// <param name="Lister">
+/// The source whose list of heads caused this hint; null if the cause is that the ledger is new in the directory.
+/// </param>
+/// <param name="Head">The ledger's newest block according to that source's list; null if the list lacks the ledger.</param>
 internal sealed record HeadHint(LedgerName Ledger, IBlockSource? Lister, ListedHead? Head)
 {
-    /// <summary>True for a ledger that has just grown. It goes before the others, and its copy stays open for the next block.</summary>
+    /// <summary>
+    /// True if the ledger has just received a block. Such a hint is checked before the others, and the ledger then stays open, since more
+    /// blocks are likely.
+    /// </summary>
     public bool IsFresh { get; init; }
 
-    /// <summary>True if a head below the copy's may mean that the source has lost blocks, and not only that the list is old.</summary>
+    /// <summary>
+    /// True if a listed height below the replica's own height is suspicious: the source may have lost blocks. If false, a lower height is
+    /// taken to mean only that the list is out of date.
+    /// </summary>
     public bool DoubtsLower { get; init; }
 
-    /// <summary>True if a head without a hash is not enough.</summary>
+    /// <summary>
+    /// True if a listed head without a block hash is not accepted by its height alone, so that the source must prove its chain.
+    /// </summary>
     public bool DoubtsUnhashed { get; init; }
 
-    /// <summary>True if the head is from an earlier list, and a later one lacks the ledger.</summary>
+    /// <summary>True if <see cref="Head"/> comes from an earlier hint, and the source's later list of heads lacked the ledger.</summary>
     private bool IsUnlisted { get; init; }
 
-    /// <summary>True if the source must prove its chain, even if a copy of this height has the listed block.</summary>
+    /// <summary>
+    /// Returns true if the replica must compare its chain with the source's checkpoint, even if it already has the listed block.
+    /// <paramref name="height"/> is the replica's own height of the ledger.
+    /// </summary>
     public bool Doubts(ulong height) => IsUnlisted || (DoubtsLower && Head?.Height < height) || (DoubtsUnhashed && Head?.Hash is null);
 
-    /// <summary>This hint, standing also for an earlier one.</summary>
+    /// <summary>Merges this hint with an earlier hint for the same ledger. The result has the higher head, and the flags of both.</summary>
     public HeadHint After(HeadHint earlier) => this with
     {
         Head = Head is null || earlier.Head?.Height > Head.Height ? earlier.Head : Head,
@@ -214,7 +248,7 @@ internal sealed record HeadHint(LedgerName Ledger, IBlockSource? Lister, ListedH
 /// <summary>A shard's newest block as a source lists it.</summary>
 internal sealed record ListedHead(ulong Height, Hash256? Hash)
 {
-    /// <summary>The head of a ledger's first shard in a list; null if it is not there.</summary>
+    /// <summary>Returns the head of a ledger's first shard from a source's list of heads; null if the list lacks that shard.</summary>
     public static ListedHead? In(ShardHeights heads, LedgerName ledger)
     {
         var shard = new ShardKey(ledger, 0);

@@ -2,16 +2,22 @@ using System.Collections.Concurrent;
 
 namespace Synod.Runtime;
 
-/// <summary>The copies that a read replica has in memory. A copy is never closed during a use. Any thread may use it.</summary>
-/// <param name="make">Makes the copy of a ledger, which is not loaded yet; null if the ledger is deleted.</param>
-/// <param name="rows">Gets the head of a copy before it is closed.</param>
-/// <param name="ports">The clock, and the limit.</param>
+/// <summary>
+/// The ledgers that a read replica has open in memory. It opens a ledger on demand, and closes idle ledgers, so that a replica can hold
+/// more ledgers than fit in memory. A ledger is never closed while a <see cref="CopyUse"/> for it exists. This class is thread-safe.
+/// </summary>
+/// <param name="make">
+/// Creates the object for a replicated ledger, without loading it from the disk; returns null if the ledger is deleted.
+/// </param>
+/// <param name="rows">Stores a ledger's head (its newest block's height and hash) before the ledger is closed.</param>
+/// <param name="ports">Provides the clock, and the limit on open ledgers.</param>
 internal sealed class OpenCopies(Func<LedgerInfo, FollowedLedger?> make, CopyRows rows, FollowerPorts ports)
 {
-    /// <summary>A copy stays open for this long after a read or a new block.</summary>
+    /// <summary>A ledger stays open for this long after a read or a new block.</summary>
     public static readonly TimeSpan IdleTime = TimeSpan.FromMinutes(1);
 
-    // The same while too many are open. It covers the moment between finding a copy and using it.
+    // The shorter idle time that applies while too many ledgers are open. It is not zero, so that a ledger is not closed between a caller's
+    // finding it and using it.
     private static readonly TimeSpan MinIdleTime = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
@@ -19,19 +25,22 @@ internal sealed class OpenCopies(Func<LedgerInfo, FollowedLedger?> make, CopyRow
     // Changed under _lock, as are its entries.
     private readonly ConcurrentDictionary<LedgerName, Entry> _open = new();
 
-    /// <summary>The copies by name.</summary>
+    /// <summary>The open ledgers, sorted by name.</summary>
     public IEnumerable<FollowedLedger> All => Entries.Select(entry => entry.Ledger);
 
     private IEnumerable<Entry> Entries =>
         _open.ToArray().OrderBy(one => one.Key.Value, StringComparer.Ordinal).Select(one => one.Value);
 
-    /// <summary>True for a ledger that may sleep at its source.</summary>
+    /// <summary>
+    /// Returns true if the replica may close a ledger when it is idle. These are the ledgers that can sleep at the source: those with one
+    /// shard, except consortium ledgers and the directory.
+    /// </summary>
     public static bool MayClose(LedgerInfo ledger) => ledger is { Shards: 1, Members: null } && ledger.Name != LedgerName.Directory;
 
-    /// <summary>A copy that is open; null if there is none.</summary>
+    /// <summary>Returns a ledger if it is open; otherwise null.</summary>
     public FollowedLedger? Find(LedgerName name) => _open.GetValueOrDefault(name)?.Ledger;
 
-    /// <summary>Keeps an open copy open for a while, and returns it; null if there is none.</summary>
+    /// <summary>Restarts an open ledger's idle time, and returns the ledger; null if it is not open, or is being closed.</summary>
     public FollowedLedger? Touch(LedgerName name)
     {
         lock (_lock)
@@ -46,7 +55,9 @@ internal sealed class OpenCopies(Func<LedgerInfo, FollowedLedger?> make, CopyRow
         }
     }
 
-    /// <summary>Begins a use of a copy that is open; null if there is none.</summary>
+    /// <summary>
+    /// Pins an open ledger, so that it is not closed until the result is disposed of; returns null if it is not open, or is being closed.
+    /// </summary>
     public CopyUse? TryUse(LedgerName name)
     {
         lock (_lock)
@@ -55,7 +66,10 @@ internal sealed class OpenCopies(Func<LedgerInfo, FollowedLedger?> make, CopyRow
         }
     }
 
-    /// <summary>Begins a use of a copy, which may not be loaded yet; null if the ledger is deleted.</summary>
+    /// <summary>
+    /// Opens a ledger if necessary, and pins it until the result is disposed of; returns null if the ledger is deleted. The ledger may not
+    /// be loaded from the disk yet.
+    /// </summary>
     public async ValueTask<CopyUse?> UseAsync(LedgerInfo info)
     {
         while (true)
@@ -86,7 +100,10 @@ internal sealed class OpenCopies(Func<LedgerInfo, FollowedLedger?> make, CopyRow
         }
     }
 
-    /// <summary>Hands over the copy of a deleted ledger, if it is open.</summary>
+    /// <summary>
+    /// Removes a deleted ledger from the open ledgers, and passes it to <paramref name="take"/>. If the ledger is already being closed,
+    /// this only waits for the closing to end.
+    /// </summary>
     public async Task RemoveAsync(LedgerName name, Action<FollowedLedger> take)
     {
         TaskCompletionSource? closed;
@@ -101,15 +118,21 @@ internal sealed class OpenCopies(Func<LedgerInfo, FollowedLedger?> make, CopyRow
             }
         }
 
-        await (closed?.Task ?? Task.CompletedTask);
+        if (closed is not null)
+        {
+            await closed.Task;
+        }
     }
 
-    /// <summary>Stores the head of each open copy that has grown.</summary>
-    /// <exception cref="StoreException">Some may not be stored.</exception>
+    /// <summary>Stores the head (newest block) of each open ledger that has received blocks since its head was last stored.</summary>
+    /// <exception cref="StoreException">Some of the heads may not have been stored.</exception>
     public Task StoreHeadsAsync() => ForEachAsync(Entries.Where(entry => entry.IsUnstored), StoreHeadAsync);
 
-    /// <summary>Stores the head of an open copy, and closes the copy unless a read or a fresh block has touched it.</summary>
-    /// <exception cref="StoreException">The copy stays open.</exception>
+    /// <summary>
+    /// Stores an open ledger's head after background work on the ledger. It also closes the ledger, unless a read or a new block has called
+    /// <see cref="Touch"/> for it.
+    /// </summary>
+    /// <exception cref="StoreException">The head could not be stored, and the ledger stays open.</exception>
     public async Task ReleaseAsync(LedgerName name)
     {
         if (_open.GetValueOrDefault(name) is { } entry && MayClose(entry.Ledger.Router.Info))
@@ -118,15 +141,21 @@ internal sealed class OpenCopies(Func<LedgerInfo, FollowedLedger?> make, CopyRow
         }
     }
 
-    /// <summary>Closes the copies that are idle. One that has run out of memory is loaded first, which ends its warning.</summary>
-    /// <exception cref="StoreException">Some stay open.</exception>
+    /// <summary>
+    /// Closes the idle ledgers. A ledger that has run out of memory is reloaded first, because only a successful load clears its health
+    /// warning.
+    /// </summary>
+    /// <exception cref="StoreException">Some heads could not be stored, and those ledgers stay open.</exception>
     public async Task CloseIdleAsync()
     {
         Entry[] byAge = [.. Entries.Where(entry => MayClose(entry.Ledger.Router.Info)).OrderBy(entry => entry.UsedAt)];
         foreach (var entry in byAge.Where(entry => entry is { Uses: 0, Ledger.IsOutOfMemory: true }))
         {
             using var use = TryUse(entry.Ledger.Router.Info.Name);
-            await (use?.Ledger.RecoverAsync() ?? Task.CompletedTask);
+            if (use is not null)
+            {
+                await use.Ledger.RecoverAsync();
+            }
         }
 
         var surplus = Math.Max(0, byAge.Length - ports.MaxOpen);
@@ -216,29 +245,39 @@ internal sealed class OpenCopies(Func<LedgerInfo, FollowedLedger?> make, CopyRow
 
         public int Uses { get; set; }
 
-        /// <summary>Null if only the read replica's own passes have used it.</summary>
+        /// <summary>
+        /// The timestamp of the last read or new block; null if only the replica's background checks have used the ledger.
+        /// </summary>
         public long? UsedAt { get; set; }
 
         public ulong StoredHeight { get; set; }
 
-        /// <summary>True if the head of an earlier opening was found.</summary>
+        /// <summary>True if the store was found to have a head for this ledger from an earlier time that the ledger was open.</summary>
         public bool HasHead { get; set; }
 
-        /// <summary>False before a copy was whole for the first time, since a stored head ends the fetching of a new ledger.</summary>
+        /// <summary>
+        /// True if the ledger's head may be stored. That is false until the ledger has caught up with its source for the first time,
+        /// because the replica takes a stored head to mean that a new ledger has been fetched completely.
+        /// </summary>
         public bool MayStore => HasHead || ledger.WasWhole;
 
         public bool MustStore => IsUnstored && MayStore;
 
-        /// <summary>Null until it begins to close.</summary>
+        /// <summary>Completes when the ledger has been closed; null until the closing begins.</summary>
         public TaskCompletionSource? Closed { get; set; }
 
-        /// <summary>False without the whole state, since a head has the time of the first timed work.</summary>
+        /// <summary>
+        /// True if the ledger can be closed and has blocks beyond its stored head. It is false while the ledger is out of memory: a head
+        /// includes the time of the ledger's next timed work, which only the full state can provide.
+        /// </summary>
         public bool IsUnstored =>
             MayClose(ledger.Router.Info) && !ledger.IsOutOfMemory && ledger.Shards[0].Read(state => state.Height) > StoredHeight;
     }
 }
 
-/// <summary>Keeps a copy open until it is disposed of, once.</summary>
+/// <summary>
+/// Pins a replicated ledger in memory: the ledger is not closed until this object is disposed of. Dispose of it exactly once.
+/// </summary>
 internal sealed class CopyUse(FollowedLedger ledger, Action end) : IDisposable
 {
     public FollowedLedger Ledger => ledger;

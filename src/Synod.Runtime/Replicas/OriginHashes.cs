@@ -3,18 +3,22 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>Finds the first shard of a ledger by the hash of its origin, without opening any copy. Any thread may use it.</summary>
+/// <summary>
+/// Maps the hash of an origin (a log's name in its checkpoints) to the first shard of that ledger, without opening the ledger. A witness
+/// needs this, because monitors name a log by that hash. This class is thread-safe.
+/// </summary>
 internal sealed class OriginHashes
 {
     private readonly Lock _lock = new();
 
-    // Both guarded by _lock. The ledgers are added by age, each once for a timeline.
+    // Both guarded by _lock. Ledgers are added in the order of their creation, so the count tells which are still missing. A new timeline
+    // changes the prefix of all origins, and the map is then rebuilt.
     private readonly Dictionary<Hash256, LedgerName> _ledgers = [];
     private string? _prefix;
 
     public static Hash256 Of(string origin) => Hash256.Of(Encoding.UTF8.GetBytes(origin));
 
-    /// <summary>The shard with such an origin in the directory's timeline; null for none.</summary>
+    /// <summary>Returns the shard whose origin in the current timeline has the given hash; null if there is none.</summary>
     public ShardKey? Find(Shard directory, string originHash)
     {
         if (!Hash256.TryParse(originHash, out var hash)

@@ -4,8 +4,9 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Keeps the copies of ledgers up to date that sleep at their source (docs/operate/followers.md, "Sleeping ledgers"). They have no loop.
-/// A copy is opened for a read, or if a source's head differs from its own, and is closed when it is idle.
+/// Replicates the ledgers that may sleep at their source (docs/operate/followers.md, "Sleeping ledgers"). Polling each such ledger would
+/// wake it at the source, so these ledgers have no replication loop. Instead, the replica compares the heads (newest blocks) that the
+/// sources list with its own. It opens a ledger only for a read or when the heads differ, and closes it when it is idle.
 /// </summary>
 internal sealed partial class SleepingCopies(ChangesHost host, FollowerSources sources, ILogger log)
 {
@@ -19,7 +20,10 @@ internal sealed partial class SleepingCopies(ChangesHost host, FollowerSources s
     private volatile HintQueue? _newLedgers;
     private volatile string[] _backlogWarning = [];
 
-    /// <summary>A lasting backlog, why some of its work fails now, and the damaged rows that it has met lately.</summary>
+    /// <summary>
+    /// The health warnings: about a lasting backlog, about background work that is currently failing, and about damaged rows found
+    /// recently.
+    /// </summary>
     public IEnumerable<string> Problems => [.. _backlogWarning, .. _failures.Troubles.Select(one => one.Text), .. _findings.Warnings];
 
     /// <summary>How many ledgers are known to wait for a fetch or a comparison.</summary>
@@ -28,17 +32,22 @@ internal sealed partial class SleepingCopies(ChangesHost host, FollowerSources s
     /// <summary>The longest wait of a ledger for a fetch or a comparison.</summary>
     public TimeSpan BacklogAge => Queues.Select(hints => hints.Age).DefaultIfEmpty().Max();
 
-    /// <summary>False if the changes of no source can be read.</summary>
+    /// <summary>True if at least one usable source can currently be asked for its changed ledgers.</summary>
     public bool HasSource => !sources.Usable.All(_failures.Has);
 
     private IEnumerable<HintQueue> Queues => _changes.Values.Select(changes => changes.Hints).Append(_newLedgers).OfType<HintQueue>();
 
-    /// <summary>Takes a source's list of a second.</summary>
+    /// <summary>
+    /// Queues checks, with priority, for the ledgers that a source's once-per-second poll has listed as having new blocks.
+    /// </summary>
     public void AddFresh(IBlockSource source, ShardHeights heads) => _changes.GetValueOrDefault(source)?.AddFresh(heads);
 
-    /// <summary>Works until it is stopped, and then saves its positions. It never throws.</summary>
-    /// <param name="loaded">How many ledgers the directory had at the start. Without a note, a pass over all heads covers these.</param>
-    /// <param name="stop">Ends it.</param>
+    /// <summary>Runs all background loops until they are stopped, and then saves their progress. It never throws.</summary>
+    /// <param name="loaded">
+    /// How many ledgers the directory had when the replica started. If there is no saved progress record, these ledgers are not fetched as
+    /// new ones, because the first scan of all heads covers them.
+    /// </param>
+    /// <param name="stop">Stops the loops.</param>
     public Task RunAsync(int loaded, CancellationToken stop) => Task.WhenAll(
         FetchNewAsync(host.Rows.Note?.Ledgers ?? loaded, stop), sources.ForEachAsync(FollowAsync, stop), CloseIdleAsync(stop),
         RepeatAsync(nameof(ReportBacklogAsync), ReportBacklogAsync, stop));
@@ -55,8 +64,14 @@ internal sealed partial class SleepingCopies(ChangesHost host, FollowerSources s
         _failures.Clear(source);
     }
 
-    /// <summary>Fetches each ledger that the directory's new blocks add. A source's hint may have come before that block.</summary>
-    /// <remarks>A copy with a stored head was whole after that block, so the sources' hints cover it.</remarks>
+    /// <summary>
+    /// Fetches each new ledger once it appears in the replicated directory (the list of ledgers). The sources' hints are not enough, since
+    /// a hint is ignored if it arrives before the directory lists its ledger.
+    /// </summary>
+    /// <remarks>
+    /// A ledger that already has a stored head is skipped. It has caught up once since the directory listed it, so the sources' hints cover
+    /// its later blocks.
+    /// </remarks>
     private async Task FetchNewAsync(int taken, CancellationToken stop)
     {
         var hints = new HintQueue(hint => CheckAsync(hint, stop), host.Ports.Time, stop);
@@ -117,7 +132,8 @@ internal sealed partial class SleepingCopies(ChangesHost host, FollowerSources s
             stop);
     }
 
-    // It has a loop of its own, since a slow disk holds up the others.
+    // Updates the warning about a backlog. This runs in its own loop, because a slow disk blocks the other loops just when the warning is
+    // needed.
     private Task ReportBacklogAsync()
     {
         var age = BacklogAge;
@@ -138,7 +154,8 @@ internal sealed partial class SleepingCopies(ChangesHost host, FollowerSources s
         return Task.CompletedTask;
     }
 
-    // A skipped head needs no sweep: the next hint for its ledger opens the copy, which stores it again.
+    // Reports damaged rows, which reads have skipped. They need no repair here: the next hint for such a ledger opens the ledger, and
+    // stores its head again.
     private void ReportDamage()
     {
         Array.ForEach(host.Rows.TakeDamage(), _findings.AddLoss);
@@ -151,7 +168,8 @@ internal sealed partial class SleepingCopies(ChangesHost host, FollowerSources s
     /// <returns>False if the check must be repeated.</returns>
     private async Task<bool> CheckAsync(HeadHint hint, CancellationToken stop)
     {
-        // A ledger that the directory lacks is fetched when its block arrives there. One that never closes has a loop.
+        // Ignore the hint in three cases. A deleted ledger is not replicated. A ledger that the directory does not list yet is fetched once
+        // it appears there. A ledger that is never closed has its own replication loop.
         if (host.Directory.FindListed(hint.Ledger) is not { IsDeleted: false } info || !OpenCopies.MayClose(info))
         {
             return true;
@@ -160,14 +178,14 @@ internal sealed partial class SleepingCopies(ChangesHost host, FollowerSources s
         var isDone = false;
         await TryAsync(this, async () =>
         {
-            isDone = await IsFetchedAsync(hint) || await FitsClosedAsync(hint) || await CheckOpenAsync(info, hint, stop);
+            isDone = await IsFetchedAsync(hint) || await MatchesStoredHeadAsync(hint) || await CheckOpenAsync(info, hint, stop);
         });
         return isDone;
     }
 
     private async Task<bool> IsFetchedAsync(HeadHint hint) => hint.Lister is null && await host.Rows.FindHeadAsync(hint.Ledger) is not null;
 
-    private async Task<bool> FitsClosedAsync(HeadHint hint) =>
+    private async Task<bool> MatchesStoredHeadAsync(HeadHint hint) =>
         hint.Head is { } listed && host.Copies.Find(hint.Ledger) is null && await host.Rows.FindHeadAsync(hint.Ledger) is { } own
         && listed.Height == own.Height && (listed.Hash ?? own.Hash) == own.Hash && !hint.Doubts(own.Height);
 
@@ -209,7 +227,10 @@ internal sealed partial class SleepingCopies(ChangesHost host, FollowerSources s
         }
     }
 
-    /// <summary>Runs a step of some work, and keeps its failure until the next step succeeds.</summary>
+    /// <summary>
+    /// Runs one step of a background task. A failure is reported as a health warning until a later step with the same
+    /// <paramref name="work"/> key succeeds.
+    /// </summary>
     private async Task TryAsync(object work, Func<Task> stepAsync)
     {
         try
@@ -235,7 +256,7 @@ internal sealed partial class SleepingCopies(ChangesHost host, FollowerSources s
     [LoggerMessage(EventId = 2402, Level = LogLevel.Warning, Message = "{Problem}")]
     private static partial void LogBehind(ILogger log, string problem);
 
-    /// <summary>A row with a copy's head is damaged.</summary>
+    /// <summary>A stored row with a replicated ledger's head is damaged.</summary>
     /// <seealso href="docs/operate/runbooks.md#a-read-replica-cannot-keep-up"/>
     [LoggerMessage(EventId = 2403, Level = LogLevel.Warning, Message = "{Finding}")]
     private static partial void LogHeadDamaged(ILogger log, string finding);

@@ -1,35 +1,43 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Turns the heads of one source into hints for the copies that have no loop (docs/operate/followers.md, "Sleeping ledgers"). Each minute
-/// it asks what has changed since its position. It passes over all heads only weekly, or if the source cannot answer that.
+/// Finds out which sleeping ledgers have changed at one source, and queues a <see cref="HeadHint"/> for each (docs/operate/followers.md,
+/// "Sleeping ledgers"). Each minute it asks the source for the heads (newest blocks) that have changed since its last position. It scans
+/// the heads of all ledgers only at first, in a new timeline, weekly, or if the source cannot list its changes.
 /// </summary>
 internal sealed class SourceChanges(IBlockSource source, SourceWatch watch, HintQueue hints, ChangesHost host)
 {
-    // After so many failures in a row, the changes may be too many for one answer.
+    // After this many consecutive failures to read the changed heads, fall back to a paged scan of all heads. The changes may be too many
+    // for one response.
     private const int MaxFailures = 3;
 
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
 
-    // By this much the clocks of the source's processes may differ. The weekly pass finds what a worse clock hides.
+    // Requests for changes reach back this much further, because the clocks of the source's processes may differ. The weekly scan of all
+    // heads finds the changes that a larger skew hides.
     private static readonly TimeSpan Overlap = TimeSpan.FromMinutes(1);
 
-    // A source without change rows shows a delayed block only among all heads.
+    // If the source cannot list all its changes, scan all heads at least this often. A block that was committed long after its timestamp
+    // shows up only in such a scan.
     private static readonly TimeSpan MaxIncomplete = TimeSpan.FromHours(1);
 
-    // All used by the steps only. The position covers the hints that were added, and is saved when they were checked.
+    // These fields are used only by StepAsync and SaveAsync, which do not run concurrently. _position advances as soon as hints are queued,
+    // but is saved only after those hints have been checked.
     private SourcePosition? _position = host.Rows.Note?.Sources.GetValueOrDefault(source.Name);
     private (SourcePosition Position, long Mark)? _unsaved;
-    private Pass? _pass;
+    private HeadScan? _scan;
     private long? _askedAt;
     private int? _outages;
     private int _failures;
 
     public HintQueue Hints => hints;
 
-    /// <summary>The ledgers that a page of heads covers. They come from the copy's own list, since the source may leave one out.</summary>
+    /// <summary>
+    /// Returns the names of all ledgers in the range that a page of heads covers. The names come from the replica's own directory and not
+    /// from the page, since the source may omit a ledger.
+    /// </summary>
     /// <param name="after">The last ledger of the page before.</param>
-    /// <exception cref="SourceException">The page does not follow that ledger.</exception>
+    /// <exception cref="SourceException">The page's cursor does not advance beyond the previous page.</exception>
     public static IEnumerable<LedgerName> ListLedgersOn(ShardHeights page, LedgerName? after, Shard directory)
     {
         if (page.Next is { } next && string.CompareOrdinal(next.Value, after?.Value) <= 0)
@@ -42,7 +50,9 @@ internal sealed class SourceChanges(IBlockSource source, SourceWatch watch, Hint
         return names.Select(name => LedgerName.Parse(name));
     }
 
-    /// <summary>Takes the list of a second.</summary>
+    /// <summary>
+    /// Queues checks, with priority, for the ledgers that the source's once-per-second poll has listed as having new blocks.
+    /// </summary>
     public void AddFresh(ShardHeights heads) => hints.Add(HintsIn(heads).Select(hint => hint with { IsFresh = true }));
 
     /// <summary>Does the work that is due. Call it each second.</summary>
@@ -64,11 +74,11 @@ internal sealed class SourceChanges(IBlockSource source, SourceWatch watch, Hint
         hints.Retry();
         if (_position is null)
         {
-            BeginPass(now, origin, doubtsUnhashed: false);
+            BeginScan(now, origin, doubtsUnhashed: false);
         }
         else if (_position.Origin != origin || Between(_position.ComparedAt, now).Duration() >= host.Ports.MaxUncomparedAsleep)
         {
-            BeginPass(now, origin, doubtsUnhashed: true);
+            BeginScan(now, origin, doubtsUnhashed: true);
         }
 
         if (_outages != watch.Outages || _askedAt is not { } at || host.Ports.Time.GetElapsedTime(at) >= Period)
@@ -76,19 +86,20 @@ internal sealed class SourceChanges(IBlockSource source, SourceWatch watch, Hint
             await ReadChangesAsync(now, stop);
         }
 
-        if (_pass is { } pass && hints.HasRoom)
+        if (_scan is { } scan && hints.HasRoom)
         {
-            await ReadPageAsync(pass, stop);
+            await ReadPageAsync(scan, stop);
         }
     }
 
-    /// <summary>Saves the newest position whose hints were checked.</summary>
-    /// <exception cref="StoreException">It cannot be saved.</exception>
+    /// <summary>Saves the pending position in the source's changes, if all hints up to that position have been checked.</summary>
+    /// <exception cref="StoreException">The position cannot be saved.</exception>
     public async Task SaveAsync()
     {
         if (_unsaved is var (position, mark) && hints.HasChecked(mark))
         {
-            // After a crash, the source would not list these ledgers again.
+            // Store the ledgers' heads before the position. Once the position is saved, a restart does not get these ledgers listed again,
+            // so their heads would stay outdated.
             await host.Copies.StoreHeadsAsync();
             await host.Rows.ChangeNoteAsync(
                 note => note with { Sources = new Dictionary<string, SourcePosition>(note.Sources) { [source.Name] = position } });
@@ -101,19 +112,20 @@ internal sealed class SourceChanges(IBlockSource source, SourceWatch watch, Hint
 
     private static TimeSpan Between(long microseconds, Timestamp now) => TimeSpan.FromMicroseconds(now.Microseconds - microseconds);
 
-    private void BeginPass(Timestamp now, string origin, bool doubtsUnhashed)
+    private void BeginScan(Timestamp now, string origin, bool doubtsUnhashed)
     {
         var comparedAt = doubtsUnhashed || _position is null ? now.Microseconds : _position.ComparedAt;
         _position = new SourcePosition(now.Microseconds, comparedAt, origin);
-        _pass = new Pass(After: null, doubtsUnhashed || _pass?.DoubtsUnhashed == true);
+        _scan = new HeadScan(After: null, doubtsUnhashed || _scan?.DoubtsUnhashed == true);
 
-        // After a start or an outage, any ledger that the pass has not reached may be behind. Other passes are routine.
+        // After a start or an outage, any ledger that the scan has not reached may be behind, so the scan counts as a backlog. Other scans
+        // are routine, and do not.
         if (_outages != watch.Outages)
         {
             hints.SetCatchingUp(true);
         }
 
-        // The pass finds all that the source had before now.
+        // The scan finds every block that the source had before now, so it also counts as a successful request for changes.
         _askedAt = host.Ports.Time.GetTimestamp();
         _outages = watch.Outages;
         _failures = 0;
@@ -125,7 +137,7 @@ internal sealed class SourceChanges(IBlockSource source, SourceWatch watch, Hint
         var isResuming = _outages != outages;
         if (_failures >= MaxFailures)
         {
-            BeginPass(now, _position!.Origin, doubtsUnhashed: false);
+            BeginScan(now, _position!.Origin, doubtsUnhashed: false);
             return;
         }
 
@@ -136,13 +148,17 @@ internal sealed class SourceChanges(IBlockSource source, SourceWatch watch, Hint
         watch.WakeBehind(changes, isWhole: changes.HasAllChanges);
         if (changes.HasAllChanges)
         {
-            await (isResuming ? CheckNewestAsync(stop) : Task.CompletedTask);
+            if (isResuming)
+            {
+                await CheckNewestAsync(stop);
+            }
+
             _position = _position with { Time = changes.Now.Microseconds };
             Offer();
         }
-        else if (_pass is null && (isResuming || Between(_position.Time, now).Duration() >= MaxIncomplete))
+        else if (_scan is null && (isResuming || Between(_position.Time, now).Duration() >= MaxIncomplete))
         {
-            BeginPass(now, _position.Origin, doubtsUnhashed: false);
+            BeginScan(now, _position.Origin, doubtsUnhashed: false);
         }
 
         _askedAt = host.Ports.Time.GetTimestamp();
@@ -150,7 +166,8 @@ internal sealed class SourceChanges(IBlockSource source, SourceWatch watch, Hint
         _failures = 0;
     }
 
-    // A source that was set back has lost its change rows with its blocks. If it has lost any block of the copy, it lacks the newest.
+    // Checks whether the source has lost blocks, as in a restore from a backup. Its list of changes cannot show that, because the change
+    // rows were lost too. But a source that has lost any replicated block also lacks the newest one, so checking that one ledger is enough.
     private async Task CheckNewestAsync(CancellationToken stop)
     {
         await host.Copies.StoreHeadsAsync();
@@ -161,38 +178,41 @@ internal sealed class SourceChanges(IBlockSource source, SourceWatch watch, Hint
         }
     }
 
-    private async Task ReadPageAsync(Pass pass, CancellationToken stop)
+    private async Task ReadPageAsync(HeadScan scan, CancellationToken stop)
     {
-        var page = await source.ReadHeadPageAsync(pass.After, stop) ?? throw NoHeads();
-        hints.Add(ListLedgersOn(page, pass.After, host.Directory).Select(
-            name => new HeadHint(name, source, ListedHead.In(page, name)) { DoubtsLower = true, DoubtsUnhashed = pass.DoubtsUnhashed }));
+        var page = await source.ReadHeadPageAsync(scan.After, stop) ?? throw NoHeads();
+        hints.Add(ListLedgersOn(page, scan.After, host.Directory).Select(
+            name => new HeadHint(name, source, ListedHead.In(page, name)) { DoubtsLower = true, DoubtsUnhashed = scan.DoubtsUnhashed }));
         watch.WakeBehind(page, isWhole: false);
-        _pass = page.Next is null ? null : pass with { After = page.Next };
+        _scan = page.Next is null ? null : scan with { After = page.Next };
         Offer();
     }
 
-    // An unsaved position stays, since under load a newer one would always have unchecked hints.
+    // Unless a scan is running, makes the current position the next one to be saved. A position that already waits to be saved is not
+    // replaced: under load, the newest position always has unchecked hints, so none would ever be saved.
     private void Offer()
     {
-        if (_pass is null)
+        if (_scan is null)
         {
             hints.SetCatchingUp(false);
             _unsaved ??= (_position!, hints.Mark);
         }
     }
 
-    // In a fixed order, since a simulation must repeat.
+    // The hints are sorted by ledger name, so that simulation runs are deterministic.
     private IEnumerable<HeadHint> HintsIn(ShardHeights heads) => heads.Heights.Keys.Where(shard => shard.Number == 0)
         .OrderBy(shard => shard.Ledger.Value, StringComparer.Ordinal)
         .Select(shard => new HeadHint(shard.Ledger, source, ListedHead.In(heads, shard.Ledger)));
 
-    /// <summary>A pass over all heads, which has got to a name.</summary>
-    private sealed record Pass(LedgerName? After, bool DoubtsUnhashed);
+    /// <summary>A running scan of all ledgers' heads. <c>After</c> is the last ledger that it has read.</summary>
+    private sealed record HeadScan(LedgerName? After, bool DoubtsUnhashed);
 }
 
-/// <summary>The parts of a read replica that work with its copies without a loop.</summary>
+/// <summary>
+/// The parts of a read replica that are needed to replicate sleeping ledgers, which have no replication loop of their own.
+/// </summary>
 /// <param name="Directory">The copy of the list of ledgers.</param>
-/// <param name="Copies">The open copies.</param>
-/// <param name="Rows">The heads of the closed ones, and the positions.</param>
+/// <param name="Copies">The ledgers that are open in memory.</param>
+/// <param name="Rows">The stored heads of closed ledgers, and the replica's progress record.</param>
 /// <param name="Ports">The clock, and the limits.</param>
 internal sealed record ChangesHost(Shard Directory, OpenCopies Copies, CopyRows Rows, FollowerPorts Ports);

@@ -4,8 +4,9 @@ using System.Diagnostics.CodeAnalysis;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Polls the heads of one source for a read replica of many shards, and wakes those that have grown (docs/operate/followers.md, "Many
-/// ledgers"). Heads only decide when a shard is fetched, so a false one can delay a block, and nothing else.
+/// Saves a read replica with many shards from long-polling each shard (docs/operate/followers.md, "Many ledgers"). It polls one source for
+/// the list of shard heights ("heads"), and wakes the replication loops of the shards that have new blocks. The list is unsigned, but only
+/// decides when a shard is fetched. So a false list can delay a block, and do no other harm.
 /// </summary>
 [SuppressMessage("Reliability", "CA1001", Justification = "No wait handle of the semaphore is used.")]
 internal sealed class SourceWatch(IBlockSource source, TimeProvider time)
@@ -15,36 +16,42 @@ internal sealed class SourceWatch(IBlockSource source, TimeProvider time)
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
-    // A block has its time before it is chosen, and from the clock of its leader. The list of all heads finds blocks that took longer.
+    // Each poll reaches back this much further, because a block gets its timestamp before it is committed, and from its leader's clock. The
+    // periodic list of all heads finds the blocks that were delayed by more.
     private static readonly TimeSpan Overlap = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan PeriodOfAll = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan FullListPeriod = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<ShardKey, (ulong Height, TaskCompletionSource Woken)> _sleeping = new();
-    private readonly SemaphoreSlim _turns = new(MaxAtOnce);
+    private readonly SemaphoreSlim _permits = new(MaxAtOnce);
     private volatile bool _isOn;
     private volatile string? _problem;
     private long _answeredAt = time.GetTimestamp();
     private long _now;
     private int _outages;
 
-    /// <summary>False while shards poll for themselves: before <see cref="RunAsync"/>, and if the source lists no heads.</summary>
+    /// <summary>
+    /// True if this object polls the source on behalf of all shards. While it is false, each shard long-polls for itself: before
+    /// <see cref="RunAsync"/> is called, and if the source cannot list its heads.
+    /// </summary>
     public bool IsOn => _isOn;
 
-    /// <summary>The source's clock in its last list; null before the first.</summary>
+    /// <summary>The source's time in its last response with heads; null before the first response.</summary>
     public Timestamp? Now => Volatile.Read(ref _now) is > 0 and var now ? new Timestamp(now) : null;
 
     /// <summary>How many requests for heads have failed.</summary>
     public int Outages => Volatile.Read(ref _outages);
 
-    /// <summary>Why the last request for heads has failed; null if it has not.</summary>
+    /// <summary>Why the last request for heads has failed; null if it succeeded.</summary>
     public string? Problem => _problem;
 
-    /// <summary>The clock's timestamp when the source last listed its heads.</summary>
+    /// <summary>The local monotonic timestamp at which the source last listed its heads.</summary>
     public long AnsweredAt => Volatile.Read(ref _answeredAt);
 
     /// <summary>Polls until it is stopped.</summary>
-    /// <param name="answered">Gets each list before any shard is woken; null if the source lists no heads.</param>
-    /// <param name="stop">Ends it.</param>
+    /// <param name="answered">
+    /// Called with each list of heads before any shard is woken, or with null if the source cannot list its heads.
+    /// </param>
+    /// <param name="stop">Stops the polling.</param>
     public async Task RunAsync(Action<ShardHeights?> answered, CancellationToken stop)
     {
         _isOn = true;
@@ -53,7 +60,7 @@ internal sealed class SourceWatch(IBlockSource source, TimeProvider time)
             while (true)
             {
                 await PollAsync(answered, stop);
-                await Task.Delay(_isOn ? Period : PeriodOfAll, time, stop);
+                await Task.Delay(_isOn ? Period : FullListPeriod, time, stop);
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -62,7 +69,9 @@ internal sealed class SourceWatch(IBlockSource source, TimeProvider time)
         }
     }
 
-    /// <summary>Waits until it is worth asking for the block after a height.</summary>
+    /// <summary>
+    /// Waits until the source may have a block of a shard after the given height. Returns at once unless <see cref="IsOn"/>.
+    /// </summary>
     /// <exception cref="SourceException">The source has stopped answering.</exception>
     public async Task UntilGrownAsync(ShardKey shard, ulong height, CancellationToken stop)
     {
@@ -70,7 +79,10 @@ internal sealed class SourceWatch(IBlockSource source, TimeProvider time)
         _sleeping[shard] = (height, woken);
         try
         {
-            await (_isOn ? woken.StayOnScheduler().WaitAsync(stop) : Task.CompletedTask);
+            if (_isOn)
+            {
+                await woken.StayOnScheduler().WaitAsync(stop);
+            }
         }
         finally
         {
@@ -80,7 +92,10 @@ internal sealed class SourceWatch(IBlockSource source, TimeProvider time)
         ThrowIfFailing();
     }
 
-    /// <summary>Waits for one of the <see cref="MaxAtOnce"/> turns; null unless <see cref="IsOn"/>.</summary>
+    /// <summary>
+    /// Waits for a permit to send requests to the source, of which there are <see cref="MaxAtOnce"/>. Dispose of the result to release the
+    /// permit. Returns null, without any limit, unless <see cref="IsOn"/>.
+    /// </summary>
     /// <exception cref="SourceException">The source has stopped answering, and the request would only time out.</exception>
     public async ValueTask<IDisposable?> TakeTurnAsync(CancellationToken stop)
     {
@@ -89,31 +104,40 @@ internal sealed class SourceWatch(IBlockSource source, TimeProvider time)
             return null;
         }
 
-        // Without the token, which would continue on the thread pool and not on the caller's scheduler.
-        await _turns.WaitAsync(CancellationToken.None);
+        // The cancellation token is not passed, because the wait would then continue on the thread pool instead of the caller's scheduler.
+        await _permits.WaitAsync(CancellationToken.None);
         try
         {
             stop.ThrowIfCancellationRequested();
             ThrowIfFailing();
-            return new Turn(_turns);
+            return new Turn(_permits);
         }
         catch
         {
-            _turns.Release();
+            _permits.Release();
             throw;
         }
     }
 
-    /// <summary>Wakes the shards that are behind a list.</summary>
-    /// <param name="heads">The list.</param>
-    /// <param name="isWhole">True if it should have them all. A missing shard then asks for itself, and finds out what is wrong.</param>
+    /// <summary>
+    /// Wakes the waiting replication loop of each shard for which the source lists a greater height than the replica has.
+    /// </summary>
+    /// <param name="heads">The heights that the source has listed.</param>
+    /// <param name="isWhole">
+    /// True if <paramref name="heads"/> should contain every shard. A missing shard is then woken too, so that its own request finds out
+    /// what is wrong.
+    /// </param>
     public void WakeBehind(ShardHeights heads, bool isWhole) =>
         Wake((shard, own) => heads.Heights.TryGetValue(shard, out var height) ? height > own : isWhole);
 
-    /// <summary>Reads the heads that have changed until that fails, and all heads each minute unless ledgers sleep.</summary>
+    /// <summary>
+    /// Polls the recently changed heads each second, until a request fails or the source lists no heads. Unless the source's ledgers sleep,
+    /// it also reads all heads once a minute.
+    /// </summary>
     private async Task PollAsync(Action<ShardHeights?> answered, CancellationToken stop)
     {
-        // The first list is empty, and says whether ledgers sleep. If so, a SourceChanges finds the blocks that these lists miss.
+        // The first request asks for changes since the end of time. Its response lists no heads, but says whether the source's ledgers
+        // sleep. If they do, all heads are never read here, and SourceChanges finds the blocks that these polls miss.
         Timestamp? since = Timestamp.Max;
         long? allReadAt = null;
         try
@@ -126,7 +150,7 @@ internal sealed class SourceWatch(IBlockSource source, TimeProvider time)
                 _problem = null;
                 Volatile.Write(ref _answeredAt, time.GetTimestamp());
                 WakeBehind(heads, isWhole: since is null);
-                if (!heads.Sleeps && (allReadAt is not { } at || time.GetElapsedTime(at) >= PeriodOfAll))
+                if (!heads.Sleeps && (allReadAt is not { } at || time.GetElapsedTime(at) >= FullListPeriod))
                 {
                     allReadAt = time.GetTimestamp();
                     since = null;
@@ -150,7 +174,8 @@ internal sealed class SourceWatch(IBlockSource source, TimeProvider time)
         Wake((_, _) => true);
     }
 
-    // In a fixed order, since that of the dictionary differs between processes, and a simulation must repeat.
+    // Shards are woken in sorted order, because the dictionary's order differs between processes, and simulation runs must be
+    // deterministic.
     private void Wake(Func<ShardKey, ulong, bool> isDue)
     {
         foreach (var (_, sleeper) in _sleeping.Where(one => isDue(one.Key, one.Value.Height))
