@@ -3,16 +3,22 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <content>The requests of the member's operator.</content>
+/// <content>The operator's requests: to join a member list, and to begin or cancel a change of the members.</content>
 internal sealed partial class ListChange
 {
-    /// <summary>The hash of the only list that this member can still change to; null while it is free.</summary>
+    /// <summary>
+    /// The hash of the next member list if this member is committed to one, because a quorum has agreed on it or the change is signed. Null
+    /// while any list can still follow.
+    /// </summary>
     private Hash256? Bound => _kept?.List ?? _agreed?.Hash;
 
     public static RefusedException Conflict(string message) => new(new Refusal(RefusalCode.LedgerConflict, message));
 
-    /// <summary>Replaces the addresses of a given list, or takes a later list in place of one that is over.</summary>
-    /// <exception cref="RefusedException">The member cannot take the list.</exception>
+    /// <summary>
+    /// Handles a request to join a ledger that this server has joined before. If the request has the server's current or next member list,
+    /// it updates that list's addresses. A different list is accepted only if the server's current list is no longer in force.
+    /// </summary>
+    /// <exception cref="RefusedException">The request has another member name, or the server's current list is still in force.</exception>
     public void Join(Membership joining)
     {
         var own = given.Membership;
@@ -42,8 +48,13 @@ internal sealed partial class ListChange
         }
     }
 
-    /// <summary>Forgets the next list. The loop then takes the member's request out of the chain.</summary>
-    /// <exception cref="RefusedException">It is too late.</exception>
+    /// <summary>
+    /// Cancels a planned change of the members by forgetting the next list. The member's loop then withdraws its request for that list from
+    /// the chain.
+    /// </summary>
+    /// <exception cref="RefusedException">
+    /// The change can no longer be cancelled: it is agreed or signed, or it is a change after a stop.
+    /// </exception>
     public void Cancel()
     {
         if (_isStopped)
@@ -59,11 +70,14 @@ internal sealed partial class ListChange
         Save(given.Membership with { Next = null });
     }
 
-    /// <summary>Takes the list to change to.</summary>
-    /// <exception cref="RefusedException">The member cannot change to it.</exception>
+    /// <summary>
+    /// Begins a change of the members by saving the next member list. For a change after a stop, which rescues a stalled ledger, this
+    /// member also stops voting under the old list permanently.
+    /// </summary>
+    /// <exception cref="RefusedException">The member cannot change to that list.</exception>
     public async ValueTask BeginAsync(MemberList next, bool isAfterStop, IFormatGate? format)
     {
-        // A repeat that comes after the change.
+        // The server already has this list, so this is a retry of a request whose change is complete.
         if (next.Hash == given.Membership.List.Hash && (State.Signers.Count > 1 || next.Hash != Present.Hash))
         {
             return;
@@ -74,7 +88,7 @@ internal sealed partial class ListChange
             throw Conflict(problem);
         }
 
-        // An older program would go on voting under the old list.
+        // Raise the store format, so that older versions of Synod cannot open the store. They would go on voting under the old list.
         if (format is not null)
         {
             await format.RaiseAsync(new StoreFeature(StoreFormats.WithMemberChanges, "a change of the members"), CancellationToken.None);
@@ -106,7 +120,8 @@ internal sealed partial class ListChange
             return problem;
         }
 
-        // Only members that stay have links under both lists. An honest one must pass the blocks on, and after a stop only they can sign.
+        // Enough members must be in both lists, because only they are connected to both. At least one of them must be honest, to pass the
+        // old blocks on to the new members. After a stop only they can sign the change, so they must be a quorum.
         var staying = Present.Members.Count(member => next.NumberOf(member.Name) >= 0);
         var willSign = isAfterStop || (_isStopped && State.Signers.ProblemOf(next, isAfterStop: true) is null);
         var needed = willSign ? Present.Quorum : new Committee(Present.Members.Count).MaxFaulty + 1;

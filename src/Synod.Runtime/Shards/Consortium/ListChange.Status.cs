@@ -3,7 +3,9 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <content>How far a change is. Any thread may read the public properties here.</content>
+/// <content>
+/// The progress of a change of the members, for the status and for warnings. Any thread may read the public properties here.
+/// </content>
 internal sealed partial class ListChange
 {
     private volatile Progress _progress = new(null, null, HasLeft: false);
@@ -16,12 +18,17 @@ internal sealed partial class ListChange
     /// <summary>The warnings for the member's operator. Their texts stay the same while their causes last.</summary>
     public IEnumerable<string> Warnings => HasLeft ? [] : MemberWarnings.Of(chain.Observe(state => state.Key.Ledger), View, _progress.Wait);
 
-    /// <summary>The members of the awaited list that report this member's newest block, with itself.</summary>
+    /// <summary>
+    /// The names of the next list's members that have reported the same newest block as this member has, including this member.
+    /// </summary>
     private IEnumerable<string> Reporting => Awaited?.List.Members
         .Where((_, number) => number == Awaited.Self || Awaited.Reports.GetValueOrDefault(number) == OwnReport)
         .Select(member => member.Name) ?? [];
 
-    /// <summary>The members of the awaited list that the change waits for.</summary>
+    /// <summary>
+    /// The names of the next list's members that the change still waits for. After a stop, they have not reported this member's newest
+    /// block. In a planned change, they are not ready (see <see cref="IsReady"/>).
+    /// </summary>
     private IEnumerable<string> Missing
     {
         get
@@ -37,7 +44,9 @@ internal sealed partial class ListChange
         }
     }
 
-    // Without this check the ledger would stall while newcomers fetch the chain, and permanently if too many kept keys may not vote.
+    // Returns true if a member of the next list is connected and could vote right after a planned change. Without this check, the ledger
+    // would stall while new members fetch the chain. It would stall permanently if too many members that keep their keys were not allowed
+    // to vote.
     private bool IsReady(MemberView view)
     {
         if (!view.IsConnected || !Rules.IsOpen || given.Under(Present) is not { } present)
@@ -56,7 +65,10 @@ internal sealed partial class ListChange
         _progress = new(next, ReasonToWait(newest), HasLeft: Awaited is null && newest.NumberOf(given.Name) < 0);
     }
 
-    /// <summary>The list that this member changes to, or else the one that the most members ask for; null for none.</summary>
+    /// <summary>
+    /// Describes the member list that this member is changing to, or else the list that most members have requested; null if there is
+    /// neither.
+    /// </summary>
     private NextListView? ViewOfNextList()
     {
         var requests = NextMembers.RequestsIn(State).OrderByDescending(names => names.Count())
@@ -70,7 +82,7 @@ internal sealed partial class ListChange
         return new NextListView(hash, agreed, [.. Missing]);
     }
 
-    /// <summary>Why a change keeps this member from taking part; null if none does.</summary>
+    /// <summary>Returns why a change of the members currently keeps this member from voting; null if no change does.</summary>
     private string? ReasonToWait(MemberList newest)
     {
         if (Awaited == given.Contexts[0])

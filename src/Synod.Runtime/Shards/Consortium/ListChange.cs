@@ -5,36 +5,46 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// The host of <see cref="ListEnd"/>: it reports, signs the change of the list, collects the others' signatures, and so knows which list
-/// decides the next slot (docs/internals/consortium.md). The loop and the operator's requests use it in turn.
+/// Changes the members of a consortium, by the rules in <see cref="ListEnd"/> (docs/internals/consortium.md). The old and the new member
+/// list must never both decide the same slot. So the members first establish the old list's last block, by agreement in the chain or, if
+/// the ledger has stalled, by reporting their newest blocks to each other. A quorum of the old members then signs the change, and the new
+/// list decides the next block. This class exchanges the reports and signatures, and says which list decides the next slot. The member's
+/// loop and the operator's requests use it, but never concurrently.
 /// </summary>
 internal sealed partial class ListChange(GivenLists given, ShardChain chain)
 {
-    // Documents of the journal: the hash of the list that this member is stopped in, and the message of _kept.
+    // Names of files in the member's journal. Stopped has the hash of the member list under which this member has stopped voting. Kept has
+    // the encoded value of _kept.
     private const string Stopped = "stopped";
     private const string Kept = "change";
 
     private IReadOnlyList<VerifierKey> _history = [];
     private bool _isStopped;
 
-    // The list that a quorum has asked for.
+    // The next member list that a quorum of the members has requested in the chain; null if there is none.
     private MemberList? _agreed;
 
-    // The only change that can follow the newest block, with the signatures so far; null for none.
+    // The only change of the members that can follow the newest block, with the signatures collected so far; null if there is none.
     private MemberMessage.Change? _change;
 
-    // The change that this member has signed, or has a quorum's signatures of.
+    // The change of the members that is saved in the journal, because this member has signed it or has collected a quorum's signatures for
+    // it. This member is bound to that change.
     private MemberMessage.Change? _kept;
 
-    // The newest block at the time when the next list was read. A newcomer must have it before this member asks for the change.
+    // The chain's height when the next member list was loaded. New members must reach this height before this member requests the change.
     private ulong _heightToReach;
 
     public GivenLists Given => given;
 
-    /// <summary>False until <see cref="Load"/>, and after a failure, which leaves the files unknown.</summary>
+    /// <summary>
+    /// True if this object matches the saved membership and journal. It is false before <see cref="Load"/>, and after a failure, when the
+    /// files' contents are unknown and must be loaded again.
+    /// </summary>
     public bool IsLoaded { get; set; }
 
-    /// <summary>This member under the list that decides the next slot; null if it has no part in that slot.</summary>
+    /// <summary>
+    /// This member's context for the member list that decides the next slot; null if this member takes no part in that slot.
+    /// </summary>
     public MemberContext? Deciding
     {
         get
@@ -48,7 +58,9 @@ internal sealed partial class ListChange(GivenLists given, ShardChain chain)
         }
     }
 
-    /// <summary>The present list's signature of the change; null until a quorum has signed.</summary>
+    /// <summary>
+    /// The combined signature of the current (outgoing) members on the change to the next list; null until a quorum of them has signed.
+    /// </summary>
     public byte[]? Signature => IsSigned
         ? new MembersSignature(AreFinals: true, _change!.Round, [.. _change.Signatures.OrderBy(one => one.Member).Take(Present.Quorum)])
             .Encode()
@@ -60,7 +72,10 @@ internal sealed partial class ListChange(GivenLists given, ShardChain chain)
 
     private MemberList? Successor => _agreed ?? Awaited?.List;
 
-    /// <summary>This member under the given list that the chain has not reached; null for none.</summary>
+    /// <summary>
+    /// This member's context for a member list that the operator has given it and that the chain has not switched to yet; null if there is
+    /// none.
+    /// </summary>
     private MemberContext? Awaited { get; set; }
 
     private ListEnd Rules => new(_agreed is not null, _isStopped, _kept?.TreeSize);
@@ -69,7 +84,7 @@ internal sealed partial class ListChange(GivenLists given, ShardChain chain)
 
     private MemberMessage.Report OwnReport => new(State.Height, State.HeadHash);
 
-    /// <summary>Reads the membership and the journal, and connects.</summary>
+    /// <summary>Reads the saved membership and the journal, and connects to the other members.</summary>
     public void Load()
     {
         _ = given.Journal.Recover();
@@ -82,7 +97,7 @@ internal sealed partial class ListChange(GivenLists given, ShardChain chain)
         IsLoaded = true;
     }
 
-    /// <summary>Follows the chain to its newest block.</summary>
+    /// <summary>Updates the state of the change of members to match the chain's newest block. Call it after each block.</summary>
     public void Advance()
     {
         if (given.IsOutdated(State.Signers))
@@ -103,22 +118,34 @@ internal sealed partial class ListChange(GivenLists given, ShardChain chain)
         Remind();
     }
 
-    /// <summary>The command that makes the chain say which list this member asks for; null if it says so.</summary>
+    /// <summary>
+    /// Returns the command that records or withdraws this member's request for the next member list in the chain; null if the chain is up
+    /// to date. The request is made only while all members of that list are ready.
+    /// </summary>
     public ChangeSetting? FindRequest()
     {
         var request = NextMembers.Request(State, given.Name, given.Membership.Next);
         return request is not null && Missing.Any() ? NextMembers.Request(State, given.Name, null) : request;
     }
 
-    /// <summary>True if a member has reported for this change. Reports under the present list are of the change to that one.</summary>
+    /// <summary>
+    /// Returns true if another member has reported its newest block for the pending change of members. Only reports received under the next
+    /// list count, since those under the current list belong to the previous change.
+    /// </summary>
     public bool HasReported(MemberContext context, int member) => context == Awaited && context.Reports.ContainsKey(member);
 
-    /// <summary>True if a decided block from another member may be taken.</summary>
-    /// <param name="next">The list that it changes to; null for a block of the present list.</param>
-    /// <param name="hasReported">True if its sender has reported.</param>
+    /// <summary>
+    /// Returns true if this member may accept a decided block that it has fetched from another member. During a change of the members, it
+    /// must not accept blocks beyond the old list's end.
+    /// </summary>
+    /// <param name="next">The new member list if the block changes the members; null for an ordinary block of the current list.</param>
+    /// <param name="hasReported">
+    /// True if the sender has reported its newest block for the pending change (see <see cref="HasReported"/>).
+    /// </param>
     public bool MayFetch(ulong treeSize, MemberList? next, bool hasReported)
     {
-        // The key history keeps a member that catches up from lost blocks, and from a second change by keys that have left.
+        // The membership's trusted key history may say where the current list ends and which list follows. That protects a member that is
+        // catching up: it accepts no block that was lost in a change after a stop, and no competing change signed by former members.
         var known = _history.FirstOrDefault(key => key.Members!.Hash == Present.Hash)?.Replacement;
         if (next is not null)
         {
@@ -141,7 +168,8 @@ internal sealed partial class ListChange(GivenLists given, ShardChain chain)
         }
         else if (report.Height < State.Height)
         {
-            // The sender has missed the change, and may fetch only from members that have reported.
+            // The sender is still in a change that this member has completed. It may fetch blocks only from members that have reported to
+            // it, so send it a report.
             context.Send(sender, OwnReport);
         }
     }
@@ -161,7 +189,7 @@ internal sealed partial class ListChange(GivenLists given, ShardChain chain)
         }
     }
 
-    /// <summary>Signs the change, if the newest block is the last one of this member's list.</summary>
+    /// <summary>Signs the change of the members, once it is established that the newest block is the last block of the old list.</summary>
     public async ValueTask SignIfDueAsync(CancellationToken cancellationToken)
     {
         if (_change is not null && given.Under(Present) is { } old
@@ -172,7 +200,10 @@ internal sealed partial class ListChange(GivenLists given, ShardChain chain)
         }
     }
 
-    /// <summary>Sends this member's report, and the signatures that it has.</summary>
+    /// <summary>
+    /// Sends or resends this member's messages for a pending change: the report of its newest block, and the signatures that it has
+    /// collected. It also refreshes the status.
+    /// </summary>
     public void Remind()
     {
         if (!Rules.IsOpen || Awaited == given.Contexts[0])
@@ -184,7 +215,10 @@ internal sealed partial class ListChange(GivenLists given, ShardChain chain)
         Publish();
     }
 
-    /// <summary>The change that can follow the newest block; null for none. A kept change rules out every other one.</summary>
+    /// <summary>
+    /// Returns the change of the members that can follow the newest block; null if there is none. If a change is saved in the journal, no
+    /// other change is possible.
+    /// </summary>
     private MemberMessage.Change? FindChange()
     {
         var isAfterStop = _agreed is null;

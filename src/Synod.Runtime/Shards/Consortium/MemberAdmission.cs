@@ -1,6 +1,9 @@
 namespace Synod.Runtime;
 
-/// <summary>Refuses the commands that a consortium ledger does not take, before a member orders them.</summary>
+/// <summary>
+/// Refuses the commands that a consortium ledger does not support or has no memory for, before this member puts them into a signed batch
+/// (an <see cref="Order"/>).
+/// </summary>
 internal sealed class MemberAdmission(ShardIncarnation shard)
 {
     /// <inheritdoc cref="IShardRole.AdmitAsync"/>
@@ -48,7 +51,7 @@ internal sealed class MemberAdmission(ShardIncarnation shard)
             : null;
     }
 
-    // Members of an older version could not read such orders.
+    // These features are refused because members that run an older version could not decode a signed batch that uses them.
     private static Refusal NotInConsortium(string features) => new(
         RefusalCode.LedgerConflict, $"A consortium ledger does not support {features}.");
 
@@ -71,14 +74,16 @@ internal sealed class MemberAdmission(ShardIncarnation shard)
     private static bool MayAddState(Command command) =>
         command is OpenAccount or SubmitTransaction { Pending: not null } or ReverseTransaction { Pending: not null };
 
-    // A member must execute every order that is agreed, so it can refuse only its own clients, and only before it orders their commands.
+    // Returns a refusal if the commands may add to the state and this server has no memory left for that. A member must execute every
+    // signed batch that the consortium decides. So it can refuse only its own clients' commands, and only before it signs them.
     private Refusal? RefusalOfGrowth(IReadOnlyList<Command> commands) =>
         commands is not TransactionBatch { ArePostings: true } && shard.Chain.Counted is { } counted && counted.FindRoom() <= 0
         && commands.Any(MayAddState)
             ? counted.Refuse()
             : null;
 
-    // A repeat gets its answer when the order is executed.
+    // Returns false if the command's account or transaction already exists. Such a retry adds no state, so it is let through, and gets its
+    // response when the signed batch is executed.
     private async ValueTask<bool> IsNewAsync(Command command, CancellationToken cancellationToken)
     {
         if (command is OpenAccount open)
@@ -90,14 +95,18 @@ internal sealed class MemberAdmission(ShardIncarnation shard)
         return await shard.FindTransactionAsync(id, ReadConsistency.Local, cancellationToken) is null;
     }
 
-    /// <summary>Refuses single commands before the others are ordered: members of all versions must execute an order alike.</summary>
+    /// <summary>
+    /// Refuses individual commands, and enqueues the others. These checks run before the commands enter a signed batch, and not when it is
+    /// executed, because members of all versions must execute a batch identically.
+    /// </summary>
     private async ValueTask<IReadOnlyList<CommandResult>> CheckAndEnqueueAsync(
         IReadOnlyList<Command> commands, Refusal? full, Validity validity, CancellationToken cancellationToken)
     {
         var refusals = new Refusal?[commands.Count];
         try
         {
-            // The original may have been answered by another member a moment ago.
+            // Catch up with the other members first. The checks below look up earlier accounts and transactions, which another member may
+            // have acknowledged a moment ago.
             if (full is not null || commands.Any(MayDateRefund))
             {
                 await shard.ConfirmAsync(cancellationToken);
@@ -129,7 +138,8 @@ internal sealed class MemberAdmission(ShardIncarnation shard)
         return [.. refusals.Select(refusal => refusal is null ? results.Dequeue() : new CommandResult.Refused(refusal))];
     }
 
-    // Checks only new postings. A repeat gets its answer when the order is executed.
+    // Returns a refusal if a new refund's effective date is not allowed for its original transaction. An idempotent retry is not checked:
+    // it gets its original response when the signed batch is executed.
     private async ValueTask<Refusal?> RefusalOfRefundDateAsync(Command command, CancellationToken cancellationToken)
     {
         (Timestamp? Date, TransactionId? Original) refund = command switch

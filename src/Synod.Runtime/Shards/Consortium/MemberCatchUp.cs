@@ -8,7 +8,8 @@ internal sealed class MemberCatchUp(MemberContext context, MemberChain chain, Li
 {
     private const ulong BlocksAtOnce = 16;
 
-    // A member that is a little behind usually has the messages already, and executing them also answers its clients.
+    // How long a lagging member waits before it fetches blocks. If it is only slightly behind, it usually has the consensus messages
+    // already. Deciding the block from those is better, because that also yields the results for its own clients.
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(300);
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromMilliseconds(500);
 
@@ -20,11 +21,16 @@ internal sealed class MemberCatchUp(MemberContext context, MemberChain chain, Li
     /// <summary>True if some member claims to be ahead.</summary>
     public bool IsActive => _due is not null;
 
-    /// <summary>True if an honest member is several blocks ahead.</summary>
+    /// <summary>
+    /// True if more members claim to be over two blocks ahead than can be faulty, so that at least one honest member really is.
+    /// </summary>
     public bool IsFarBehind =>
         context.Others.Count(member => context.HeightOf(member) > chain.State.Height + 2) > context.Committee.MaxFaulty;
 
-    /// <summary>Asks for blocks if that is due. A source is kept while it delivers.</summary>
+    /// <summary>
+    /// Requests missing blocks from a member that is ahead, if a request is due. It keeps asking the same member while that member
+    /// delivers, and otherwise moves on to the next.
+    /// </summary>
     public void Ask()
     {
         var height = chain.State.Height;
@@ -54,7 +60,10 @@ internal sealed class MemberCatchUp(MemberContext context, MemberChain chain, Li
         }
     }
 
-    /// <summary>Sends decided blocks to a member, as far as their signatures are here.</summary>
+    /// <summary>
+    /// Sends a batch of decided blocks to another member, starting at height <paramref name="first"/>. It stops at the first block whose
+    /// signature is not in this member's journal.
+    /// </summary>
     public async ValueTask ServeAsync(int member, ulong first, CancellationToken cancellationToken)
     {
         for (var height = first; height <= chain.State.Height && height - first < BlocksAtOnce; height++)
@@ -68,9 +77,17 @@ internal sealed class MemberCatchUp(MemberContext context, MemberChain chain, Li
         }
     }
 
-    /// <summary>Verifies the decision of a block from another member, with the list that the chain names for it.</summary>
-    /// <returns>That list and its ballots, if it is the block after the newest one here, and may be taken; otherwise null.</returns>
-    /// <exception cref="CorruptRecordException">The members have decided two chains.</exception>
+    /// <summary>
+    /// Verifies that a block received from another member was really decided, by checking its signature against the member list that is in
+    /// force for that block.
+    /// </summary>
+    /// <returns>
+    /// The hash of that member list and the ballots that decided the block, if it is the next block of this member's chain and may be
+    /// accepted; otherwise null.
+    /// </returns>
+    /// <exception cref="CorruptRecordException">
+    /// The block is validly signed but contradicts this member's chain, so the consortium has forked.
+    /// </exception>
     public async ValueTask<(Hash256 List, IReadOnlyList<MemberVote> Ballots)?> VerifyAsync(
         int sender, MemberMessage.Decided decided, CancellationToken cancellationToken)
     {
@@ -95,7 +112,8 @@ internal sealed class MemberCatchUp(MemberContext context, MemberChain chain, Li
             context.NoteFirstBlock(sender, isOther: header.Previous != state.HeadHash);
         }
 
-        // Blocks of earlier lists are not compared: the keys of members that have left must not be able to stop this one.
+        // Ignore a block that this member already has. Also ignore a conflicting block from the time of an earlier member list, because
+        // former members must not be able to halt this member by signing a fork with their old keys.
         if (own == header || own?.TreeSize <= state.Signers.Newest!.Position)
         {
             return null;
@@ -131,7 +149,10 @@ internal sealed class MemberCatchUp(MemberContext context, MemberChain chain, Li
             + $"More than {context.Committee.MaxFaulty} of them lie, or have lost their journals.");
     }
 
-    /// <summary>Convicts the members whose ballots for this member's block contradict their ballots in another decision.</summary>
+    /// <summary>
+    /// Records evidence against each member that has signed contradicting ballots: one for this member's block, and one in the decision for
+    /// a different block of the same height.
+    /// </summary>
     private void ConvictSignersOfBoth(BlockHeader own, IReadOnlyList<MemberVote> decision)
     {
         foreach (var ballot in context.Ballots.DecisionOf(own, context.Journal.FindDecision(own.Height)) ?? [])

@@ -6,10 +6,12 @@ namespace Synod.Runtime;
 /// <summary>A member's own copy of the chain: it executes blocks on it, and stores the decided ones with its own acceptors.</summary>
 /// <param name="acceptors">The member's acceptors.</param>
 /// <param name="blocks">Reads stored blocks.</param>
-/// <param name="earlier">Looks up the facts of earlier blocks.</param>
-/// <param name="writer">An id never used before, for the ballots of the acceptors.</param>
+/// <param name="earlier">Looks up the earlier transactions that commands refer to.</param>
+/// <param name="writer">
+/// A proposer id that was never used before, for the Paxos ballots with which blocks are written to the member's own acceptors.
+/// </param>
 /// <param name="storing">Held while a block is stored and applied, so that a change of the acceptors misses no block.</param>
-/// <param name="format">The store's declared format; null for none.</param>
+/// <param name="format">Raises the store format when a block needs a newer one; null if the store declares no format.</param>
 internal sealed class MemberChain(
     ShardChain chain, ShardAcceptors acceptors, ChosenBlocks blocks, EarlierTransactions earlier, ProposerId writer, SemaphoreSlim storing,
     IFormatGate? format)
@@ -18,7 +20,7 @@ internal sealed class MemberChain(
 
     public ShardState State => chain.State;
 
-    /// <summary>The facts of earlier blocks that some commands need.</summary>
+    /// <summary>Looks up the data from earlier blocks that the given commands need, such as the transactions that they refer to.</summary>
     public async ValueTask<History> HistoryAsync(IReadOnlyList<TakenCommands> commands, CancellationToken cancellationToken)
     {
         var (history, lookUp) = await earlier.ForAsync(commands, State, null, cancellationToken);
@@ -26,7 +28,10 @@ internal sealed class MemberChain(
         return history;
     }
 
-    /// <summary>Executes a new block, with the ids of all earlier blocks.</summary>
+    /// <summary>
+    /// Builds a candidate block by executing the signed batches of a proposal. Their transaction ids are checked against all earlier
+    /// blocks.
+    /// </summary>
     public async ValueTask<Candidate> ExecuteAsync(
         int maker, Timestamp time, IReadOnlyList<Order> orders, CancellationToken cancellationToken)
     {
@@ -44,11 +49,14 @@ internal sealed class MemberChain(
     public Candidate? Change(int maker, Timestamp time, MemberList next, ReadOnlyMemory<byte> signature) =>
         MemberBlocks.Change(State, maker, time, next, signature) is { } draft ? new(draft, BlockCodec.Encode(draft.Block)) : null;
 
-    /// <summary>Executes a block that an honest member has judged; null if its sender has changed it.</summary>
+    /// <summary>
+    /// Replays a block that at least one honest member has already executed and voted for. Returns null if the sender has tampered with the
+    /// block's bytes.
+    /// </summary>
     /// <exception cref="BlockRefusedException">This member computes another result, and must stop.</exception>
     public Candidate? Replay(ReadOnlyMemory<byte> block) => MemberBlocks.Replay(State, block) is { } draft ? new(draft, block) : null;
 
-    /// <summary>A stored block as other members may see it.</summary>
+    /// <summary>Reads a stored block for sending to other members. Its metadata is removed, since that is private to this member.</summary>
     public async ValueTask<ReadOnlyMemory<byte>> ReadAsync(ulong height, CancellationToken cancellationToken) =>
         MemberBlocks.WithoutMetadata((await blocks.AtAsync(height, cancellationToken))!.Bytes);
 
@@ -83,7 +91,9 @@ internal sealed class MemberChain(
         }
     }
 
-    // No other block is ever written to the slot, so phase 1 is skipped. A promise from the recovery at a start only forces a higher round.
+    // Writes a decided block to the member's own acceptors. No other block is ever written to this slot, so Paxos phase 1 is skipped. An
+    // acceptor may still reject the write because of a promise from the recovery at startup, and the write is then retried in a higher
+    // round.
     private async ValueTask StoreAsync(AcceptorSet set, Slot slot, ReadOnlyMemory<byte> value, CancellationToken cancellationToken)
     {
         uint? round = 0;
@@ -95,7 +105,7 @@ internal sealed class MemberChain(
     }
 }
 
-/// <summary>An executed block that may be decided.</summary>
+/// <summary>A block that this member has executed, and that the consortium may or may not decide.</summary>
 /// <param name="Draft">The block, sealed.</param>
 /// <param name="Bytes">Its bytes, without metadata.</param>
 internal sealed record Candidate(BlockDraft Draft, ReadOnlyMemory<byte> Bytes)
@@ -103,14 +113,14 @@ internal sealed record Candidate(BlockDraft Draft, ReadOnlyMemory<byte> Bytes)
     /// <summary>See <see cref="ExecutedOrders.Outcomes"/>; null for a block that was replayed.</summary>
     public IReadOnlyDictionary<Hash256, IReadOnlyList<(ulong Index, Outcome? Other)>>? Outcomes { get; init; }
 
-    /// <summary>The index's answer about the block's transactions; null if it was not asked.</summary>
+    /// <summary>The result of looking up the block's transaction ids in the index; null if no look-up was made.</summary>
     public IReadOnlyDictionary<TransactionId, TransactionPlace>? LookUp { get; init; }
 
-    /// <summary>True if the block has taken an order.</summary>
+    /// <summary>Returns true if the block includes the given signed batch.</summary>
     public bool Has(Order order) => Outcomes?.ContainsKey(order.Hash)
         ?? OtherThanPostings.Any(entry => entry is OrderTaken taken && taken.Order == order.Hash);
 
-    /// <summary>The erasures that a member records in the block.</summary>
+    /// <summary>Returns the erasures of the named member's metadata that this block records.</summary>
     public IEnumerable<MetadataErased> ErasuresOf(string member) =>
         Draft.FindSetting(MetadataErased.SettingOf(member))?.Position >= Draft.FirstIndex
             ? OtherThanPostings.Select(MetadataErased.In).OfType<MetadataErased>().Where(e => MetadataErased.MemberOf(e.Owner) == member)

@@ -6,10 +6,10 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>The bytes of <see cref="MemberMessage"/>s (docs/reference/formats.md, "Between members").</summary>
+/// <summary>Encodes and decodes <see cref="MemberMessage"/>s (docs/reference/formats.md, "Between members").</summary>
 internal static class MemberCodec
 {
-    // Far more than a slot can reach, and far from an overflow.
+    // The highest round that a decoded ballot may have. No real slot gets near it, and arithmetic on it cannot overflow.
     private const uint MaxRound = 1 << 30;
 
     public static byte[] Encode(MemberMessage message) => (message switch
@@ -32,7 +32,10 @@ internal static class MemberCodec
         _ => throw new ArgumentException($"{message.GetType().Name} is not a kind of message.", nameof(message)),
     }).ToArray();
 
-    /// <summary>Reads a message. Members' numbers in it are in range, except those of a change; no signature is verified.</summary>
+    /// <summary>
+    /// Decodes a message. It checks that member numbers are below <paramref name="members"/>, except in a
+    /// <see cref="MemberMessage.Change"/>. It verifies no signatures.
+    /// </summary>
     /// <exception cref="FormatException">The bytes are not a message.</exception>
     public static MemberMessage Decode(ReadOnlyMemory<byte> bytes, int members)
     {
@@ -57,7 +60,10 @@ internal static class MemberCodec
         return reader.Rest().IsEmpty ? message : throw new FormatException("Bytes are left over after a message.");
     }
 
-    /// <summary>Reads a record of the journal, which may be of an earlier list with more members.</summary>
+    /// <summary>
+    /// Decodes a record of the member's journal. Member numbers are not checked against the current list, since the record may date from an
+    /// earlier list with more members.
+    /// </summary>
     public static MemberMessage DecodeRecord(byte[] record) => Decode(record, byte.MaxValue);
 
     public static byte[] Encode(NewBlock block) => block.Orders
@@ -67,7 +73,8 @@ internal static class MemberCodec
     /// <summary>Reads the content of a proposal; null if it is malformed, or has more orders than there are members.</summary>
     public static NewBlock? DecodeNewBlock(ReadOnlyMemory<byte> bytes, int members, bool isChange)
     {
-        // The content of a change has the old list's signature in place of orders.
+        // A proposal that changes the members has no hashes of signed batches. The bytes after its time are the old members' signature
+        // instead.
         var orderBytes = isChange && bytes.Length > sizeof(ulong) ? 0 : bytes.Length - sizeof(ulong);
         var (count, rest) = Math.DivRem(orderBytes, Hash256.Size);
         if (rest != 0 || count > members)

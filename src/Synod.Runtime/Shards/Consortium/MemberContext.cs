@@ -5,12 +5,15 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>A member's links under one list, and its knowledge of the others. It outlasts failures of the loop.</summary>
+/// <summary>
+/// This member's network connections to the other members of one member list, and what it knows about them: their heights, their clocks and
+/// any evidence of misbehavior. It survives restarts of the <see cref="MemberLoop"/>.
+/// </summary>
 internal sealed partial class MemberContext(MemberPorts ports, IMemberJournal journal, TimeProvider time, ILogger log) : IDisposable
 {
     private const int InboxBytes = 32 << 20;
 
-    // Members probe each other every second.
+    // A member counts as disconnected after this long without a status message. Members probe each other every second.
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
@@ -19,7 +22,7 @@ internal sealed partial class MemberContext(MemberPorts ports, IMemberJournal jo
     private readonly MemberView[] _views = [.. ports.List.Members.Select(member => new MemberView(member))];
     private readonly TimeSpan?[] _heard = new TimeSpan?[ports.List.Members.Count];
 
-    // Used by the loop only: the members whose last proposal had a time too far behind.
+    // The members whose last proposal had a timestamp too far behind this member's clock. Only the member's loop uses this set.
     private readonly HashSet<int> _late = [];
     private IMemberLinks? _links;
 
@@ -39,10 +42,10 @@ internal sealed partial class MemberContext(MemberPorts ports, IMemberJournal jo
 
     public MemberInbox Inbox { get; } = new(ports.List.Members.Count, InboxBytes);
 
-    /// <summary>The last report of each member that has sent one.</summary>
+    /// <summary>For a change of the members: the newest block that each member has last reported, by member number.</summary>
     public Dictionary<int, MemberMessage.Report> Reports { get; } = [];
 
-    /// <summary>A time that only runs forward, for timers.</summary>
+    /// <summary>The monotonic time, for timers.</summary>
     public TimeSpan Now => time.GetElapsedTime(0);
 
     /// <summary>This node's clock.</summary>
@@ -63,7 +66,9 @@ internal sealed partial class MemberContext(MemberPorts ports, IMemberJournal jo
         }
     }
 
-    /// <summary>Reads the evidence of earlier starts, and connects to the others. Call it after the journal is recovered.</summary>
+    /// <summary>
+    /// Loads the saved evidence of other members' misbehavior, and connects to the other members. Call it after the journal is recovered.
+    /// </summary>
     public void Connect(MemberSignal signal)
     {
         for (var member = 0; member < _views.Length; member++)
@@ -93,7 +98,7 @@ internal sealed partial class MemberContext(MemberPorts ports, IMemberJournal jo
         }
     }
 
-    /// <summary>The newest block that a member claims to have; 0 if it is silent.</summary>
+    /// <summary>Returns the height that a member claims to have; 0 if that member has sent no status recently.</summary>
     public ulong HeightOf(int member) => Now - _heard[member] < Silence ? _views[member].Height ?? 0 : 0;
 
     public void NoteStatus(int member, MemberMessage.Status status, TimeSpan? answersIn)
@@ -112,7 +117,10 @@ internal sealed partial class MemberContext(MemberPorts ports, IMemberJournal jo
 
     public void NoteVote(int member) => Note(member, view => view with { LastVote = Clock });
 
-    /// <summary>Notes the time of a proposal. A single time that is far behind does not count: the proposal may have been late.</summary>
+    /// <summary>
+    /// Records how far a leader's clock is ahead of this member's, judging by its proposal's timestamp. A timestamp that is far behind is
+    /// recorded only the second time in a row, since a single proposal may just have been delayed.
+    /// </summary>
     public void NoteClock(int leader, TimeSpan ahead)
     {
         if (-ahead <= MemberSlot.MaxBehind)
@@ -129,7 +137,9 @@ internal sealed partial class MemberContext(MemberPorts ports, IMemberJournal jo
 
     public void NoteFirstBlock(int member, bool isOther) => Note(member, view => view with { HasOtherFirstBlock = isOther });
 
-    /// <summary>Convicts the member of two verified ballots that contradict each other.</summary>
+    /// <summary>
+    /// Records evidence against a member that has signed two contradicting ballots. The caller has verified both signatures.
+    /// </summary>
     public void Convict(MemberVote one, MemberVote other)
     {
         if (_views[one.Member].Evidence is null)
@@ -138,7 +148,9 @@ internal sealed partial class MemberContext(MemberPorts ports, IMemberJournal jo
         }
     }
 
-    /// <summary>Keeps the first evidence against a member, if it holds.</summary>
+    /// <summary>
+    /// Verifies evidence against a member, and saves and logs it if it is valid. Only the first evidence against each member is kept.
+    /// </summary>
     public void Convict(MemberMessage.Accusation accusation)
     {
         var (member, text) = accusation;

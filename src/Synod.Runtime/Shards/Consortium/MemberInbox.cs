@@ -1,13 +1,14 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Messages that wait for a member's loop, in a queue for each sender. So a faulty member's flood costs only its own messages.
+/// The incoming messages that wait for a consortium member's loop. Each sender has its own bounded queue, so a faulty member that floods
+/// this one causes only its own messages to be dropped.
 /// </summary>
 /// <param name="members">How many members there are.</param>
 /// <param name="maxBytes">The limit of each queue. Beyond it the oldest messages are dropped.</param>
 internal sealed class MemberInbox(int members, int maxBytes)
 {
-    // Counted for each message, so that tiny ones are limited too.
+    // Added to each message's size, so that the byte limit also bounds the number of tiny messages.
     private const int Overhead = 1_024;
 
     private readonly Lock _lock = new();
@@ -15,7 +16,7 @@ internal sealed class MemberInbox(int members, int maxBytes)
     // All guarded by _lock.
     private readonly Queue<byte[]>[] _queues = [.. Enumerable.Range(0, members).Select(_ => new Queue<byte[]>())];
     private readonly int[] _bytes = new int[members];
-    private int _turn;
+    private int _lastSender;
 
     public void Add(int sender, byte[] message)
     {
@@ -30,17 +31,17 @@ internal sealed class MemberInbox(int members, int maxBytes)
         }
     }
 
-    /// <summary>Takes the oldest message of the next sender in turn; null if none waits.</summary>
+    /// <summary>Dequeues a message, serving the senders round-robin; returns null if all queues are empty.</summary>
     public (int Sender, byte[] Message)? Take()
     {
         lock (_lock)
         {
             for (var i = 0; i < members; i++)
             {
-                _turn = (_turn + 1) % members;
-                if (_queues[_turn].Count > 0)
+                _lastSender = (_lastSender + 1) % members;
+                if (_queues[_lastSender].Count > 0)
                 {
-                    return (_turn, Dequeue(_turn));
+                    return (_lastSender, Dequeue(_lastSender));
                 }
             }
 

@@ -3,19 +3,22 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Runtime;
 
 /// <summary>
-/// The loop of a shard whose blocks a consortium decides (docs/operate/consortium.md): it runs a <see cref="MemberSeat"/> for each given
-/// list, and stores their blocks. After any failure it is dropped, and a new one begins from the journal, as after a crash.
+/// The main loop of a consortium member's shard (docs/internals/consortium.md). In a consortium, parties that do not trust each other
+/// decide each block by Byzantine fault-tolerant voting. The loop runs a <see cref="MemberSeat"/> for each member list that this server has
+/// (two during a change of the members), and stores the blocks that are decided. After any failure the loop is discarded, and a new one
+/// recovers from the journal, as after a crash.
 /// </summary>
-/// <param name="change">The member's lists.</param>
+/// <param name="change">This server's member lists, and the state of any change between them.</param>
 /// <param name="mailbox">The waiting commands and reads.</param>
-/// <param name="newProbes">Makes the probes of a seat.</param>
+/// <param name="newProbes">Creates the <see cref="MemberProbes"/> for a member list.</param>
 /// <param name="erase">Carries out an erasure in the stored blocks.</param>
-/// <param name="log">Gets each warning when it begins.</param>
+/// <param name="log">The log, which gets each lasting warning once.</param>
 internal sealed partial class MemberLoop(
     ShardKey shard, ListChange change, MemberChain chain, Mailbox mailbox, OwnOrders orders, Func<MemberContext, MemberProbes> newProbes,
     Func<MetadataErased, ValueTask> erase, ILogger log)
 {
-    // The seconds that a warning lasts before it is logged. Each start and each change has some for a moment.
+    // A warning is logged only after it has lasted this many reminder periods (seconds). Every start and every change of the members causes
+    // brief warnings, which are not worth logging.
     private const int QuietReminders = 3;
 
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(25);
@@ -27,15 +30,17 @@ internal sealed partial class MemberLoop(
     private bool _lacksCheckpoint;
     private TimeSpan _remindAt;
 
-    /// <summary>Continues from the journal.</summary>
-    /// <param name="lacksCheckpoint">True if the newest block has no signature here, as block 1 never has.</param>
+    /// <summary>Restores the member's state from its journal, at a start or after a failure.</summary>
+    /// <param name="lacksCheckpoint">True if this member has no signature for its newest block. That is always so for block 1.</param>
     public void Recover(IReadOnlyList<byte[]> records, bool lacksCheckpoint)
     {
         _lacksCheckpoint = lacksCheckpoint;
         var next = chain.State.Height + 1;
         if (records.Any(record => MemberCodec.DecodeRecord(record).Slot > next) || _journal.FindDecision(next + 1) is not null)
         {
-            // The acceptors have lost blocks. This member has given ballots in their slots, which the journal no longer has.
+            // The journal is ahead of the stored chain, so this member's acceptors have lost blocks. The member has voted in those slots,
+            // and the journal no longer has those ballots. So treat the journal as new, which makes the member abstain until voting is
+            // safe.
             _journal.Write(IMemberJournal.FirstSlot, null);
         }
 
@@ -43,8 +48,11 @@ internal sealed partial class MemberLoop(
         change.Load();
     }
 
-    /// <summary>Does all that is due.</summary>
-    /// <returns>The longest wait before the next turn.</returns>
+    /// <summary>
+    /// Runs one iteration of the loop: handles received messages, advances the voting, stores a decided block, and resends messages if that
+    /// is due.
+    /// </summary>
+    /// <returns>How long the caller may wait at most before the next iteration.</returns>
     public async ValueTask<TimeSpan> TurnAsync(CancellationToken cancellationToken)
     {
         if (!change.IsLoaded)
@@ -75,7 +83,7 @@ internal sealed partial class MemberLoop(
         return isBusy ? Tick : ReminderPeriod / 4;
     }
 
-    /// <summary>Puts back the reads that wait.</summary>
+    /// <summary>Ends this loop, and returns the strong reads that are not confirmed yet to the mailbox, for the next loop.</summary>
     public void End()
     {
         change.IsLoaded = false;
@@ -101,13 +109,14 @@ internal sealed partial class MemberLoop(
 
     private async ValueTask CommitAsync(Candidate block, byte[] signature, CancellationToken cancellationToken)
     {
-        // A caller that gets its answer erases by itself. But this member may be restored from a backup that still has the metadata.
+        // Normally the caller that requested an erasure carries it out once it gets its result. If no such caller is waiting, erase here.
+        // For example, this member may be catching up after a restore from a backup that still has the metadata.
         foreach (var erased in block.ErasuresOf(change.Given.Name).Where(_ => !orders.AnswersAll(block)))
         {
             await erase(erased);
         }
 
-        // The signature first: a stored block without it would have no receipt.
+        // Save the signature before the block. Otherwise a crash could leave a stored block for which no receipt can be issued.
         _journal.KeepDecision(block.Draft.Height, signature);
         orders.AttachTo(block);
         await chain.CommitAsync(block, cancellationToken);

@@ -1,10 +1,14 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Asks the other members how far they are. Strong reads wait for the answers, and so does a member whose journal is new.
+/// Asks the other consortium members for the newest slot that they have voted in. A strong read waits until this member's chain has caught
+/// up with a quorum of the responses, so that it sees every decided block. A member with a new journal uses the responses to learn from
+/// which slot it can vote safely.
 /// </summary>
 /// <param name="context">The member.</param>
-/// <param name="first">A random number. Probes count from it, so that an answer to an earlier start is not taken for a new one.</param>
+/// <param name="first">
+/// A random start for the probe numbers, so that a response to a probe from before a restart is not mistaken for a current one.
+/// </param>
 /// <param name="timeout">How long a reader waits.</param>
 internal sealed class MemberProbes(MemberContext context, ulong first, TimeSpan timeout)
 {
@@ -13,7 +17,7 @@ internal sealed class MemberProbes(MemberContext context, ulong first, TimeSpan 
     private ulong _newest = first;
     private TimeSpan _sentAt;
 
-    /// <summary>Gives up the reads that are not confirmed yet.</summary>
+    /// <summary>Removes and returns the strong reads that are not confirmed yet.</summary>
     public List<Confirmation> TakeWaiting()
     {
         List<Confirmation> waiting = [.. _reads.SelectMany(poll => poll.Reads)];
@@ -21,7 +25,7 @@ internal sealed class MemberProbes(MemberContext context, ulong first, TimeSpan 
         return waiting;
     }
 
-    /// <summary>Sends a probe. Its answers count for all earlier ones too.</summary>
+    /// <summary>Sends a probe to all other members. A response to it also counts as a response to all earlier probes.</summary>
     public void Send()
     {
         _sentAt = context.Now;
@@ -29,8 +33,8 @@ internal sealed class MemberProbes(MemberContext context, ulong first, TimeSpan 
         context.Broadcast(new MemberMessage.Probe(_newest));
     }
 
-    /// <summary>Begins to confirm reads.</summary>
-    /// <param name="own">This member's own answer.</param>
+    /// <summary>Sends a probe for a group of strong reads. <see cref="Confirm"/> later releases them.</summary>
+    /// <param name="own">This member's own status, which counts towards the quorum.</param>
     public void Begin(List<Confirmation> reads, MemberMessage.Status own)
     {
         Send();
@@ -42,7 +46,8 @@ internal sealed class MemberProbes(MemberContext context, ulong first, TimeSpan 
         context.NoteStatus(sender, status, status.Answers == _newest ? context.Now - _sentAt : null);
         foreach (var poll in _reads.Append(_sinceStart).Where(poll => poll.Probe <= status.Answers && status.Answers <= _newest))
         {
-            // Each answer is valid by itself. The lowest is kept, since this member reaches that slot first.
+            // If a member responds more than once, any of its responses is safe to use. Keep the lowest slot, since this member's chain
+            // reaches that slot first.
             if (!poll.Answers.TryGetValue(sender, out var before) || status.NewestSlot <= before.NewestSlot)
             {
                 poll.Answers[sender] = status;
@@ -50,8 +55,10 @@ internal sealed class MemberProbes(MemberContext context, ulong first, TimeSpan 
         }
     }
 
-    /// <summary>Confirms the reads for which a state is new enough.</summary>
-    /// <returns>True if a read waits only for a block with a later time.</returns>
+    /// <summary>
+    /// Releases the waiting strong reads for which the given state is recent enough, and drops those that have timed out.
+    /// </summary>
+    /// <returns>True if a read still waits only because it asks for a time after the newest block, so that a new block is needed.</returns>
     public bool Confirm(ShardState state)
     {
         var needsBlock = false;
@@ -71,13 +78,18 @@ internal sealed class MemberProbes(MemberContext context, ulong first, TimeSpan 
         return needsBlock;
     }
 
-    /// <summary>The first slot in which a member with a new journal may give ballots; null while too few have answered.</summary>
+    /// <summary>
+    /// Returns the first slot in which a member with a new (empty) journal can vote without contradicting ballots that it has forgotten;
+    /// null until enough other members have responded and this member has caught up with them.
+    /// </summary>
     /// <remarks>
-    /// Its lost ballots are at most one slot beyond the newest decision. A list that has decided nothing yet must be able to begin,
-    /// though all its journals are new.
+    /// The forgotten ballots are at most one slot beyond the newest decided slot, so the member abstains for two blocks. The exception is a
+    /// member list that has decided nothing yet: all its members' journals are new, so they must vote at once.
     /// </remarks>
     /// <param name="state">The member's state.</param>
-    /// <param name="isFounder">True if the next slot is the first of its list, and its key is new in that list.</param>
+    /// <param name="isFounder">
+    /// True if the next slot is the first one that this member list decides, and this member's key was not in the previous list.
+    /// </param>
     public ulong? FirstSlot(ShardState state, bool isFounder)
     {
         var answers = _sinceStart.Answers.Values;

@@ -4,8 +4,9 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// A member's work under one list. It always exchanges heights and decided blocks. It orders, votes and confirms reads only while the list
-/// decides the next slot.
+/// This member's part in the consortium protocol under one member list. During a change of the members, a server has a seat for the old
+/// list and one for the new. A seat always exchanges heights and decided blocks with the others. It submits signed batches, votes and
+/// confirms strong reads only while its list decides the next slot.
 /// </summary>
 internal sealed class MemberSeat(
     MemberContext context, MemberChain chain, ListChange change, Mailbox mailbox, OwnOrders orders, MemberProbes probes)
@@ -16,7 +17,8 @@ internal sealed class MemberSeat(
     // The longest time spent reading messages before the slot's own work runs. A faulty member may ask for much work.
     private static readonly TimeSpan ReadingTime = TimeSpan.FromMilliseconds(5);
 
-    // Limits the rate of empty orders: a reader whose clock is far ahead would keep asking for a block of its time.
+    // The shortest interval between empty signed batches, which serve only to force a new block. Without it, a reader whose clock is far
+    // ahead would cause a flood of blocks while it waits for a block of its time.
     private static readonly TimeSpan EmptyOrderPeriod = TimeSpan.FromMilliseconds(100);
 
     private readonly MemberCatchUp _catchUp = new(context, chain, change);
@@ -26,12 +28,13 @@ internal sealed class MemberSeat(
     // Messages of slots that this member has not reached yet.
     private MemberInbox _early = new(context.Committee.Members, EarlyBytes);
 
-    // The slot after the newest block, once it has begun; and the one before it, whose late ballots may show a lie.
+    // _slot is the voting on the next block, once it has begun. _before is the previous slot, which is kept because a late ballot for it
+    // may prove that a member has cast contradicting ballots.
     private MemberSlot? _slot;
     private MemberSlot? _before;
 
-    // The first slot in which this member may give ballots; null while its journal is new and too few others have answered, and
-    // while the list does not decide.
+    // The first slot in which this member may cast ballots. It is null while the journal is new and too few other members have answered a
+    // probe, and while this seat's member list does not decide the next slot.
     private ulong? _firstSlot;
     private bool _decides;
     private (Candidate, byte[])? _fetched;
@@ -46,10 +49,11 @@ internal sealed class MemberSeat(
 
     private bool IsBeforeChange => chain.State.Signers.Members!.Hash != context.List.Hash;
 
-    // A kept key may have voted in the first slot of its new list, and lost its journal since.
+    // True if the next slot is this member list's first, and this member's key is new in the list, so that it may vote at once. A key from
+    // the previous list does not qualify: it may have voted in that slot and lost its journal since.
     private bool IsFounder => IsBeforeChange ? !chain.State.Signers.Members!.HasKeyOf(context.List.Members[context.Self]) : Height == 1;
 
-    /// <summary>Begins or ends the voting, if the list that decides has changed.</summary>
+    /// <summary>Starts voting if this seat's member list now decides the next slot, and stops voting if it no longer does.</summary>
     public void FollowChange()
     {
         if (_decides == (change.Deciding == context))
@@ -69,7 +73,7 @@ internal sealed class MemberSeat(
         Remind();
     }
 
-    /// <summary>Ends the voting, and puts back the reads that wait.</summary>
+    /// <summary>Stops voting, and returns the strong reads that are not confirmed yet to the mailbox.</summary>
     public void Leave()
     {
         _decides = false;
@@ -78,7 +82,9 @@ internal sealed class MemberSeat(
         mailbox.PutBack(probes.TakeWaiting());
     }
 
-    /// <summary>Takes the waiting messages; false if some may be left.</summary>
+    /// <summary>
+    /// Handles received messages for at most <see cref="ReadingTime"/>, or until a block is decided. Returns false if messages may be left.
+    /// </summary>
     public async ValueTask<bool> ReadAsync(CancellationToken cancellationToken)
     {
         var end = context.Now + ReadingTime;
@@ -96,8 +102,11 @@ internal sealed class MemberSeat(
         return false;
     }
 
-    /// <summary>Does all that is due.</summary>
-    /// <param name="lacksCheckpoint">True if the newest block has no signature here, as block 1 never has.</param>
+    /// <summary>
+    /// Does the work that is due: fetches missed blocks, confirms strong reads, signs a batch of waiting commands, and advances the voting
+    /// on the next block.
+    /// </summary>
+    /// <param name="lacksCheckpoint">True if this member has no signature for its newest block. That is always so for block 1.</param>
     /// <param name="cancellationToken">Stops the work.</param>
     /// <returns>True if a timer may be due soon.</returns>
     public async ValueTask<bool> WorkAsync(bool lacksCheckpoint, CancellationToken cancellationToken)
@@ -114,7 +123,8 @@ internal sealed class MemberSeat(
             probes.Begin(reads, StatusFor(0));
         }
 
-        // An abstaining member orders empty blocks until it may vote again, since its vote is needed as soon as another member fails.
+        // A member that must abstain for some slots requests empty blocks to get past them quickly, since its vote is needed as soon as
+        // another member fails.
         var needsBlock = probes.Confirm(chain.State) || lacksCheckpoint || Height + 1 < _firstSlot;
         if (orders.IsFree && !IsBeforeChange && !_catchUp.IsFarBehind)
         {
@@ -131,7 +141,8 @@ internal sealed class MemberSeat(
         {
             _slot = NewSlot([]);
 
-            // Others may have begun the first slot of the list before this member had the signatures of the change.
+            // Other members may have begun voting on the new list's first slot before this member had collected the signatures of the
+            // change. Handle their buffered messages now.
             if (IsBeforeChange)
             {
                 await ReceiveEarlyAsync(cancellationToken);
@@ -159,7 +170,10 @@ internal sealed class MemberSeat(
         await ReceiveEarlyAsync(cancellationToken);
     }
 
-    /// <summary>Sends again what the others may have missed.</summary>
+    /// <summary>
+    /// Probes the other members, and resends the messages that they may have missed: this member's signed batch, its messages for the
+    /// current slot, and any evidence.
+    /// </summary>
     public void Remind()
     {
         probes.Send();
@@ -176,7 +190,8 @@ internal sealed class MemberSeat(
         _firstSlot = context.Journal.Read(IMemberJournal.FirstSlot) is { Length: sizeof(ulong) } first
             ? BinaryPrimitives.ReadUInt64BigEndian(first) : null;
 
-        // A new key does not wait for the ballots that the member has forgotten under its old one.
+        // A member with a new key need not abstain. The ballots that it has forgotten were signed with its old key, so it cannot contradict
+        // them.
         if (IsBeforeChange && IsFounder && _firstSlot > Height + 1)
         {
             _firstSlot = null;
@@ -263,7 +278,7 @@ internal sealed class MemberSeat(
         }
         else if (slot == _before?.Number)
         {
-            // A late message counts as a sign of life too, so that a slow leader is not treated as away.
+            // A late message still shows that its sender is alive, so that a slow leader is not treated as absent.
             _times.Heard(sender);
             _before.Witness(message);
         }
@@ -280,7 +295,8 @@ internal sealed class MemberSeat(
                 probes.Receive(sender, status);
                 if (status.Height == Height && status.Head != chain.State.HeadHash)
                 {
-                    // Fetches the sender's block of this height. If it has a valid signature, there are two chains.
+                    // The sender claims a different block at this height, so fetch that block. If it is validly signed, the consortium has
+                    // forked.
                     context.Send(sender, new MemberMessage.AskFrom(Height));
                 }
 
@@ -300,7 +316,8 @@ internal sealed class MemberSeat(
             case MemberMessage.Decided decided when await _catchUp.VerifyAsync(sender, decided, cancellationToken) is var (list, decision):
                 if (_slot is not null)
                 {
-                    // The block of a change is decided by the new list, whose numbers mean nothing to a slot of the old one.
+                    // A block that changes the members is decided by the new list. Its ballots use the new list's member numbers, so they
+                    // are not passed to a slot of the old list.
                     _slot.ReceiveDecision(list == context.List.Hash ? decision : []);
                     await _slot.WorkAsync(cancellationToken);
                 }

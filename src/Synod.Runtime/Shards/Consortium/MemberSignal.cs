@@ -9,7 +9,7 @@ internal sealed class MemberSignal
     private TaskCompletionSource? _waiter;
     private bool _isAwake;
 
-    /// <summary>Ends the present wait, or else the next one.</summary>
+    /// <summary>Ends the current <see cref="WaitAsync"/>. If no caller is waiting, the next wait returns at once.</summary>
     public void Wake()
     {
         lock (_lock)

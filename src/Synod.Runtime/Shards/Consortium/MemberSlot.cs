@@ -3,14 +3,20 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>The host of a <see cref="SlotMember"/>: it verifies the incoming messages, and carries out the resulting effects.</summary>
+/// <summary>
+/// Runs one consortium member's voting on one block. <see cref="SlotMember"/> has the protocol's rules as a pure state machine, and this
+/// class does the I/O for it. It verifies incoming messages, fetches and executes what a leader proposes, and signs, journals and
+/// broadcasts this member's ballots.
+/// </summary>
 internal sealed class MemberSlot
 {
-    // A new block's time may be this far from the voter's clock, and a second more in each round: fixed limits could halt the chain.
+    // How far a proposed block's time may be ahead of or behind the voter's clock. Each further round allows one second more, because with
+    // fixed limits clock skew could halt the chain permanently.
     public static readonly TimeSpan MaxAhead = TimeSpan.FromSeconds(0.5);
     public static readonly TimeSpan MaxBehind = TimeSpan.FromSeconds(5);
 
-    // A missing order or block is usually on its way already.
+    // The delay before the first request for a missing signed batch or block, which is usually on its way already, and the delay between
+    // further requests.
     private static readonly TimeSpan FirstAsk = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan NextAsk = TimeSpan.FromMilliseconds(250);
 
@@ -23,24 +29,25 @@ internal sealed class MemberSlot
     private readonly Dictionary<BlockId, Candidate> _candidates = [];
     private readonly HashSet<BlockId> _inJournal = [];
 
-    // The orders of proposals. A faulty member could push its order out of the pool before the others have fetched it, and so spoil every
-    // round.
+    // The signed batches that this slot's proposals name. They are kept here as well as in the pool, because a faulty member could evict
+    // its own batch from the pool before the others have fetched it, and so make every round fail.
     private readonly Dictionary<Hash256, Order> _proposed = [];
     private readonly List<(TimeSpan Due, MemberEffect.StartTimer Timer)> _timers = [];
 
-    // The proposal that waits for its orders, or for the block that it demands.
-    private MemberEffect.Judge? _unjudged;
+    // A proposal that cannot be voted on yet, because this member lacks one of its signed batches, or the block that its round certificate
+    // demands.
+    private MemberEffect.Judge? _pendingProposal;
     private Proposal? _own;
     private TimeSpan? _askAt;
     private int _asked;
 
     /// <summary>Begins the slot after the chain's newest block.</summary>
     /// <param name="context">The member.</param>
-    /// <param name="pool">The waiting orders.</param>
-    /// <param name="times">The lengths of timers.</param>
-    /// <param name="abstains">True if the member may give no ballots in this slot.</param>
+    /// <param name="pool">The signed batches that wait for a block.</param>
+    /// <param name="times">Computes the timeouts of the rounds.</param>
+    /// <param name="abstains">True if the member must not cast ballots in this slot.</param>
     /// <param name="journal">The records of its journal.</param>
-    /// <param name="change">In the first slot of a later list, the old list's signature of the change; otherwise null.</param>
+    /// <param name="change">In the first slot of a new member list, the old members' signature on the change; otherwise null.</param>
     public MemberSlot(
         MemberContext context, MemberChain chain, OrderPool pool, RoundTimes times, bool abstains, IReadOnlyList<MemberMessage> journal,
         byte[]? change)
@@ -60,7 +67,8 @@ internal sealed class MemberSlot
             }
         }
 
-        // After a stop, the journal may have ballots of the old list for the same slot.
+        // In the first slot of a new member list, skip the records that were signed under the old list. If the old list had stalled in this
+        // slot, the journal may still have its ballots.
         var records = journal.Where(record => record.Slot == Number && (change is null || IsOfThisList(record))).ToArray();
         _rules.Begin(
             records.OfType<MemberMessage.Certified>().LastOrDefault()?.Certificate ?? RoundCertificate.First,
@@ -71,21 +79,25 @@ internal sealed class MemberSlot
 
     public bool HasVoted => _rules.HasVoted;
 
-    /// <summary>The decided block and its signature; null until both are there.</summary>
+    /// <summary>The decided block and its signature; null until the slot is decided and this member has the block.</summary>
     public (Candidate Block, byte[] Signature)? Decided => _rules.Decision is { } decision && Find(decision[0].Block) is { } block
         ? (block, SignedBallots.SignatureOf(decision))
         : null;
 
-    /// <summary>The block that this member needs and lacks; null for none.</summary>
+    /// <summary>
+    /// The id of a block that this member must fetch, because it was decided or a round certificate demands it; null if there is none.
+    /// </summary>
     private BlockId? Wanted =>
-        (_rules.Decision?[0].Block ?? _unjudged?.Demanded) is { } id && id != BlockId.None && Find(id) is null ? id : null;
+        (_rules.Decision?[0].Block ?? _pendingProposal?.Demanded) is { } id && id != BlockId.None && Find(id) is null ? id : null;
 
     public Candidate? Find(BlockId id) => _candidates.GetValueOrDefault(id);
 
-    /// <summary>An order that a proposal has named; null for any other.</summary>
+    /// <summary>
+    /// Returns the signed batch with this hash if a proposal in this slot has named it, and this member has it; otherwise null.
+    /// </summary>
     public Order? FindOrder(Hash256 hash) => _proposed.GetValueOrDefault(hash);
 
-    /// <summary>Takes an order, if the waiting proposal lacks it.</summary>
+    /// <summary>Keeps a received signed batch if the pending proposal is waiting for it.</summary>
     public void Receive(Order order)
     {
         if (MissingOrders().Contains(order.Hash))
@@ -94,7 +106,7 @@ internal sealed class MemberSlot
         }
     }
 
-    /// <summary>Takes a proposal, a ballot or a certificate of this slot.</summary>
+    /// <summary>Verifies a received proposal, ballot or certificate for this slot, and passes it to the protocol's rules.</summary>
     public void Receive(int sender, MemberMessage message)
     {
         switch (message)
@@ -116,7 +128,7 @@ internal sealed class MemberSlot
         }
     }
 
-    /// <summary>Takes a block, if this member has asked for it.</summary>
+    /// <summary>Replays and keeps a received block, if it is the block that this member is missing.</summary>
     public void Receive(MemberMessage.Offered offered)
     {
         if (Wanted is { } id && BlockCodec.FindHeader(offered.Block.Span)?.Hash() == id.ToHash()
@@ -126,7 +138,10 @@ internal sealed class MemberSlot
         }
     }
 
-    /// <summary>Checks whether a late ballot contradicts a known one. Its signature is verified only if it does.</summary>
+    /// <summary>
+    /// Records evidence against a member if its late ballot contradicts one of its known ballots. The late ballot's signature is verified
+    /// only if there is a contradiction.
+    /// </summary>
     public void Witness(MemberMessage message)
     {
         if (message is MemberMessage.Cast { Ballot: var ballot } && _rules.FindContradicted(ballot) is { } known
@@ -136,10 +151,13 @@ internal sealed class MemberSlot
         }
     }
 
-    /// <summary>Takes a verified decision.</summary>
+    /// <summary>Passes the ballots that decided this slot to the protocol's rules. The caller has verified their signatures.</summary>
     public void ReceiveDecision(IReadOnlyList<MemberVote> decision) => _rules.ReceiveDecision(decision);
 
-    /// <summary>Does all that is due: effects, the execution of a proposal, timers.</summary>
+    /// <summary>
+    /// Carries out the actions that the protocol's rules request, executes a pending proposal and fires due timers, until nothing is left
+    /// to do. It then requests any missing data.
+    /// </summary>
     public async ValueTask WorkAsync(CancellationToken cancellationToken)
     {
         do
@@ -154,7 +172,9 @@ internal sealed class MemberSlot
         AskForMissing();
     }
 
-    /// <summary>Sends again what the others may have missed.</summary>
+    /// <summary>
+    /// Resends this member's round certificate, proposal and ballots for this slot, since the other members may have missed them.
+    /// </summary>
     public void Remind()
     {
         if (_rules.Round > 0)
@@ -173,7 +193,7 @@ internal sealed class MemberSlot
         }
     }
 
-    // The shape first: it is cheaper than the signatures.
+    // Check the certificate's structure before its signatures, because that is cheaper.
     private bool Verify(RoundCertificate certificate) =>
         certificate.Demand(_context.Committee, Number) is not null && certificate.Ballots.All(_context.Ballots.Verify);
 
@@ -198,12 +218,12 @@ internal sealed class MemberSlot
                 _context.Convict(one, other);
                 break;
             case MemberEffect.Judge judge:
-                _unjudged = judge;
+                _pendingProposal = judge;
                 _askAt = null;
                 MissingOrders().Select(_pool.Find).OfType<Order>().ToList().ForEach(Receive);
                 break;
             case not null when _rules.Decision is not null:
-                // The slot was decided in the meantime. That often saves the flush of a final.
+                // The slot is already decided, so skip the remaining effects. That often saves flushing a final ballot to the journal.
                 break;
             case MemberEffect.Say say:
                 await SayAsync(say, cancellationToken);
@@ -249,15 +269,18 @@ internal sealed class MemberSlot
         }
     }
 
-    /// <summary>Executes the waiting proposal; false if there is none, or a part of it is missing.</summary>
+    /// <summary>
+    /// Executes the pending proposal, and tells the protocol's rules whether it is acceptable. Returns false if no proposal is pending, or
+    /// if a signed batch or block that it needs is still missing.
+    /// </summary>
     private async ValueTask<bool> TryJudgeAsync(CancellationToken cancellationToken)
     {
-        if (_unjudged is not var (proposal, id) || (id != BlockId.None && Find(id) is null) || MissingOrders().Any())
+        if (_pendingProposal is not var (proposal, id) || (id != BlockId.None && Find(id) is null) || MissingOrders().Any())
         {
             return false;
         }
 
-        _unjudged = null;
+        _pendingProposal = null;
         var isGood = id != BlockId.None;
         if (!isGood && ContentOf(proposal) is { } content)
         {
@@ -291,7 +314,7 @@ internal sealed class MemberSlot
 
     private IEnumerable<Hash256> MissingOrders()
     {
-        if (_unjudged is null || _unjudged.Demanded != BlockId.None || ContentOf(_unjudged.Proposal) is not { } block)
+        if (_pendingProposal is null || _pendingProposal.Demanded != BlockId.None || ContentOf(_pendingProposal.Proposal) is not { } block)
         {
             return [];
         }
@@ -316,7 +339,7 @@ internal sealed class MemberSlot
 
     private void AskForMissing()
     {
-        if (Wanted is null && _unjudged is null)
+        if (Wanted is null && _pendingProposal is null)
         {
             _askAt = null;
         }
@@ -341,7 +364,7 @@ internal sealed class MemberSlot
 
         foreach (var order in MissingOrders())
         {
-            _context.Send(_context.Committee.LeaderOf(Number, _unjudged!.Proposal.Round), new MemberMessage.AskFor(order));
+            _context.Send(_context.Committee.LeaderOf(Number, _pendingProposal!.Proposal.Round), new MemberMessage.AskFor(order));
         }
     }
 }

@@ -3,8 +3,9 @@ namespace Synod.Runtime;
 /// <summary>The warnings in status and log about a stalled consortium, and about wrong clocks.</summary>
 internal static class MemberWarnings
 {
-    /// <param name="view">Its members.</param>
-    /// <param name="wait">Why a change of the members keeps this one from taking part; null if none does.</param>
+    /// <summary>Returns this member's current warnings about a consortium ledger.</summary>
+    /// <param name="view">The consortium's members, as this member sees them.</param>
+    /// <param name="wait">Why a change of the members keeps this member from voting; null if no change does.</param>
     public static IEnumerable<string> Of(LedgerName ledger, ConsortiumView view, string? wait)
     {
         var maxFaulty = view.Members.Count - view.List.Quorum;

@@ -2,23 +2,30 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>The orders of all members that no block has taken yet, in the order of their arrival.</summary>
+/// <summary>
+/// The signed batches of commands (<see cref="Order"/>s) from all members that are not in a block yet, in the order of their arrival. A
+/// leader chooses its proposal from them.
+/// </summary>
 internal sealed class OrderPool(MemberList list, MemberChain chain)
 {
-    // The most orders kept for one member. An honest member has one under way, but its later orders may arrive while this member lags.
+    // The most signed batches kept for one member. An honest member has only one in flight, but its later batches may arrive while this
+    // member lags behind.
     private const int MaxOfMember = 8;
 
     private readonly List<Order> _orders = [];
 
-    /// <summary>True if the next block could take an order.</summary>
+    /// <summary>True if some signed batch has its member's next sequence number, so that the next block could include it.</summary>
     public bool HasNext => _orders.Exists(IsNext);
 
-    /// <summary>Reads an order, unless it is here already: members send theirs again each second.</summary>
+    /// <summary>
+    /// Decodes and verifies a signed batch, or returns the pooled batch with the same bytes. That saves work, since members resend their
+    /// batch every second.
+    /// </summary>
     /// <exception cref="FormatException">The bytes are not an order that a member has signed.</exception>
     public Order Read(ReadOnlyMemory<byte> bytes) =>
         _orders.Find(order => order.Bytes.Span.SequenceEqual(bytes.Span)) ?? Order.Read(bytes, list);
 
-    /// <summary>Keeps an order, unless it is void or known.</summary>
+    /// <summary>Adds a signed batch, unless it is already in the pool, or its sequence number is used up or too far ahead.</summary>
     public void Add(Order order)
     {
         if (IsVoid(order) || order.Number - NextOf(order) >= MaxOfMember || Find(order.Hash) is not null)
@@ -38,7 +45,10 @@ internal sealed class OrderPool(MemberList list, MemberChain chain)
 
     public void DropVoid() => _orders.RemoveAll(IsVoid);
 
-    /// <summary>The orders for a new block: the oldest one, and those of other members that fit behind it.</summary>
+    /// <summary>
+    /// Chooses the signed batches for a new block: the oldest eligible batch, and as many batches of other members as fit. Returns their
+    /// hashes.
+    /// </summary>
     public List<Hash256> Choose()
     {
         var chosen = new List<Hash256>();
@@ -59,7 +69,8 @@ internal sealed class OrderPool(MemberList list, MemberChain chain)
 
     private ulong NextOf(Order order) => MemberBlocks.NextOrder(chain.State, list.Members[order.Member]);
 
-    // A block has taken this order, or another one in its place.
+    // True if the batch's sequence number is used up: a block has included this batch, or another batch of the same member with that
+    // number.
     private bool IsVoid(Order order) => order.Number < NextOf(order);
 
     private bool IsNext(Order order) => order.Number == NextOf(order);

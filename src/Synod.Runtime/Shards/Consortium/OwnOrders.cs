@@ -3,7 +3,10 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>Turns the commands of this member's clients into orders, one at a time, and answers them.</summary>
+/// <summary>
+/// Packs the commands of this member's clients into signed batches (<see cref="Order"/>s), and answers the clients once a block has
+/// included their batch. Only one batch is in flight at a time.
+/// </summary>
 /// <param name="journal">The member's journal.</param>
 /// <param name="mailbox">The waiting commands.</param>
 /// <param name="newSalt">Draws a salt for metadata.</param>
@@ -11,16 +14,20 @@ namespace Synod.Runtime;
 internal sealed class OwnOrders(
     IMemberJournal journal, MemberChain chain, Mailbox mailbox, Func<MetadataSalt> newSalt, Func<PendingBlock, ValueTask> answer)
 {
-    // The order under way, if it has metadata. The order may be decided after a crash, and no other member has that metadata.
+    // The name of the journal file that saves the signed batch in flight, if that batch has metadata. The batch may still be decided after
+    // this member crashes, and no other member has its metadata.
     private const string Document = "order";
 
-    private Placed? _placed;
+    private Placed? _inFlight;
 
-    /// <summary>True if no order is under way.</summary>
-    public bool IsFree => _placed is null;
+    /// <summary>True if this member has no signed batch in flight.</summary>
+    public bool IsFree => _inFlight is null;
 
-    /// <summary>Takes up the order of an earlier start.</summary>
-    /// <param name="given">The list that the member was given. The order is of that one, or of one in the chain.</param>
+    /// <summary>Restores the signed batch that was in flight before a restart, if the journal has one.</summary>
+    /// <param name="given">
+    /// The member list that the operator has given this server. The saved batch was signed under that list, or under a list that the chain
+    /// records.
+    /// </param>
     public void Recover(MemberList given)
     {
         if (journal.Read(Document) is not { } bytes)
@@ -34,7 +41,7 @@ internal sealed class OwnOrders(
             try
             {
                 var end = sizeof(int) + BinaryPrimitives.ReadInt32BigEndian(bytes);
-                _placed = new(Order.Read(bytes.AsMemory(sizeof(int)..end), list), list, OrderMetadata.Decode(bytes.AsSpan(end)), []);
+                _inFlight = new(Order.Read(bytes.AsMemory(sizeof(int)..end), list), list, OrderMetadata.Decode(bytes.AsSpan(end)), []);
                 _ = TakeIfVoid();
                 return;
             }
@@ -47,9 +54,11 @@ internal sealed class OwnOrders(
         throw new CorruptRecordException($"The file '{Document}' in the journal of {given.Origin} is damaged. {fault!.Message}", fault);
     }
 
-    /// <summary>Makes an order of the waiting commands. Without any, the order only makes a block.</summary>
-    /// <param name="context">The member under the present list.</param>
-    /// <param name="own">A command of the member itself, to order in their place; null for none.</param>
+    /// <summary>
+    /// Builds and signs a batch from the waiting commands. If none are waiting, the batch is empty, and serves only to force a new block.
+    /// </summary>
+    /// <param name="context">This member's context for the current member list.</param>
+    /// <param name="own">A command of the member itself, to put in the batch instead of the clients' commands; null for none.</param>
     /// <param name="cancellationToken">Stops the work.</param>
     public async ValueTask PlaceAsync(MemberContext context, Command? own, CancellationToken cancellationToken)
     {
@@ -69,20 +78,27 @@ internal sealed class OwnOrders(
             journal.Write(Document, document);
         }
 
-        _placed = new(order, context.List, writer.Metadata, taken);
+        _inFlight = new(order, context.List, writer.Metadata, taken);
     }
 
-    /// <summary>The order under way, if it is signed for a list; otherwise null.</summary>
-    public Order? Under(MemberList list) => _placed?.List.Hash == list.Hash ? _placed.Order : null;
+    /// <summary>Returns the signed batch in flight if it was signed under the given member list; otherwise null.</summary>
+    public Order? Under(MemberList list) => _inFlight?.List.Hash == list.Hash ? _inFlight.Order : null;
 
-    /// <summary>True if a block has this member's order, and all its callers will get their outcomes.</summary>
-    public bool AnswersAll(Candidate block) => _placed is { Taken: [_, ..] taken } && block.Outcomes is not null && block.Has(_placed.Order)
+    /// <summary>
+    /// Returns true if a block includes this member's signed batch, the results of its commands are known, and all their callers are still
+    /// waiting for them.
+    /// </summary>
+    public bool AnswersAll(Candidate block) =>
+        _inFlight is { Taken: [_, ..] taken } && block.Outcomes is not null && block.Has(_inFlight.Order)
         && !taken.Any(piece => piece.Source.IsFinished);
 
-    /// <summary>Puts this member's metadata into a decided block, before that is stored.</summary>
-    public void AttachTo(Candidate block) => _placed?.Metadata.AttachTo(block.Draft, _placed.Order);
+    /// <summary>Attaches the metadata of this member's signed batch to a decided block. Call it before the block is stored.</summary>
+    public void AttachTo(Candidate block) => _inFlight?.Metadata.AttachTo(block.Draft, _inFlight.Order);
 
-    /// <summary>Answers the order under way, if the newest block has taken it.</summary>
+    /// <summary>
+    /// After a block is applied, answers the callers of the signed batch in flight if the block includes it. If the batch can no longer be
+    /// included in any block, its commands are requeued.
+    /// </summary>
     public async ValueTask SettleAsync(Candidate block)
     {
         if (TakeIfVoid() is not { Order: var order, Taken: var taken })
@@ -93,7 +109,8 @@ internal sealed class OwnOrders(
         var pending = new PendingBlock(block.Draft, taken);
         if (!block.Has(order))
         {
-            // An order of an earlier start had the same number, or the list has changed.
+            // The batch can never be included, so requeue its commands. Either a batch from before a restart has used its sequence number,
+            // or the member list has changed.
             pending.PutBack();
         }
         else if (block.Outcomes is { } outcomes)
@@ -103,7 +120,8 @@ internal sealed class OwnOrders(
         }
         else
         {
-            // A block's bytes do not say why a command has no entry.
+            // The block was fetched and replayed, and not built from the batches here. A block does not record why a command produced no
+            // entry, so the results are unknown.
             var unknown = new CommandResult.Failed(new OutcomeUnknownException(
                 "The command was decided while this member was behind the others: repeat it with the same id to learn the outcome."));
             foreach (var (source, first, count) in taken)
@@ -120,7 +138,7 @@ internal sealed class OwnOrders(
 
     private Placed? TakeIfVoid()
     {
-        if (_placed is not { } placed || !IsVoid(placed.Order, placed.List))
+        if (_inFlight is not { } placed || !IsVoid(placed.Order, placed.List))
         {
             return null;
         }
@@ -130,12 +148,17 @@ internal sealed class OwnOrders(
             journal.Write(Document, null);
         }
 
-        _placed = null;
+        _inFlight = null;
         return placed;
     }
 
-    /// <summary>Adds the leading commands of a caller, and puts back those that must wait for the next order.</summary>
-    /// <remarks>A refused command is answered once it is the first, since the ordered commands of a caller are consecutive.</remarks>
+    /// <summary>
+    /// Adds as many of one caller's commands to the signed batch as possible, in order, and requeues the rest for the next batch.
+    /// </summary>
+    /// <remarks>
+    /// A caller's commands in a batch must be consecutive. So a refused command is answered only if none of the caller's commands were
+    /// added before it. Otherwise it is requeued, with all that follow it.
+    /// </remarks>
     private TakenCommands Add(OrderWriter writer, TakenCommands piece, Member self, History history)
     {
         var source = piece.Source;

@@ -4,14 +4,17 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>The signatures of ballots, and their forms as a checkpoint's signature and as evidence.</summary>
+/// <summary>
+/// Signs and verifies the ballots of one member list. It also converts ballots to and from a block's checkpoint signature, and turns
+/// contradicting ballots into evidence.
+/// </summary>
 /// <remarks>
-/// The proof of a ballot is its signature, and for a vote or a final the block's header. The signed checkpoint is made from that header, so
-/// ballots for one hash always sign the same text.
+/// A ballot's <c>Proof</c> is its signature, followed for a vote or a final by the block's header. The signed checkpoint text is built from
+/// that header, so all ballots for one block hash sign the same checkpoint.
 /// </remarks>
 internal sealed class SignedBallots(MemberList list)
 {
-    /// <summary>Encodes a decision as the signature of its block's checkpoint.</summary>
+    /// <summary>Encodes the ballots that decided a block as the signature of that block's checkpoint.</summary>
     public static byte[] SignatureOf(IReadOnlyList<MemberVote> decision) => new MembersSignature(
         decision[0].Kind == VoteKind.Final,
         decision[0].Round,
@@ -28,11 +31,14 @@ internal sealed class SignedBallots(MemberList list)
         return WithProof(ballot, Member.SignatureOf(der), header);
     }
 
-    /// <summary>True if a ballot's member has signed it.</summary>
+    /// <summary>Returns true if a ballot has a valid signature from the member that it names.</summary>
     public bool Verify(MemberVote ballot) => ballot.Member < list.Members.Count && TextOf(ballot) is { } text
         && list.Members[ballot.Member].HasSigned(Encoding.UTF8.GetBytes(text), ballot.Proof.Span[..Member.SignatureSize]);
 
-    /// <summary>The ballots in a block's signature; null unless all of them hold.</summary>
+    /// <summary>
+    /// Unpacks a block's checkpoint signature into the ballots that decided the block; returns null if it is malformed or any ballot's
+    /// signature is invalid.
+    /// </summary>
     public IReadOnlyList<MemberVote>? DecisionOf(BlockHeader header, ReadOnlySpan<byte> signature)
     {
         if (MembersSignature.Read(signature, list) is not var (areFinals, round, signatures))
@@ -45,7 +51,7 @@ internal sealed class SignedBallots(MemberList list)
         return ballots.All(Verify) ? ballots : null;
     }
 
-    /// <summary>The text of evidence, from two verified ballots that contradict each other.</summary>
+    /// <summary>Returns the text that proves a member's misbehavior, built from two verified ballots that contradict each other.</summary>
     public string EvidenceOf(MemberVote one, MemberVote other) => NoteOf(one) + NoteOf(other);
 
     private static MemberVote WithProof(MemberVote ballot, ReadOnlySpan<byte> signature, BlockHeader? header) =>
@@ -54,7 +60,10 @@ internal sealed class SignedBallots(MemberList list)
     private string NoteOf(MemberVote ballot) =>
         Evidence.NoteOf(list.Members[ballot.Member], TextOf(ballot)!, ballot.Proof.Span[..Member.SignatureSize]);
 
-    /// <summary>The signed text of a ballot with its proof; null if the proof does not fit it.</summary>
+    /// <summary>
+    /// Rebuilds the text that a ballot's signature covers; returns null if the ballot's proof is malformed, or has the header of another
+    /// block.
+    /// </summary>
     private string? TextOf(MemberVote ballot)
     {
         if (ballot.Kind == VoteKind.Skip || ballot.Proof.Length < Member.SignatureSize)
