@@ -2,25 +2,39 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>A store as an auditor reads it, wherever it is kept.</summary>
-/// <param name="Location">Where it is, for an operator.</param>
+/// <summary>
+/// The view of a store that an audit or a backup reads: its acceptors' votes, and the checkpoints to compare them with. It is the same for
+/// every kind of storage.
+/// </summary>
+/// <param name="Location">The store's location, as shown in messages to operators.</param>
 /// <param name="Acceptors">All acceptors in the order of their numbers, the lost ones too.</param>
-/// <param name="Witness">The checkpoints and hashes stored beside the votes; null if they cannot be read.</param>
-/// <param name="WitnessLost">Why the witness cannot be read; null if it can.</param>
+/// <param name="Witness">
+/// The checkpoints and tree hashes that are stored separately from the votes, as an independent reference; null if they cannot be read.
+/// </param>
+/// <param name="WitnessLost">Why <c>Witness</c> cannot be read; null if it can.</param>
 internal sealed record AuditedStore(
     string Location, IReadOnlyList<AuditedAcceptor> Acceptors, IAuditReference? Witness, string? WitnessLost)
 {
     /// <summary>The id of this set of acceptors.</summary>
     public required AcceptorSetId Set { get; init; }
 
-    /// <summary>The store's plan and the rows beside its votes; null if the reader has only the votes.</summary>
+    /// <summary>
+    /// Access to the store's record of its acceptor sets, and to the acceptors' other rows, such as ledger heads; null if only the votes
+    /// are available.
+    /// </summary>
     public StoreAcceptors? Sets { get; init; }
 
-    /// <summary>The next set, into which chains are followed; null if a block that names it ends the reading with an error.</summary>
+    /// <summary>
+    /// During a change of acceptors, the new set, in which a reader continues a chain after the block that switches to that set. If this is
+    /// null, such a block ends the reading with an error.
+    /// </summary>
     public IReadOnlyList<AuditedAcceptor>? Next { get; init; }
 
-    /// <summary>The store with its <see cref="Next"/> set, if a change is binding. Before that, the change can be cancelled.</summary>
-    /// <exception cref="StoreException">A change has ended since the store was opened.</exception>
+    /// <summary>
+    /// Returns this store with <see cref="Next"/> filled in, if a change of acceptors has become binding. Before that stage the change can
+    /// still be cancelled, and the store is returned unchanged.
+    /// </summary>
+    /// <exception cref="StoreException">A change of acceptors has completed since the store was opened.</exception>
     public AuditedStore WithNextSet()
     {
         if (Sets is not { Plan: var plan } sets)
@@ -40,7 +54,10 @@ internal sealed record AuditedStore(
             ?? new($"{sets.Describe(place)}, acceptor {place.Number}", sets.VotesOf(place.Number), sets.LossProblem(place.Number));
     }
 
-    /// <summary>The store as the <see cref="Next"/> set has it; null unless that is the named one.</summary>
+    /// <summary>
+    /// Returns a view of the store that reads from the <see cref="Next"/> acceptors; null unless they are the set with the id
+    /// <paramref name="named"/>.
+    /// </summary>
     public AuditedStore? FindNext(AcceptorSetId named) =>
         Next is { } next && named == Set with { Number = Set.Number + 1 } ? this with { Acceptors = next, Set = named, Next = null } : null;
 
@@ -49,7 +66,7 @@ internal sealed record AuditedStore(
 }
 
 /// <summary>One acceptor of a store.</summary>
-/// <param name="Location">Where its votes are, for an operator.</param>
+/// <param name="Location">The location of the acceptor's votes, as shown in messages to operators.</param>
 /// <param name="Votes">Its votes; null if it is lost.</param>
 /// <param name="Lost">Why it is lost; null if it is not.</param>
 internal sealed record AuditedAcceptor(string Location, ISlotStore? Votes, string? Lost);
@@ -59,25 +76,30 @@ internal sealed record AuditedAcceptor(string Location, ISlotStore? Votes, strin
 /// </summary>
 internal interface IAuditReference
 {
-    /// <summary>The height of the newest block that it knows; 0 for none.</summary>
+    /// <summary>Returns the height of a shard's newest block that this reference knows; 0 for none.</summary>
     ValueTask<ulong> HeightAsync(ShardKey shard, CancellationToken cancellationToken);
 
-    /// <summary>The signed checkpoint of the tree after a block; null for none. Heights are asked for in rising order.</summary>
+    /// <summary>
+    /// Returns the signed checkpoint of the block at a height; null if there is none. Callers ask for heights in ascending order.
+    /// </summary>
     ValueTask<string?> CheckpointAsync(ShardKey shard, ulong height, CancellationToken cancellationToken);
 
-    /// <summary>The hashes of a tile; null if it has none.</summary>
+    /// <summary>Returns the hashes in one tile of a shard's Merkle tree; null if this reference lacks the tile.</summary>
     ValueTask<IReadOnlyList<Hash256>?> TileAsync(ShardKey shard, TileId tile, CancellationToken cancellationToken);
 
-    /// <summary>A reader of the same data, with a position of its own.</summary>
+    /// <summary>Returns an independent reader of the same data, with its own read position, for use on another thread.</summary>
     IAuditReference ForAnotherThread();
 }
 
-/// <summary>The index beside the votes: a checkpoint for each block, and the tiles.</summary>
+/// <summary>
+/// An <see cref="IAuditReference"/> that reads from the store's index, which has a checkpoint for each block, and the tiles of the Merkle
+/// tree.
+/// </summary>
 internal sealed class IndexReference(IShardIndex index) : IAuditReference
 {
     private const int RowsAtOnce = 256;
 
-    // Small blocks share their reads.
+    // The last range of block rows and the last tile that were read. They are cached because consecutive small blocks need the same ones.
     private (ShardKey Shard, ulong First, IReadOnlyList<BlockRow> Rows) _range = (default, 0, []);
     private (ShardKey Shard, TileId Id, IReadOnlyList<Hash256>? Hashes) _tile;
 
@@ -111,7 +133,7 @@ internal sealed class IndexReference(IShardIndex index) : IAuditReference
 /// <summary>Reads a signed checkpoint without verifying its signature.</summary>
 internal static class SignedCheckpoint
 {
-    /// <summary>Reads a checkpoint; null if the note is not one.</summary>
+    /// <summary>Parses the text of a signed checkpoint; returns null if the text is malformed.</summary>
     public static Checkpoint? Read(string note)
     {
         try

@@ -1,8 +1,8 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// A growing copy of a shard's chain; a subclass stores its blocks. Each block is executed when it is copied: every rule that needs no
-/// history is applied again, and tree root and state digest must come out as in its header.
+/// Copies a shard's chain block by block, as for a backup; a subclass stores the blocks. Each block is verified by executing it again. All
+/// rules that need no look-up in earlier blocks are checked, and the resulting tree root and state digest must match the block's header.
 /// </summary>
 internal abstract class ChainCopy(ShardKey key)
 {
@@ -14,7 +14,7 @@ internal abstract class ChainCopy(ShardKey key)
     /// <summary>The shard.</summary>
     public ShardKey Key => key;
 
-    /// <summary>The public key that signs the chain at the copy's end; empty for an empty copy.</summary>
+    /// <summary>The public signing key that is in force after the last copied block; empty if no block was copied.</summary>
     public ReadOnlyMemory<byte> SignerKey => State.SignerKey;
 
     /// <summary>How many blocks were copied.</summary>
@@ -26,32 +26,40 @@ internal abstract class ChainCopy(ShardKey key)
     /// <inheritdoc cref="ChosenChain.IsPurged"/>
     public bool IsPurged { get; private set; }
 
-    /// <summary>How far the copy is, without a block in doubt.</summary>
+    /// <summary>The progress of the blocks that are known to be chosen. It excludes the block <see cref="InDoubt"/>.</summary>
     public ChainProgress Chosen => ChainProgress.Of(State);
 
-    /// <summary>How many entries there are, with those of a block in doubt.</summary>
+    /// <summary>The number of entries in the copy, including those of the block <see cref="InDoubt"/>.</summary>
     public ulong TreeSize => InDoubt?.Block.Header.TreeSize ?? State.TreeSize;
 
-    /// <summary>How far each other shard, by number, must be for the blocks that were executed here.</summary>
+    /// <summary>
+    /// For each other shard, by number: the progress that its copy must reach, because the blocks executed here depend on its entries.
+    /// </summary>
     public IReadOnlyDictionary<int, ChainProgress> Needs => _needs;
 
-    /// <summary>The ledgers that the shard lists: only the directory's does.</summary>
+    /// <summary>The ledgers that this shard lists. It is empty unless the shard is the directory (the list of ledgers).</summary>
     public IReadOnlyList<LedgerCreated> Ledgers => [.. State.Ledgers.Values, .. InDoubt?.Block.Entries.OfType<LedgerCreated>() ?? []];
 
     /// <summary>The state after the last chosen block.</summary>
     public ShardState State { get; private set; } = new(key);
 
-    /// <summary>The newest set of acceptors that the chain names, unless its last block does; the default for none.</summary>
+    /// <summary>
+    /// The set of acceptors that the chain last switched to. It is the default value if the chain never switched, or if the switch is in
+    /// its very last block.
+    /// </summary>
     public AcceptorSetId NamedBeforeHead =>
         State.AcceptorChange is { } change && BlockCodec.FindChangeOfAcceptors(_head) is null ? change.Entry.Set : default;
 
-    /// <summary>A next block that may have been chosen. It was executed, but is not part of the state.</summary>
+    /// <summary>
+    /// The block after the last chosen one, if the readable votes do not show whether it was chosen; otherwise null. It was verified, but
+    /// is not applied to <see cref="State"/>.
+    /// </summary>
     protected (ReadOnlyMemory<byte> Bytes, Block Block)? InDoubt { get; private set; }
 
     /// <summary>The erasures in the blocks that were executed here.</summary>
     protected RecordedErasures Erasures { get; } = new();
 
-    /// <summary>Copies the next blocks: to the end of the chain, or until the copy is as far as given.</summary>
+    /// <summary>Copies further blocks, up to the end of the chain or until the copy has reached <paramref name="until"/>.</summary>
     public virtual async Task CopyAsync(ChosenChain chain, ChainProgress? until = null)
     {
         // The copy's last block is read from the store again: if it differs, the store has another chain.
@@ -87,7 +95,7 @@ internal abstract class ChainCopy(ShardKey key)
     {
     }
 
-    /// <summary>Goes on from the saved state of a consistent copy, and its last block.</summary>
+    /// <summary>Resumes an earlier, consistent copy from its saved state and its last block.</summary>
     protected void Resume(ShardState state, ReadOnlyMemory<byte> head)
     {
         State = state;

@@ -4,14 +4,15 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Finds a shard's chosen blocks in the votes of its acceptors, like a Paxos learner that trusts no single acceptor. A value is chosen when
-/// a majority accepted it on the same ballot, when a vote in the next slot names it, or when its checkpoint was signed.
+/// Reads a shard's committed (chosen) blocks directly from its acceptors' votes, without a leader and without writing, for audits and
+/// backups. It is a Paxos learner that trusts no single acceptor. A block counts as chosen if a majority accepted it on the same ballot, if
+/// a vote in the next slot has its hash as the previous block, or if its checkpoint was signed.
 /// </summary>
 /// <remarks>
 /// A block is proposed only once the one before it is chosen. So at most the last one is in doubt: a majority may have accepted it,
 /// although the readable votes do not show it. The next leader would complete that block, so this reader returns it too.
 /// </remarks>
-/// <param name="find">Receives the faults of records and acceptors.</param>
+/// <param name="find">Called with a message for each damaged record and each misbehaving acceptor.</param>
 /// <param name="note">Receives remarks that are not faults.</param>
 /// <param name="cancellationToken">Ends the reading.</param>
 internal sealed class ChosenChain(
@@ -21,15 +22,21 @@ internal sealed class ChosenChain(
     private readonly int _majority = Quorum.Majority(store.Acceptors.Count);
     private IAuditReference? _witness = store.Witness;
 
-    /// <summary>Set after the last block was read: why further blocks are missing. Null if none are known to be missing.</summary>
+    /// <summary>
+    /// Why the chain could not be read to its end; null if no blocks are known to be missing. It is set once <see cref="ReadAsync"/> has
+    /// finished.
+    /// </summary>
     public AuditFault? Fault { get; private set; }
 
-    /// <summary>True if the <see cref="Fault"/> is a stub. That is not a fault if the directory now has the ledger's tombstone.</summary>
+    /// <summary>
+    /// True if the reading ended with a <see cref="Fault"/> because it met a stub, which a purge writes in place of a deleted ledger's
+    /// block. That is not damage if the directory now records the ledger as deleted.
+    /// </summary>
     public bool IsPurged { get; private set; }
 
-    /// <summary>The blocks in order.</summary>
-    /// <param name="first">The height of the first.</param>
-    /// <param name="known">The hash of the first, if it is known to be chosen.</param>
+    /// <summary>Reads the chain's blocks in order. After a block that changes the acceptors, it continues in the new set.</summary>
+    /// <param name="first">The height of the first block to read.</param>
+    /// <param name="known">The hash of that first block, if the caller knows that it was chosen.</param>
     public async IAsyncEnumerable<FoundBlock> ReadAsync(ulong first = 1, Hash256? known = null)
     {
         var slot = first;
@@ -55,7 +62,8 @@ internal sealed class ChosenChain(
 
     private async IAsyncEnumerable<FoundBlock> ReadInSetAsync(ulong first, Hash256? known)
     {
-        // The witness is read first: it lags behind the acceptors, so they must already have all of its blocks.
+        // Read the height of the signed checkpoints before the votes. Checkpoints lag behind the acceptors, so every block signed by now
+        // must be found in the votes, even while the server is running.
         var signed = await AskWitnessAsync(witness => witness.HeightAsync(shard, cancellationToken));
         var height = first - 1;
         var open = new List<SlotVotes>();
@@ -104,8 +112,12 @@ internal sealed class ChosenChain(
     private static AcceptorScan[] Scan(AuditedStore store, ShardKey shard, Action<string> find, CancellationToken cancellationToken) =>
         [.. store.Acceptors.Where(acceptor => acceptor.Votes is not null).Select(a => new AcceptorScan(a, shard, find, cancellationToken))];
 
-    /// <summary>The later set that a block names, which decides the slots after it; null for none.</summary>
-    /// <exception cref="StoreException">That set is not known, or the block is in doubt.</exception>
+    /// <summary>
+    /// If a block switches the chain to a later set of acceptors, returns the store as read from that set; otherwise null.
+    /// </summary>
+    /// <exception cref="StoreException">
+    /// The new set is not known to this reader, or it is in doubt whether the block was chosen.
+    /// </exception>
     private AuditedStore? FindNextSet(FoundBlock block)
     {
         if (BlockCodec.FindChangeOfAcceptors(block.Bytes) is not { Set: var named }
@@ -118,7 +130,10 @@ internal sealed class ChosenChain(
             "The acceptors of the store are changing. Repeat the command when 'synod acceptors' shows that it is done.");
     }
 
-    /// <summary>Returns the blocks that the newest open slot proves chosen: each vote names the block before it.</summary>
+    /// <summary>
+    /// Removes from <paramref name="open"/> the slots whose block is now known to be chosen, and returns those blocks. A vote in the newest
+    /// slot proves all earlier slots, because each block has the hash of the chosen block before it.
+    /// </summary>
     private async ValueTask<List<ReadOnlyMemory<byte>>> ChooseAsync(List<SlotVotes> open)
     {
         if (open[^1].Votes.Count == 0)
@@ -132,7 +147,8 @@ internal sealed class ChosenChain(
             var named = BlockCodec.FindHeader(above.Span)?.Previous;
             if (named is { } hash && !open[i].ChooseByHash(hash))
             {
-                // A running server may have decided the slot after it was read. Its damaged records were reported then.
+                // Read the slot again, since a running server may have decided it after the first read. Damaged records are not reported
+                // this time, because the first read has reported them.
                 open[i] = await CollectAsync(Scan(store, shard, _ => { }, cancellationToken), open[i].Slot);
             }
 
@@ -172,7 +188,10 @@ internal sealed class ChosenChain(
         return new SlotVotes(slot, isThere, votes, unread) { Chosen = chosen };
     }
 
-    /// <summary>The block of the last slot with votes; null if none is chosen there, or if it is not the signed one.</summary>
+    /// <summary>
+    /// Decides the chain's last slot, which no later vote can prove. Returns its block, possibly marked as in doubt; null if no block was
+    /// chosen there, or if no vote has the block that the slot's checkpoint signs.
+    /// </summary>
     private async ValueTask<FoundBlock?> DecideLastAsync(SlotVotes last, ulong signed)
     {
         if (last.Votes.Count == 0)
@@ -227,7 +246,7 @@ internal sealed class ChosenChain(
         }
     }
 
-    // The witness is derived data: if it fails, the votes are read without it.
+    // Queries the stored checkpoints. They are only derived data, so if they are damaged, the reading continues with the votes alone.
     private async ValueTask<T?> AskWitnessAsync<T>(Func<IAuditReference, ValueTask<T>> ask)
     {
         try
@@ -245,11 +264,13 @@ internal sealed class ChosenChain(
 
 /// <summary>A block of a chain.</summary>
 /// <param name="Bytes">The block.</param>
-/// <param name="IsInDoubt">True for a last block that may have been chosen, although no readable acceptor or witness proves it.</param>
+/// <param name="IsInDoubt">
+/// True for a last block that may have been chosen, although neither the readable votes nor a signed checkpoint prove it.
+/// </param>
 internal readonly record struct FoundBlock(ReadOnlyMemory<byte> Bytes, bool IsInDoubt);
 
 /// <summary>The acceptors' votes in a slot.</summary>
-/// <param name="IsThere">True if an acceptor has a record of it.</param>
+/// <param name="IsThere">True if at least one acceptor has a record for the slot.</param>
 /// <param name="Votes">The votes that can be read.</param>
 /// <param name="Unread">How many acceptors have an unknown vote, because they are lost or their record is damaged.</param>
 internal sealed record SlotVotes(ulong Slot, bool IsThere, IReadOnlyList<(AuditedAcceptor Acceptor, Vote Vote)> Votes, int Unread)
@@ -257,7 +278,10 @@ internal sealed record SlotVotes(ulong Slot, bool IsThere, IReadOnlyList<(Audite
     /// <summary>The chosen value; null while it is not known.</summary>
     public ReadOnlyMemory<byte>? Chosen { get; set; }
 
-    /// <summary>The vote of the highest ballot. If any value was chosen, it is this one: proposers adopt the newest they find.</summary>
+    /// <summary>
+    /// The vote with the highest ballot. If any value was chosen, this vote has it, because a Paxos proposer adopts the value with the
+    /// highest ballot that it finds.
+    /// </summary>
     public Vote Newest => Votes.MaxBy(v => v.Vote.Ballot).Vote;
 
     /// <summary>
@@ -275,7 +299,7 @@ internal sealed record SlotVotes(ulong Slot, bool IsThere, IReadOnlyList<(Audite
         }
     }
 
-    /// <summary>Takes the accepted value that has this hash; false if there is none.</summary>
+    /// <summary>Sets <see cref="Chosen"/> to the voted block that has this hash; returns false if no vote has such a block.</summary>
     public bool ChooseByHash(Hash256 hash)
     {
         foreach (var (_, vote) in Votes)
@@ -372,7 +396,7 @@ internal sealed class AcceptorScan(
 }
 
 /// <summary>The record of one acceptor in one slot.</summary>
-/// <param name="IsThere">True if there is a record, sound or not.</param>
+/// <param name="IsThere">True if the acceptor has a record for the slot, even a damaged one.</param>
 /// <param name="Vote">Its vote; null for none, or for a damaged record.</param>
 /// <param name="IsDamaged">True if the record cannot be read.</param>
 internal readonly record struct SlotVote(bool IsThere, Vote? Vote, bool IsDamaged = false);

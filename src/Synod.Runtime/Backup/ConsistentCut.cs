@@ -1,18 +1,25 @@
 namespace Synod.Runtime;
 
-/// <summary>Makes copies of a ledger's chains meet every <see cref="Dependency"/>: by reading on, or by leaving blocks out.</summary>
+/// <summary>
+/// Makes the copies of a ledger's shards consistent with each other. Shards are copied at different moments, so one copy may have a step of
+/// a cross-shard transaction whose earlier step another copy lacks. To meet every such <see cref="Dependency"/>, this class either copies
+/// more blocks (<see cref="ExtendAsync"/>) or finds the blocks to leave out (<see cref="Find"/>).
+/// </summary>
 internal static class ConsistentCut
 {
-    /// <summary>Extends copies that were made one after another, until they are consistent or the store has no more.</summary>
+    /// <summary>
+    /// Copies further blocks of the shards that other shards depend on, until the copies are consistent or the store has no more blocks.
+    /// </summary>
     /// <param name="copies">The copies of all shards of the ledger.</param>
     /// <param name="chainOf">Begins a new reading of a shard's chain.</param>
     /// <returns>
-    /// False if a named entry is still missing. A closing that the store itself lacks does not count: such a store serves, and needs
-    /// its backups.
+    /// False if an entry that another shard refers to is still missing. It is not a failure if the store itself lacks a shard's step of a
+    /// closing of the books: such a store still serves requests, so it must still be backed up.
     /// </returns>
     public static async Task<bool> ExtendAsync(IReadOnlyList<ChainCopy> copies, Func<ShardKey, ChosenChain> chainOf)
     {
-        // A dependency is chosen before its dependent is proposed. So one reading finds it, and the loop ends however fast shards grow.
+        // An entry is committed before any entry that depends on it is proposed. So one further read of its shard finds it, and this loop
+        // ends however fast the shards grow.
         var sought = new Dictionary<ChainCopy, ChainProgress>();
         while (copies.FirstOrDefault(IsBehind) is { } behind)
         {
@@ -22,17 +29,24 @@ internal static class ConsistentCut
 
         return copies.All(copy => copy.TreeSize >= NeededOf(copy).TreeSize);
 
-        // A block in doubt is read again: another block may have been chosen in its slot since.
+        // Only chosen blocks count here. So a needed block that was in doubt is read again, because a different block may have been chosen
+        // in its slot since.
         bool IsBehind(ChainCopy copy) => copy.Fault is null && !copy.Chosen.Join(sought.GetValueOrDefault(copy)).Covers(NeededOf(copy));
 
         ChainProgress NeededOf(ChainCopy copy) =>
             copies.Aggregate(default(ChainProgress), (needed, other) => needed.Join(other.Needs.GetValueOrDefault(copy.Key.Number)));
     }
 
-    /// <summary>Finds the latest consistent cut within some chains, and returns the height of each shard's last block in it.</summary>
+    /// <summary>
+    /// Finds the longest prefixes of the shards' chains in which no entry depends on a missing entry of another shard. Returns the height
+    /// of the last block of each prefix.
+    /// </summary>
     /// <param name="read">Reads a shard's audited blocks from the first on. It is called several times.</param>
     /// <param name="shards">All shards of the ledger.</param>
-    /// <param name="skipped">The date of a closing that the ledger went on without. Closings up to it cause no cut.</param>
+    /// <param name="skipped">
+    /// The date of a closing of the books that some shard lacks, although the ledger continued to run. Dependencies on closings up to this
+    /// date count as met.
+    /// </param>
     public static IReadOnlyDictionary<ShardKey, ulong> Find(
         Func<ShardKey, IEnumerable<FoundBlock>> read, IReadOnlyList<ShardKey> shards, Timestamp skipped = default)
     {
@@ -53,7 +67,10 @@ internal static class ConsistentCut
         return shards.ToDictionary(shard => shard, shard => ends[shard.Number]!.Height);
     }
 
-    /// <summary>Like <see cref="Find"/>, within the blocks up to a time. A shard keeps block 1, so a later ledger is empty.</summary>
+    /// <summary>
+    /// Like <see cref="Find"/>, but considers only the blocks up to a time. Each shard always keeps block 1, so a ledger that was created
+    /// after that time comes out empty.
+    /// </summary>
     public static IReadOnlyDictionary<ShardKey, ulong> FindAt(
         Timestamp time, Func<ShardKey, IEnumerable<FoundBlock>> read, IReadOnlyList<ShardKey> shards, Timestamp skipped = default) => Find(
         shard => read(shard).TakeWhile((one, i) => i == 0 || BlockCodec.FindHeader(one.Bytes.Span)!.Timestamp <= time), shards, skipped);

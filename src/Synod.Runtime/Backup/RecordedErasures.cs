@@ -1,14 +1,20 @@
 namespace Synod.Runtime;
 
-/// <summary>The erasures that a chain records (docs/operate/erasure.md), to be repeated in older copies of its blocks.</summary>
+/// <summary>
+/// Collects the erasures of metadata that a chain records (docs/operate/erasure.md), so that they can be applied to blocks that were copied
+/// before the erasure, as in a backup.
+/// </summary>
 internal sealed class RecordedErasures
 {
-    // Each position with its owner: in a consortium, a faulty member may name the entries of others.
+    // The position of each erased entry, with the owner that the erasure names. Both must match, because a faulty consortium member could
+    // list the positions of other members' entries.
     private readonly HashSet<(ulong Position, MetadataOwner? Owner)> _erased = [];
 
     public bool IsEmpty => _erased.Count == 0;
 
-    /// <summary>True if an entry is erased from one position up to, and without, another.</summary>
+    /// <summary>
+    /// Returns true if an erased entry has a position from <paramref name="from"/> (inclusive) to <paramref name="before"/> (exclusive).
+    /// </summary>
     public bool HasAnyIn(ulong from, ulong before) => _erased.Any(one => one.Position >= from && one.Position < before);
 
     /// <summary>Adds the erasures that a block records.</summary>
@@ -23,7 +29,7 @@ internal sealed class RecordedErasures
         }
     }
 
-    /// <summary>A block without the metadata of those of its entries that are erased.</summary>
+    /// <summary>Returns the block with the metadata of its erased entries removed.</summary>
     public ReadOnlyMemory<byte> ApplyTo(ReadOnlyMemory<byte> block)
     {
         var stored = StoredBlock.Read(block);
