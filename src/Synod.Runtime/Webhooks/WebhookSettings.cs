@@ -7,8 +7,9 @@ using System.Text.Json.Serialization;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Webhooks as settings (docs/reference/formats.md, "Webhooks"): one for the definition, which never changes; one for a later address and
-/// secret; one for the progress, which changes all the time; and one for each event that the receiver refuses.
+/// Encodes webhooks as configuration entries (<see cref="Setting"/>s) on a ledger's chain, and decodes them (docs/reference/formats.md,
+/// "Webhooks"). A webhook has several entries: one for its definition, which never changes; one for later changes of its URL and secret;
+/// one for its delivery progress, which changes often; and one for each event that its receiver refuses.
 /// </summary>
 internal static class WebhookSettings
 {
@@ -21,14 +22,14 @@ internal static class WebhookSettings
     private const string Failed = "/failed/";
     private const string CloudEvents = "application/cloudevents+json";
 
-    // The default would write the & of an address as \u0026, and a setting's size is limited.
+    // The default encoder would escape each & in a URL as \u0026, which wastes the limited size of a setting.
     private static readonly JsonSerializerOptions Json =
         new(JsonSerializerDefaults.Web) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>The name of a webhook's setting.</summary>
+    /// <summary>Returns the name of the setting that defines a webhook.</summary>
     public static string NameOf(string webhook) => Folder + webhook;
 
-    /// <summary>The name of the setting with a webhook's later address and secret.</summary>
+    /// <summary>Returns the name of the setting that records changes of a webhook's URL and secret.</summary>
     public static string ChangesOf(string webhook) => Folder + webhook + Changes;
 
     /// <summary>The name of the setting with a webhook's progress.</summary>
@@ -41,10 +42,13 @@ internal static class WebhookSettings
     public static bool IsDefinition(string name) =>
         name.StartsWith(Folder, StringComparison.Ordinal) && Webhook.IsName(name[Folder.Length..]);
 
-    /// <summary>True for any setting of a webhook except its definition.</summary>
+    /// <summary>Returns true if the setting <paramref name="name"/> belongs to the given webhook, and is not its definition.</summary>
     public static bool IsPartOf(string webhook, string name) => name.StartsWith(Folder + webhook + "/", StringComparison.Ordinal);
 
-    /// <summary>The text of a webhook that begins at these positions. The kinds of events are omitted if it wants all.</summary>
+    /// <summary>
+    /// Returns the JSON for the setting that defines a webhook. Delivery begins at the shard positions <paramref name="from"/>. The event
+    /// kinds are omitted if the webhook subscribes to all of them.
+    /// </summary>
     public static string Write(Webhook webhook, IEnumerable<ulong> from)
     {
         var (prefix, kinds) = webhook.Filter;
@@ -57,23 +61,23 @@ internal static class WebhookSettings
             Json);
     }
 
-    /// <summary>The text of a webhook's address and secrets.</summary>
+    /// <summary>Returns the JSON for the setting with a webhook's current URL and the creation times of its secrets.</summary>
     public static string WriteChanges(WebhookState state) => JsonSerializer.Serialize(
         new Changed(state.Created, state.Webhook.Url, state.Moves, [.. state.SecretTimes.Select(time => time.Microseconds)]), Json);
 
-    /// <summary>The text of a webhook's progress.</summary>
+    /// <summary>Returns the JSON for the setting with a webhook's delivery progress.</summary>
     public static string Write(WebhookState state, WebhookProgress progress) => JsonSerializer.Serialize(
         new Noted(state.Created, [.. progress.Next], progress.FailingSince?.ToString(), progress.Problem, progress.IsDead, state.Moves),
         Json);
 
-    /// <summary>The text of an event that a webhook's receiver refuses.</summary>
+    /// <summary>Returns the JSON for the setting that records an event that a webhook's receiver refuses.</summary>
     public static string Write(ulong created, FailedEvent failed) => JsonSerializer.Serialize(
         new Refused(
             created, failed.Shard, failed.Index, failed.Kind, failed.Subject, [.. failed.Next], failed.Since.ToString(), failed.Problem,
             failed.IsGivenUp),
         Json);
 
-    /// <summary>All webhooks, by name.</summary>
+    /// <summary>Decodes all webhooks from a ledger's settings.</summary>
     public static IReadOnlyList<WebhookState> Read(IReadOnlyList<Setting> settings) =>
     [
         .. from setting in settings
@@ -81,13 +85,14 @@ internal static class WebhookSettings
            select Read(setting, PartsOf(setting, settings)),
     ];
 
-    /// <summary>The webhook of a name; null if there is none.</summary>
+    /// <summary>Decodes the webhook with the given name from a ledger's settings; returns null if there is none.</summary>
     public static WebhookState? Find(IReadOnlyList<Setting> settings, string webhook) =>
         NameOf(webhook) is var name && settings.FirstOrDefault(setting => setting.Name == name) is { } found
             ? Read(found, PartsOf(found, settings))
             : null;
 
-    // One pass that builds no names, since a ledger may have ten thousand settings.
+    // Narrows the settings to those whose names start with the definition's name. It makes one pass and allocates no strings, since a
+    // ledger may have ten thousand settings.
     private static Setting[] PartsOf(Setting definition, IReadOnlyList<Setting> settings) =>
         [.. settings.Where(other => other.Name.StartsWith(definition.Name, StringComparison.Ordinal))];
 
@@ -111,13 +116,15 @@ internal static class WebhookSettings
         };
     }
 
-    // Null if there are none, or if they are those of an earlier webhook of this name.
+    // Decodes the changed URL and secrets. Returns null if they were never changed, or if the setting is left over from a deleted webhook
+    // with the same name.
     private static Changed? ReadChanges(Setting setting, Setting? changes) =>
         changes is not null && JsonSerializer.Deserialize<Changed>(changes.Value, Json) is { } text && text.Created == setting.Position
             ? text
             : null;
 
-    // Null if there is none, or if it is that of an earlier webhook of this name.
+    // Decodes the delivery progress. Returns null if none was saved, or if the setting is left over from a deleted webhook with the same
+    // name.
     private static WebhookProgress? ReadProgress(Setting setting, Setting? noted, int moves)
     {
         if (noted is null || JsonSerializer.Deserialize<Noted>(noted.Value, Json) is not { } text || text.Created != setting.Position)
@@ -125,7 +132,8 @@ internal static class WebhookSettings
             return null;
         }
 
-        // The failure of an earlier address does not count, even if it was saved after the change.
+        // If the progress was saved for an earlier URL, keep its position but drop its failure. A delivery to the old URL may have saved
+        // that failure even after the URL was changed.
         return text.Moves != moves
             ? new WebhookProgress(new(text.Next))
             : new WebhookProgress(

@@ -1,13 +1,15 @@
 namespace Synod.Runtime;
 
-/// <summary>A webhook whose events do not arrive, for operators.</summary>
-/// <param name="IsDead">True if nothing is sent any more.</param>
-/// <param name="Warning">Whole sentences. They leave out the address and its errors, which only administrators may read.</param>
+/// <summary>A health warning about a webhook whose events are not being delivered.</summary>
+/// <param name="IsDead">True if delivery was given up, so that the webhook sends nothing until it is resumed.</param>
+/// <param name="Warning">
+/// The warning, in whole sentences. It omits the webhook's URL and the receiver's errors, which only administrators may read.
+/// </param>
 public sealed record WebhookTrouble(bool IsDead, string Warning)
 {
     private const int MaxWarnings = 10;
 
-    /// <summary>The trouble of a webhook; null if it has none.</summary>
+    /// <summary>Returns the health warning for a webhook; null if the webhook is healthy.</summary>
     public static WebhookTrouble? Of(LedgerName ledger, WebhookState state)
     {
         var name = state.Webhook.Name;
@@ -25,14 +27,20 @@ public sealed record WebhookTrouble(bool IsDead, string Warning)
         return trouble is null ? null : new WebhookTrouble(state.Progress.IsDead, $"The webhook '{name}' of '{ledger}' {trouble}");
     }
 
-    /// <summary>Warnings about the webhooks that some shards keep: the dead ones first, and beyond ten only their number.</summary>
+    /// <summary>
+    /// Returns the warnings about the webhooks that are stored in the given shards, with dead webhooks first. After ten warnings, a last
+    /// line gives the number of the others.
+    /// </summary>
     public static IReadOnlyList<string> WarningsOf(IEnumerable<Shard> shards)
     {
         string[] all = [.. Among(shards).OrderByDescending(trouble => trouble.IsDead).Select(trouble => trouble.Warning)];
         return all.Length <= MaxWarnings ? all : [.. all[..MaxWarnings], $"Further webhooks with warnings: {all.Length - MaxWarnings}."];
     }
 
-    /// <summary>The troubles of the webhooks that some shards keep. They are known also while a shard does not answer.</summary>
+    /// <summary>
+    /// Returns the health warnings of the webhooks that are stored in the given shards. It reads the shards' in-memory state, so it works
+    /// even while a shard is unavailable.
+    /// </summary>
     internal static IEnumerable<WebhookTrouble> Among(IEnumerable<Shard> shards) => shards
         .Where(shard => shard.Key.Number == 0)
         .SelectMany(

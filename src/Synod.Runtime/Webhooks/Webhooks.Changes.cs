@@ -1,6 +1,6 @@
 namespace Synod.Runtime;
 
-/// <content>A webhook's address and secrets, which can be changed while events wait.</content>
+/// <content>Changing a webhook's URL or secret, without losing the events that wait for delivery.</content>
 public sealed partial class Webhooks
 {
     // Each secret adds a signature to every request, and receivers limit the size of headers.
@@ -9,7 +9,8 @@ public sealed partial class Webhooks
     private static readonly TimeSpan SecretOverlap = TimeSpan.FromDays(1);
 
     /// <summary>
-    /// Gives a webhook another address, and returns it; null if there is none. That resumes a dead one. Repeating the call changes nothing.
+    /// Changes a webhook's URL, and returns the webhook; null if there is no such webhook. A new URL also resumes a dead webhook, whose
+    /// delivery was given up. Repeating the call changes nothing.
     /// </summary>
     public ValueTask<WebhookState?> ChangeUrlAsync(LedgerName ledger, string name, string url, CancellationToken cancellationToken) =>
         ServiceAnswer.OfAsync(async () =>
@@ -37,7 +38,10 @@ public sealed partial class Webhooks
             }
         });
 
-    /// <summary>Gives a webhook a new secret; null if there is no such webhook. The secret that it replaces signs too for a day.</summary>
+    /// <summary>
+    /// Gives a webhook a new secret; returns null if there is no such webhook. For one day, deliveries are also signed with the replaced
+    /// secret.
+    /// </summary>
     public ValueTask<WebhookCreation?> ChangeSecretAsync(LedgerName ledger, string name, CancellationToken cancellationToken) =>
         ServiceAnswer.OfAsync<WebhookCreation?>(async () =>
         {
@@ -50,7 +54,8 @@ public sealed partial class Webhooks
                     return null;
                 }
 
-                // Keeps all secrets that still sign: if an answer was lost, the receiver does not have the newest secret.
+                // Keep every secret that is still in use, and not only the newest. If the response to an earlier change was lost, the
+                // receiver never got the newest secret.
                 var now = shards.Time.GetUtcNow();
                 Timestamp[] signing = [.. SigningAt(state, now)];
                 if (signing.Length > MaxNewSecrets)
@@ -58,7 +63,8 @@ public sealed partial class Webhooks
                     return new WebhookCreation(state, null, $"A webhook's secret can be changed at most {MaxNewSecrets} times a day.");
                 }
 
-                // A secret is derived from its time, so no time may come twice.
+                // A secret is derived from its creation time, so the new time must be later than the previous one, even if the clock has
+                // gone back.
                 var made = new Timestamp(Math.Max(Timestamp.From(now).Microseconds, signing[0].Microseconds + 1));
                 var changed = state with { SecretTimes = new([made, .. signing]) };
                 if (await SaveChangesAsync(shards, settings, changed, cancellationToken))
@@ -69,8 +75,8 @@ public sealed partial class Webhooks
         });
 
     /// <summary>
-    /// A webhook's current secret, one for each signing key, the current key first. The receiver has that of the key that was current when
-    /// the secret was made.
+    /// Returns a webhook's current secret as derived from each of the service's signing keys, with the current key's version first. The
+    /// receiver has the version from the key that was current when the secret was created.
     /// </summary>
     public IReadOnlyList<byte[]> SecretsOf(LedgerName ledger, WebhookState state)
     {
@@ -78,7 +84,10 @@ public sealed partial class Webhooks
         return Derive(ledger, state, state.SecretTimes[0]);
     }
 
-    /// <summary>All secrets that sign a webhook's deliveries at a time: the current ones, and those replaced in the day before.</summary>
+    /// <summary>
+    /// Returns all secrets with which a webhook's deliveries are signed at a time: the current secrets, and those replaced less than a day
+    /// earlier.
+    /// </summary>
     public IReadOnlyList<byte[]> SecretsAt(LedgerName ledger, WebhookState state, DateTimeOffset now)
     {
         ArgumentNullException.ThrowIfNull(state);
@@ -88,7 +97,7 @@ public sealed partial class Webhooks
     private static IEnumerable<Timestamp> SigningAt(WebhookState state, DateTimeOffset now) =>
         state.SecretTimes.Where((_, i) => i == 0 || now - state.SecretTimes[i - 1].ToDateTimeOffset() < SecretOverlap);
 
-    // Receivers hold secrets that were derived from these texts, so the texts can never change.
+    // The format of this string must never change, because receivers already have secrets that were derived from it.
     private IReadOnlyList<byte[]> Derive(LedgerName ledger, WebhookState state, Timestamp made) => _signer.Keys.SecretsFor(
         $"webhook {ledger} {state.Webhook.Name} {state.Created}" + (made == default ? "" : $" {made.Microseconds}"));
 

@@ -3,11 +3,14 @@ namespace Synod.Runtime;
 /// <content>Events that a receiver refuses while accepting others.</content>
 public sealed partial class Webhooks
 {
-    /// <summary>The most failed events of a webhook.</summary>
+    /// <summary>The maximum number of failed events that are recorded for one webhook.</summary>
     public const int MaxFailed = 100;
 
-    /// <summary>Reads a failed event; null if this process does not know its entry yet.</summary>
-    /// <exception cref="HistoryLostException">A setback has lost the entry.</exception>
+    /// <summary>
+    /// Reads the content of an event that the receiver has refused; returns null if this process does not have the event's ledger entry
+    /// yet.
+    /// </summary>
+    /// <exception cref="HistoryLostException">The event's entry was lost in a recovery with data loss.</exception>
     public ValueTask<LedgerEvent?> ReadFailedAsync(
         LedgerName ledger, WebhookState state, FailedEvent failed, CancellationToken cancellationToken) =>
         ServiceAnswer.OfAsync(async () =>
@@ -22,7 +25,10 @@ public sealed partial class Webhooks
         });
 
     /// <summary>Records events that the receiver refuses, so that delivery of the others can continue.</summary>
-    /// <returns>How many were recorded, counted from the first. A webhook has at most <see cref="MaxFailed"/>.</returns>
+    /// <returns>
+    /// How many of the events were recorded. They are the first ones in <paramref name="events"/>, since a webhook has room for only
+    /// <see cref="MaxFailed"/>.
+    /// </returns>
     public ValueTask<int> AddFailedAsync(
         LedgerName ledger, WebhookState state, IReadOnlyList<FailedEvent> events, CancellationToken cancellationToken) =>
         ServiceAnswer.OfAsync(async () =>
@@ -46,10 +52,12 @@ public sealed partial class Webhooks
             return added.Length;
         });
 
-    /// <summary>Records the new state of a failed event, unless it was changed meanwhile.</summary>
+    /// <summary>
+    /// Updates or removes the record of a failed event. Returns false, and changes nothing, if the record has changed since it was read.
+    /// </summary>
     /// <param name="state">The webhook.</param>
     /// <param name="failed">The event as it was read.</param>
-    /// <param name="now">The event as it is now; null if it was accepted.</param>
+    /// <param name="now">The event's new state; null to remove the record, because the receiver has accepted the event.</param>
     public ValueTask<bool> NoteFailedAsync(
         LedgerName ledger, WebhookState state, FailedEvent failed, FailedEvent? now, CancellationToken cancellationToken) =>
         ServiceAnswer.OfAsync(async () =>
@@ -61,14 +69,14 @@ public sealed partial class Webhooks
 
     /// <summary>Resends failed events at once, and restarts their retry period.</summary>
     /// <param name="name">The webhook.</param>
-    /// <param name="id">The event; null for all.</param>
-    /// <returns>The events as they were; null if there is no such webhook.</returns>
+    /// <param name="id">The id of the event to resend; null for all failed events.</param>
+    /// <returns>The selected events, in their state before this call; null if there is no such webhook.</returns>
     public ValueTask<IReadOnlyList<FailedEvent>?> RetryFailedAsync(
         LedgerName ledger, string name, string? id, CancellationToken cancellationToken) =>
         ChangeFailedAsync(ledger, name, id, (failed, now) => failed with { Since = now, IsGivenUp = false }, cancellationToken);
 
     /// <summary>Forgets a failed event: it is not sent any more.</summary>
-    /// <returns>The event as it was, or nothing if it is not among them; null if there is no such webhook.</returns>
+    /// <returns>A list with the removed event, which is empty if no failed event has this id; null if there is no such webhook.</returns>
     public ValueTask<IReadOnlyList<FailedEvent>?> ForgetFailedAsync(
         LedgerName ledger, string name, string id, CancellationToken cancellationToken) =>
         ChangeFailedAsync(ledger, name, id, (_, _) => null, cancellationToken);

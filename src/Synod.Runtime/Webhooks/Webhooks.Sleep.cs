@@ -6,7 +6,8 @@ public sealed partial class Webhooks
     private static readonly AsyncLocal<bool> Delivering = new();
 
     /// <summary>
-    /// True in the work that sends events, and in all that it calls. Its reads of a ledger neither wake the ledger nor keep it awake.
+    /// An async-local flag that is true inside the task that delivers webhook events, and in everything that it calls. Reads made with this
+    /// flag neither wake a sleeping ledger nor keep a ledger awake.
     /// </summary>
     public static bool IsDelivering
     {
@@ -14,7 +15,10 @@ public sealed partial class Webhooks
         set => Delivering.Value = value;
     }
 
-    /// <summary>True if the only shard of a ledger has an event that is unsent, to be retried, or not noted as sent.</summary>
+    /// <summary>
+    /// Returns true if a single-shard ledger must stay awake for its webhooks: an event is unsent, waits for a retry, or was sent but is
+    /// not recorded as sent yet.
+    /// </summary>
     internal static async Task<bool> HasWorkAsync(Shard shard, CancellationToken cancellationToken)
     {
         foreach (var state in WebhookSettings.Read(await shard.SettingsAsync(cancellationToken)).Where(state => !state.Progress.IsDead))

@@ -4,8 +4,9 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// The webhooks of a service's ledgers. They are settings on the chain of each ledger's first shard. Their secrets are not stored: they are
-/// derived from the signing key.
+/// Manages the webhooks of a service's ledgers: their definitions, delivery progress and failed events. It sends no requests itself. All of
+/// that state is stored as configuration entries on the chain of each ledger's first shard, so a new leader continues the delivery from the
+/// saved progress. Secrets are not stored: they are derived from the service's signing key.
 /// </summary>
 public sealed partial class Webhooks
 {
@@ -38,7 +39,10 @@ public sealed partial class Webhooks
            select shard.Key.Ledger,
     ];
 
-    /// <summary>The ledgers whose first shard this process leads, with or without a webhook. It asks the directory.</summary>
+    /// <summary>
+    /// Returns the ledgers whose first shard this process leads, whether or not they have a webhook. It queries the directory (the list of
+    /// ledgers).
+    /// </summary>
     public ValueTask<IReadOnlyList<LedgerName>> LedgersSentHereAsync(CancellationToken cancellationToken) =>
         ServiceAnswer.OfAsync<IReadOnlyList<LedgerName>>(async () =>
             [.. (await _list(cancellationToken)).Where(ledger => !ledger.IsDeleted).Select(ledger => ledger.Name).Where(AreSentHere)]);
@@ -55,8 +59,8 @@ public sealed partial class Webhooks
         ServiceAnswer.OfAsync(async () => await FindAsync(await _find(ledger, cancellationToken), name, cancellationToken));
 
     /// <summary>
-    /// A webhook's current state, or its last known state if its ledger does not answer. Null if it was deleted, or if another process
-    /// sends its events.
+    /// Refreshes the state of a webhook whose events this process is delivering. Returns <paramref name="known"/> if the ledger is
+    /// temporarily unavailable. Returns null if the webhook was deleted, or if another process now delivers its events.
     /// </summary>
     /// <exception cref="UnavailableException">Another process leads the ledger.</exception>
     public async ValueTask<WebhookState?> LookAsync(LedgerName ledger, WebhookState known, CancellationToken cancellationToken)
@@ -120,7 +124,7 @@ public sealed partial class Webhooks
             }
         });
 
-    /// <summary>Deletes a webhook, and returns it as it was; null if there is none.</summary>
+    /// <summary>Deletes a webhook, and returns its last state; null if there is no such webhook.</summary>
     public ValueTask<WebhookState?> DeleteAsync(LedgerName ledger, string name, CancellationToken cancellationToken) =>
         ServiceAnswer.OfAsync(async () =>
         {
@@ -140,12 +144,14 @@ public sealed partial class Webhooks
         });
 
     /// <summary>
-    /// Resumes a webhook, even a dead one, and returns it; null if there is none. Failed events that the replay covers are removed from the
-    /// list.
+    /// Resumes a webhook's delivery, even if it was given up, and returns the webhook; null if there is no such webhook. Failed events that
+    /// will be sent again anyway are removed from the webhook's list of failed events.
     /// </summary>
     /// <param name="name">The webhook.</param>
     /// <param name="from">The <see cref="ShardPositions"/> from which events are sent again; null for where it stopped.</param>
-    /// <exception cref="HistoryLostException">A setback has lost these positions, or they are from another store.</exception>
+    /// <exception cref="HistoryLostException">
+    /// These positions were lost in a recovery with data loss, or they are from another store.
+    /// </exception>
     public ValueTask<WebhookState?> ReplayAsync(
         LedgerName ledger, string name, IReadOnlyList<ulong>? from, CancellationToken cancellationToken) =>
         ServiceAnswer.OfAsync(async () =>
@@ -156,7 +162,7 @@ public sealed partial class Webhooks
                 var next = state.Progress.Next;
                 if (from is not null)
                 {
-                    // Reads no event: the shards only check the positions.
+                    // With a limit of 0 this reads no events. It only makes the shards validate the positions.
                     var positions = shards.PositionsIn(from);
                     var read = await shards.ReadEventsAsync(state.Webhook.Filter, positions, limit: 0, mostLookedAt: 0, cancellationToken);
                     shards.RequireReached(positions, [.. read.Select(page => page.Position)]);
@@ -195,7 +201,10 @@ public sealed partial class Webhooks
             : null;
     }
 
-    /// <summary>Changes a setting, and returns the position of the change; null if the setting is not the one that was read.</summary>
+    /// <summary>
+    /// Changes a setting by compare-and-swap, and returns the position of the new entry. Returns null if the setting's last change is no
+    /// longer at the position <paramref name="after"/>.
+    /// </summary>
     private static async ValueTask<ulong?> ChangeAsync(
         LedgerShards ledger, string name, string value, ulong? after, CancellationToken cancellationToken)
     {
@@ -213,17 +222,17 @@ public sealed partial class Webhooks
     }
 }
 
-/// <summary>An address to which a ledger's events are posted (docs/guides/webhooks.md).</summary>
+/// <summary>The definition of a webhook: a URL to which a ledger's events are posted (docs/guides/webhooks.md).</summary>
 /// <param name="Name">Its name in the ledger.</param>
 /// <param name="Url">The address.</param>
-/// <param name="Filter">Which events.</param>
+/// <param name="Filter">Selects the events to deliver.</param>
 /// <param name="HasReceipts">True if the events of transactions carry their receipts.</param>
 public sealed record Webhook(string Name, string Url, EventFilter Filter, bool HasReceipts)
 {
-    /// <summary>The most webhooks of a ledger.</summary>
+    /// <summary>The maximum number of webhooks in one ledger.</summary>
     public const int MaxPerLedger = 100;
 
-    /// <summary>The most bytes of an address, in UTF-8.</summary>
+    /// <summary>The maximum length of a webhook's URL, in bytes of UTF-8.</summary>
     public const int MaxUrlBytes = 2_048;
 
     /// <summary>The rule for names, as a sentence.</summary>
@@ -231,7 +240,7 @@ public sealed record Webhook(string Name, string Url, EventFilter Filter, bool H
 
     private const int MaxNameLength = 63;
 
-    /// <summary>True for a name: see <see cref="NameRule"/>.</summary>
+    /// <summary>Returns true if the text is a valid name for a webhook. See <see cref="NameRule"/>.</summary>
     public static bool IsName(string? text) => text is { Length: >= 1 and <= MaxNameLength }
         && text.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-');
 }
@@ -240,23 +249,26 @@ public sealed record Webhook(string Name, string Url, EventFilter Filter, bool H
 /// <param name="Next">The <see cref="ShardPositions"/> of the first entries whose events are still to be sent.</param>
 /// <param name="FailingSince">Since when the receiver has accepted no event; null if it is not failing.</param>
 /// <param name="Problem">The last error; null for none.</param>
-/// <param name="IsDead">True if it was given up, until it is replayed.</param>
+/// <param name="IsDead">True if delivery was given up. The webhook then sends nothing until it is replayed or gets a new URL.</param>
 public sealed record WebhookProgress(ValueList<ulong> Next, Timestamp? FailingSince = null, string? Problem = null, bool IsDead = false);
 
-/// <summary>A webhook as its ledger has it.</summary>
+/// <summary>A webhook's definition and delivery state, as stored in its ledger.</summary>
 /// <param name="Webhook">The webhook.</param>
 /// <param name="Created">The position of the entry that created it. It distinguishes webhooks that had the same name.</param>
-/// <param name="Noted">The position of the entry that noted its progress last; null for none.</param>
+/// <param name="Noted">The position of the ledger entry that last saved the webhook's progress; null if no progress was saved yet.</param>
 /// <param name="Progress">Its last saved progress.</param>
 public sealed record WebhookState(Webhook Webhook, ulong Created, ulong? Noted, WebhookProgress Progress)
 {
     /// <summary>The media type of its deliveries.</summary>
     public string MediaType { get; init; } = WebhookSettings.PlainJson;
 
-    /// <summary>How often its address was changed.</summary>
+    /// <summary>How many times the webhook's URL has been changed.</summary>
     public int Moves { get; init; }
 
-    /// <summary>When its current secret was made, and each earlier one that may still sign. The first secret has the default.</summary>
+    /// <summary>
+    /// The creation times of the webhook's current secret and of each earlier secret that may still be in use, newest first. The webhook's
+    /// original secret has the default timestamp.
+    /// </summary>
     public ValueList<Timestamp> SecretTimes { get; init; } = new([default(Timestamp)]);
 
     /// <summary>The events that the receiver has refused, by shard and position.</summary>
@@ -267,7 +279,7 @@ public sealed record WebhookState(Webhook Webhook, ulong Created, ulong? Noted, 
 /// <param name="Shard">The shard that has its entry.</param>
 /// <param name="Index">The position of the entry in the shard's tree.</param>
 /// <param name="Kind">The event's kind.</param>
-/// <param name="Subject">The account, or the transaction.</param>
+/// <param name="Subject">The id of the account or transaction that the event is about.</param>
 /// <param name="Next">For each shard, the position at which to continue after the event.</param>
 /// <param name="Since">When it was first refused, or when a retry was last requested.</param>
 /// <param name="Problem">The error.</param>
@@ -278,7 +290,9 @@ public sealed record FailedEvent(
     /// <summary>The id of the event.</summary>
     public string Id => Timeline.Mark(Place);
 
-    /// <summary>The position of the entry that noted this last.</summary>
+    /// <summary>
+    /// The position of the ledger entry that last saved this record. An update succeeds only if the record is still at that position.
+    /// </summary>
     public ulong Noted { get; init; }
 
     /// <summary>The id without the timeline.</summary>
@@ -290,5 +304,7 @@ public sealed record FailedEvent(
 /// <summary>The result of creating a webhook, or a new secret for one.</summary>
 /// <param name="State">The webhook of that name; null if there is none.</param>
 /// <param name="Secret">The secret that verifies deliveries; set only if it is new.</param>
-/// <param name="Refusal">Why it was not created, a sentence; null if it was created, now or earlier.</param>
+/// <param name="Refusal">
+/// Why the webhook or secret was not created, as a sentence; null if it was created, by this call or an earlier one.
+/// </param>
 public sealed record WebhookCreation(WebhookState? State, string? Secret, string? Refusal);
