@@ -1,8 +1,8 @@
 namespace Synod.Runtime;
 
-/// <summary>A spelling that probably means something else than its sender intends (docs/reference/api/strict.md).</summary>
-/// <param name="Kind">The log has one warning for each kind.</param>
-/// <param name="Text">What the request does, and its plain spelling.</param>
+/// <summary>A way of writing a request that probably does something other than its sender intends (docs/reference/api/strict.md).</summary>
+/// <param name="Kind">The kind of ambiguity. A process logs only one warning for each kind.</param>
+/// <param name="Text">The message for the sender: what the request does, and how to write it unambiguously.</param>
 internal sealed record Ambiguity(AmbiguityKind Kind, string Text)
 {
     public Refusal Refusal => new(RefusalCode.AmbiguousRequest, Text);
@@ -12,12 +12,15 @@ internal sealed record Ambiguity(AmbiguityKind Kind, string Text)
         $"The header Idempotency-Key does not name a capture of '{pending}'. To capture a part and keep the rest reserved, send the same "
         + "value as \"id\" in the body. To post once and release the rest, send neither the header nor an id.");
 
-    /// <summary>The well-formed transactions with a total, or with a formula that omits a field, and their numbers.</summary>
+    /// <summary>
+    /// Returns the transactions that may be ambiguous, each with its index in <paramref name="commands"/>. These are the well-formed
+    /// transactions that have a total, or a formula that omits a field.
+    /// </summary>
     public static IEnumerable<(int Item, SubmitTransaction Submit)> CandidatesIn(IReadOnlyList<Command> commands)
     {
         for (var i = 0; i < commands.Count; i++)
         {
-            // Other rows of a batch need not become objects.
+            // A batch stores its rows compactly. Check a row's options first, so that rows without a total or formula allocate no command.
             var mayCompute = commands is not TransactionBatch batch || batch.OptionsOf(i) is { Total: not null } or { Formulas: not null };
             if (mayCompute && commands[i] is SubmitTransaction submit and ({ Total: not null } or { Formulas: not null })
                 && CommandSyntax.Problem(submit) is null && (ImpliedIn(submit).Any() || MissingSharesIn(submit).Any()))
@@ -27,18 +30,24 @@ internal sealed record Ambiguity(AmbiguityKind Kind, string Text)
         }
     }
 
-    /// <summary>The formulas of a candidate that take the debited account for the paying one.</summary>
+    /// <summary>
+    /// Returns the formulas that read the balance of the debited account although the sender did not name it: all formulas of a transaction
+    /// with a total, and otherwise those that omit the account.
+    /// </summary>
     public static IEnumerable<Formula> ImpliedIn(SubmitTransaction submit) =>
         submit.Formulas!.Where(formula => submit.Total is not null || formula.Omitted is FormulaOmission.Account or FormulaOmission.All);
 
-    /// <summary>The formulas of a candidate that name only an account.</summary>
+    /// <summary>Returns an ambiguity for each formula of the transaction that names an account but no share.</summary>
     public static IEnumerable<Ambiguity> MissingSharesIn(SubmitTransaction submit) =>
         submit.Formulas!.Where(formula => formula.Omitted == FormulaOmission.Share).Select(formula => new Ambiguity(
             AmbiguityKind.MissingShare,
             $"Transfer {formula.Transfer} of '{submit.Id}' has no share, so it moves as much as '{formula.Of}' has available. "
             + "Send the share, or \"share\": \"1\" to move everything."));
 
-    /// <summary>The ambiguities of a candidate, given those of its accounts whose normal side is debit.</summary>
+    /// <summary>
+    /// Returns the ambiguities of a transaction that a strict service refuses. <paramref name="debitNormal"/> must contain the
+    /// transaction's accounts whose normal side is debit.
+    /// </summary>
     public static IEnumerable<Ambiguity> In(SubmitTransaction submit, HashSet<AccountId> debitNormal)
     {
         foreach (var formula in ImpliedIn(submit))
@@ -68,15 +77,23 @@ internal sealed record Ambiguity(AmbiguityKind Kind, string Text)
 /// <summary>The kinds of <see cref="Ambiguity"/>.</summary>
 internal enum AmbiguityKind
 {
-    /// <summary>The posting of a pending transaction has an idempotency key that is not its id.</summary>
+    /// <summary>
+    /// A request to post a pending transaction has an idempotency key that is not the request's id, so the key has no effect.
+    /// </summary>
     IgnoredKey,
 
-    /// <summary>An amount is an object without a value.</summary>
+    /// <summary>An amount is an empty JSON object, which moves all the money that the account has available.</summary>
     EmptyFormula,
 
-    /// <summary>A total or a share reads a debited account that grows by the debit.</summary>
+    /// <summary>
+    /// A total or a share is computed from the balance of the debited account, but that account's normal side is debit. So it receives the
+    /// amount instead of paying it.
+    /// </summary>
     ReadsReceiver,
 
-    /// <summary>A formula names only an account. A strict service only warns, since that of version 1.7 accepts it.</summary>
+    /// <summary>
+    /// A formula names an account but no share, so it moves all that the account has available. Even a strict service only warns, because a
+    /// strict service of version 1.7 accepts such a formula.
+    /// </summary>
     MissingShare,
 }

@@ -3,29 +3,35 @@ using Microsoft.Extensions.Logging;
 
 namespace Synod.Runtime;
 
-/// <summary>Refuses new ambiguous requests in a strict service. Any other service accepts them, and warns once of each kind.</summary>
+/// <summary>
+/// Checks requests for an <see cref="Ambiguity"/>. A strict service refuses an ambiguous request, unless it repeats a recorded transaction.
+/// Any other service accepts the request, and logs one warning for each kind of ambiguity.
+/// </summary>
 /// <remarks>
-/// It runs in the process that receives a request. It is no rule of the ledger: entries do not record spellings, and the blocks of a
-/// consortium must not depend on one member's options.
+/// The check runs in the process that receives the request, and not in the ledger's state machine. Entries do not record how a request was
+/// written, and the blocks of a consortium must not depend on one member's options.
 /// </remarks>
 /// <param name="isStrict">See <see cref="ShardOptions.Strict"/>.</param>
 /// <param name="log">Gets the warnings.</param>
 public sealed partial class AmbiguityGuard(bool isStrict, ILogger log)
 {
-    // A leader of version 1.6 refuses every lookup.
+    // How long the lookups for warnings pause after one has failed. A leader of version 1.6 refuses every such lookup.
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<AmbiguityKind, bool> _warned = new();
 
-    // 1 while a lookup for a warning runs. Only that lookup uses the timestamp.
+    // _isLookingUp is 1 while SampleDebitNormalAsync looks up accounts. Only the call that has set it to 1 may use _failedAt.
     private int _isLookingUp;
     private long? _failedAt;
 
-    /// <summary>False if the commands need no check.</summary>
+    /// <summary>True if any of the commands may be ambiguous, so that they must be submitted through <see cref="SubmitAsync"/>.</summary>
     internal static bool Concerns(IReadOnlyList<Command> commands) =>
         commands is not TransactionBatch { ArePostings: true } && Ambiguity.CandidatesIn(commands).Any();
 
-    /// <summary>Executes the commands that it does not refuse: see <see cref="ILedgerService.SubmitBatchAsync"/>.</summary>
+    /// <summary>
+    /// Submits the commands like <see cref="ILedgerService.SubmitBatchAsync"/>, but refuses the ambiguous ones if the service is strict,
+    /// and otherwise logs a warning about them.
+    /// </summary>
     internal async ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
         LedgerShards ledger, IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken)
     {
@@ -37,7 +43,7 @@ public sealed partial class AmbiguityGuard(bool isStrict, ILogger log)
 
         if (!isStrict)
         {
-            // No payment waits for a warning.
+            // Not awaited: the lookup for a warning must not delay the payment.
             _ = WarnAsync(ledger, commands);
             return await ledger.SubmitBatchAsync(commands, atomic, preview, cancellationToken);
         }
@@ -60,7 +66,7 @@ public sealed partial class AmbiguityGuard(bool isStrict, ILogger log)
         var answers = others is [] ? [] : await ledger.SubmitBatchAsync(others, atomic, preview, cancellationToken);
         foreach (var (item, answer) in sent.Zip(answers))
         {
-            // A preview can be refused as a whole too.
+            // A preview can be refused as a whole, like an atomic batch. Translate the faulty item's index back to the original batch.
             if (answer is CommandResult.Refused { Why: { Item: { } faulty } why })
             {
                 return RefuseAll(sent[faulty], why);
@@ -104,13 +110,13 @@ public sealed partial class AmbiguityGuard(bool isStrict, ILogger log)
                 continue;
             }
 
-            // A recorded id makes a retry or a conflict, and neither moves money.
+            // Refuse only new transactions. If the id is already recorded, the request is a retry or a conflict, and neither moves money.
             if (await ledger.AskAsync(new FindTransaction(submit.Id, consistency), cancellationToken) is null)
             {
                 refusals.Add((item, ambiguity.Refusal));
             }
 
-            // The first read has confirmed all leaders.
+            // The first, strong read has confirmed the shards' leaders, so local reads are enough for the remaining transactions.
             consistency = ReadConsistency.Local;
         }
 
@@ -142,7 +148,8 @@ public sealed partial class AmbiguityGuard(bool isStrict, ILogger log)
         }
     }
 
-    // One lookup at a time is enough for a warning. Requests that arrive meanwhile get an empty set.
+    // Finds the commands' debit-normal accounts, only in order to log a warning. So one lookup at a time is enough, and requests that
+    // arrive during it get an empty set.
     private async ValueTask<HashSet<AccountId>> SampleDebitNormalAsync(LedgerShards ledger, IReadOnlyList<Command> commands)
     {
         if (_warned.ContainsKey(AmbiguityKind.ReadsReceiver) || Interlocked.Exchange(ref _isLookingUp, 1) == 1)

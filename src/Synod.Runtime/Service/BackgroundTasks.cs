@@ -5,30 +5,34 @@ namespace Synod.Runtime;
 
 /// <summary>Runs background loops, logs their unexpected failures, and collects their health warnings for the status.</summary>
 /// <remarks>
-/// A loop whose rounds are safe to repeat runs them in <see cref="TryRoundAsync"/>. An exception that leaves a loop ends it,
-/// since its state is unknown. Loops run on the caller's scheduler, and nothing is kept of one that was told to stop.
+/// A loop whose iterations (rounds) are safe to repeat runs each of them in <see cref="TryRoundAsync"/>. An exception that escapes a loop
+/// ends that loop, because its state is then unknown. Loops run on the caller's scheduler. This class keeps nothing about a loop after the
+/// loop was told to stop.
 /// </remarks>
-/// <param name="log">Gets each failure when it begins.</param>
+/// <param name="log">Logs each failure once, when it begins.</param>
 public sealed partial class BackgroundTasks(ILogger log)
 {
     private readonly ConcurrentQueue<Func<IEnumerable<Trouble>>> _sources = [];
     private readonly ConcurrentDictionary<object, Trouble> _stopped = new();
     private readonly RoundFailures _rounds = new(log);
 
-    /// <summary>The work that fails now.</summary>
+    /// <summary>The health warnings of all background tasks that are failing now.</summary>
     public IReadOnlyList<Trouble> Troubles =>
     [
         .. _sources.SelectMany(read => read()),
         .. _stopped.Values.Union(_rounds.Troubles).OrderBy(trouble => trouble.Text, StringComparer.Ordinal),
     ];
 
-    /// <summary>Adds the warnings that some work keeps itself.</summary>
+    /// <summary>Registers a source of health warnings for <see cref="Troubles"/>. It is for tasks that track their own failures.</summary>
     public void Watch(Func<IEnumerable<Trouble>> read) => _sources.Enqueue(read);
 
-    /// <summary>As <see cref="RunAsync"/>, for a loop whose end need not be awaited.</summary>
+    /// <summary>Starts a loop like <see cref="RunAsync"/>, for a caller that need not wait for the loop to end.</summary>
     public void Start(BackgroundWork work, Func<CancellationToken, Task> loop, CancellationToken stop) => _ = RunAsync(work, loop, stop);
 
-    /// <summary>Runs a loop, and never throws. A failure is reported until <paramref name="stop"/> is cancelled.</summary>
+    /// <summary>
+    /// Runs a loop, and never throws. If the loop throws, the failure is logged, and stays in <see cref="Troubles"/> until
+    /// <paramref name="stop"/> is cancelled.
+    /// </summary>
     public async Task RunAsync(BackgroundWork work, Func<CancellationToken, Task> loop, CancellationToken stop)
     {
         try
@@ -50,7 +54,9 @@ public sealed partial class BackgroundTasks(ILogger log)
     }
 
     /// <summary>Runs one round of a loop, and never throws. A failure is reported until a later round succeeds.</summary>
-    /// <param name="harm">What a failure means, in a sentence. It identifies the loop.</param>
+    /// <param name="harm">
+    /// A sentence that tells the operator the consequence of a failure. It is also the key under which the failure is tracked.
+    /// </param>
     public async Task TryRoundAsync(BackgroundWork work, string harm, Func<Task> round)
     {
         try

@@ -2,8 +2,10 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>Keeps a shard's newest checkpoint beside the votes, once a minute if there is a newer one.</summary>
-/// <param name="log">Where it is kept.</param>
+/// <summary>
+/// Saves a shard's newest signed checkpoint in the store, next to the acceptors' votes. It checks for a new checkpoint once a minute.
+/// </summary>
+/// <param name="log">Stores the checkpoints.</param>
 public sealed class CheckpointKeeper(Shard shard, ICheckpointLog log, TimeProvider time)
 {
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
@@ -22,12 +24,13 @@ public sealed class CheckpointKeeper(Shard shard, ICheckpointLog log, TimeProvid
         {
             await KeepAsync();
 
-            // Awaited directly: after a cancellation, a continuation would run on the thread pool, not on the caller's scheduler.
+            // Await the delay directly, without attaching a continuation. After a cancellation, a continuation would run on the thread
+            // pool, and not on the caller's scheduler.
             await Task.Delay(Period, time, cancellationToken);
         }
     }
 
-    /// <summary>Keeps the checkpoint now, if it is newer than the one that was kept. It never throws.</summary>
+    /// <summary>Saves the shard's checkpoint now, if it is newer than the last one saved. It never throws.</summary>
     public async Task KeepAsync()
     {
         try

@@ -1,20 +1,31 @@
 namespace Synod.Runtime;
 
-/// <summary>One process's work on deletions in the background. All of it follows from the directory, and may be repeated.</summary>
-/// <remarks>A round reads only the new steps. After a start, two notes say which of the old ones need no request.</remarks>
-/// <param name="steps">Takes the steps.</param>
-/// <param name="read">Returns the steps after a position; null while this process has no state of the directory.</param>
+/// <summary>
+/// The background loop that finishes ledger deletions (docs/internals/deletion.md). A deletion takes several steps, and a crash may
+/// interrupt any of them. So each step is first recorded in the ledger directory (the list of ledgers), and this loop acts on those
+/// records. Every process closes the shards of deleted ledgers, and drops their indexes and checkpoints. The directory's leader also
+/// completes interrupted steps, and purges the blocks. All of this work is safe to repeat.
+/// </summary>
+/// <remarks>
+/// Each round reads only the steps that are new. Two progress records, a <see cref="DeletionNote"/> in the store and a position in the
+/// local index, let a restarted process skip the work for old steps.
+/// </remarks>
+/// <param name="steps">Carries out the steps of a deletion.</param>
+/// <param name="read">
+/// Returns the deletion steps after a position in the directory's log; null while this process has not loaded the directory.
+/// </param>
 /// <param name="leads">True while this process leads the directory.</param>
-/// <param name="closeAsync">Ends this process's shards of a ledger.</param>
+/// <param name="closeAsync">Closes this process's shards of a ledger.</param>
 internal sealed class DeletionKeeper(
     LedgerDeletions steps, DeletionPorts ports, Func<ulong, DeletionSteps?> read, Func<bool> leads, Func<LedgerName, Task> closeAsync)
 {
-    // The second drops hold up new steps.
+    // The most ledgers whose data one round drops for the second time. It is limited because new deletion steps wait meanwhile.
     private const int MaxRepeatsPerRound = 16;
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
-    // A process that crashes before it has read a tombstone may leave a late snapshot or checkpoint.
+    // The data of a deleted ledger is dropped a second time after this delay. A process that had not yet seen the deletion may have written
+    // a snapshot or checkpoint after the first drop, and then crashed.
     private static readonly TimeSpan RepeatAfter = TimeSpan.FromDays(1);
 
     private readonly StoreAlarms? _rows =
@@ -22,21 +33,24 @@ internal sealed class DeletionKeeper(
 
     private readonly string _store = ChangesNote.IdOf(ports.Acceptors);
 
-    // The trouble with the notes is under the directory's name.
+    // Failures by ledger name. A failure to read or write the progress records is filed under the name of the ledger directory.
     private readonly RoundFailures _failures = new(ports.Log);
 
-    // Used by the loop only: the steps up to _seen that this process has not finished, and the ledgers that it has dropped.
+    // Used by the loop only. _seen is the position in the directory's log up to which steps have been read. _pending has those steps that
+    // this process has not finished, and _dropped has the ledgers whose data it has dropped.
     private readonly Dictionary<LedgerName, LedgerDeletion> _pending = [];
     private readonly HashSet<LedgerName> _dropped = [];
     private ulong _seen;
     private bool _isLeader;
 
-    // Used by the loop only: the store's note and the set of acceptors that has it, and the position that the index has noted.
+    // Used by the loop only: the progress record in the store, the number of the acceptor set that has that record, and the position that
+    // is recorded in the local index.
     private DeletionNote? _note;
     private int _noteSet;
     private ulong _notedInIndex;
 
-    // The positions of both notes when they were first read. This process drops all later tombstones, since it may have written there.
+    // The positions of the two progress records when this process first read them. It drops the data of every ledger that was deleted after
+    // them, even if another process has done so, because it may itself have written data for that ledger since.
     private (ulong Shared, ulong Index) _droppedBefore;
 
     // Used by one round of purges at a time.
@@ -49,7 +63,7 @@ internal sealed class DeletionKeeper(
     /// <summary>Ends the pause before the next round.</summary>
     public void Wake() => _wake?.TrySetResult();
 
-    /// <summary>Makes rounds until it is stopped. It never throws.</summary>
+    /// <summary>Runs a round each second, or sooner after <see cref="Wake"/>, until it is stopped. It never throws.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         var purging = Task.CompletedTask;
@@ -57,7 +71,7 @@ internal sealed class DeletionKeeper(
         {
             var wake = _wake = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
 
-            // A purge that ends during the round is still pending in it.
+            // Checked before the round: a purge that finishes during the round is still listed as due, and must not be started again.
             var mayPurge = purging.IsCompleted;
             var due = await RoundAsync(stop);
 
@@ -76,7 +90,7 @@ internal sealed class DeletionKeeper(
         await purging;
     }
 
-    /// <returns>The deletions that this process is to purge.</returns>
+    /// <returns>The deletions whose blocks this process must purge.</returns>
     private async Task<List<LedgerDeletion>> RoundAsync(CancellationToken stop)
     {
         if (read(_seen) is not { } news)
@@ -86,7 +100,7 @@ internal sealed class DeletionKeeper(
 
         if (_seen == 0 && news.Page.Count == 0)
         {
-            // No ledger was ever sealed, so the notes cover nothing.
+            // No deletion was ever begun, so there is no need to read the progress records.
             _note ??= new DeletionNote(_store, news.Origin);
             return [];
         }
@@ -119,14 +133,18 @@ internal sealed class DeletionKeeper(
         return due;
     }
 
-    /// <summary>Reads the notes, and goes back to the first step: a new leader has duties for the steps that it has passed.</summary>
+    /// <summary>
+    /// Reads the progress records, and restarts from the first deletion step. This is needed at the start, and after a change of timeline
+    /// or leadership: a new leader must complete steps that it skipped while it was not the leader.
+    /// </summary>
     private async Task BeginAsync(DeletionSteps news, bool isLeader, CancellationToken stop)
     {
         var origin = news.Origin;
         var set = ports.Acceptors.Plan.Set;
         var stored = _rows is null ? _note : await _rows.ReadNoteAsync<DeletionNote>(DeletionNote.Name, stop);
 
-        // A note beyond the leader's directory is of a history that was set back. A standby may just be behind.
+        // If the progress record is ahead of the leader's directory, the store was restored to an older state, and the record is ignored. A
+        // standby cannot conclude that, because it may just be behind.
         var isAhead = isLeader && stored?.Done >= news.Size;
         var note = stored?.Origin == origin && stored.Store == _store && !isAhead ? stored : new DeletionNote(_store, origin);
         if (origin != _note?.Origin || isAhead)
@@ -164,7 +182,7 @@ internal sealed class DeletionKeeper(
         else if (await TryAsync(name, () => steps.CompleteAsync(name, new ShardStage(state, step), stop), stop)
             && state != LedgerState.Ending)
         {
-            // An ending is done only when the directory shows the tombstone.
+            // A deletion in the state Ending stays pending until the directory shows the ledger as deleted.
             _pending.Remove(name);
         }
     }
@@ -192,10 +210,14 @@ internal sealed class DeletionKeeper(
         }
     }
 
-    /// <summary>Moves the notes up to the first step that is pending.</summary>
+    /// <summary>
+    /// Advances the progress records to just before the first step that is still pending. The leader also repeats old drops when they are
+    /// due.
+    /// </summary>
     private async Task SaveAsync(CancellationToken stop)
     {
-        // A purge may wait for weeks, and holds up no note: the ledger's state shows that it is due.
+        // A deletion that only waits for its purge does not hold back the progress records. The purge may wait for weeks, and the ledger's
+        // state shows anyway that it is due.
         var done = _pending.Values.Where(one => !_dropped.Contains(one.Name)).Select(one => one.Position - 1).Append(_seen).Min();
         if (done > _notedInIndex && ports.Index is IDropNote index)
         {
@@ -208,7 +230,7 @@ internal sealed class DeletionKeeper(
             return;
         }
 
-        // New acceptors lack the note.
+        // After a change of the acceptors the record is written again, because the new acceptors do not have it.
         var set = ports.Acceptors.Plan.Set;
         var note = _note! with { Done = Math.Max(done, _note.Done) };
         if (note.Repeated >= note.Marked && note.Done > note.Marked)
@@ -221,7 +243,7 @@ internal sealed class DeletionKeeper(
             await WriteAsync(note, set, stop);
         }
 
-        // A mark from the future is due too: the clock was set back.
+        // Duration() makes the second drop due also if MarkedAt is far in the future, which means that the clock was set back.
         if (note.Repeated < note.Marked && (ports.Time.GetUtcNow() - note.MarkedAt).Duration() >= RepeatAfter)
         {
             await RepeatDropsAsync(note, stop);
@@ -230,7 +252,7 @@ internal sealed class DeletionKeeper(
 
     private async Task RepeatDropsAsync(DeletionNote note, CancellationToken stop)
     {
-        // A state that is behind the mark may lack tombstones.
+        // Wait until this process has read the directory up to Marked. Otherwise it could miss deleted ledgers.
         if (_seen < note.Marked || read(note.Repeated) is not { } old)
         {
             return;
@@ -247,7 +269,11 @@ internal sealed class DeletionKeeper(
 
     private async Task WriteAsync(DeletionNote note, int set, CancellationToken stop)
     {
-        await (_rows?.WriteNoteAsync(DeletionNote.Name, note, stop) ?? Task.CompletedTask);
+        if (_rows is not null)
+        {
+            await _rows.WriteNoteAsync(DeletionNote.Name, note, stop);
+        }
+
         _note = note;
         _noteSet = set;
     }

@@ -1,20 +1,33 @@
 namespace Synod.Runtime;
 
-/// <summary>How far the directory's leaders have come with deletions (docs/reference/formats.md, "Alarms").</summary>
-/// <remarks>The numbers are positions in the directory's tree. An older note, or none, only repeats work.</remarks>
-/// <param name="Store">The store's id in hex. A restored store may find the table of another one.</param>
-/// <param name="Origin">The directory's origin, which names the timeline.</param>
+/// <summary>
+/// The progress record of <see cref="DeletionKeeper"/>: how far the leaders of the ledger directory have got with finishing deletions
+/// (docs/reference/formats.md, "Alarms").
+/// </summary>
+/// <remarks>
+/// The numbers are positions of entries in the directory's log. If the record is outdated or lost, work is only repeated.
+/// </remarks>
+/// <param name="Store">
+/// The store's id in hex. After a restore, the table may still contain the record of another store, which is then ignored.
+/// </param>
+/// <param name="Origin">The name of the directory's log, which identifies the timeline.</param>
 internal sealed record DeletionNote(string Store, string Origin)
 {
     public const string Name = "deletions";
 
-    /// <summary>All steps up to here are in their shards, and the shared data of the tombstones is dropped.</summary>
+    /// <summary>
+    /// All deletion steps up to this position have been applied to their shards, and the deleted ledgers' shared data, such as checkpoints,
+    /// has been dropped.
+    /// </summary>
     public ulong Done { get; init; }
 
-    /// <summary>The tombstones up to here have been dropped a second time.</summary>
+    /// <summary>The data of the ledgers that were deleted up to this position has been dropped a second time.</summary>
     public ulong Repeated { get; init; }
 
-    /// <summary>The value of <see cref="Done"/> at <see cref="MarkedAt"/>. The second drop goes up to here, a day later.</summary>
+    /// <summary>
+    /// The value of <see cref="Done"/> at <see cref="MarkedAt"/>. A day after that time, the data of the ledgers that were deleted up to
+    /// this position is dropped a second time.
+    /// </summary>
     public ulong Marked { get; init; }
 
     public DateTimeOffset MarkedAt { get; init; }

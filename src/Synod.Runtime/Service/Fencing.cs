@@ -4,24 +4,30 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Finds out whether another store has taken this one's place, by asking the read replicas that its ledgers have noted, and then fences
-/// this process (docs/operate/timelines.md, "Fencing").
+/// Stops a service that has been replaced by a promoted read replica, so that the two do not both accept writes (docs/operate/timelines.md,
+/// "Fencing"). Read replicas register their addresses in the ledgers, and this class polls those addresses. If one returns a key change
+/// that is signed with this store's current key, this store has a successor. The process is then fenced: it refuses all requests, and saves
+/// the key change so that later starts are fenced too.
 /// </summary>
 /// <remarks>
-/// A round reads this process's memory, and needs the other shards only to confirm a suspicion. So a silo asks before it joins. A read
-/// replica is noted in every ledger, so the ledgers that a process holds stand for all. Where ledgers sleep, only the oldest one does.
+/// A round takes the addresses from this process's memory, and needs other processes only to confirm a suspected replacement. So a silo can
+/// poll before it joins its cluster. A read replica registers in every ledger, so the ledgers that this process has open are enough to find
+/// all replicas. If idle ledgers sleep, only the oldest ledger is sure to list all replicas.
 /// </remarks>
 /// <param name="origin">The prefix of the store's origins.</param>
 /// <param name="probe">Asks the read replicas.</param>
 /// <param name="led">The shards that this process leads now.</param>
-/// <param name="followed">The shards that it stands by for.</param>
-/// <param name="reachAsync">Returns the store's ledgers, as soon as this process can reach them.</param>
+/// <param name="followed">The shards that this process follows as a standby.</param>
+/// <param name="reachAsync">Returns the service, as soon as this process can call the store's ledgers.</param>
 /// <param name="log">Gets the warnings, and the reason for the fence.</param>
 public sealed partial class Fencing(
     string origin, IFollowerProbe probe, Func<IEnumerable<Shard>> led, Func<IEnumerable<ShardStandby>> followed,
     Func<CancellationToken, Task<LedgerService>> reachAsync, ILogger log)
 {
-    /// <summary>The setting of each ledger that keeps the signed note, so that later starts are fenced without any read replica.</summary>
+    /// <summary>
+    /// The name of the configuration entry in which a ledger saves the successor's signed key change. Later starts find it, and are fenced
+    /// without asking any read replica.
+    /// </summary>
     public const string SettingName = "replaced";
 
     private const string WayOut = "To keep using this store, begin a new timeline. For a data directory, run 'synod promote --data DIR "
@@ -29,7 +35,8 @@ public sealed partial class Fencing(
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
-    // A new read replica, a note that another process has saved, and a round that has failed do not wait for the period.
+    // How often the loop checks for a reason to poll before Period is over: a new read replica, a fence that another process has saved, or
+    // a failed round.
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
 
     private readonly string _directory = new ShardOrigin(origin, ShardKey.Directory).ToString();
@@ -39,31 +46,38 @@ public sealed partial class Fencing(
     private volatile FollowerAnswer[] _followers = [];
     private volatile string[] _warnings = [];
 
-    // The addresses in memory at the last round.
-    private string[] _noted = [];
+    // The addresses of the read replicas that this process's ledgers listed at the last round.
+    private string[] _knownAddresses = [];
 
     /// <summary>True if this process has the option that lets ledgers sleep.</summary>
     public bool LedgersMaySleep { get; init; }
 
-    /// <summary>The store's format, which shows that another process may let ledgers sleep; null if none can.</summary>
+    /// <summary>
+    /// Reads the store format, which shows whether another process may let ledgers sleep; null if the store does not support sleep.
+    /// </summary>
     public FormatGate? Format { get; init; }
 
-    /// <summary>Stands in for the oldest ledger while that is damaged; null for a store that keeps no alarms.</summary>
+    /// <summary>
+    /// A copy of the oldest ledger's list of read replicas, for use while that ledger is damaged; null for a store that keeps no alarms.
+    /// </summary>
     public FencingNotes? Notes { get; init; }
 
-    /// <summary>Completes when a round has found the process free to take commands, or has fenced it.</summary>
+    /// <summary>Completes after the first successful round, which either finds that the process may accept commands or fences it.</summary>
     public Task Asked => _asked.Task;
 
-    /// <summary>The damage that keeps <see cref="Asked"/> from completing until its repair; null if there is none.</summary>
+    /// <summary>
+    /// The error about a damaged ledger that has the list of read replicas; null if there is none. <see cref="Asked"/> does not complete
+    /// until that ledger is repaired.
+    /// </summary>
     public UnavailableException? Blocked { get; private set; }
 
     /// <summary>Why this process must not serve; null if it may.</summary>
     public UnavailableException? Fence => _fence is { } why ? new UnavailableException(UnavailableReason.Fenced, why) : null;
 
-    /// <summary>The answers of the last round, without those of this service itself.</summary>
+    /// <summary>The read replicas' responses in the last round. A response that came from this service itself is left out.</summary>
     public IReadOnlyList<FollowerAnswer> Followers => _followers;
 
-    /// <summary>The dangers that the last round has found.</summary>
+    /// <summary>The health warnings of fencing: the reason for a fence, the warnings of the last round, and a failure to poll.</summary>
     public IEnumerable<Trouble> Troubles => [.. Trouble.Of(BackgroundWork.Fencing, _warnings.Prepend(_fence)), .. _failures.Troubles];
 
     /// <inheritdoc cref="ILedgerService.Role"/>
@@ -71,15 +85,16 @@ public sealed partial class Fencing(
 
     private IEnumerable<ShardChain> Held => led().Select(shard => shard.Chain).Concat(followed().Select(follower => follower.Chain));
 
-    // The others may lack their newest settings.
-    private IEnumerable<ShardChain> WholeChains => led()
+    // The chains that this process has loaded completely. A chain that is still recovering, awaits repair or ran out of memory may lack its
+    // newest configuration entries.
+    private IEnumerable<ShardChain> FullyLoadedChains => led()
         .Where(shard => !shard.AwaitsRepair && shard is not { IsRecovered: false, Unavailable.Reason: UnavailableReason.Starting })
         .Where(shard => !shard.IsOutOfMemory)
         .Select(shard => shard.Chain)
         .Concat(followed().Where(standby => standby.HasReadOnce && !standby.AwaitsRepair).Select(standby => standby.Chain))
         .Where(chain => !chain.IsOutOfMemory);
 
-    /// <summary>Asks again and again. It ends, without an exception, when the process is fenced or stopped.</summary>
+    /// <summary>Polls the read replicas every ten seconds. It ends, without an exception, when the process is fenced or stopped.</summary>
     public async Task RunAsync(TimeProvider time, CancellationToken stop)
     {
         long? last = Asked.IsCompleted ? time.GetTimestamp() : null;
@@ -87,7 +102,7 @@ public sealed partial class Fencing(
         {
             while (_fence is null)
             {
-                if (last is null || time.GetElapsedTime(last.Value) >= Period || HasNews())
+                if (last is null || time.GetElapsedTime(last.Value) >= Period || NeedsEarlyRound())
                 {
                     last = await TryAskAsync(stop) ? time.GetTimestamp() : null;
                 }
@@ -101,7 +116,10 @@ public sealed partial class Fencing(
         }
     }
 
-    /// <summary>One round. A read replica that does not answer counts as not promoted.</summary>
+    /// <summary>
+    /// Polls the read replicas once, and fences this process if one proves that the store was replaced. A replica that does not respond
+    /// counts as not promoted.
+    /// </summary>
     /// <exception cref="UnavailableException">A shard that the round needs does not answer.</exception>
     public async Task AskAsync(CancellationToken cancellationToken)
     {
@@ -118,15 +136,16 @@ public sealed partial class Fencing(
 
     private async Task RunRoundAsync(CancellationToken cancellationToken)
     {
-        // In this order: a shard may end its recovery in between.
-        var whole = ReadLedgers(WholeChains);
+        // Read the complete chains first. In the other order, a shard that finishes its recovery between the two reads would count as
+        // complete, although its settings were read too early.
+        var whole = ReadLedgers(FullyLoadedChains);
         var ledgers = ReadLedgers(Held);
         Setting[] settings = [.. ledgers.SelectMany(ledger => ledger.Settings.Values)];
-        _noted = AddressesIn(settings);
+        _knownAddresses = AddressesIn(settings);
         var copyFailure = await CopyListAsync(cancellationToken);
         var (ofOldest, whyUnknown) = await ReadOldestAsync(whole, cancellationToken);
         settings = [.. settings, .. ofOldest];
-        if (settings.Any(IsNoteOfThisTimeline)
+        if (settings.Any(IsFenceOfThisTimeline)
             || (!Asked.IsCompleted && Notes is not null && IsOfThisTimeline(await Notes.ReadFenceAsync(cancellationToken))))
         {
             SetFence("This store was replaced: its ledgers have saved a signed key change from a promoted read replica.");
@@ -149,7 +168,8 @@ public sealed partial class Fencing(
         _asked.TrySetResult();
     }
 
-    // Returns its failure, which must not keep the round from asking.
+    // Saves a copy of the list of read replicas if this process leads the oldest ledger. A failure is returned as a warning and not thrown,
+    // because the round must still poll the replicas.
     private async Task<string?> CopyListAsync(CancellationToken cancellationToken)
     {
         try
@@ -187,18 +207,19 @@ public sealed partial class Fencing(
     private async Task JudgeAsync(FollowerAnswer[] answers, CancellationToken cancellationToken)
     {
         var held = ChainSummary.KeyOfDirectory(Held.Select(chain => chain.Observe(ChainSummary.Of)));
-        if (held is not null && answers.All(answer => FindNote(answer, held) is null))
+        if (held is not null && answers.All(answer => FindKeyChange(answer, held) is null))
         {
             return;
         }
 
-        // The read replica may have copied a change that this service has made itself, and that this process has not read yet.
+        // Confirm the current key by a strong read before fencing. This service may have changed its key itself, and the read replica may
+        // have copied that change before this process has read it.
         var service = await reachAsync(cancellationToken);
         var key = await service.ConfirmKeyAsync(cancellationToken);
-        if (answers.FirstOrDefault(answer => FindNote(answer, key) is not null) is { } successor)
+        if (answers.FirstOrDefault(answer => FindKeyChange(answer, key) is not null) is { } successor)
         {
             SetFence(Explain(successor, key));
-            if (!await TrySaveFenceAsync(service, FindNote(successor, key)!.ToString(), cancellationToken))
+            if (!await TrySaveFenceAsync(service, FindKeyChange(successor, key)!.ToString(), cancellationToken))
             {
                 LogFenceNotSaved(log);
             }
@@ -238,7 +259,8 @@ public sealed partial class Fencing(
             + "Use that service: whatever this one signed from now on would be refused.",
     };
 
-    // A promoted read replica finds its own address among the noted ones.
+    // Publishes the round's responses and warnings. A promoted read replica finds its own address among the registered ones, so a response
+    // with this service's own origin and key is left out.
     private void Report(FollowerAnswer[] answers, ChainSummary[] ledgers, string?[] failures)
     {
         var own = answers.Any(answer => answer.Role is { IsFollower: false }) ? Role : null;
@@ -265,11 +287,12 @@ public sealed partial class Fencing(
         _warnings = warnings;
     }
 
-    private bool HasNews() => ReadLedgers(Held).SelectMany(ledger => ledger.Settings.Values).ToArray() is var settings
-        && (settings.Any(IsNoteOfThisTimeline) || !AddressesIn(settings).SequenceEqual(_noted)
+    private bool NeedsEarlyRound() => ReadLedgers(Held).SelectMany(ledger => ledger.Settings.Values).ToArray() is var settings
+        && (settings.Any(IsFenceOfThisTimeline) || !AddressesIn(settings).SequenceEqual(_knownAddresses)
             || (Notes is not null && FindLeaderOfOldest() is { } leader && Notes.IsDue(leader)));
 
-    // The first shards, which have the settings. Those of a consortium ledger are shared with its other members.
+    // Summarizes shard 0 of each ledger, which has the configuration entries. Consortium ledgers are left out, because their entries are
+    // shared with the other members.
     private static ChainSummary[] ReadLedgers(IEnumerable<ShardChain> chains) =>
     [
         .. chains.Select(chain => chain.Observe(ChainSummary.Of))
@@ -282,7 +305,9 @@ public sealed partial class Fencing(
     private Shard? FindLeaderOfOldest() =>
         FindOldestLedger() is { } oldest ? led().FirstOrDefault(shard => shard.Key == new ShardKey(oldest.Name, 0)) : null;
 
-    // The settings of the oldest ledger, unless this process holds it, or others that stand for it.
+    // Reads the configuration entries of the oldest ledger, which lists all read replicas. Returns none if this process has that ledger
+    // open, or if ledgers do not sleep, so that its other ledgers list the same replicas. WhyUnknown is set if the list is needed but
+    // damaged.
     private async Task<(IReadOnlyList<Setting> Settings, string? WhyUnknown)> ReadOldestAsync(
         ChainSummary[] held, CancellationToken cancellationToken)
     {
@@ -294,9 +319,13 @@ public sealed partial class Fencing(
         var isNeeded = held.Length == 0 || LedgersMaySleep;
         try
         {
-            return isNeeded || await (Format?.TryReadAsync() ?? default) >= StoreFormats.WithSleeping
-                ? (await (await reachAsync(cancellationToken)).ReadSettingsAsync(oldest, cancellationToken), null)
-                : ([], null);
+            if (isNeeded || (Format is not null && await Format.TryReadAsync() >= StoreFormats.WithSleeping))
+            {
+                var service = await reachAsync(cancellationToken);
+                return (await service.ReadSettingsAsync(oldest, cancellationToken), null);
+            }
+
+            return ([], null);
         }
         catch (UnavailableException e) when (e.Reason == UnavailableReason.Deleted)
         {
@@ -316,19 +345,21 @@ public sealed partial class Fencing(
         }
     }
 
-    private bool IsNoteOfThisTimeline(Setting setting) => setting.Name == SettingName && IsOfThisTimeline(setting.Value);
+    private bool IsFenceOfThisTimeline(Setting setting) => setting.Name == SettingName && IsOfThisTimeline(setting.Value);
 
     private bool IsOfThisTimeline(string? change) => change?.StartsWith(_directory + "\n", StringComparison.Ordinal) == true;
 
     private static string[] AddressesIn(IEnumerable<Setting> settings) =>
     [
-        // All ledgers have the same few notes, which are parsed once.
+        // All ledgers have the same few registrations, so remove the duplicates before parsing.
         .. KnownFollower.In(settings.DistinctBy(setting => (setting.Name, setting.Value)))
             .Select(known => known.Follower.Address).Distinct().Order(StringComparer.Ordinal),
     ];
 
-    // Only a change that the key itself has signed counts, so no read replica can stop the service without that key.
-    private static SignedNote? FindNote(FollowerAnswer answer, VerifierKey key) => TrustedKeys.FindChange(key, answer.KeyChanges ?? "");
+    // Finds a key change in the response that is signed with the given key. The signature ensures that no read replica can stop the service
+    // without having that key.
+    private static SignedNote? FindKeyChange(FollowerAnswer answer, VerifierKey key) =>
+        TrustedKeys.FindChange(key, answer.KeyChanges ?? "");
 
     /// <summary>Another store has replaced this one.</summary>
     /// <seealso href="docs/operate/runbooks.md#another-process-has-taken-over"/>
@@ -348,7 +379,7 @@ public sealed partial class Fencing(
     private static partial void LogWarning(ILogger log, string warning);
 }
 
-/// <summary>The present verifier key of a shard, read after leadership is confirmed.</summary>
+/// <summary>A query for a shard's current verifier key, which is read after leadership is confirmed.</summary>
 internal sealed record ConfirmKey : ShardQuestion<string>
 {
     internal override async ValueTask<string> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)

@@ -3,8 +3,9 @@ using System.Text.Json;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Keeps the oldest ledger's list of read replicas, and the fence, beside the alarms, where no ledger's damage reaches them
-/// (docs/internals/sleeping.md, "The list of read replicas"). Writes must not overlap.
+/// Stores the two things that <see cref="Fencing"/> needs outside any ledger, so that a damaged ledger cannot hide them: a copy of the
+/// oldest ledger's list of read replicas, and the signed key change that has fenced the store. Both are records in the acceptors' table of
+/// alarms (docs/internals/sleeping.md, "The list of read replicas"). Writes must not overlap.
 /// </summary>
 /// <param name="store">Acceptors that keep alarms.</param>
 /// <param name="timeout">How long one acceptor may take.</param>
@@ -13,10 +14,10 @@ public sealed class FencingNotes(IStoreAcceptors store, TimeSpan timeout, TimePr
 {
     private const string ListName = "replicas";
 
-    // A text in Azure tables has at most 32,768 characters.
+    // A string property in Azure tables has at most 32,768 characters.
     private const int MaxLength = 30_000;
 
-    // A lost note comes back after this time.
+    // The copy of the list is rewritten this often even without a change, which restores it if it was lost.
     private static readonly TimeSpan RenewalPeriod = TimeSpan.FromHours(1);
 
     private readonly StoreAlarms _rows = new(store, timeout, time);
@@ -24,12 +25,15 @@ public sealed class FencingNotes(IStoreAcceptors store, TimeSpan timeout, TimePr
 
     private string StoreId => $"{store.Store:x32}";
 
-    /// <summary>True if the oldest ledger's leader has a list that it has not copied lately.</summary>
+    /// <summary>
+    /// True if the leader of the oldest ledger must save its list of read replicas again: the list, the leader's alarm or the set of
+    /// acceptors has changed since the last write, or that write is an hour old.
+    /// </summary>
     internal bool IsDue(Shard leader) => leader.AlarmAtTip is { } alarm
         && !(_written is { } last && last.Alarm == alarm && last.Set == store.Plan.Set && time.GetElapsedTime(last.At) < RenewalPeriod
             && last.Settings.SequenceEqual(ListOf(leader)));
 
-    /// <summary>Copies the list of the oldest ledger's leader, if that is due.</summary>
+    /// <summary>Saves a copy of the oldest ledger's list of read replicas, if <see cref="IsDue"/> says so.</summary>
     internal async Task CopyListAsync(Shard leader, CancellationToken cancellationToken)
     {
         if (IsDue(leader) && leader.AlarmAtTip is { } alarm)
@@ -41,11 +45,14 @@ public sealed class FencingNotes(IStoreAcceptors store, TimeSpan timeout, TimePr
         }
     }
 
-    /// <summary>The copy of a ledger's list; null if there is none, or it may be outdated.</summary>
+    /// <summary>Reads the saved copy of a ledger's list of read replicas; null if there is no copy, or it may be outdated.</summary>
     internal async Task<Setting[]?> ReadListAsync(LedgerName ledger, CancellationToken cancellationToken) =>
         (await ReadCurrentAsync(ledger, cancellationToken))?.Settings;
 
-    /// <summary>Like <see cref="ReadListAsync"/>, and adds the replicas that other ledgers have noted while that one could not.</summary>
+    /// <summary>
+    /// Like <see cref="ReadListAsync"/>, but also adds to the saved copy the read replicas in <paramref name="others"/>. Those have
+    /// registered in other ledgers while <paramref name="ledger"/> was unavailable.
+    /// </summary>
     internal async Task<Setting[]?> ExtendListAsync(LedgerName ledger, IEnumerable<Setting> others, CancellationToken cancellationToken)
     {
         if (await ReadCurrentAsync(ledger, cancellationToken) is not { Settings: { } listed } note)
@@ -64,7 +71,7 @@ public sealed class FencingNotes(IStoreAcceptors store, TimeSpan timeout, TimePr
         return all;
     }
 
-    /// <summary>True if a process has let ledgers sleep, so that only the oldest one may know a replica.</summary>
+    /// <summary>True if sleep was ever turned on in this store. A read replica may then be registered only in the oldest ledger.</summary>
     internal async Task<bool> HaveLedgersSleptAsync(CancellationToken cancellationToken) =>
         await _rows.ReadNoteAsync<SweepNote>(SweepNote.Name, cancellationToken) is not null;
 
@@ -85,7 +92,9 @@ public sealed class FencingNotes(IStoreAcceptors store, TimeSpan timeout, TimePr
         return [.. KnownFollower.In(settings).Select(one => one.Setting), .. settings.Where(one => one.Name == Fencing.SettingName)];
     }
 
-    // A later leader, such as one of version 1.6, may have noted a replica and made no copy. Its clean-up has deleted the writer's alarm.
+    // Reads the copy of the list, but only if its writer's alarm still exists. A later leader, such as one of version 1.6, may have
+    // registered a replica without updating the copy. Every later leader deletes the writer's alarm, which shows that the copy may be
+    // outdated.
     private async Task<ListNote?> ReadCurrentAsync(LedgerName ledger, CancellationToken cancellationToken) =>
         await _rows.ReadNoteAsync<ListNote>(ListName, cancellationToken) is { Settings: { } settings } note
         && note.Store == StoreId && Array.TrueForAll(settings, setting => setting is { Name: not null, Value: not null })
@@ -93,7 +102,7 @@ public sealed class FencingNotes(IStoreAcceptors store, TimeSpan timeout, TimePr
             ? note
             : null;
 
-    // A list that is too long still replaces the outdated one.
+    // A list that is too long to store is written as null, so that it still replaces the outdated copy.
     private Task WriteAsync(ListNote note, CancellationToken cancellationToken) => _rows.WriteNoteAsync(
         ListName, JsonSerializer.Serialize(note).Length <= MaxLength ? note : note with { Settings = null }, cancellationToken);
 

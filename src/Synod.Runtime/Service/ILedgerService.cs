@@ -1,14 +1,14 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Everything that a gateway asks of the ledgers. Two runtimes answer it: the embedded one in this process, and the
-/// cluster's grains.
+/// All operations that a gateway can call on the ledgers. It is implemented by the embedded runtime, which runs the ledgers in this
+/// process, and by the grains of a cluster.
 /// </summary>
 /// <remarks>
-/// Refusals by the ledger's rules are values. Exceptions are for failures that are not the client's fault:
-/// <see cref="LedgerNotFoundException"/>, <see cref="UnavailableException"/> (nothing happened; ask again later) and
-/// <see cref="OutcomeUnknownException"/> (it may have happened; repeat with the same id to learn). A cancelled token stops the wait, but
-/// not the submitted commands.
+/// A refusal by the ledger's rules is returned as a value. Exceptions are for failures that are not the client's fault:
+/// <see cref="LedgerNotFoundException"/>, <see cref="UnavailableException"/> (nothing happened; try again later) and
+/// <see cref="OutcomeUnknownException"/> (the command may have taken effect; repeat it with the same id to find out). A cancelled token
+/// stops the wait, but not the submitted commands.
 /// </remarks>
 public partial interface ILedgerService
 {
@@ -19,7 +19,8 @@ public partial interface ILedgerService
     UnavailableException? Unavailable { get; }
 
     /// <summary>
-    /// The largest offset of a local shard's time from this machine's clock; less than 0 if that shard is behind.
+    /// The largest difference between the ledger time of a shard in this process and this machine's clock. It is negative if that shard's
+    /// time is behind the clock.
     /// </summary>
     TimeSpan AheadOfClock => TimeSpan.Zero;
 
@@ -30,15 +31,21 @@ public partial interface ILedgerService
     ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) => new(Unavailable);
 
     /// <summary>
-    /// As <see cref="CheckAsync"/>. A silo also reports a demoted silo, a silent acceptor, missing votes and a shard's standby that
-    /// is behind: no silo should be stopped then.
+    /// Like <see cref="CheckAsync"/>, but a silo also reports reduced redundancy: a demoted silo, a silent acceptor, missing votes, or a
+    /// standby that lags behind its shard. No silo should be stopped while it reports one of these.
     /// </summary>
     ValueTask<UnavailableException?> CheckWholeAsync(CancellationToken cancellationToken) => CheckAsync(cancellationToken);
 
-    /// <summary>Why this node has no acceptor with the votes that it missed before its start; null also if it is not a node.</summary>
+    /// <summary>
+    /// Why this node is not fully voting yet: it has no acceptor, or has not fetched the votes that it missed while it was down. Null if it
+    /// is voting, or if this process is not a node.
+    /// </summary>
     UnavailableException? WhyNotVoting => null;
 
-    /// <summary>As <see cref="CheckAsync"/> and <see cref="WhyNotVoting"/>. A new silo also waits for the shards' standbys.</summary>
+    /// <summary>
+    /// Returns the result of <see cref="CheckAsync"/>, or else <see cref="WhyNotVoting"/>. A newly started silo also fails this check until
+    /// the shards' standbys have caught up.
+    /// </summary>
     async ValueTask<UnavailableException?> CheckVotingAsync(CancellationToken cancellationToken) =>
         await CheckAsync(cancellationToken) ?? WhyNotVoting;
 
@@ -49,22 +56,29 @@ public partial interface ILedgerService
     /// <summary>Warnings about this process's storage, for operators, in whole sentences.</summary>
     IReadOnlyList<string> Warnings => [];
 
-    /// <summary>This process's work in the background that fails now. <see cref="Warnings"/> has these texts too.</summary>
+    /// <summary>
+    /// The health warnings of this process's background tasks that are failing now. <see cref="Warnings"/> includes their texts.
+    /// </summary>
     IReadOnlyList<Trouble> Troubles => [];
 
-    /// <summary>The webhooks of its ledgers; null for a service that has none, or does not answer yet.</summary>
+    /// <summary>The webhooks of the service's ledgers; null if the service has no webhooks, or is not ready yet.</summary>
     Webhooks? Webhooks => null;
 
-    /// <summary>Deletes its ledgers.</summary>
+    /// <summary>The operations for deleting the service's ledgers.</summary>
     LedgerDeletions Deletions => throw new NotSupportedException("This service does not support deleting ledgers.");
 
-    /// <summary>What this process tells every caller about itself; null until it has read the list of ledgers.</summary>
+    /// <summary>
+    /// Whether this process is a service or a read replica, with its origin and signing key. Any caller may see it. Null until the process
+    /// has read the list of ledgers.
+    /// </summary>
     ServiceRole? Role => null;
 
-    /// <summary>The last answers of the read replicas that the ledgers have noted.</summary>
+    /// <summary>The latest responses of the registered read replicas, which <see cref="Fencing"/> polls.</summary>
     IReadOnlyList<FollowerAnswer> Followers => [];
 
-    /// <summary>For a read replica, false while it has no source to copy some ledger from; null for a service.</summary>
+    /// <summary>
+    /// For a read replica, true if it has a source for every ledger that it copies. Null if this process is not a read replica.
+    /// </summary>
     bool? IsFollowing => null;
 
     /// <summary>
@@ -86,17 +100,21 @@ public partial interface ILedgerService
     string? FindLeaderAlias(LedgerName ledger) => null;
 
     /// <summary>
-    /// Raises the store's format permanently, if every running process reads the new one. A feature calls this before its first use. The
-    /// processes are checked even if the store has the format, since an earlier call may have failed after raising it.
+    /// Raises the store format permanently to <paramref name="format"/>, provided that every running process can read that format. A
+    /// feature calls this before its first use. The processes are checked even if the store already has the format, because an earlier call
+    /// may have failed after raising it.
     /// </summary>
     /// <exception cref="UpgradeIncompleteException">Some processes are not known to read the format, or do not allow it.</exception>
     ValueTask RequireFormatAsync(int format, CancellationToken cancellationToken) => default;
 
-    /// <summary>The same, with the cause that the log gives for the raise.</summary>
+    /// <summary>Raises the store format like the overload without <paramref name="cause"/>, and logs that text as the reason.</summary>
     ValueTask RequireFormatAsync(int format, string cause, CancellationToken cancellationToken) =>
         RequireFormatAsync(format, cancellationToken);
 
-    /// <summary>Raises the format to this version's, as an operator does. A read replica raises that of its own directory.</summary>
+    /// <summary>
+    /// Raises the store format to the newest one that this version supports, at an operator's request. A read replica raises the format of
+    /// its own data directory.
+    /// </summary>
     /// <exception cref="UpgradeIncompleteException">Some processes are not known to read the format, or do not allow it.</exception>
     ValueTask RaiseFormatAsync(CancellationToken cancellationToken) =>
         RequireFormatAsync(FormatGate.OnRequest.Format, FormatGate.OnRequest.Name, cancellationToken);
@@ -105,45 +123,59 @@ public partial interface ILedgerService
     ValueTask<LedgerCreation> CreateLedgerAsync(CreateLedger ledger, CancellationToken cancellationToken);
 
     /// <summary>Joins a consortium, and creates its ledger here (docs/operate/consortium.md). Repeating the call is harmless.</summary>
-    /// <param name="membership">The list, and the name of this service's member.</param>
-    /// <exception cref="FormatException">The list names no ledger, or the key history does not fit it.</exception>
+    /// <param name="membership">The consortium's member list, and the name of the member that this service is.</param>
+    /// <exception cref="FormatException">The member list names no ledger, or the key history does not match the list.</exception>
     /// <exception cref="RefusedException">This service cannot be that member.</exception>
     ValueTask<LedgerCreation> JoinAsync(Membership membership, CancellationToken cancellationToken) =>
         throw LedgerService.NoMember;
 
-    /// <summary>Joins a consortium under its first list, as the member of that name.</summary>
+    /// <summary>Joins a consortium as the member named <paramref name="member"/>, given the consortium's first member list.</summary>
     ValueTask<LedgerCreation> JoinAsync(Proofs.MemberList list, string member, CancellationToken cancellationToken) =>
         JoinAsync(new Membership(member, list), cancellationToken);
 
-    /// <summary>All ledgers that are not deleted, by name.</summary>
+    /// <summary>Returns all ledgers that are not deleted, sorted by name.</summary>
     ValueTask<IReadOnlyList<LedgerInfo>> ListLedgersAsync(CancellationToken cancellationToken);
 
-    /// <summary>Some ledgers, by name. That needs none of their shards.</summary>
+    /// <summary>
+    /// Returns the ledgers that match a query, sorted by name. It reads only the list of ledgers, and none of their shards.
+    /// </summary>
     async ValueTask<IReadOnlyList<LedgerInfo>> FindLedgersAsync(ListLedgers query, CancellationToken cancellationToken) =>
         query.SelectFrom(await (query.States is null ? ListLedgersAsync(cancellationToken) : Deletions.ListAsync(cancellationToken)));
 
-    /// <summary>A ledger with the heads of its shards; null if there is none of that name.</summary>
+    /// <summary>Returns a ledger with the newest block of each of its shards; null if no ledger has that name.</summary>
     ValueTask<LedgerView?> FindLedgerAsync(LedgerName name, CancellationToken cancellationToken);
 
-    /// <summary>A ledger's calendar, as in <see cref="LedgerCalendars.Of"/>. That needs none of the ledger's shards.</summary>
+    /// <summary>Returns a ledger's calendar (see <see cref="LedgerCalendars.Of"/>), without calling any of the ledger's shards.</summary>
     async ValueTask<LedgerCalendar> ReadCalendarAsync(LedgerName name, CancellationToken cancellationToken) =>
         LedgerCalendars.Of(name, await ListLedgersAsync(cancellationToken));
 
-    /// <summary>The newest blocks of all shards, as their leaders have them in memory, or as they were when they fell asleep.</summary>
+    /// <summary>
+    /// Returns the head (the newest block's height and hash) of every shard. An awake shard's head comes from its leader's memory, and a
+    /// sleeping shard's head from the row that was stored when it fell asleep.
+    /// </summary>
     ValueTask<ShardHeads> ReadHeadsAsync(CancellationToken cancellationToken) =>
         throw new NotSupportedException("This service does not support listing heads.");
 
-    /// <summary>The same without reading the store. It may lack shards that sleep: see <see cref="ShardHeads.Covers"/>.</summary>
+    /// <summary>
+    /// Like <see cref="ReadHeadsAsync"/>, but without reading the store. So the result may lack sleeping shards: see
+    /// <see cref="ShardHeads.Covers"/>.
+    /// </summary>
     ValueTask<ShardHeads> ReadRecentHeadsAsync(CancellationToken cancellationToken) => ReadHeadsAsync(cancellationToken);
 
-    /// <summary>Adds the sleeping shards that have changed since a time, so that the heads cover it.</summary>
+    /// <summary>
+    /// Adds to <paramref name="recent"/> the heads of the sleeping shards that have changed since a time, so that the result has every
+    /// change since then.
+    /// </summary>
     /// <param name="recent">An earlier result of <see cref="ReadRecentHeadsAsync"/>.</param>
     /// <param name="since">A time of the service's clock.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     ValueTask<ShardHeads> AddChangedHeadsAsync(ShardHeads recent, Timestamp since, CancellationToken cancellationToken) =>
         ReadHeadsAsync(cancellationToken);
 
-    /// <summary>The same for a reader that polls, and uses only <see cref="ShardHeads.Since"/>. It reads far fewer rows.</summary>
+    /// <summary>
+    /// Like <see cref="AddChangedHeadsAsync"/>, but reads far fewer rows. It is for a caller that polls frequently, and uses the result
+    /// only through <see cref="ShardHeads.Since"/>.
+    /// </summary>
     ValueTask<ShardHeads> AddNewHeadsAsync(ShardHeads recent, Timestamp since, CancellationToken cancellationToken) =>
         AddChangedHeadsAsync(recent, since, cancellationToken);
 
@@ -151,7 +183,10 @@ public partial interface ILedgerService
     ValueTask<ShardHeads> AddStoredHeadAsync(ShardHeads recent, LedgerName ledger, CancellationToken cancellationToken) =>
         ReadHeadsAsync(cancellationToken);
 
-    /// <summary>As <see cref="ReadHeadsAsync"/>, but complete only for so many ledgers after a name, or from the first on.</summary>
+    /// <summary>
+    /// Like <see cref="ReadHeadsAsync"/>, but the result is only sure to contain one page of ledgers: the first <paramref name="ledgers"/>
+    /// whose names follow <paramref name="after"/>. If that is null, the page starts with the first ledger.
+    /// </summary>
     ValueTask<ShardHeads> ReadHeadPageAsync(LedgerName? after, int ledgers, CancellationToken cancellationToken) =>
         ReadHeadsAsync(cancellationToken);
 
@@ -159,17 +194,21 @@ public partial interface ILedgerService
     ValueTask<BlockVotes?> ReadVotesAsync(ShardKey shard, ulong height, CancellationToken cancellationToken) =>
         throw new NotSupportedException("This service does not support reading votes.");
 
-    /// <summary>Notes a read replica that asks for a ledger's blocks; false if it cannot be noted now.</summary>
+    /// <summary>Registers a read replica that requests a ledger's blocks. Returns false if the replica cannot be registered now.</summary>
     /// <param name="note">The read replica.</param>
-    /// <param name="readsAll">True if the caller may read all ledgers. Where they sleep, one note then stands for all.</param>
+    /// <param name="readsAll">
+    /// True if the caller may read all ledgers. If idle ledgers sleep, the replica is then registered once for all ledgers.
+    /// </param>
     ValueTask<bool> NoteFollowerAsync(LedgerName ledger, NoteFollower note, bool readsAll, CancellationToken cancellationToken) =>
         AskAsync(ledger, note, cancellationToken);
 
-    /// <summary>The read replicas of a ledger, including those that are noted for all ledgers.</summary>
+    /// <summary>Returns the read replicas that are registered for a ledger, including those that are registered for all ledgers.</summary>
     ValueTask<IReadOnlyList<KnownFollower>> ListFollowersAsync(
         LedgerName ledger, ListFollowers list, CancellationToken cancellationToken) => AskAsync(ledger, list, cancellationToken);
 
-    /// <summary>Advances the time of all ledgers to their nodes' clocks, however far ahead these are.</summary>
+    /// <summary>
+    /// Accepts a jump of the clock: advances the ledger time of every shard to its host's clock, however far ahead that clock is.
+    /// </summary>
     /// <returns>The largest advance of any shard's time.</returns>
     ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken);
 
@@ -181,8 +220,8 @@ public partial interface ILedgerService
     ValueTask<CommandResult> CloseBooksAsync(LedgerName ledger, Timestamp before, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Executes independent commands, each with its own result, in an order of the shard's choosing that keeps the
-    /// caller's order among commands of one shard.
+    /// Executes independent commands, and returns a result for each. Commands for the same shard run in the caller's order. There is no
+    /// order between commands for different shards.
     /// </summary>
     ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
         LedgerName ledger, IReadOnlyList<Command> commands, CancellationToken cancellationToken);
@@ -191,7 +230,9 @@ public partial interface ILedgerService
     /// Executes commands that open, submit, post, void or reverse (docs/reference/api/batches.md). If the batch is refused as a
     /// whole, every result is that refusal, with its <see cref="Refusal.Item"/>.
     /// </summary>
-    /// <param name="commands">The items. Without a switch they are independent.</param>
+    /// <param name="commands">
+    /// The items of the batch. They are independent of each other unless <paramref name="atomic"/> or <paramref name="preview"/> is set.
+    /// </param>
     /// <param name="atomic">True if all take effect, or none.</param>
     /// <param name="preview">True to change nothing: an accepted item is <see cref="CommandResult.Previewed"/>.</param>
     ValueTask<IReadOnlyList<CommandResult>> SubmitBatchAsync(
@@ -208,7 +249,7 @@ public partial interface ILedgerService
         throw new NotSupportedException("This service does not support erasure.");
 
     /// <summary>
-    /// Asks a ledger a question. The available questions are the records that implement <see cref="ILedgerQuestion{T}"/>.
+    /// Runs a query on a ledger. The available queries are the records that implement <see cref="ILedgerQuestion{T}"/>.
     /// </summary>
     ValueTask<T> AskAsync<T>(LedgerName ledger, ILedgerQuestion<T> question, CancellationToken cancellationToken) =>
         throw new NotSupportedException("This service does not support queries.");
@@ -217,7 +258,7 @@ public partial interface ILedgerService
 /// <summary>Shorthands for frequent calls.</summary>
 public static class LedgerServiceExtensions
 {
-    /// <summary>Creates a ledger whose days are those of UTC. Repeating the call is harmless.</summary>
+    /// <summary>Creates a ledger with the time zone UTC. Repeating the call is harmless.</summary>
     public static ValueTask<LedgerCreation> CreateLedgerAsync(
         this ILedgerService service, LedgerName name, int shards, CancellationToken cancellationToken)
     {

@@ -2,11 +2,15 @@ using Microsoft.Extensions.Logging;
 
 namespace Synod.Runtime;
 
-/// <summary>Takes the steps of a ledger's deletion: first in the directory, then in its shards (docs/internals/deletion.md).</summary>
+/// <summary>
+/// Deletes ledgers (docs/internals/deletion.md). A deletion first seals a ledger against new commands. After a grace period it ends the
+/// ledger's chains and writes a tombstone, and <see cref="DeletionKeeper"/> then destroys the blocks. Each step is recorded in the ledger
+/// directory (the list of ledgers) before the shards take it, so that another process can finish it after a crash.
+/// </summary>
 /// <remarks>
 /// Every call may be repeated, in any process. A refusal is a <see cref="RefusedException"/>. After an
-/// <see cref="OutcomeUnknownException"/>, the directory's leader completes the step if it was chosen. An answer has the newest state,
-/// which a concurrent call may have changed again.
+/// <see cref="OutcomeUnknownException"/>, the directory's leader completes the step if it was committed. A call returns the newest state,
+/// which a concurrent call may already have changed again.
 /// </remarks>
 public sealed partial class LedgerDeletions
 {
@@ -21,10 +25,10 @@ public sealed partial class LedgerDeletions
         _ports = ports;
     }
 
-    /// <summary>All ledgers by name, deleted ones included.</summary>
+    /// <summary>Returns all ledgers, including deleted ones, sorted by name.</summary>
     public ValueTask<IReadOnlyList<LedgerInfo>> ListAsync(CancellationToken cancellationToken) => _service.ListAllAsync(cancellationToken);
 
-    /// <summary>A ledger's deletion, at step 0 if it was never sealed.</summary>
+    /// <summary>Returns the status of a ledger's deletion. A ledger that was never sealed is reported as open, at step 0.</summary>
     public ValueTask<DeletionStatus> FindAsync(LedgerName ledger, CancellationToken cancellationToken) => ServiceAnswer.OfAsync(async () =>
     {
         var listed = await ReadAsync(ledger, cancellationToken);
@@ -36,20 +40,26 @@ public sealed partial class LedgerDeletions
         RequestAsync(ledger, LedgerState.Sealed, cancellationToken);
 
     /// <summary>Opens a sealed ledger again.</summary>
-    /// <exception cref="LedgerNotFoundException">There is none, or its purge has begun.</exception>
+    /// <exception cref="LedgerNotFoundException">The ledger does not exist, or its purge has begun.</exception>
     public ValueTask<DeletionStatus> UndeleteAsync(LedgerName ledger, CancellationToken cancellationToken) =>
         RequestAsync(ledger, LedgerState.Open, cancellationToken);
 
-    /// <summary>Ends a sealed ledger permanently. It returns after the tombstone; the blocks are destroyed in the background.</summary>
+    /// <summary>
+    /// Deletes a sealed ledger permanently. It returns once the ledger directory has recorded the deletion. The blocks are destroyed in the
+    /// background.
+    /// </summary>
     public ValueTask<DeletionStatus> PurgeAsync(LedgerName ledger, CancellationToken cancellationToken) =>
         RequestAsync(ledger, LedgerState.Ending, cancellationToken);
 
-    /// <summary>Gives all shards a chosen step. After their last one, it writes the tombstone.</summary>
+    /// <summary>
+    /// Applies a deletion step that the ledger directory has committed to all of the ledger's shards. If the step ends their chains, it
+    /// then writes the tombstone, with each shard's last block header, to the directory.
+    /// </summary>
     internal async Task CompleteAsync(LedgerName name, ShardStage step, CancellationToken cancellationToken)
     {
         try
         {
-            var ledger = await SpreadAsync(name, step, cancellationToken);
+            var ledger = await ApplyToShardsAsync(name, step, cancellationToken);
             if (step.HasEnded)
             {
                 var ends = await Task.WhenAll(ledger.Shards.Select(one => one.AskAsync(new ReadShardEnd(), cancellationToken).AsTask()));
@@ -62,11 +72,11 @@ public sealed partial class LedgerDeletions
         }
         catch (Exception e) when (IsTombstone(e))
         {
-            // Another caller has come further.
+            // Another caller has already deleted the ledger.
         }
     }
 
-    /// <summary>Writes a step in the directory; false if another step came first.</summary>
+    /// <summary>Records a deletion step in the ledger directory. Returns false if a concurrent step was recorded first.</summary>
     internal async Task<bool> TryWriteAsync(ChangeLedgerState step, CancellationToken cancellationToken)
     {
         var result = (await _directory.SubmitAsync([step], cancellationToken))[0];
@@ -92,7 +102,7 @@ public sealed partial class LedgerDeletions
 
     private static LedgerDeletion DeletionOf(LedgerInfo ledger) => ledger.Deletion ?? new(ledger.Name, LedgerState.Open, 0);
 
-    /// <summary>Reads a ledger that can be deleted, in any state.</summary>
+    /// <summary>Looks up a ledger in any state of deletion. It throws for a ledger that does not exist or can never be deleted.</summary>
     private async Task<LedgerInfo> ReadAsync(LedgerName name, CancellationToken cancellationToken) =>
         await _service.FindLedgersAsync(ListLedgers.Named(name), cancellationToken) switch
         {
@@ -102,7 +112,8 @@ public sealed partial class LedgerDeletions
             _ => throw new LedgerNotFoundException(name.Value),
         };
 
-    // The census also knows a ledger that was sealed, and opened again. If it is behind, the format is only required once more.
+    // True if no ledger of this store was ever sealed, so that the store format may need raising. HasDeletions also covers a ledger that
+    // was sealed and then reopened. If it is out of date, the only cost is another check of the format.
     private async Task<bool> IsFirstSealAsync(CancellationToken cancellationToken) => !_service.HasDeletions
         && await _service.FindLedgersAsync(new ListLedgers(1, States: ListLedgers.AllStates[1..]), cancellationToken) is [];
 
@@ -136,7 +147,10 @@ public sealed partial class LedgerDeletions
             }
         });
 
-    /// <summary>Returns the directory's step that meets a wish, and writes it if need be; null if another step came first.</summary>
+    /// <summary>
+    /// Records the deletion step that leads to the requested state in the ledger directory, unless the ledger has already reached that
+    /// state. Returns the resulting step; null if a concurrent step was recorded first.
+    /// </summary>
     private async Task<ShardStage?> TryChooseAsync(LedgerInfo ledger, LedgerState wish, CancellationToken cancellationToken)
     {
         var (name, state, step) = DeletionOf(ledger);
@@ -167,27 +181,28 @@ public sealed partial class LedgerDeletions
         return await TryWriteAsync(next, cancellationToken) ? new ShardStage(wish, next.Step) : null;
     }
 
-    // Before the point of no return: every shard answers, and the last blocks follow the legs that are decided by now.
+    // Prepares the irreversible step of a deletion. It checks that every shard responds and is sealed, and resolves the prepared legs of
+    // cross-shard transactions that are already decided, so that they precede the last blocks. It also hands on the list of read replicas.
     private async Task SettleAsync(LedgerName name, ShardStage seal, CancellationToken cancellationToken)
     {
         try
         {
-            var ledger = await SpreadAsync(name, seal, cancellationToken);
+            var ledger = await ApplyToShardsAsync(name, seal, cancellationToken);
             await Task.WhenAll(ledger.Shards.Select(shard => ledger.ResolveAsync(shard, cancellationToken)));
             await _service.PassOnNotesAsync(ledger.Info, cancellationToken);
         }
         catch (Exception e) when (IsTombstone(e))
         {
-            // Another caller has come further, which the next write shows.
+            // Another caller has already deleted the ledger. The next write to the directory will detect that.
         }
     }
 
-    private async Task<LedgerShards> SpreadAsync(LedgerName name, ShardStage step, CancellationToken cancellationToken)
+    private async Task<LedgerShards> ApplyToShardsAsync(LedgerName name, ShardStage step, CancellationToken cancellationToken)
     {
         var ledger = await _service.FindAsync(name, cancellationToken);
         await Task.WhenAll(ledger.Shards.Select(async shard =>
         {
-            // A shard that has ended fails all commands.
+            // A shard that has written its last block fails all commands as Deleted, which counts as success here.
             var result = (await shard.SubmitAsync([new ChangeShardState(step.State, step.Step)], cancellationToken))[0];
             return result is CommandResult.Failed { Why: UnavailableException { Reason: UnavailableReason.Deleted } } || IsDone(result);
         }));
@@ -202,7 +217,7 @@ public sealed partial class LedgerDeletions
         }
         catch (Exception e) when (e is UnavailableException or LedgerNotFoundException)
         {
-            // The state of a deletion is needed most when a shard does not answer.
+            // Fall back to the replicas of the last poll instead of failing: an operator needs the status most when a shard is down.
             return [.. _service.Followers.Select(follower => follower.Address)];
         }
     }
@@ -228,6 +243,8 @@ public sealed partial class LedgerDeletions
 /// <summary>A ledger's deletion, and the places that may still have its blocks.</summary>
 /// <param name="MissingAcceptors">During the purge: the numbers of the acceptors that are not done, or do not answer.</param>
 /// <param name="RetiredAcceptors">During the purge: a sentence about each retired acceptor that is out of reach.</param>
-/// <param name="Followers">The addresses of the known read replicas. Each purges its own copy, or keeps it.</param>
+/// <param name="Followers">
+/// The addresses of the known read replicas. Each replica decides itself whether to purge or keep its copy of the ledger.
+/// </param>
 public sealed record DeletionStatus(
     LedgerDeletion Deletion, IReadOnlyList<int> MissingAcceptors, IReadOnlyList<string> RetiredAcceptors, IReadOnlyList<string> Followers);

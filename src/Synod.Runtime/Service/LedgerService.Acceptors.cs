@@ -4,7 +4,7 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <content>The acceptors' votes, and the service's part in a change of the acceptors (docs/internals/acceptors.md).</content>
+/// <content>Reading the acceptors' votes, and carrying out a change of the set of acceptors (docs/internals/acceptors.md).</content>
 public abstract partial class LedgerService
 {
     private VoteInspector Inspector => field ??= DeletionPorts is { } ports
@@ -20,14 +20,17 @@ public abstract partial class LedgerService
             return await Inspector.ReadAsync(shard, new Slot(height)).WaitAsync(cancellationToken);
         });
 
-    /// <summary>Keeps a store's plan up to date, and carries out its changes while this process leads the directory.</summary>
-    /// <param name="store">The acceptors. Nothing is done for those that never change.</param>
-    /// <param name="notes">Keeps the progress of a change across restarts; null if nothing does.</param>
+    /// <summary>
+    /// Runs the loop that keeps this process's view of the store's <see cref="AcceptorPlan"/> up to date. While this process leads the
+    /// ledger directory, the loop also carries out any change of the acceptors.
+    /// </summary>
+    /// <param name="store">The acceptors. If the store does not support changing them, the loop does not run.</param>
+    /// <param name="notes">Saves the progress of a change across restarts; null if progress is not saved.</param>
     /// <param name="format">The store's format; null if it declares none.</param>
-    /// <param name="options">How long one acceptor may take.</param>
+    /// <param name="options">Provides the timeout for a request to one acceptor.</param>
     /// <param name="entropy">Randomness.</param>
     /// <param name="time">The clock for timeouts and pauses.</param>
-    /// <param name="log">Gets a warning when a change does not go on, and when an acceptor leaves or returns.</param>
+    /// <param name="log">Gets a warning when a change of the acceptors stalls, and when an acceptor becomes unreachable or returns.</param>
     /// <param name="stop">Ends it, without an exception.</param>
     public Task KeepAcceptorsAsync(
         IStoreAcceptors store, ICopyNotes? notes, IStoreFormat? format, ShardOptions options, IEntropy entropy, TimeProvider time,
@@ -57,7 +60,8 @@ public abstract partial class LedgerService
             Unavailable?.Reason is not (UnavailableReason.Starting or UnavailableReason.Draining) && Leads(ShardKey.Directory);
     }
 
-    // It wakes no ledger. The pages are by name, so they have every ledger that existed before the first one.
+    // Lists every chain that a change of the acceptors must move, without waking any ledger. The ledgers are paged in name order, so every
+    // ledger that existed before the first page was read is included.
     private async IAsyncEnumerable<IMovingChain> ListShardsAsync(
         AcceptorPlan plan, Func<LedgerDeletion, LedgerPurge> purgeOf, [EnumeratorCancellation] CancellationToken cancellationToken)
     {

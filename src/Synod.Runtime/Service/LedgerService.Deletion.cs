@@ -5,27 +5,32 @@ namespace Synod.Runtime;
 /// <content>The service's part in the deletion of ledgers (docs/internals/deletion.md).</content>
 public abstract partial class LedgerService
 {
-    // The tombstones that this process has seen. Their ledgers may still be open here for a moment.
+    // The ledgers that this process knows to be deleted. Their shards may still be open here for a moment.
     private readonly ConcurrentDictionary<LedgerName, bool> _deleted = new();
     private volatile DeletionKeeper? _keeper;
 
     /// <inheritdoc/>
     public LedgerDeletions Deletions => field ??= new LedgerDeletions(this, Directory, DeletionPorts);
 
-    /// <summary>The deletions that this process fails to complete now.</summary>
+    /// <summary>The health warnings about deletions that this process is failing to complete.</summary>
     public IReadOnlyList<Trouble> DeletionTroubles => ProcessTroubles.Of(null, null, _keeper?.Troubles ?? []);
 
-    /// <summary>True if this process has read of any seal.</summary>
+    /// <summary>True if this process's state of the ledger directory shows that some ledger was once sealed for deletion.</summary>
     internal bool HasDeletions => Census is { HasDeletions: true };
 
-    /// <summary>The ports for deletions; null for a read replica.</summary>
+    /// <summary>The dependencies that deleting a ledger needs; null for a read replica.</summary>
     protected virtual DeletionPorts? DeletionPorts => null;
 
-    /// <summary>The deleted ledgers of which this process still answers reads.</summary>
+    /// <summary>The deleted ledgers that this process still serves reads for, as a read replica can be told to do.</summary>
     private protected virtual IReadOnlyList<LedgerName> Kept => [];
 
-    /// <summary>Drops this process's data of deleted ledgers. While it leads the directory, it also completes their deletions.</summary>
-    /// <param name="read">Returns the deletions after a position in this process's state of the directory; null while it has none.</param>
+    /// <summary>
+    /// Runs the <see cref="DeletionKeeper"/>, which drops this process's data of deleted ledgers. While this process leads the ledger
+    /// directory, the keeper also completes interrupted deletions.
+    /// </summary>
+    /// <param name="read">
+    /// Returns the deletion steps after a position in the directory's log; null while this process has not loaded the directory.
+    /// </param>
     /// <param name="stop">Ends it, without an exception.</param>
     public Task KeepDeletionsAsync(Func<ulong, DeletionSteps?> read, CancellationToken stop)
     {
@@ -40,17 +45,19 @@ public abstract partial class LedgerService
         }
     }
 
-    /// <summary>All ledgers by a strong read, deleted ones included.</summary>
+    /// <summary>Returns all ledgers, including deleted ones, after confirming the leader of the ledger directory.</summary>
     internal ValueTask<IReadOnlyList<LedgerInfo>> ListAllAsync(CancellationToken cancellationToken) => AnswerAsync(async () =>
     {
         await Directory.ConfirmAsync(cancellationToken);
         return await Directory.LedgersAsync(cancellationToken);
     });
 
-    /// <summary>From now on this process answers that a ledger is deleted.</summary>
+    /// <summary>Remembers that a ledger is deleted, so that this process refuses further requests for it.</summary>
     internal void NoteTombstone(LedgerName ledger) => _deleted[ledger] = true;
 
-    /// <summary>Called after a request that may have left work for the background.</summary>
+    /// <summary>
+    /// Makes the <see cref="DeletionKeeper"/> run a round now. It is called after a request that may have left a deletion unfinished.
+    /// </summary>
     internal virtual void WakeDeletions() => _keeper?.Wake();
 
     /// <summary>Ends this process's shards of a deleted ledger permanently, and waits until they stop writing. Idempotent.</summary>

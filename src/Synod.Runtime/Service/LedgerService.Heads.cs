@@ -1,8 +1,8 @@
 namespace Synod.Runtime;
 
 /// <content>
-/// The heads of all shards (docs/internals/sleeping.md, "Heads"). The awake shards are read before the store, so a shard that falls asleep
-/// in between is found there.
+/// Lists the heads (newest blocks) of all shards without waking any ledger (docs/internals/sleeping.md, "Heads"). The awake shards are read
+/// first and the stored heads second, so a shard that falls asleep between the two reads is found among the stored heads.
 /// </content>
 public abstract partial class LedgerService
 {
@@ -11,7 +11,10 @@ public abstract partial class LedgerService
     private readonly NewHeads _newHeads = new();
     private readonly HeadCache _allHeads = new();
 
-    /// <summary>The acceptors with the stored heads. A silo without the option reads them too, while others let ledgers sleep.</summary>
+    /// <summary>
+    /// The acceptors' rows with the heads of sleeping ledgers. A silo without <c>--sleep-after</c> needs them too, because other silos may
+    /// let ledgers sleep.
+    /// </summary>
     private protected virtual StoreAlarms StoredHeads =>
         Alarms?.Rows ?? new StoreAlarms(DeletionPorts!.Acceptors, StoreAlarms.ListTimeout, DeletionPorts.Time);
 
@@ -21,7 +24,8 @@ public abstract partial class LedgerService
         var now = Timestamp.From(DirectoryShards.Time.GetUtcNow());
         var (led, sleeps) = await ListRecentAsync();
 
-        // A shard that is starting, or has stopped at a damaged vote, has not reached the end of its chain.
+        // Leave out a shard that is starting or has stopped at a damaged vote: it has not read its whole chain, so its height may be too
+        // low.
         var heads = Array.FindAll(led, head => head.Unavailable?.Reason is not (UnavailableReason.Starting or UnavailableReason.Stopped));
         if (!sleeps)
         {
@@ -82,7 +86,7 @@ public abstract partial class LedgerService
 
         var from = since < recent.Now ? since : recent.Now;
 
-        // Polls come each second, which is too often to read all alarms.
+        // Skip the check for leaderless ledgers if the caller is polling. Polls come each second, which is too often to read all alarms.
         var leaderless = IsPoll(recent, since) ? [] : await FindLeaderlessAsync(recent, cancellationToken);
         if (await ReadChangedAsync(from, NewHeads.BlockAheadOfRow, cancellationToken) is { } changed)
         {
@@ -91,7 +95,7 @@ public abstract partial class LedgerService
             return recent with { Led = heads, CompleteAfter = since, HasAllChanges = true };
         }
 
-        // Without the token: other callers share this read.
+        // Other callers share this read, so this caller's token cancels only its own wait.
         var all = await _allHeads.ReadAsync(recent, () => ReadHeadsAsync(CancellationToken.None).AsTask(), DirectoryShards.Time)
             .WaitAsync(cancellationToken);
         return all with { Led = [.. WithoutDeleted(all.Led.Where(head => head.Timestamp > since))], CompleteAfter = since };
@@ -106,8 +110,11 @@ public abstract partial class LedgerService
             ? recent with { Led = [.. recent.Led, .. WithoutDeleted([AsLed(head)])] }
             : recent);
 
-    /// <summary>The awake shards of all processes, then their <see cref="AlarmWatch.ListUnstored"/> ones.</summary>
-    /// <returns>Also whether any process lets ledgers sleep.</returns>
+    /// <summary>
+    /// Returns the heads of the awake shards of all processes, followed by those of the shards that are falling asleep and have not stored
+    /// their heads yet (<see cref="AlarmWatch.ListUnstored"/>).
+    /// </summary>
+    /// <returns>The heads, and whether any process lets ledgers sleep.</returns>
     protected virtual async Task<(LedShard[] Heads, bool Sleeps)> ListRecentAsync()
     {
         var led = await ListLedAsync();
@@ -127,7 +134,7 @@ public abstract partial class LedgerService
     private static bool IsPoll(ShardHeads recent, Timestamp since) =>
         since > Timestamp.From(recent.Now.ToDateTimeOffset() - NewHeads.Window);
 
-    /// <summary>So many stored heads after a name, or all that there are.</summary>
+    /// <summary>Reads up to <paramref name="count"/> stored heads of the ledgers whose names follow <paramref name="after"/>.</summary>
     private async Task<List<SleepingHead>> ReadStoredAsync(LedgerName? after, int count, CancellationToken cancellationToken)
     {
         var heads = new List<SleepingHead>();
@@ -140,22 +147,29 @@ public abstract partial class LedgerService
         return heads;
     }
 
-    /// <summary>Leaves the leaderless ledgers out of consecutive stored heads. It reads only the alarms of these ledgers.</summary>
+    /// <summary>
+    /// Brings a page of stored heads up to date, and removes the ledgers whose heads cannot be trusted: those with an alarm that is due at
+    /// once but no leader. It reads only the alarms of the ledgers in the page.
+    /// </summary>
     private async Task<IEnumerable<LedShard>> ConfirmStoredAsync(
         List<SleepingHead> stored, LedgerName? after, ShardHeads recent, CancellationToken stop)
     {
         var armed = await StoredHeads.FindArmedAsync([.. stored.Select(head => head.Ledger)], stop);
         var leaderless = armed.Except(recent.Led.Select(head => head.Key.Ledger));
 
-        // A ledger may have raised its head and given up its alarm between the two reads.
+        // A ledger may have stored a newer head and deleted its alarm between the read of the heads and that of the alarms. So look for
+        // newer heads.
         IEnumerable<SleepingHead>? newer = await ReadChangedAsync(recent.Now, NewHeads.BlockAheadOfRow, stop);
         var changed = (newer ?? await ReadStoredAsync(after, stored.Count, stop)).ToLookup(head => head.Ledger);
         return stored.ExceptBy(leaderless, head => head.Ledger)
             .Select(head => AsLed(changed[head.Ledger].Prepend(head).MaxBy(one => one.Height)!));
     }
 
-    /// <summary>The ledgers that have not fallen asleep, and that no leader reports. They may be above their stored heads.</summary>
-    /// <remarks>Call it before reading those heads, since a leader raises the head before it gives up its alarm.</remarks>
+    /// <summary>
+    /// Returns the ledgers that did not fall asleep cleanly and that no leader reports, as after a crash. Their chains may be longer than
+    /// their stored heads say.
+    /// </summary>
+    /// <remarks>Call it before reading the stored heads, because a leader stores its new head before it deletes its alarm.</remarks>
     private async Task<LedgerName[]> FindLeaderlessAsync(ShardHeads recent, CancellationToken cancellationToken)
     {
         var armed = recent.Sleeps ? await StoredHeads.ReadDueAsync(AtOnce, cancellationToken) : [];

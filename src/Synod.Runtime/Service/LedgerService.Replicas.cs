@@ -3,27 +3,28 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <content>
-/// The notes of read replicas, and the service's part in fencing. Where ledgers sleep, the oldest one keeps the notes for all, since a note
-/// in each would wake them.
+/// The registration of read replicas, and the operations that <see cref="Fencing"/> needs. If idle ledgers sleep, a replica registers only
+/// in the oldest ledger, because registering in each ledger would wake them all.
 /// </content>
 public abstract partial class LedgerService
 {
-    // Null unless ledgers sleep. This process's list may be behind, and name a ledger that is being purged.
-    private LedgerInfo? NotingLedger => Alarms is { IsOn: true } ? Census?.OldestOpen : null;
+    // The ledger in which read replicas register for all ledgers; null unless ledgers sleep. This process's view of the ledger directory
+    // may be out of date, so this may be a ledger that is being purged.
+    private LedgerInfo? RegistryLedger => Alarms is { IsOn: true } ? Census?.OldestOpen : null;
 
     /// <inheritdoc/>
     public async ValueTask<bool> NoteFollowerAsync(LedgerName ledger, NoteFollower note, bool readsAll, CancellationToken cancellationToken)
     {
         try
         {
-            if (readsAll && NotingLedger is { } noting)
+            if (readsAll && RegistryLedger is { } noting)
             {
                 return await AskAsync(noting.Name, note with { IsOfAll = true }, cancellationToken);
             }
         }
         catch (Exception e) when (e is UnavailableException or LedgerNotFoundException)
         {
-            // One ledger that does not answer must not keep the others from being copied.
+            // Register in the requested ledger instead. An unavailable oldest ledger must not stop the replica from copying the others.
         }
 
         return await AskAsync(ledger, note, cancellationToken);
@@ -35,34 +36,40 @@ public abstract partial class LedgerService
     {
         var found = await FindAsync(ledger, cancellationToken);
         var own = await found.Shards[0].SettingsAsync(cancellationToken);
-        var noting = NotingLedger;
+        var noting = RegistryLedger;
         var ofAll = noting is null ? [] : NotesOfAll(await ReadListOrCopyAsync(noting, cancellationToken));
         return list.SelectFrom(own.Concat(ofAll), found.Time.GetUtcNow());
     });
 
-    /// <summary>The addresses of a ledger's read replicas. For a deleted ledger, the oldest one that is left stands in.</summary>
+    /// <summary>
+    /// Returns the addresses of a ledger's read replicas. For a deleted ledger, it returns those of the oldest remaining ledger.
+    /// </summary>
     internal async Task<string[]> ListCopiesAsync(LedgerInfo ledger, CancellationToken cancellationToken) =>
         (ledger.IsDeleted ? Census?.OldestOpen : ledger) is { } noting
             ? [.. (await ListFollowersAsync(noting.Name, new ListFollowers(), cancellationToken)).Select(follower => follower.Address)]
             : [];
 
-    /// <summary>Before a ledger's purge: copies the notes for all ledgers to the next one, if that may become the oldest.</summary>
+    /// <summary>
+    /// Called before a ledger's purge. If the ledger has the read replicas' registrations for all ledgers, this copies them to the next
+    /// ledger by age, which may become the oldest.
+    /// </summary>
     internal async Task PassOnNotesAsync(LedgerInfo ledger, CancellationToken cancellationToken)
     {
-        if ((NotingLedger is null && NotesOfAll(await ReadSettingsAsync(ledger, cancellationToken)) is [])
+        if ((RegistryLedger is null && NotesOfAll(await ReadSettingsAsync(ledger, cancellationToken)) is [])
             || await Directory.AskAsync(new FindHeir(ledger.Name), cancellationToken) is not { } next)
         {
             return;
         }
 
-        // The purge of an older ledger may copy its notes here too late. So they are read there first.
+        // Also take the registrations of the oldest other ledger, and read them first. If that ledger is being purged too, it may copy them
+        // to this ledger too late for them to be passed on.
         var ofOldest = await ReadNotesOfOldestAsync(ledger.Name, cancellationToken);
         Setting[] notes = [.. NotesOfAll(await ReadSettingsAsync(ledger, cancellationToken)), .. ofOldest];
         var there = await ReadSettingsAsync(next, cancellationToken);
         Command[] copies = [.. notes.ExceptBy(there.Select(one => one.Name), one => one.Name).Select(CopyOf)];
         var results = copies is [] ? [] : await (await FirstShardOfAsync(next)).SubmitAsync(copies, cancellationToken);
 
-        // A copy is refused if its read replica has noted itself there meanwhile.
+        // Only failures count. A refusal means that the read replica has meanwhile registered in the next ledger itself.
         if (results.OfType<CommandResult.Failed>().FirstOrDefault() is { } failed)
         {
             throw failed.Why;
@@ -71,21 +78,22 @@ public abstract partial class LedgerService
         static ChangeSetting CopyOf(Setting note) => new(note.Name, note.Value, null);
     }
 
-    /// <summary>The key that signs the list of ledgers, by a strong read.</summary>
+    /// <summary>Returns the verifier key of the ledger directory (the list of ledgers), read after its leader is confirmed.</summary>
     internal async Task<VerifierKey> ConfirmKeyAsync(CancellationToken cancellationToken) =>
         VerifierKey.Parse(await Directory.AskAsync(new ConfirmKey(), cancellationToken));
 
-    /// <summary>The settings of a ledger.</summary>
+    /// <summary>Reads a ledger's configuration entries from its first shard.</summary>
     internal async Task<IReadOnlyList<Setting>> ReadSettingsAsync(LedgerInfo ledger, CancellationToken cancellationToken) =>
         await (await FirstShardOfAsync(ledger)).SettingsAsync(cancellationToken);
 
     /// <summary>
-    /// Gives a setting the same text in all ledgers but a consortium's, or only in the oldest if they sleep. It works while fenced.
+    /// Sets a configuration entry in every ledger except those of a consortium. If ledgers sleep, it sets the entry only in the oldest
+    /// ledger. It works even while this process is fenced.
     /// </summary>
-    /// <returns>False if one fails.</returns>
+    /// <returns>False if any ledger did not store the entry.</returns>
     internal async Task<bool> SetInEachLedgerAsync(string name, string value, CancellationToken cancellationToken)
     {
-        var ledgers = NotingLedger is { } noting ? [noting] : (await Directory.LedgersAsync(cancellationToken))
+        var ledgers = RegistryLedger is { } noting ? [noting] : (await Directory.LedgersAsync(cancellationToken))
             .Where(ledger => ledger.Members is null && ledger.State < LedgerState.Ending);
         var results = await Task.WhenAll(ledgers.Select(async ledger =>
         {
@@ -131,7 +139,8 @@ public abstract partial class LedgerService
             }
             catch (Exception e) when (LedgerDeletions.IsTombstone(e) || e is UnavailableException { Reason: UnavailableReason.Stopped })
             {
-                // A purge has passed its notes on. A ledger that needs an operator must not hold up the others.
+                // If that ledger was purged, it has passed its registrations on, so look for the new oldest. If it has stopped and needs an
+                // operator, it must not block the purge of other ledgers.
                 ended = oldest.Name;
             }
         }
@@ -142,7 +151,10 @@ public abstract partial class LedgerService
     private async Task<IShard> FirstShardOfAsync(LedgerInfo ledger) => (FindOpen(ledger.Name) ?? await OpenAsync(ledger)).Shards[0];
 }
 
-/// <summary>The directory's <see cref="LedgerCensus.OldestOpen"/> once a ledger is purged, read after leadership is confirmed.</summary>
+/// <summary>
+/// A query to the ledger directory for the ledger that will be <see cref="LedgerCensus.OldestOpen"/> once <c>Without</c> is purged. It is
+/// read after leadership is confirmed.
+/// </summary>
 internal sealed record FindOldest(LedgerName Without) : ShardQuestion<LedgerInfo?>
 {
     internal override async ValueTask<LedgerInfo?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
@@ -152,7 +164,11 @@ internal sealed record FindOldest(LedgerName Without) : ShardQuestion<LedgerInfo
     }
 }
 
-/// <summary>The ledger after a sealed one by age, by a strong read; null if none follows, or an older one is not sealed.</summary>
+/// <summary>
+/// A query to the ledger directory for the ledger that inherits a sealed ledger's list of read replicas: the next one by age. It is read
+/// after leadership is confirmed. The result is null if there is no younger ledger, or if an older ledger is not sealed and so keeps the
+/// list.
+/// </summary>
 internal sealed record FindHeir(LedgerName Ledger) : ShardQuestion<LedgerInfo?>
 {
     internal override async ValueTask<LedgerInfo?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)

@@ -8,57 +8,72 @@ public abstract partial class LedgerService
 {
     private const int MaxAwakeWithoutAdvice = 1_000;
 
-    // The ledgers as the senders of webhooks see them: each is one awake shard, whose calls are not counted.
+    // For each awake shard, the view of its ledger that the webhook sender uses. Calls through this view do not count as activity, so they
+    // do not keep the ledger awake.
     private readonly ConditionalWeakTable<Shard, LedgerShards> _forDelivery = [];
     private volatile SleepKeeper? _sleep;
 
-    /// <summary>The work for sleeping ledgers that fails now.</summary>
+    /// <summary>The health warnings of the background work for sleeping ledgers.</summary>
     public IEnumerable<Trouble> SleepTroubles => _sleep?.Troubles ?? [];
 
-    /// <summary>The alarms; null if the ledgers of this process do not sleep.</summary>
+    /// <summary>This process's view of the alarms that wake sleeping ledgers; null if this process does not let ledgers sleep.</summary>
     protected virtual AlarmWatch? Alarms => null;
 
-    /// <summary>The census in this process's state of the directory; null while it has none.</summary>
+    /// <summary>A summary of the list of ledgers, as far as this process has read it; null until it has loaded the list.</summary>
     protected virtual LedgerCensus? Census => null;
 
     /// <summary>The other silos; null for a process that has none.</summary>
     protected virtual ISleepPeers? SleepPeers => null;
 
-    /// <summary>The advice to let ledgers sleep, for a store that could, and has many; otherwise nothing.</summary>
+    /// <summary>
+    /// Returns a warning that recommends <c>--sleep-after</c> if the store supports sleep, the option is not set, and there are more than
+    /// 1,000 ledgers. Otherwise it returns nothing.
+    /// </summary>
     public static IEnumerable<string> AdviseSleep(IStoreAcceptors store, ShardOptions options, LedgerCensus? census) =>
         store is { KeepsAlarms: true } && options is { SleepAfter: null } && census is { Count: > MaxAwakeWithoutAdvice and var count }
             ? [$"All {count} ledgers are awake, and each uses memory and open files. "
                 + "Set --sleep-after (SleepAfter in .NET), such as 10m, to let idle ones sleep."]
             : [];
 
-    /// <summary>Lets idle ledgers fall asleep, and wakes those whose work is due. It ends at once if they do not sleep here.</summary>
-    /// <param name="maxBlocks">A longer chain stays awake.</param>
+    /// <summary>
+    /// Runs the <see cref="SleepKeeper"/>, which lets idle ledgers fall asleep and wakes those whose work is due. It returns at once if
+    /// this process does not let ledgers sleep.
+    /// </summary>
+    /// <param name="maxBlocks">A ledger with more blocks than this never falls asleep.</param>
     /// <param name="time">The clock for pauses.</param>
-    /// <param name="log">Gets a warning when a trouble begins.</param>
+    /// <param name="log">Gets a warning when some of this work begins to fail.</param>
     /// <param name="stop">Ends it, without an exception.</param>
     public Task KeepSleepAsync(ulong maxBlocks, TimeProvider time, ILogger log, CancellationToken stop) =>
         CreateSleepKeeper(token => RequireFormatAsync(StoreFeature.Sleep.Format, StoreFeature.Sleep.Name, token), maxBlocks, log)
             ?.RunAsync(time, stop) ?? Task.CompletedTask;
 
     /// <summary>Reads the alarms once for all silos that ask at about the same time.</summary>
-    /// <returns>Null unless this process is the poller, and can read the alarms and the timers.</returns>
+    /// <returns>
+    /// The alarms that are due soon. Null unless this process is the poller (the silo that reads alarms and timers for the whole cluster)
+    /// and can read both.
+    /// </returns>
     public Task<AlarmShare?> ShareAlarmsAsync() => _sleep?.ShareAsync() ?? Task.FromResult<AlarmShare?>(null);
 
-    /// <summary>Serves a timer that the poller has found. A process whose ledgers do not sleep has nothing to do for it.</summary>
-    /// <returns>Why the ledger does not wake; null if it does.</returns>
+    /// <summary>
+    /// Wakes the ledger of a due timer, at the request of the silo that polls the timers for the cluster. It does nothing in a process that
+    /// does not let ledgers sleep.
+    /// </summary>
+    /// <returns>Why the ledger could not be woken; null on success.</returns>
     public Task<string?> ServeTimerAsync(TimeKey timer) =>
         _sleep?.ServeForPollerAsync(timer) ?? Task.FromResult(Alarms is null ? null : $"The silo of '{timer.Ledger}' is starting.");
 
-    /// <summary>Adds the numbers of awake and sleeping ledgers to a status, if they sleep.</summary>
+    /// <summary>Adds the numbers of awake and sleeping ledgers to a status, if sleep is turned on.</summary>
     protected ServiceStatus AddSleep(ServiceStatus status)
     {
         return status with { Sleep = _sleep?.StatusOf(status.Shards.Count(one => one.Key.Number == 0 && one.Key != ShardKey.Directory)) };
     }
 
-    /// <summary>The awake shard that this process leads; null if there is none.</summary>
+    /// <summary>Returns the shard if it is awake and this process leads it; otherwise null.</summary>
     protected virtual Shard? FindLed(ShardKey shard) => null;
 
-    /// <summary>Called once a minute while ledgers sleep, to free what is kept about those that are not in use.</summary>
+    /// <summary>
+    /// Called once a minute while sleep is turned on, so that the service can free what it caches about ledgers that are not in use.
+    /// </summary>
     protected virtual void ForgetUnused()
     {
     }
@@ -76,11 +91,14 @@ public abstract partial class LedgerService
 
     private bool SendsEventsOf(ShardKey shard) => Leads(shard) && (Alarms is null || FindLed(shard) is not null);
 
-    /// <summary>A ledger for the sender of its events; null if it never sleeps, or the caller is not a sender.</summary>
-    /// <exception cref="UnavailableException">It is not awake here.</exception>
+    /// <summary>
+    /// Returns the view of a ledger that the webhook sender uses, which neither wakes the ledger nor keeps it awake. Null if the ledger
+    /// never sleeps, or the caller is not the webhook sender.
+    /// </summary>
+    /// <exception cref="UnavailableException">The ledger is not awake in this process.</exception>
     private LedgerShards? FindForDelivery(LedgerName name)
     {
-        // IsDelivering flows with the sender's asynchronous calls.
+        // IsDelivering is async-local: it is true in every call that the webhook sender makes.
         if (Alarms is not { } watch || !Webhooks.IsDelivering)
         {
             return null;
@@ -103,7 +121,8 @@ public abstract partial class LedgerService
             return await Directory.LedgersAsync(cancellationToken);
         }
 
-        // The led shards lack those of a slow silo, and those that are waking. Their alarms are due at once, unless they never sleep.
+        // The leaders' reports miss the shards of a slow silo, and shards that are still waking. Find those by their alarms, which are due
+        // at once while a ledger is awake. Ledgers that never sleep have no alarms, and are added separately.
         var armed = await watch.Rows.ReadDueAsync(default, cancellationToken);
         var awake = (await ListLedAsync()).Select(shard => shard.Key.Ledger)
             .Union(armed.Select(alarm => alarm.Ledger))

@@ -3,8 +3,9 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Answers a gateway's requests from local or remote shards. It finds the ledger, routes the request, and translates failures into the
-/// service's exceptions. The list of ledgers is itself a chain, that of the ledger <c>synod</c>.
+/// The base of the implementations of <see cref="ILedgerService"/>. It finds a request's ledger, routes the request to the ledger's local
+/// or remote shards, and translates failures into the service's exceptions. It looks ledgers up in the ledger directory: the list of all
+/// ledgers, which is itself a ledger named <c>synod</c>.
 /// </summary>
 public abstract partial class LedgerService : ILedgerService
 {
@@ -95,10 +96,10 @@ public abstract partial class LedgerService : ILedgerService
     /// <summary>The shard whose chain lists the ledgers.</summary>
     protected abstract IShard Directory { get; }
 
-    /// <summary>The ledgers' shards that this process leads, in any order.</summary>
+    /// <summary>The shards of the ledgers that this process leads, in any order.</summary>
     protected virtual IEnumerable<Shard> LedHere => [];
 
-    /// <summary>The directory as a ledger of one shard.</summary>
+    /// <summary>The ledger directory, presented as a ledger of one shard.</summary>
     protected abstract LedgerShards DirectoryShards { get; }
 
     /// <inheritdoc/>
@@ -172,7 +173,8 @@ public abstract partial class LedgerService : ILedgerService
     /// <inheritdoc/>
     public ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) => AnswerAsync(async () =>
     {
-        // Read first, since one shard's acceptance ends the doubts of all shards of its process.
+        // Read how far every shard is behind before any shard accepts the clock. Once one shard has accepted it, all shards of that process
+        // trust it, and the size of the jump could no longer be measured.
         var ledgers = await ListAwakeAsync(cancellationToken);
         var read = await Task.WhenAll(ledgers.Where(one => !one.IsDeleted).Select(ReadClocksAsync)).WaitAsync(cancellationToken);
         var clocks = read.SelectMany(shards => shards).Prepend(await ReadClockAsync(Directory)).ToArray();
@@ -183,7 +185,8 @@ public abstract partial class LedgerService : ILedgerService
         {
             try
             {
-                // Opening waits for a ledger that is being created. Its shards would refuse, and fail the request for all ledgers.
+                // OpenAsync waits if the ledger is still being created. Otherwise its shards would refuse, and fail the request for all
+                // ledgers.
                 return await Task.WhenAll((await OpenAsync(ledger)).Shards.Select(ReadClockAsync));
             }
             catch (UnavailableException e) when (e.Reason == UnavailableReason.Stopped)
@@ -243,16 +246,19 @@ public abstract partial class LedgerService : ILedgerService
             return await shards.AskAsync(question, cancellationToken);
         });
 
-    /// <summary>The gate of the store's format; null for a service that never raises it.</summary>
+    /// <summary>Checks and raises the store format; null for a service that never raises it.</summary>
     protected virtual FormatGate? Format => null;
 
     /// <summary>The guard against ambiguous requests; null for a service that takes no commands.</summary>
     protected virtual AmbiguityGuard? Ambiguities => null;
 
-    /// <summary>A ledger that is open here; null if it is not, whether or not there is one.</summary>
+    /// <summary>Returns a ledger that this process has already opened. Null does not mean that the ledger does not exist.</summary>
     protected abstract LedgerShards? FindOpen(LedgerName name);
 
-    /// <summary>A ledger in this process's copy of the directory, which may be behind; null if the directory must be asked.</summary>
+    /// <summary>
+    /// Looks a ledger up in this process's cached ledger directory, which may be out of date. Null means that the caller must ask the
+    /// directory's leader.
+    /// </summary>
     protected virtual LedgerInfo? FindInCopy(LedgerName name) => null;
 
     /// <summary>Opens a ledger that the directory lists; completes when its shards answer.</summary>
@@ -264,7 +270,9 @@ public abstract partial class LedgerService : ILedgerService
     /// <summary>True if this process leads a shard. It always does, unless the shards are spread over several processes.</summary>
     protected virtual bool Leads(ShardKey shard) => true;
 
-    /// <summary>Throws unless this service as a whole answers; without shards of its own it always does.</summary>
+    /// <summary>
+    /// Throws if the service as a whole cannot serve requests. The default, for a service without shards of its own, never throws.
+    /// </summary>
     /// <exception cref="UnavailableException">It is starting, or shutting down.</exception>
     protected virtual void ThrowIfUnavailable()
     {
@@ -287,7 +295,11 @@ public abstract partial class LedgerService : ILedgerService
         try
         {
             var info = await ReadCreatedAsync(ledger.Name);
-            await (info.IsDeleted ? Task.CompletedTask : OpenAsync(info));
+            if (!info.IsDeleted)
+            {
+                await OpenAsync(info);
+            }
+
             return new LedgerCreation(info, results[0]);
         }
         catch (UnavailableException e)
@@ -296,7 +308,8 @@ public abstract partial class LedgerService : ILedgerService
         }
     }
 
-    // The directory may have moved since the write, to a deposed leader that catches up only for a confirmation.
+    // Since the write, the directory's shard may have moved to a former leader that does not have the new ledger yet. That leader catches
+    // up only when it is asked to confirm its leadership.
     private async ValueTask<LedgerInfo> ReadCreatedAsync(LedgerName name)
     {
         if (await Directory.FindListedAsync(name, CancellationToken.None) is { } listed)
@@ -318,7 +331,9 @@ public abstract partial class LedgerService : ILedgerService
             : await ledger.SubmitBatchAsync(commands, atomic, preview, cancellationToken);
     }
 
-    /// <summary>The newest feature for which an older leader could not read one of the commands; null for none.</summary>
+    /// <summary>
+    /// Returns the newest feature that the commands use and that a leader of an older version could not read; null if they use none.
+    /// </summary>
     private static StoreFeature? FeatureOf(IReadOnlyList<Command> commands)
     {
         if (StoreFeature.FindLimitFeature(commands) is { } feature)
@@ -344,8 +359,11 @@ public abstract partial class LedgerService : ILedgerService
         return ExtendedOptions.HaveExpiries(commands) ? StoreFeature.Grant : null;
     }
 
-    /// <summary>Finds a ledger, and checks that the store may get the format that the commands need.</summary>
-    /// <remarks>An older leader must never see such a command. The leader raises the format once it has accepted the command.</remarks>
+    /// <summary>Finds a ledger, and checks that the store format can be raised to the one that the commands need.</summary>
+    /// <remarks>
+    /// The check ensures that no leader of an older version sees a command that it cannot read. The format itself is raised later, by the
+    /// leader, once it has accepted the command.
+    /// </remarks>
     private async ValueTask<LedgerShards> PrepareForAsync(
         LedgerName name, IReadOnlyList<Command> commands, CancellationToken cancellationToken)
     {
@@ -360,7 +378,7 @@ public abstract partial class LedgerService : ILedgerService
 
     private async ValueTask CheckFeatureAsync(LedgerShards ledger, StoreFeature feature, CancellationToken cancellationToken)
     {
-        // A consortium refuses these features.
+        // No check is needed for a consortium ledger, which refuses these features anyway.
         if (Format is not { } gate || ledger.Info.Members is not null)
         {
             return;
@@ -396,7 +414,7 @@ public abstract partial class LedgerService : ILedgerService
     private static UpgradeIncompleteException Naming(StoreFeature feature, UpgradeIncompleteException refusal) =>
         new(refusal.Format, refusal.Processes, refusal.MaxFormat) { Feature = feature.Name };
 
-    // The ledger that lists the others has no books.
+    // Like FindAsync, but treats the ledger directory as not found, because it has no accounts or transactions.
     private ValueTask<LedgerShards> FindBooksAsync(LedgerName name, CancellationToken cancellationToken) =>
         name == LedgerName.Directory ? throw new LedgerNotFoundException(name.Value) : FindAsync(name, cancellationToken);
 
@@ -417,7 +435,8 @@ public abstract partial class LedgerService : ILedgerService
             return ledger;
         }
 
-        // A name is never used again, and its layout never changes. If the copy lacks a seal or a tombstone, the shards refuse.
+        // The cached directory is safe to use even if it is out of date. A name is never reused, a ledger's layout never changes, and the
+        // shards themselves refuse requests if the ledger has since been sealed or deleted.
         if (FindInCopy(name) is { State: LedgerState.Open } copied)
         {
             return await OpenAsync(copied);

@@ -5,18 +5,20 @@ namespace Synod.Runtime;
 /// <content>The deletion of ledgers.</content>
 public sealed partial class LocalLedgers
 {
-    private int _keepsDeletions;
+    private int _isDeletionLoopStarted;
 
     /// <inheritdoc/>
     protected override DeletionPorts DeletionPorts =>
         new(_ports.Store, _ports.Index, _options, _ports.Time, _logs.CreateLogger<LedgerDeletions>()) { Checkpoints = _ports.Checkpoints };
 
-    // Only this process writes the directory, so the loop need not run before the first deletion.
+    // Starts the deletion loop on first use. Only this process writes the ledger directory, so the loop has no work before the first
+    // deletion.
     internal override void WakeDeletions()
     {
-        if (Interlocked.Exchange(ref _keepsDeletions, 1) == 0)
+        if (Interlocked.Exchange(ref _isDeletionLoopStarted, 1) == 0)
         {
-            // The loop outlives the request that starts it, and must not act in its author's name.
+            // The loop outlives the request that starts it. Suppress the execution context, so that the loop's entries are not attributed
+            // to that request's author.
             using var flow = ExecutionContext.SuppressFlow();
             RunUntilDrain(BackgroundWork.Deletion, KeepAsync);
         }

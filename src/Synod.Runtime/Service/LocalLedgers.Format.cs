@@ -6,7 +6,8 @@ public sealed partial class LocalLedgers
     /// <inheritdoc/>
     protected override FormatGate Format => _format;
 
-    // Servers do not tell each other their versions, so any other one may be older.
+    // Lists the other live servers of this store. Servers do not exchange their versions, so each is reported without one, and counts as
+    // possibly too old for a new store format.
     private sealed class OtherServers(LocalLedgers ledgers) : IFormatPeers
     {
         public async ValueTask<IReadOnlyList<FormatPeer>> ListAsync(CancellationToken cancellationToken)

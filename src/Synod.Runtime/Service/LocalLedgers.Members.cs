@@ -29,7 +29,7 @@ public sealed partial class LocalLedgers
             await _joining.WaitAsync(CancellationToken.None);
             try
             {
-                // The list is saved before the ledger exists, so that a start after a crash finds it.
+                // Save the member list before creating the ledger, so that a start after a crash never finds the ledger without its list.
                 var known = (await FindLedgersAsync(new ListLedgers(1, Among: [create.Name]), cancellationToken)).SingleOrDefault();
                 if (known is null)
                 {

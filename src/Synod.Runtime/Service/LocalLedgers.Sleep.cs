@@ -9,7 +9,7 @@ public sealed partial class LocalLedgers
 
     private readonly AlarmWatch? _alarms;
 
-    /// <summary>True if idle ledgers sleep. A new process then takes over the directory and the awake ledgers only.</summary>
+    /// <summary>True if sleep is turned on. A new process then takes over only the ledger directory and the awake ledgers.</summary>
     public bool LetsLedgersSleep => _alarms?.IsOn == true;
 
     /// <inheritdoc/>
@@ -22,8 +22,10 @@ public sealed partial class LocalLedgers
     protected override Shard? FindLed(ShardKey shard) =>
         _ledgers.GetValueOrDefault(shard.Ledger)?.Shards[shard.Number] is { IsInTransition: false } led ? led : null;
 
-    /// <summary>Finds out whether ledgers may sleep.</summary>
-    /// <returns>The keeper, which does not run yet; null if this process has no option to let them.</returns>
+    /// <summary>
+    /// Creates the <see cref="SleepKeeper"/>, reads the alarms and tries to turn sleep on. It retries until the alarms can be read.
+    /// </summary>
+    /// <returns>The keeper, which does not run yet; null if this process was started without the option for sleep.</returns>
     private async Task<SleepKeeper?> PrepareSleepAsync(CancellationToken cancellationToken)
     {
         var log = _logs.CreateLogger<Shard>();
@@ -44,14 +46,15 @@ public sealed partial class LocalLedgers
             }
             catch (Exception e) when (e is NoQuorumException or StoreException)
             {
-                // Opening all ledgers instead may take more memory than there is.
+                // Wait and retry. The alternative, opening all ledgers, could need more memory than the process has.
                 LogAlarmsUnreadable(log, e.Message);
                 await Task.Delay(RetryPause, _ports.Time, cancellationToken);
             }
         }
     }
 
-    // A sleeping ledger may take writes although no awake one does, unless the directory fails too.
+    // Returns why no ledger accepts writes; null if one does. If ledgers sleep, a healthy ledger directory is enough, because a sleeping
+    // ledger may accept writes even when no awake ledger does.
     private UnavailableException? FindWhyNoWrites() =>
         LetsLedgersSleep && _directory.Status.Unavailable is null ? null : LedShard.WhyNoWrites(Shards.Select(shard => shard.Status));
 
@@ -65,8 +68,9 @@ public sealed partial class LocalLedgers
         _options.SubmitTimeout, _ports.Time);
 
     /// <summary>
-    /// Forgets a ledger once its shard has fallen asleep, or another process has taken it. In that case the directory decides at the next
-    /// call whether this process still leads: an older one may have woken the ledger just before it was deposed.
+    /// Waits for a shard's loop to end, because the shard fell asleep or another process took it over, and then removes the ledger from the
+    /// open ones. A takeover does not prove that this process was replaced: an older process may have woken the ledger just before it was
+    /// itself deposed. So the next call checks whether this process still leads the ledger directory.
     /// </summary>
     private async Task ForgetAfterAsync(Task loop, Shard shard)
     {
@@ -84,7 +88,8 @@ public sealed partial class LocalLedgers
     {
         if (shard.Sleep!.IsClosed && _ledgers.GetValueOrDefault(shard.Key.Ledger) is { } open && open.Shards[0] == shard)
         {
-            // Several callers may be here at once, and a successor's keeper must stay.
+            // Several callers may be here at once, and the ledger may be reopened meanwhile. Remove only this shard's checkpoint keeper,
+            // and not that of the reopened shard.
             var keeper = _keepers.GetValueOrDefault(shard.Key);
             if (_ledgers.TryRemove(KeyValuePair.Create(shard.Key.Ledger, open)))
             {

@@ -6,7 +6,8 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// All ledgers of one process: each shard a loop, the acceptors over stores of this machine.
+/// The <see cref="LedgerService"/> of a single server or an embedding application. It runs every shard of every ledger as a loop in this
+/// process, and calls the acceptors directly.
 /// </summary>
 [SuppressMessage(
     "Reliability", "CA1001", Justification = "None of them holds anything to dispose of: no timer, no wait handle.")]
@@ -26,7 +27,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     private readonly CancellationTokenSource _draining = new();
     private readonly ConcurrentDictionary<LedgerName, OpenLedger> _ledgers = new();
 
-    // The loops beside those of the ledgers. Not a ConcurrentBag: its items are rooted in thread-local storage, which would keep
+    // The running loops that belong to no open ledger. Not a ConcurrentBag: its items are rooted in thread-local storage, which would keep
     // everything that they refer to alive.
     private readonly ConcurrentQueue<Task> _loops = [];
     private readonly ConcurrentDictionary<ShardKey, CheckpointKeeper> _keepers = new();
@@ -39,9 +40,9 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     private readonly CachedCall<UnavailableException?> _leadership;
     private readonly UnavailableException _starting = new(UnavailableReason.Starting, "The server is starting.");
     private volatile UnavailableException? _unavailable;
-    private Task _mends = Task.CompletedTask;
+    private Task _repairLoop = Task.CompletedTask;
 
-    /// <summary>Ledgers that answer after <see cref="StartAsync"/>.</summary>
+    /// <summary>Creates the service. It serves requests only after <see cref="StartAsync"/>.</summary>
     public LocalLedgers(LocalPorts ports, ShardOptions options, ILoggerFactory logs)
     {
         _ports = ports;
@@ -81,7 +82,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     public override UnavailableException? Unavailable =>
         _fencing?.Fence
         ?? _unavailable
-        ?? Shards.Select(shard => shard.Unavailable).FirstOrDefault(ConcernsAll)
+        ?? Shards.Select(shard => shard.Unavailable).FirstOrDefault(AffectsAllShards)
         ?? FindWhyNoWrites();
 
     /// <inheritdoc/>
@@ -94,7 +95,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         .. Shards.SelectMany(shard => shard.Damage).Select(damage => damage.ToString()),
         .. Shard.WarnOfOutages(Shards), .. WebhookTrouble.WarningsOf(Shards), .. StateMemory.Warnings,
 
-        // A server that can join a consortium refuses --sleep-after.
+        // Do not recommend --sleep-after to a server that can join a consortium, because such a server refuses the option.
         .. _ports.Memberships is null ? AdviseSleep(_ports.Store, _options, Census) : [],
     ];
 
@@ -140,13 +141,15 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         Format = await _format.TryReadAsync(),
     });
 
-    /// <summary>Counts and limits the state of all shards.</summary>
+    /// <summary>Measures and limits the memory that the state of all shards uses.</summary>
     public StateMemory StateMemory { get; }
 
-    /// <summary>The processes of the store, among which this one is registered; null if it is alone.</summary>
+    /// <summary>
+    /// The registry of the processes that serve this store, including this one; null if no other process can use the store.
+    /// </summary>
     public IStoreProcesses? Processes { get; set; }
 
-    /// <summary>All awake shards, the directory's first.</summary>
+    /// <summary>All awake shards, starting with the shard of the ledger directory.</summary>
     public IEnumerable<Shard> Shards => OpenShards.Where(shard => !shard.IsInTransition);
 
     /// <inheritdoc/>
@@ -178,8 +181,9 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     /// <exception cref="UnavailableException">A shard has a fault that needs an operator.</exception>
     public async Task<IReadOnlyList<KeyValuePair<ShardKey, ShardRecovery>>> StartAsync(CancellationToken cancellationToken)
     {
-        // Before the shards: a recovery may need the records that are repaired, and a plan that another process has written.
-        _mends = _repair is null ? Task.CompletedTask : _background.RunAsync(BackgroundWork.Mending, _repair.RunAsync, _drained.Token);
+        // Start vote repair and the refresh of the acceptor plan before the shards. A shard's recovery may need repaired votes, or a plan
+        // that another process has written.
+        _repairLoop = _repair is null ? Task.CompletedTask : _background.RunAsync(BackgroundWork.Mending, _repair.RunAsync, _drained.Token);
         RunUntilDrain(BackgroundWork.Change, stop => KeepAcceptorsAsync(
             _ports.Store, _ports.Mending?.CopyNotes, _ports.Format, _options, _ports.Entropy, _ports.Time, _logs.CreateLogger<Shard>(),
             stop));
@@ -209,7 +213,8 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
                 // The log, the status and the shard's responses name the damage.
             }
 
-            // A leader has done so already, but not the shard of a consortium.
+            // Tell the process clock the time of the shard's newest block. A leader does that during its recovery, but a consortium's shard
+            // does not.
             _clock.Note(shard.Read(state => state.HeadTimestamp));
         }
 
@@ -226,7 +231,10 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         return recovered;
     }
 
-    /// <summary>Asks the read replicas once. A host does so after the start, and before it lets the first command in.</summary>
+    /// <summary>
+    /// Polls the read replicas once, to check that none has replaced this store. A host calls it after the start, and before it accepts the
+    /// first command.
+    /// </summary>
     /// <exception cref="UnavailableException">Another store has taken this one's place, or the list of ledgers does not answer.</exception>
     public async Task AskFollowersAsync(CancellationToken cancellationToken)
     {
@@ -236,39 +244,52 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         {
             try
             {
-                await (_fencing?.AskAsync(cancellationToken) ?? Task.CompletedTask);
+                if (_fencing is not null)
+                {
+                    await _fencing.AskAsync(cancellationToken);
+                }
+
                 ThrowIfUnavailable();
                 return;
             }
             catch (UnavailableException e) when (canRepair && e == _fencing?.Blocked && _ports.Time.GetElapsedTime(start) < RepairWait)
             {
-                // The repair ends with the process, so after a refusal each further start would meet the same damage.
+                // The ledger that lists the read replicas is damaged, so wait for its repair. Failing now would end the process and the
+                // repair with it, and every later start would meet the same damage.
                 await Task.Delay(_options.BackoffMax, _ports.Time, cancellationToken);
             }
         }
     }
 
-    /// <summary>Goes on asking the read replicas, until the ledgers end or are fenced.</summary>
+    /// <summary>Keeps polling the read replicas in the background, until the service drains or is fenced.</summary>
     /// <param name="time">The clock of the pauses.</param>
-    /// <param name="fenced">Gets the reason, after the ledgers have saved it.</param>
+    /// <param name="fenced">Called with the reason if this process is fenced, after the attempt to save the fence in the ledgers.</param>
     public void WatchFollowers(TimeProvider time, Action<UnavailableException> fenced) =>
         RunUntilDrain(BackgroundWork.Fencing, async stop =>
         {
-            await (_fencing?.RunAsync(time, stop) ?? Task.CompletedTask);
-            if (_fencing?.Fence is { } fence)
+            if (_fencing is null)
+            {
+                return;
+            }
+
+            await _fencing.RunAsync(time, stop);
+            if (_fencing.Fence is { } fence)
             {
                 fenced(fence);
             }
         });
 
-    /// <summary>Waits for the work that follows answered commands: the legs on other shards, and then the votes of a minority.</summary>
+    /// <summary>
+    /// Waits for the background work that continues after commands are answered: first the remaining legs of cross-shard transactions, and
+    /// then the requests to the acceptors that were slower than the majority.
+    /// </summary>
     internal async Task WhenIdleAsync()
     {
         await Task.WhenAll(_ledgers.Values.Select(ledger => ledger.Router.Across.Background.WhenIdleAsync()));
         await Task.WhenAll(Shards.Select(shard => shard.AcceptorRequests.WhenIdleAsync()));
     }
 
-    /// <summary>Answers the waiting commands, takes snapshots, and ends. New requests are refused.</summary>
+    /// <summary>Shuts down gracefully: refuses new requests, finishes the waiting commands, takes snapshots, and stops all loops.</summary>
     public Task DrainAsync() => DrainAsync(new(UnavailableReason.Draining, "The server is shutting down."));
 
     /// <inheritdoc cref="DrainAsync()"/>
@@ -293,7 +314,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
 
         await Task.WhenAll(Loops);
         _drained.Cancel();
-        await _mends;
+        await _repairLoop;
     }
 
     /// <summary>Ends without draining. Unanswered commands have an unknown outcome, as after a crash.</summary>
@@ -308,7 +329,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         _crash.Cancel();
         _draining.Cancel();
         _drained.Cancel();
-        await Task.WhenAll(Loops.Append(_mends)).ContinueWith(
+        await Task.WhenAll(Loops.Append(_repairLoop)).ContinueWith(
             static _ => { }, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Current);
     }
 
@@ -323,7 +344,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         await _opening.WaitAsync();
         try
         {
-            // A shard that began to run after the drain would never be told to end.
+            // Check under the lock: a shard that started after the drain would never be told to stop.
             ThrowIfUnavailable();
             ThrowIfDeleted(info.Name);
             ledger = Open(info);
@@ -335,7 +356,8 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
 
         if (ledger.IsClosed)
         {
-            // It is falling asleep, or is deposed. A loop that ended before the ledger was listed could not remove it.
+            // The ledger is falling asleep, or another process has taken it over. Wait for its loop, and open it again. Forget is called
+            // here too, because a loop that ended before the ledger was added to _ledgers could not remove it.
             await Task.WhenAll(ledger.Loops);
             Forget(ledger.Shards[0]);
             if (ledger.Shards[0].IsDeposed)
@@ -371,13 +393,13 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         }
     }
 
-    // All shards have the same acceptors and the same successor. So the state of one shard also applies to idle shards, which have not
-    // noticed it.
-    private static bool ConcernsAll(UnavailableException? why) =>
+    // True for a failure that affects the whole service. All shards use the same acceptors and are taken over by the same process, so such
+    // a failure of one shard also applies to idle shards that have not noticed it yet.
+    private static bool AffectsAllShards(UnavailableException? why) =>
         why is { Reason: UnavailableReason.NoQuorum or UnavailableReason.Fenced or UnavailableReason.Standby };
 
-    // An index that is ahead of the votes fails the start: the whole store may have been set back, with its revocations of API keys.
-    // One that cannot be read says nothing about the votes.
+    // True if the server may start although this shard is damaged. An index that is ahead of the votes fails the start: the whole store may
+    // have been rolled back, which would also undo revocations of API keys. An index that is merely unreadable is no such evidence.
     private bool MayStartWithout(Shard shard, CorruptRecordException damage)
     {
         var hasDamagedIndex = shard.Damage.Any(found => found.Block is null);
@@ -385,7 +407,8 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         return damage.IsOfOneShard || (hasDamagedIndex && !isNeededForFencing && Census.Count > 1);
     }
 
-    // A shard to which nothing is written does not notice by itself that another process has taken over.
+    // Checks that this process still leads the ledger directory. Without writes, a shard does not notice that another process has taken
+    // over.
     private async Task<UnavailableException?> ConfirmLeadershipAsync()
     {
         try
@@ -395,7 +418,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         }
         catch (UnavailableException e)
         {
-            return ConcernsAll(e) ? e : null;
+            return AffectsAllShards(e) ? e : null;
         }
     }
 
@@ -407,7 +430,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         var maySleep = shards[0].Sleep is not null;
         var ledger = new LedgerShards(info, maySleep ? [WakeOnCall(shards[0])] : (IReadOnlyList<IShard>)shards, _options, _ports.Time);
 
-        // The loop outlives the request that wakes the ledger, and must not keep its trace.
+        // The loop outlives the request that wakes the ledger, so it must not inherit that request's tracing context.
         using AsyncFlowControl? flow = maySleep ? ExecutionContext.SuppressFlow() : null;
         var end = CancellationTokenSource.CreateLinkedTokenSource(_drained.Token);
         var loops = new List<Task>();

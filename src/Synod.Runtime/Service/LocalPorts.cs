@@ -1,10 +1,10 @@
 namespace Synod.Runtime;
 
-/// <summary>The ports that the embedded runtime needs from its host.</summary>
+/// <summary>The dependencies that the embedded runtime needs from its host.</summary>
 /// <param name="Acceptors">
 /// The acceptors, in the order of their numbers, each as a factory for a shard's acceptor; null for a lost one.
 /// </param>
-/// <param name="Index">The lookups on disk.</param>
+/// <param name="Index">The shards' index on disk.</param>
 /// <param name="Signer">The signer of checkpoints.</param>
 /// <param name="Entropy">Randomness.</param>
 /// <param name="Time">The clock.</param>
@@ -17,7 +17,7 @@ public sealed record LocalPorts(
     TimeProvider Time,
     string OriginPrefix)
 {
-    /// <summary>The ports of a store whose acceptors may change. <see cref="Acceptors"/> is then empty.</summary>
+    /// <summary>Creates the dependencies for a store whose acceptors may change. <see cref="Acceptors"/> is then empty.</summary>
     public LocalPorts(
         IStoreAcceptors store, IShardIndex index, ICheckpointSigner signer, IEntropy entropy, TimeProvider time, string originPrefix)
         : this([], index, signer, entropy, time, originPrefix) => Store = store;
@@ -29,13 +29,13 @@ public sealed record LocalPorts(
         private init;
     }
 
-    /// <summary>Where the newest checkpoints are kept beside the votes; null if the index is there too.</summary>
+    /// <summary>Stores the newest checkpoints next to the acceptors' votes; null if the index is itself stored with the votes.</summary>
     public ICheckpointLog? Checkpoints { get; init; }
 
     /// <summary>The store's declared format; null for a store that declares none.</summary>
     public IStoreFormat? Format { get; init; }
 
-    /// <summary>The ports for repairing the votes; null for a store that is not repaired.</summary>
+    /// <summary>The dependencies for repairing damaged votes; null for a store without repair.</summary>
     public MendingPorts? Mending { get; init; }
 
     /// <summary>Asks the read replicas; null for a store that has none.</summary>

@@ -1,6 +1,8 @@
 namespace Synod.Runtime;
 
-/// <summary>Ledgers, and the store that a host has opened for them.</summary>
-/// <param name="Processes">The processes on the store. Those of the first opening are kept as long as the host runs.</param>
+/// <summary>The ledgers of a server, together with the store that its host has opened for them.</summary>
+/// <param name="Processes">
+/// The registry of the processes that serve the store. If the host reopens the store, it keeps the registry from the first opening.
+/// </param>
 /// <param name="CloseStoreAsync">Closes the store.</param>
 public sealed record OpenLedgers(LocalLedgers Ledgers, IStoreProcesses Processes, Func<ValueTask> CloseStoreAsync);

@@ -3,10 +3,10 @@ namespace Synod.Runtime;
 /// <summary>Collects the failures of a process's work in the background.</summary>
 public static class ProcessTroubles
 {
-    /// <summary>The troubles of a process that has a store open.</summary>
+    /// <summary>Returns the health warnings of a process: those of vote repair, of a change of the acceptors, and of its shards.</summary>
     /// <param name="store">The store's acceptors; null if they cannot change.</param>
-    /// <param name="mending">Its repair; null for none.</param>
-    /// <param name="ofShards">The shards' troubles. Only the first of each kind is kept: a full disk would cause thousands.</param>
+    /// <param name="mending">The store's vote repair; null if it has none.</param>
+    /// <param name="ofShards">The shards' warnings. Only the first of each kind is kept, because a full disk would cause thousands.</param>
     public static IReadOnlyList<Trouble> Of(IStoreAcceptors? store, VoteRepair? mending, IEnumerable<Trouble> ofShards) =>
     [
         .. mending?.Troubles ?? [],

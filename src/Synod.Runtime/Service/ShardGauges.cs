@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace Synod.Runtime;
 
-/// <summary>Gauges of the shards of a process, under the name <see cref="ShardTracing.Name"/>.</summary>
+/// <summary>Publishes gauge metrics for the shards of a process, on the meter named <see cref="ShardTracing.Name"/>.</summary>
 public sealed class ShardGauges : IDisposable
 {
     private readonly Meter _meter = new(ShardTracing.Name);
@@ -54,7 +54,10 @@ public sealed class ShardGauges : IDisposable
             name, () => led().Select(shard => Measured(read(shard), shard.Key)), unit, description);
     }
 
-    /// <summary>Null to take that of the led shards. A silo may lead none.</summary>
+    /// <summary>
+    /// The source of the gauge for state memory. If null, it is taken from a shard that this process leads. A silo sets it, because a silo
+    /// may lead no shard.
+    /// </summary>
     internal StateMemory? Memory { get; init; }
 
     /// <inheritdoc/>
