@@ -2,12 +2,17 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>Compares alarms and timers with the list of ledgers, the heads and the votes, and wakes the ledgers that lack a row.</summary>
-/// <param name="watch">Has the rows, and gets the findings.</param>
-/// <param name="visitAsync">Wakes a ledger. It returns why that failed; null if it did not.</param>
+/// <summary>
+/// The weekly check for lost alarms, timers and heads. A sleeping ledger whose row is lost would miss its timed work. So this check
+/// compares the rows with the list of ledgers and with the votes, and wakes each ledger that lacks a row. Waking writes the rows again.
+/// </summary>
+/// <param name="watch">Provides the stored rows, and collects the findings.</param>
+/// <param name="visitAsync">Wakes a ledger. It returns the reason for a failure, or null on success.</param>
 internal sealed class AlarmCheck(AlarmWatch watch, Func<LedgerName, VisitShard, CancellationToken, Task<string?>> visitAsync)
 {
-    /// <summary>Checks the ledgers that follow a name in the list, at most <see cref="StoreAlarms.HeadsPerPage"/>.</summary>
+    /// <summary>
+    /// Checks one page of ledgers: at most <see cref="StoreAlarms.HeadsPerPage"/>, whose names follow <paramref name="after"/>.
+    /// </summary>
     public async Task RunAsync(LedgerName? after, IReadOnlyList<LedgerInfo> ledgers, CancellationToken stop)
     {
         var heads = await watch.Rows.ReadHeadsAsync(after, stop);
@@ -23,7 +28,7 @@ internal sealed class AlarmCheck(AlarmWatch watch, Func<LedgerName, VisitShard, 
 
     private static bool IsCovered(SleepingHead? head, Timestamp? alarm)
     {
-        // Only a ledger that has never slept lacks a head, and its alarm is due at once.
+        // A ledger without a stored head has never slept, so it must have an alarm that is due at once.
         if (head is null)
         {
             return alarm == default(Timestamp);
@@ -35,7 +40,9 @@ internal sealed class AlarmCheck(AlarmWatch watch, Func<LedgerName, VisitShard, 
     private async Task<bool> HasTimerAsync(SleepingHead? head, CancellationToken stop) =>
         head is not null && head.Due != default && await watch.Rows.HasTimerAsync(new TimeKey(head.Due, head.Ledger), stop);
 
-    /// <summary>True if a ledger may have blocks above its head, and no alarm shows that. Backups would leave those out.</summary>
+    /// <summary>
+    /// True if a ledger may have blocks beyond its stored head, although no alarm marks it as awake. Backups would miss those blocks.
+    /// </summary>
     private async Task<bool> HasHiddenBlocksAsync(SleepingHead head, CancellationToken stop)
     {
         var acceptors = new ShardAcceptors(new ShardKey(head.Ledger, 0), watch.Store, StoreAlarms.ListTimeout, watch.Time);
@@ -43,7 +50,8 @@ internal sealed class AlarmCheck(AlarmWatch watch, Func<LedgerName, VisitShard, 
         {
             if (!await set.IsUndecidedAsync(new Slot(head.Height + 1), stop))
             {
-                // In this order: a leader stores its alarm before a block, and raises its head before it gives up the alarm.
+                // Read the alarm first and the head second. A leader stores its alarm before it writes a block, and stores its new head
+                // before it deletes the alarm, so this order cannot miss both.
                 return await watch.Rows.FindDueAsync(head.Ledger, stop) != default(Timestamp)
                     && (await watch.Rows.FindHeadAsync(head.Ledger, stop))?.Height == head.Height;
             }
@@ -52,17 +60,17 @@ internal sealed class AlarmCheck(AlarmWatch watch, Func<LedgerName, VisitShard, 
         return false;
     }
 
-    /// <returns>The finding; null for none.</returns>
+    /// <returns>A warning for the operator; null if nothing was lost.</returns>
     private async Task<string?> CheckAsync(LedgerName ledger, SleepingHead? listed, CancellationToken stop)
     {
-        // The page of heads may end before that of the ledgers.
+        // The page of heads may end before the page of ledgers does, so look up a missing head individually.
         listed ??= await watch.Rows.FindHeadAsync(ledger, stop);
         if (listed is not null && await HasHiddenBlocksAsync(listed, stop))
         {
             return await WakeAsync(ledger, listed, stop);
         }
 
-        // Before the alarm, which a waking stores before it deletes the timer.
+        // Check the timer before the alarm. A waking ledger stores its alarm before it deletes its timer, so this order cannot miss both.
         if (listed?.Due == Timestamp.Max || await HasTimerAsync(listed, stop))
         {
             return null;
@@ -74,7 +82,8 @@ internal sealed class AlarmCheck(AlarmWatch watch, Func<LedgerName, VisitShard, 
             return null;
         }
 
-        // The ledger may have done its work since the heads were read. It stores its head before it moves its alarm.
+        // Read the head again: the ledger may have done its timed work since the first read. It stores its new head before it changes its
+        // alarm.
         var head = await watch.Rows.FindHeadAsync(ledger, stop);
         if (IsCovered(head, alarm) || await HasTimerAsync(head, stop))
         {
@@ -84,7 +93,7 @@ internal sealed class AlarmCheck(AlarmWatch watch, Func<LedgerName, VisitShard, 
         return await WakeAsync(ledger, head, stop);
     }
 
-    /// <returns>The finding; null for none.</returns>
+    /// <returns>A warning for the operator; null if nothing was lost.</returns>
     private async Task<string?> WakeAsync(LedgerName ledger, SleepingHead? head, CancellationToken stop)
     {
         if (await visitAsync(ledger, new VisitShard(), stop) is { } failure)
@@ -92,7 +101,7 @@ internal sealed class AlarmCheck(AlarmWatch watch, Func<LedgerName, VisitShard, 
             return $"The ledger '{ledger}' may have lost its alarm, so its timed work may be late. {failure}";
         }
 
-        // A head of version 1.5 does not say whether an alarm is needed. The waking replaces it.
+        // Not a loss: a head that version 1.5 stored does not say whether an alarm is needed. The waking has replaced that head.
         if (head?.Due == default(Timestamp))
         {
             return null;

@@ -3,13 +3,17 @@ using System.Text;
 
 namespace Synod.Runtime;
 
-/// <summary>The damaged and lost alarms, heads and notes that a process has met lately. Any thread may use it.</summary>
+/// <summary>
+/// Collects the warnings about damaged or lost alarms, heads and progress records that this process has found in the last few minutes. Any
+/// thread may use it.
+/// </summary>
 internal sealed class AlarmFindings(TimeProvider time)
 {
     private const int MaxKept = 100;
     private const int MaxShown = 5;
 
-    // Longer than the time between two polls, so that a row that each poll meets is always shown.
+    // How long a finding is kept. It is longer than the time between two polls, so a damaged row that every poll finds is shown without
+    // gaps.
     private static readonly TimeSpan KeptFor = TimeSpan.FromMinutes(3);
 
     private readonly Lock _lock = new();
@@ -28,15 +32,17 @@ internal sealed class AlarmFindings(TimeProvider time)
         }
     }
 
-    /// <summary>A short hash of each finding that needs a sweep.</summary>
+    /// <summary>An id (a short hash of the text) for each damaged row. A new id starts a <see cref="LedgerSweep"/>.</summary>
     public string[] DamageIds => [.. ReadCurrent().Select(finding => finding.DamageId).OfType<string>()];
 
-    /// <summary>Notes a damaged row. It may have been any ledger's alarm, so it needs a sweep.</summary>
+    /// <summary>
+    /// Records a damaged row. The row may have been the alarm of any ledger, so a <see cref="LedgerSweep"/> must wake them all.
+    /// </summary>
     public void AddDamage(string description) => Add(
         $"{description} A sweep wakes each ledger once, which restores its alarm.",
         Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(description)), 0, 4));
 
-    /// <summary>Notes a loss that its finder repairs.</summary>
+    /// <summary>Records a lost row that the caller repairs itself, so that no sweep is needed.</summary>
     public void AddLoss(string description) => Add(description, damageId: null);
 
     /// <summary>The findings that are new since the last call.</summary>
@@ -57,7 +63,7 @@ internal sealed class AlarmFindings(TimeProvider time)
             var current = ReadCurrent();
             if (!_findings.ContainsKey(text))
             {
-                // Counted by kind, so that many losses cannot hide the damage that needs a sweep.
+                // Losses and damage have separate limits, so that many losses cannot crowd out damage, which must start a sweep.
                 if (current.Count(other => (other.DamageId is null) == (damageId is null)) >= MaxKept)
                 {
                     return;

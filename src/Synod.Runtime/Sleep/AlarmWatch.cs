@@ -3,8 +3,9 @@ using System.Collections.Concurrent;
 namespace Synod.Runtime;
 
 /// <summary>
-/// A process's knowledge of the ledgers that sleep: the alarms of its last poll, and the heads of the ledgers that are falling asleep here.
-/// Any thread may use it, but polls must not overlap.
+/// One process's view of the sleeping ledgers (docs/internals/sleeping.md). It has the alarms of the last poll, which are the stored rows
+/// that say when a ledger must be woken. It also has the heads of the ledgers that are falling asleep in this process. Any thread may use
+/// it, but polls must not overlap.
 /// </summary>
 public sealed class AlarmWatch
 {
@@ -14,7 +15,8 @@ public sealed class AlarmWatch
 
     private readonly ProcessClock _clock;
 
-    // The heads that were about to be stored, and since when. They may be old and still above the stored ones.
+    // The heads of ledgers that began to fall asleep here and have not stored them yet, each with the time when it was added. Even an old
+    // entry may be newer than the stored head, if the write has failed.
     private readonly ConcurrentDictionary<LedgerName, (LedShard Head, Timestamp Since)> _unstored = new();
     private readonly Lock _lock = new();
     private volatile IReadOnlyList<TimeKey> _due = [];
@@ -26,10 +28,10 @@ public sealed class AlarmWatch
     private DateTimeOffset _polledAt;
     private TimeSpan _pause = TimeSpan.Zero;
 
-    /// <summary>A watch that has not polled yet.</summary>
+    /// <summary>Creates a watch that has not polled yet.</summary>
     /// <param name="store">The acceptors.</param>
     /// <param name="options">The options of the shards.</param>
-    /// <param name="clock">The time of the process. It is told of the newest block of any ledger.</param>
+    /// <param name="clock">The process's clock. Each poll tells it the recorded time of the newest block of any ledger.</param>
     /// <param name="time">The ledgers' clock.</param>
     /// <exception cref="NotSupportedException">The acceptors keep no alarms.</exception>
     public AlarmWatch(IStoreAcceptors store, ShardOptions options, ProcessClock clock, TimeProvider time)
@@ -48,17 +50,27 @@ public sealed class AlarmWatch
         Rows = new StoreAlarms(store, StoreAlarms.ListTimeout, time) { OnDamage = Findings.AddDamage };
     }
 
-    /// <summary>True once every process of the store is known to write alarms. Until then all ledgers stay awake.</summary>
+    /// <summary>
+    /// True once sleep is turned on, which requires that every process of the store is known to write alarms. Until then all ledgers stay
+    /// awake.
+    /// </summary>
     public bool IsOn => _isOn;
 
-    /// <summary>True once sleep has failed to turn on, such as beside an older process. It counts only until <see cref="IsOn"/>.</summary>
+    /// <summary>
+    /// True if the last attempt to turn sleep on failed, for example because a process of an older version is running. Ignore it once
+    /// <see cref="IsOn"/> is true.
+    /// </summary>
     public bool IsRefused { get => Volatile.Read(ref field); internal set => Volatile.Write(ref field, value); }
 
-    /// <summary>True if the store had no ledger when this process started, until it has got the format for timers.</summary>
+    /// <summary>
+    /// True if the store had no ledgers when this process started. It is reset once the store format has been raised for timers.
+    /// </summary>
     public bool IsStoreNew { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>The ledgers whose alarms were due at once at the last poll: they are awake, or their leader has gone.</summary>
-    /// <remarks>Among many silos, it may lack those that this one does not hold.</remarks>
+    /// <remarks>
+    /// In a large cluster, where one silo polls for all, it may lack the ledgers that this silo neither leads nor follows.
+    /// </remarks>
     public IEnumerable<LedgerName> Armed => _due.Where(alarm => alarm.Time == default).Select(alarm => alarm.Ledger!.Value);
 
     /// <summary>How many polls have renewed <see cref="Armed"/>.</summary>
@@ -67,7 +79,7 @@ public sealed class AlarmWatch
     /// <summary>How many ledgers had timed work at the last two polls that was due over a minute ago.</summary>
     public int Overdue { get; private set; }
 
-    /// <summary>The earliest alarm of each ledger that had one due soon at the last poll. Timers are not among them.</summary>
+    /// <summary>For each ledger with an alarm that was due soon at the last poll, its earliest alarm. Timers are not included.</summary>
     internal IReadOnlyList<TimeKey> Due => _due;
 
     internal IStoreAcceptors Store { get; }
@@ -80,13 +92,15 @@ public sealed class AlarmWatch
 
     internal TimeProvider Time { get; }
 
-    /// <summary>The newest block of any ledger, as far as this process knows.</summary>
+    /// <summary>The time of the newest block of any ledger, as far as this process knows.</summary>
     internal Timestamp NewestBlock => _clock.NewestBlock;
 
-    /// <summary>The sweep as of the last poll, or as this process has written it since; null if there never was one.</summary>
+    /// <summary>
+    /// The progress record of the <see cref="LedgerSweep"/>, as last read or written by this process; null if there never was a sweep.
+    /// </summary>
     internal SweepNote? Sweep { get => Volatile.Read(ref _sweep); set => Volatile.Write(ref _sweep, value); }
 
-    // By the wall clock, since alarms are: a step in either direction makes a poll due.
+    // Measured by the wall clock, because alarms are due at wall-clock times. A jump of the clock in either direction makes a poll due.
     internal bool IsPollDue
     {
         get
@@ -110,8 +124,10 @@ public sealed class AlarmWatch
         }
     }
 
-    /// <summary>The heads of the ledgers that are falling asleep here, or have failed to store their heads.</summary>
-    /// <remarks>It also notes that the heads have a reader.</remarks>
+    /// <summary>
+    /// Returns the heads of the ledgers that are falling asleep in this process, or that have failed to store their heads.
+    /// </summary>
+    /// <remarks>As a side effect, it makes <see cref="HasReaders"/> true for the next ten seconds.</remarks>
     public IEnumerable<LedShard> ListUnstored()
     {
         lock (_lock)
@@ -122,16 +138,21 @@ public sealed class AlarmWatch
         return _unstored.Select(one => one.Value.Head);
     }
 
-    /// <summary>Notes that shards have moved between processes, so their alarms are needed now.</summary>
+    /// <summary>
+    /// Makes the next poll due at once. Call it when shards have moved between processes, since this process may now have to wake them.
+    /// </summary>
     public void NoteMove() => PollWithin(TimeSpan.Zero);
 
-    /// <summary>Reads the note of the sweep, and the alarms that are due soon.</summary>
+    /// <summary>Reads the progress record of the sweep, and the alarms that are due soon.</summary>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
     /// <exception cref="StoreException">The plan of the acceptors cannot be read.</exception>
     public Task PollAsync(CancellationToken cancellationToken) => PollAsync(askAsync: null, cancellationToken);
 
-    /// <summary>The same, with the alarms from the poller if that answers. All silos then poll next at the full minute.</summary>
-    /// <returns>The poller's answer.</returns>
+    /// <summary>
+    /// Polls like the public overload, but first requests the alarms through <paramref name="askAsync"/> from the poller: the silo that
+    /// reads them for the whole cluster. The next poll is then at the full minute, so that all silos ask at the same time.
+    /// </summary>
+    /// <returns>The poller's response; null if this process has read the alarms itself.</returns>
     internal async Task<AlarmShare?> PollAsync(Func<CancellationToken, Task<AlarmShare?>>? askAsync, CancellationToken cancellationToken)
     {
         var now = Time.GetUtcNow();
@@ -146,13 +167,14 @@ public sealed class AlarmWatch
             _unstored.TryRemove(old);
         }
 
-        // First, so that a slow store does not spread the silos' requests over several reads.
+        // Ask the poller before reading anything from the store. A slow store would make the silos' requests arrive too far apart to share
+        // one read.
         var share = askAsync is null ? null : await askAsync(cancellationToken);
         await RefreshPlanAsync(cancellationToken);
         var before = Sweep;
         var sweep = await ReadSweepAsync(cancellationToken);
 
-        // A note that this process has written meanwhile is newer.
+        // Keep the current record if this process has written one during the read, since that one is newer.
         Interlocked.CompareExchange(ref _sweep, sweep, before);
         _clock.Note(new Timestamp(sweep?.NewestBlock ?? 0));
 
@@ -161,7 +183,8 @@ public sealed class AlarmWatch
         _due = due;
         Polls++;
 
-        // The first sweep began only after the format was raised, which keeps older programs out.
+        // A sweep record proves that sleep is safe: the first sweep began only after the store format was raised, which keeps older
+        // versions out.
         if (sweep is not null)
         {
             _isOn = true;
@@ -170,15 +193,15 @@ public sealed class AlarmWatch
         return share;
     }
 
-    /// <summary>Reads the plan, which names the acceptors that have the alarms.</summary>
+    /// <summary>Reloads the store's <see cref="AcceptorPlan"/>, so that the alarms are read from the current acceptors.</summary>
     internal async Task RefreshPlanAsync(CancellationToken cancellationToken) =>
         await StoreHome.TryReadAsync(Store, Store.RefreshAsync, Time, cancellationToken);
 
-    /// <summary>Reads the alarms of all ledgers that are due soon.</summary>
+    /// <summary>Reads the alarms that are due soon, for all ledgers of the store.</summary>
     internal async Task<TimeKey[]> ReadDueAsync(CancellationToken cancellationToken) => Array.ConvertAll(
         await Rows.ReadDueAsync(Timestamp.From(Time.GetUtcNow() + ShardSleep.Lookahead), cancellationToken), alarm => alarm.Key);
 
-    /// <summary>Reads the note of the sweep; null if there is none, or it is damaged.</summary>
+    /// <summary>Reads the progress record of the sweep; null if there is none, or it is damaged.</summary>
     internal async Task<SweepNote?> ReadSweepAsync(CancellationToken cancellationToken)
     {
         var note = await Rows.ReadNoteAsync<SweepNote>(SweepNote.Name, cancellationToken);
@@ -191,14 +214,14 @@ public sealed class AlarmWatch
         return null;
     }
 
-    /// <summary>Notes that every process of the store writes alarms.</summary>
+    /// <summary>Turns sleep on. Call it once every process of the store is known to write alarms.</summary>
     internal void TurnOn()
     {
         _isOn = true;
         PollWithin(TimeSpan.Zero);
     }
 
-    /// <summary>Brings the next poll forward, to this long after the last one began.</summary>
+    /// <summary>Makes the next poll due no later than <paramref name="pause"/> after the start of the last poll.</summary>
     internal void PollWithin(TimeSpan pause)
     {
         lock (_lock)
@@ -213,6 +236,9 @@ public sealed class AlarmWatch
     /// <summary>Remembers the head of a shard that is about to fall asleep, until it is stored.</summary>
     internal void Remember(LedShard shard) => _unstored[shard.Key.Ledger] = (shard, Timestamp.From(Time.GetUtcNow()));
 
-    /// <summary>Forgets a head that is stored, or whose ledger stays awake and may outgrow it.</summary>
+    /// <summary>
+    /// Removes the head that <see cref="Remember"/> has kept, because it is now stored, or because the ledger stays awake and may get newer
+    /// blocks.
+    /// </summary>
     internal void Forget(LedgerName ledger) => _unstored.TryRemove(ledger, out _);
 }

@@ -3,12 +3,16 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Decides which ledgers one run of a backup reads (docs/internals/sleeping.md, "Change rows"). It never leaves out a ledger with a block
-/// that was chosen before the run began, unless the backup has that block or clocks differ by more than the overlap.
+/// Decides which ledgers one run of a backup reads, so that the run can skip sleeping ledgers that have not changed
+/// (docs/internals/sleeping.md, "Change rows"). A ledger is never skipped if the backup lacks a block that was committed before the run
+/// began, provided that the clocks differ by at most <see cref="ChangedLedgers.Overlap"/>.
 /// </summary>
 internal sealed class BackupScope
 {
-    /// <summary>How often a run reads all heads, which makes up for a wrong clock or a lost change row.</summary>
+    /// <summary>
+    /// How often a backup reads the stored heads of all ledgers instead of only the change rows. That catches changes that were missed
+    /// because of a wrong clock or a lost change row.
+    /// </summary>
     public static readonly TimeSpan FullReadPeriod = TimeSpan.FromDays(7);
 
     private readonly Dictionary<LedgerName, SleepingHead> _heads = [];
@@ -26,23 +30,30 @@ internal sealed class BackupScope
         }
     }
 
-    /// <summary>The scope for a store without heads: every ledger is read.</summary>
+    /// <summary>The scope in which every ledger is read, for a store that keeps no heads of sleeping ledgers.</summary>
     public static BackupScope All { get; } = new(null, []);
 
     /// <summary>True if the store's ledgers sleep, and the run leaves out those that have not changed.</summary>
     public bool UsesHeads => _awake is not null;
 
-    /// <summary>True if the run has only the heads that have changed since the last complete one.</summary>
+    /// <summary>
+    /// True if this run has read only the heads that changed since the last complete run, and not the heads of all ledgers.
+    /// </summary>
     public bool UsesChanges { get; private init; }
 
-    /// <summary>The mark to save if the run is complete; null if the next run must look at all ledgers.</summary>
+    /// <summary>
+    /// The <see cref="BackupMark"/> to save for the next run if this run completes; null if the next run must check all ledgers.
+    /// </summary>
     public BackupMark? Next { get; private init; }
 
-    /// <summary>The damaged rows that have widened the scope, each in sentences for an operator.</summary>
+    /// <summary>A message for the operator about each damaged row that has forced this run to read more ledgers.</summary>
     public IReadOnlyList<string> Damage { get; private init; } = [];
 
-    /// <summary>Reads the change rows since a mark, or else all heads. Call it before any chain is read.</summary>
-    /// <param name="last">The mark of the last complete run; null for none.</param>
+    /// <summary>
+    /// Determines the scope of a run from the change rows since the last run, or else from the stored heads of all ledgers. Call it before
+    /// the run reads any chain.
+    /// </summary>
+    /// <param name="last">What the last complete run has saved; null if there was none.</param>
     /// <param name="time">The backup's clock.</param>
     public static async Task<BackupScope> ReadAsync(IStoreAcceptors store, BackupMark? last, TimeProvider time, CancellationToken stop)
     {
@@ -57,7 +68,7 @@ internal sealed class BackupScope
             var now = time.GetUtcNow();
             var id = $"{store.Store:x32}";
 
-            // A full read in the future is due too: the clock was set back.
+            // Duration() also forces a full read if the last one is far in the future, which means that the clock was set back.
             if (last is not null && last.Store == id && (now - last.FullRead).Duration() < FullReadPeriod
                 && await ReadChangesAsync(store, last.Since, time, damage, stop) is { } changed)
             {
@@ -68,13 +79,16 @@ internal sealed class BackupScope
         }
         catch (Exception e) when (e is NoQuorumException or StoreException)
         {
-            // The rows are derived. The votes have the same answer, and a run must also rescue those of a minority.
+            // Read every ledger instead of failing. The rows are only derived from the votes, and a backup must still save what it can when
+            // just a minority of the acceptors responds.
             return AllAfter(damage, next: null);
         }
     }
 
-    /// <summary>False if the backup's copy of a ledger is known to have all its blocks.</summary>
-    /// <param name="end">The last block of the finished copy of its first shard; null if there is none.</param>
+    /// <summary>True if this run must read the ledger; false if the backup is known to have all of its blocks already.</summary>
+    /// <param name="end">
+    /// The last block of the ledger's first shard in the backup; null if the backup has no finished copy of that shard.
+    /// </param>
     public bool MustRead(LedgerCreated ledger, (ulong Height, Hash256 Hash)? end)
     {
         var hasHead = ledger is { Shards: 1, Additions: null or { Members: null } };
@@ -91,7 +105,7 @@ internal sealed class BackupScope
         return !UsesChanges;
     }
 
-    /// <summary>True if a ledger is known to have blocks above a height.</summary>
+    /// <summary>True if the ledger's stored head is higher than <paramref name="height"/>.</summary>
     public bool HasGrown(LedgerName ledger, ulong height) => _heads.GetValueOrDefault(ledger)?.Height > height;
 
     private static BackupScope AllAfter(AlarmDamage damage, BackupMark? next) => new(null, []) { Next = next, Damage = damage.Take() };
@@ -103,15 +117,16 @@ internal sealed class BackupScope
     private static async Task<BackupScope> ReadAllHeadsAsync(
         IStoreAcceptors store, BackupMark mark, TimeProvider time, AlarmDamage damage, CancellationToken stop)
     {
-        // Until a sweep has woken it, a ledger may have grown above its head without an alarm.
+        // The stored heads can be trusted only after a sweep has woken every ledger. Before that, a ledger may have blocks beyond its
+        // stored head and no alarm.
         var rows = new StoreAlarms(store, StoreAlarms.ListTimeout, time) { OnDamage = damage.Add };
         if (await rows.ReadNoteAsync<SweepNote>(SweepNote.Name, stop) is not { } sweep || !sweep.IsValid() || !sweep.HasEnded())
         {
             return AllAfter(damage, next: null);
         }
 
-        // Alarms come first, since a leader raises the head before it gives up its alarm. The newest change rows also show a ledger
-        // whose leader is replaced during the read.
+        // Read the alarms before the heads, because a leader stores its new head before it deletes its alarm. The newest change rows are
+        // read too: they reveal a ledger whose leader is replaced during the read.
         var recent = await ReadChangesAsync(store, mark.Since, time, damage, stop);
         var awake = recent?.Awake ?? (await rows.ReadDueAsync(default, stop)).Select(alarm => alarm.Ledger).ToHashSet();
         awake = awake.Concat(sweep.Left.Select(name => LedgerName.Parse(name))).ToHashSet();
@@ -123,13 +138,13 @@ internal sealed class BackupScope
             page = page.Length < StoreAlarms.HeadsPerPage ? [] : await rows.ReadHeadsAsync(page[^1].Ledger, stop);
         }
 
-        // A damaged alarm or head may be that of any ledger, so only the votes show which have grown.
+        // A damaged alarm or head could belong to any ledger, so in that case every ledger is read.
         return rows.HasSkipped ? AllAfter(damage, mark) : new BackupScope(awake, heads) { Next = mark, Damage = damage.Take() };
     }
 }
 
-/// <summary>What a complete run of a backup leaves for the next one. The times are those of the backup's clock.</summary>
-/// <param name="Store">The id of the store that it has read.</param>
-/// <param name="Since">When it began.</param>
-/// <param name="FullRead">When the last complete run began that read all heads.</param>
+/// <summary>The progress that a complete run of a backup saves for the next run. The times are from the backup's clock.</summary>
+/// <param name="Store">The id of the store that the run has read.</param>
+/// <param name="Since">When the run began.</param>
+/// <param name="FullRead">The start time of the last complete run that read the heads of all ledgers.</param>
 internal sealed record BackupMark(string Store, DateTimeOffset Since, DateTimeOffset FullRead);

@@ -1,17 +1,21 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Raises the store's format for timers and change rows, keeps the <see cref="ChangesNote"/>, and deletes old change rows
-/// (docs/internals/sleeping.md, "Change rows").
+/// Maintains the change rows, from which backups and read replicas learn which sleeping ledgers got new blocks (docs/internals/sleeping.md,
+/// "Change rows"). It raises the store format for timers and change rows, writes the <see cref="ChangesNote"/>, and deletes old change
+/// rows.
 /// </summary>
 /// <param name="watch">Has the rows and the clock.</param>
 /// <param name="host">The service.</param>
 internal sealed class ChangeKeeper(AlarmWatch watch, SleepHost host)
 {
-    /// <summary>An older store keeps its format up to this many ledgers, so that a small service can still roll back.</summary>
+    /// <summary>
+    /// An existing store's format is raised for timers only when it has more ledgers than this. So a small service can still be rolled back
+    /// to an older version.
+    /// </summary>
     public const int MaxLedgersWithoutTimers = 5_000;
 
-    // A day longer than readers ask for, which covers their overlap and their clocks.
+    // Change rows are kept a day longer than readers may look back, which allows for the readers' overlap and for clock differences.
     private static readonly TimeSpan KeptFor = ChangedLedgers.MaxAge + TimeSpan.FromDays(1);
     private static readonly TimeSpan PrunePeriod = TimeSpan.FromHours(1);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(1);
@@ -19,12 +23,18 @@ internal sealed class ChangeKeeper(AlarmWatch watch, SleepHost host)
     private DateTimeOffset _prunedAt;
     private bool _isPruneUnfinished;
 
-    /// <summary>True if this process is to delete the old change rows now. After a failure it retries even as a former leader.</summary>
+    /// <summary>
+    /// True if this process should delete the old change rows now. The ledger directory's leader does so each hour. After a failure it
+    /// retries each minute, even if it is no longer the leader.
+    /// </summary>
     public bool IsPruneDue => _isPruneUnfinished ? SincePrune >= RetryPause : SincePrune >= PrunePeriod && host.Leads(ShardKey.Directory);
 
     private TimeSpan SincePrune => (watch.Time.GetUtcNow() - _prunedAt).Duration();
 
-    /// <summary>Raises the format if it should and may rise. From then on, it keeps the note.</summary>
+    /// <summary>
+    /// Raises the store format for timers if that is due and possible. Once the store has that format, it makes sure that the
+    /// <see cref="ChangesNote"/> is valid for the current acceptors.
+    /// </summary>
     public async Task KeepAsync(CancellationToken stop)
     {
         if (!await TryRaiseFormatAsync(stop) || !(watch.IsStoreNew || host.Leads(ShardKey.Directory)))
@@ -34,11 +44,11 @@ internal sealed class ChangeKeeper(AlarmWatch watch, SleepHost host)
 
         var note = await watch.Rows.ReadNoteAsync<ChangesNote>(ChangesNote.Name, stop);
 
-        // In this order: the note's time must be after the end of a change of the acceptors.
+        // Read the acceptor set before the clock, so that the record's time is after the end of the change that led to this set.
         var fresh = ChangesNote.For(watch.Store, from: 0);
         var now = watch.Time.GetUtcNow();
 
-        // A note from the future was written by a wrong clock, and would keep readers from the rows until then.
+        // Replace a record whose time is in the future. A wrong clock wrote it, and readers would not use the change rows until that time.
         var isSound = note?.IsFor(watch.Store) == true && note.From <= Timestamp.From(now + ChangedLedgers.Overlap).Microseconds;
         if (!isSound && fresh.IsFor(watch.Store))
         {
@@ -57,7 +67,8 @@ internal sealed class ChangeKeeper(AlarmWatch watch, SleepHost host)
         var before = Timestamp.From(_prunedAt - KeptFor);
         while (await watch.Rows.DeleteChangesAsync(before, stop) > 0)
         {
-            // If this clock is days ahead, readers still need these rows. The note then sends them to the heads.
+            // Advance the record's start time past the deleted rows. If this clock is days ahead, readers still need those rows, and the
+            // record then makes them read all heads instead.
             if (await watch.Rows.ReadNoteAsync<ChangesNote>(ChangesNote.Name, stop) is { } note && note.From < before.Microseconds)
             {
                 await watch.Rows.WriteNoteAsync(ChangesNote.Name, note with { From = before.Microseconds }, stop);
@@ -67,7 +78,7 @@ internal sealed class ChangeKeeper(AlarmWatch watch, SleepHost host)
         _isPruneUnfinished = false;
     }
 
-    /// <returns>True if the store has the format, and no process is too old for it.</returns>
+    /// <returns>True if the store has the format for timers, and no running process is too old for that format.</returns>
     private async Task<bool> TryRaiseFormatAsync(CancellationToken stop)
     {
         if (host.Format is not { } gate)
@@ -88,7 +99,8 @@ internal sealed class ChangeKeeper(AlarmWatch watch, SleepHost host)
         }
         catch (UpgradeIncompleteException)
         {
-            // An older process may let these ledgers sleep without a change row. Dated alarms serve until it is gone.
+            // A process of an older version is running, and may let ledgers sleep without writing change rows. Until it is gone, leaders
+            // store an alarm with a due time instead of a timer.
             if (ledgers > 0)
             {
                 watch.IsStoreNew = false;

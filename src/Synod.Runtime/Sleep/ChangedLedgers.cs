@@ -1,27 +1,37 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// The ledgers that may have got a block since a time (docs/internals/sleeping.md, "Change rows"). The directory and ledgers of several
-/// shards or of a consortium are never among them. Deleted ledgers may be.
+/// The ledgers that may have got a new block since a given time (docs/internals/sleeping.md, "Change rows"). It never includes the ledger
+/// directory, ledgers of several shards or consortium ledgers. It may include deleted ledgers.
 /// </summary>
-/// <param name="Awake">The ledgers that have a leader, or had one that did not fall asleep. Only their chains have their heads.</param>
-/// <param name="Heads">The newest head of each ledger that has changed, in the order of names. An awake one may be among them.</param>
+/// <param name="Awake">
+/// The ledgers that have a leader, or whose leader ended without falling asleep. Their stored heads may be outdated, so the caller must
+/// read their chains.
+/// </param>
+/// <param name="Heads">The newest head of each ledger that has changed, sorted by name. It may include awake ledgers.</param>
 public sealed record ChangedLedgers(IReadOnlySet<LedgerName> Awake, IReadOnlyList<SleepingHead> Heads)
 {
-    /// <summary>By how much the clocks of a reader and of the leaders may differ, unless the reader has a reason for less.</summary>
+    /// <summary>
+    /// The default allowance for the difference between a reader's clock and the leaders' clocks. Readers look this much further back.
+    /// </summary>
     public static readonly TimeSpan Overlap = ChangeRow.Overlap;
 
-    /// <summary>How far back a reader may ask.</summary>
+    /// <summary>How far into the past a reader may ask for changes.</summary>
     public static readonly TimeSpan MaxAge = ChangeRow.MaxAge;
 
     /// <summary>Finds each ledger with a block that was chosen after a time, and before this call.</summary>
     /// <param name="store">The acceptors. They are only read.</param>
-    /// <param name="since">The reader's time before its last complete read, in the same timeline.</param>
+    /// <param name="since">
+    /// The time by the reader's clock just before its last complete read, which must have been in the same timeline.
+    /// </param>
     /// <param name="overlap">By how much the clocks may differ.</param>
     /// <param name="time">The reader's clock.</param>
     /// <param name="onDamage">Gets a description of each damaged row.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <returns>Null if the rows do not reach back so far, or one is damaged. The caller must then look at every ledger.</returns>
+    /// <returns>
+    /// Null if the change rows do not go back to <paramref name="since"/>, or one of them is damaged. The caller must then check every
+    /// ledger.
+    /// </returns>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
     /// <exception cref="StoreException">The plan of the acceptors cannot be read.</exception>
     public static async Task<ChangedLedgers?> ReadAsync(
@@ -33,7 +43,8 @@ public sealed record ChangedLedgers(IReadOnlySet<LedgerName> Awake, IReadOnlyLis
             return null;
         }
 
-        // In this order: a majority has a change row before any acceptor loses the alarm.
+        // Read the alarms first and the change rows second. A leader deletes its alarm only after a majority has its change row, so this
+        // order cannot miss both.
         var rows = new StoreAlarms(store, StoreAlarms.ListTimeout, time) { OnDamage = onDamage };
         var armed = await rows.ReadDueAsync(default, cancellationToken);
         return await ReadAfterAsync(store, rows, since, overlap, bindingSet: null, time, cancellationToken) is { } heads
@@ -41,8 +52,14 @@ public sealed record ChangedLedgers(IReadOnlySet<LedgerName> Awake, IReadOnlyLis
             : null;
     }
 
-    /// <summary>Only the <see cref="Heads"/>, for a caller that has asked the leaders for the awake ledgers; null as above.</summary>
-    /// <remarks>It also answers during a change that was binding before the call, since each read then asks both sets.</remarks>
+    /// <summary>
+    /// Like <see cref="ReadAsync"/>, but returns only the <see cref="Heads"/>, for a caller that has already asked the leaders about the
+    /// awake ledgers. Null if the change rows do not go back far enough, or one is damaged.
+    /// </summary>
+    /// <remarks>
+    /// It also works during a change of the acceptors that reached <see cref="ChangeStage.Binding"/> before the call, because each read
+    /// then asks both the old and the new acceptors.
+    /// </remarks>
     internal static Task<SleepingHead[]?> ReadAsleepAsync(
         IStoreAcceptors store, Timestamp since, TimeSpan overlap, TimeProvider time, Action<string> onDamage,
         CancellationToken cancellationToken)
@@ -82,7 +99,7 @@ public sealed record ChangedLedgers(IReadOnlySet<LedgerName> Awake, IReadOnlyLis
         return isCovered ? heads : null;
     }
 
-    /// <summary>The newest head of each ledger among the change rows from a time on; null if a row was skipped.</summary>
+    /// <summary>Returns the newest head of each ledger in the change rows from a time on; null if a damaged row was skipped.</summary>
     internal static async Task<SleepingHead[]?> ReadHeadsAsync(StoreAlarms rows, Timestamp from, CancellationToken cancellationToken)
     {
         var heads = new SortedDictionary<string, SleepingHead>(StringComparer.Ordinal);

@@ -2,24 +2,36 @@ using System.Globalization;
 
 namespace Synod.Runtime;
 
-/// <summary>Says from when on the change rows are complete (docs/reference/formats.md, "Alarms").</summary>
-/// <param name="Store">The store's id in hex. A restored store may find the table of another one.</param>
-/// <param name="Set">The set of acceptors that has the rows.</param>
-/// <param name="From">The time, in microseconds; 0 if the store has had change rows from its creation on.</param>
+/// <summary>
+/// A stored record that says since when the change rows are complete. Readers must not rely on the rows for any earlier time
+/// (docs/reference/formats.md, "Alarms").
+/// </summary>
+/// <param name="Store">
+/// The store's id in hex. After a restore, the table may still contain the record of another store, which is then ignored.
+/// </param>
+/// <param name="Set">The number of the acceptor set that has the change rows.</param>
+/// <param name="From">
+/// The time since which the rows are complete, in microseconds; 0 if the store has had change rows since its creation.
+/// </param>
 internal sealed record ChangesNote(string Store, int Set, long From)
 {
     public const string Name = "changes";
 
-    /// <summary>The note for the present acceptors of a store.</summary>
+    /// <summary>Creates a record for the store's current set of acceptors.</summary>
     public static ChangesNote For(IStoreAcceptors store, long from) => new(IdOf(store), store.Plan.Set, from);
 
-    /// <summary>True if all leaders write their rows to this note's acceptors.</summary>
+    /// <summary>
+    /// True if this record belongs to the store, and all leaders write their change rows to the acceptor set that it names.
+    /// </summary>
     public bool IsFor(IStoreAcceptors store) =>
         Store == IdOf(store) && store.Plan is { Stage: not ChangeStage.Binding } plan && plan.Set == Set;
 
-    /// <summary>True if all leaders write their rows to this note's acceptors, or to the next set of a binding change.</summary>
+    /// <summary>
+    /// Like <see cref="IsFor"/>, but also true while a change away from this record's acceptor set is in <see cref="ChangeStage.Binding"/>.
+    /// Some leaders then already write their change rows to the new set.
+    /// </summary>
     public bool IsForBaseOf(IStoreAcceptors store) => Store == IdOf(store) && store.Plan.Set == Set;
 
-    /// <summary>A store's id, as notes have it.</summary>
+    /// <summary>Formats a store's id as stored records contain it: 32 hex digits.</summary>
     public static string IdOf(IStoreAcceptors store) => store.Store.ToString("x32", CultureInfo.InvariantCulture);
 }

@@ -1,40 +1,44 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// The ledgers that one process is to wake, by their due times (docs/internals/sleeping.md, "Wakings"). It holds only some of the timers,
-/// and says which to read next. Any thread may use it, but reads of timers must not overlap.
+/// The queue of ledgers that this process must wake, ordered by due time (docs/internals/sleeping.md, "Wakings"). A million timers may fall
+/// due at once, and must neither fill the memory nor delay newer work. So the queue buffers only the oldest and the newest due timers,
+/// hands them out alternately, and tells <see cref="TimerPoll"/> which to read next. Any thread may use it, but reads of timers must not
+/// overlap.
 /// </summary>
 internal sealed class DueQueue
 {
     private const int MinBuffered = StoreAlarms.RowsPerPage;
 
-    // Longer than the time between two polls.
+    // After each poll, the timers of this most recent period are read again. It is longer than the time between two polls.
     private static readonly TimeSpan RereadPeriod = TimeSpan.FromMinutes(2);
 
     private readonly Lock _lock = new();
 
-    // All guarded by _lock. The alarms are those of the last poll.
+    // All guarded by _lock. _alarms has the alarms of the last poll, _oldest and _newest the buffered timers, and _running the keys that
+    // workers have taken.
     private readonly SortedSet<TimeKey> _alarms = new(TimeKey.Order);
     private readonly SortedSet<TimeKey> _oldest = new(TimeKey.Order);
     private readonly SortedSet<TimeKey> _newest = new(TimeKey.Order);
     private readonly List<TimeKey> _running = [];
 
-    // The keys that were running at any moment since the newest read began. That read may still show their rows.
+    // The keys that were running at any moment since the latest read of timers began. That read may still return their rows, which must not
+    // be queued again.
     private readonly HashSet<TimeKey> _served = [];
 
-    // Where the pass over the timers goes on; null after its end.
+    // The position at which the scan of all timers, oldest first, continues; null once the scan has reached the end.
     private TimeKey? _cursor;
     private Timestamp _newestReadUpTo;
     private bool _isPassDue;
     private bool _isRereadDue;
     private bool _takesNewest;
 
-    /// <summary>How many keys may be taken at once.</summary>
+    /// <summary>The most keys that may be taken and not yet ended, which is the number of concurrent wakings.</summary>
     public int Limit { get; set; } = SleepKeeper.WakingsAtOnce;
 
     private SortedSet<TimeKey>[] Lanes => [_alarms, _oldest, _newest];
 
-    /// <summary>Takes the alarms of a poll, and asks for a new pass over the timers.</summary>
+    /// <summary>Replaces the queued alarms with those of a new poll, and requests a new scan of the timers.</summary>
     public void Renew(IEnumerable<TimeKey> alarms)
     {
         lock (_lock)
@@ -46,22 +50,24 @@ internal sealed class DueQueue
         }
     }
 
-    /// <summary>Begins a read for <see cref="AddOldest"/>.</summary>
+    /// <summary>Starts a read of the oldest timers. Pass its result to <see cref="AddOldest"/>.</summary>
     /// <returns>The key after which to read; null if no read is needed.</returns>
     public TimeKey? BeginOldest(Timestamp now)
     {
         lock (_lock)
         {
-            // A pass through a backlog ends first. Otherwise ledgers that fail could keep it from ever reaching the others.
+            // Do not restart the scan while it is still working through overdue timers. Otherwise ledgers that keep failing at the start
+            // could prevent it from ever reaching the others.
             if (_isPassDue && !IsBehind(now))
             {
                 _isPassDue = false;
 
-                // Those that are not due yet would hold the room of earlier ones. The others stay, so that their turn comes.
+                // Drop the buffered timers that are not due yet, since they would take up the room of earlier ones. Due timers stay, so
+                // that they are eventually served.
                 _oldest.RemoveWhere(key => key.Time > now);
                 _newestReadUpTo = default;
 
-                // From time 0, since a late write may lie before any later position.
+                // Scan from time 0, since a timer may have been written late, with a time before any position that was already scanned.
                 _cursor = default(TimeKey);
             }
 
@@ -70,7 +76,10 @@ internal sealed class DueQueue
         }
     }
 
-    /// <summary>Takes the timers of a page that are this process's, and the key after which the next page begins.</summary>
+    /// <summary>
+    /// Adds this process's timers from a page of the oldest timers. <paramref name="next"/> is the key after which the next page begins, or
+    /// null at the end.
+    /// </summary>
     public void AddOldest(IEnumerable<TimeKey> timers, TimeKey? next)
     {
         lock (_lock)
@@ -80,7 +89,10 @@ internal sealed class DueQueue
         }
     }
 
-    /// <summary>Begins a read for <see cref="AddNewest"/>, which passes the backlog.</summary>
+    /// <summary>
+    /// Starts a read of the newest due timers, so that they need not wait behind a backlog of older ones. Pass its result to
+    /// <see cref="AddNewest"/>.
+    /// </summary>
     /// <returns>The time after which to read; null if there is no backlog, or nothing is due beyond it.</returns>
     public Timestamp? BeginNewest(Timestamp now)
     {
@@ -89,7 +101,8 @@ internal sealed class DueQueue
             BeginRead();
             if (_isRereadDue)
             {
-                // A recent timer may have moved here since it was read, or its waking has failed. It must not wait for the pass.
+                // Read the recent timers again. Since the last read, a timer's ledger may have moved to this process, or its waking may
+                // have failed. Such a timer must not wait for the scan of the backlog.
                 _isRereadDue = false;
                 var recent = Timestamp.From(now.ToDateTimeOffset() - RereadPeriod);
                 if (recent < _newestReadUpTo)
@@ -108,7 +121,10 @@ internal sealed class DueQueue
         }
     }
 
-    /// <summary>Takes timers that were read up to a time. The pass reaches those that it does not keep.</summary>
+    /// <summary>
+    /// Adds timers from a read that covered the times up to <paramref name="upTo"/>. Only the newest are kept. The scan from the oldest
+    /// timers reaches the others later.
+    /// </summary>
     public void AddNewest(IEnumerable<TimeKey> timers, Timestamp upTo)
     {
         lock (_lock)
@@ -123,8 +139,11 @@ internal sealed class DueQueue
         }
     }
 
-    /// <summary>Takes a due key, until <see cref="End"/>: one that is due at once, or else the oldest and the newest in turn.</summary>
-    /// <returns>Null if none is due, or <see cref="Limit"/> are taken.</returns>
+    /// <summary>
+    /// Hands a due key to a worker, which must call <see cref="End"/> afterwards. Alarms that are due at once come first. Otherwise it
+    /// alternates between the oldest and the newest due key.
+    /// </summary>
+    /// <returns>Null if no key is due, or <see cref="Limit"/> keys are already being served.</returns>
     public TimeKey? Take(Timestamp now)
     {
         lock (_lock)
@@ -153,7 +172,7 @@ internal sealed class DueQueue
         }
     }
 
-    /// <summary>Ends the waking for a key that was taken.</summary>
+    /// <summary>Marks a key from <see cref="Take"/> as finished, so that another key can be taken.</summary>
     public void End(TimeKey key)
     {
         lock (_lock)
@@ -163,7 +182,7 @@ internal sealed class DueQueue
         }
     }
 
-    /// <summary>True if a key of this ledger is taken.</summary>
+    /// <summary>True if a worker is serving an alarm or timer of this ledger now.</summary>
     public bool IsRunning(LedgerName ledger)
     {
         lock (_lock)
@@ -172,7 +191,7 @@ internal sealed class DueQueue
         }
     }
 
-    /// <summary>The time of the first key; null if there is none.</summary>
+    /// <summary>Returns the earliest due time in the queue; null if the queue is empty.</summary>
     public Timestamp? FindFirst()
     {
         lock (_lock)

@@ -1,9 +1,13 @@
 namespace Synod.Runtime;
 
-/// <summary>Serves the due keys of a queue. Any thread may use it.</summary>
+/// <summary>
+/// Runs the workers that wake the ledgers whose alarms or timers in a <see cref="DueQueue"/> are due. Any thread may use it.
+/// </summary>
 /// <param name="queue">Has the keys, and limits how many are served at once.</param>
 /// <param name="time">The ledgers' clock.</param>
-/// <param name="serveAsync">Wakes a ledger, and lets it sleep again. It returns why that failed, or null, and never throws.</param>
+/// <param name="serveAsync">
+/// Wakes a ledger, and lets it sleep again. It returns the reason for a failure, or null on success, and never throws.
+/// </param>
 internal sealed class DueWakings(DueQueue queue, TimeProvider time, Func<TimeKey, CancellationToken, Task<string?>> serveAsync)
 {
     private readonly WorkCount _workers = new();
@@ -14,7 +18,7 @@ internal sealed class DueWakings(DueQueue queue, TimeProvider time, Func<TimeKey
 
     private Timestamp Now => Timestamp.From(time.GetUtcNow());
 
-    /// <summary>Starts workers for the keys that are due. Each goes on until none is left.</summary>
+    /// <summary>Starts a worker for each due key, up to the queue's limit. A worker keeps taking keys until none is due.</summary>
     public void Start(CancellationToken stop)
     {
         while (!stop.IsCancellationRequested && queue.Take(Now) is { } key)
@@ -23,7 +27,10 @@ internal sealed class DueWakings(DueQueue queue, TimeProvider time, Func<TimeKey
         }
     }
 
-    /// <summary>Call it at each poll. It forgets a failure that a whole poll has not repeated, since the ledger may have moved.</summary>
+    /// <summary>
+    /// Call it at each poll. It clears <see cref="Failure"/> if the failure has not recurred for a whole poll period, since the ledger may
+    /// have moved to another process.
+    /// </summary>
     public void AgeFailure()
     {
         if (Volatile.Read(ref _failed) is { } failed && !queue.IsRunning(failed.Ledger))

@@ -1,21 +1,24 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// All heads of a store whose change rows do not reach back far enough. Readers ask each second, so they share one read of the stored
-/// heads for a time that grows with its rows. The answer has the time of that read, so a reader that goes on from there misses nothing.
+/// Caches the heads (newest blocks) of all ledgers, for readers that ask for changes from before the oldest usable change row. Such readers
+/// ask each second, so they share one read of all stored heads. The more heads there are, the longer a read is reused. A result carries the
+/// time of the cached read, so a reader that next asks for changes since that time misses nothing.
 /// </summary>
 internal sealed class HeadCache
 {
-    // A tenth of what one partition of Azure's tables serves.
+    // The cache is kept long enough to average at most this many rows a second: a tenth of what one partition of Azure tables can serve.
     private const double RowsPerSecond = 200;
     private const double MaxSeconds = 300;
 
     private readonly Lock _lock = new();
 
-    // Guarded by _lock, as are the heads in it.
+    // Guarded by _lock, as is the dictionary of heads inside it.
     private Task<Copy>? _copy;
 
-    /// <summary>The heads of the last read, raised to those of all awake shards that were seen since.</summary>
+    /// <summary>
+    /// Returns the cached heads of all ledgers, updated with the newer heads that awake shards have reported since the cached read.
+    /// </summary>
     /// <param name="recent">The awake shards.</param>
     /// <param name="readAllAsync">Reads all heads anew.</param>
     /// <param name="time">The clock that measures the age of a read.</param>
@@ -37,7 +40,7 @@ internal sealed class HeadCache
         }
     }
 
-    /// <summary>Frees the heads unless they may still be used.</summary>
+    /// <summary>Frees the cached heads if they have expired, or if their read has failed.</summary>
     public void DropIfStale(TimeProvider time)
     {
         lock (_lock)

@@ -1,9 +1,11 @@
 namespace Synod.Runtime;
 
-/// <summary>Reads what the rows of sleeping ledgers prove about the end of a chain, for a repair of its newest records.</summary>
+/// <summary>
+/// Reads a sleeping ledger's stored head as evidence of where its chain ends. The repair of a chain's newest votes uses it.
+/// </summary>
 internal static class HeadEvidence
 {
-    /// <summary>A ledger's stored head; null if it has none with a hash.</summary>
+    /// <summary>Returns a ledger's stored head; null if there is none, or it lacks the block's hash.</summary>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
     public static async Task<StoredHead?> FindAsync(IStoreAcceptors store, LedgerName ledger, TimeProvider time, CancellationToken stop)
     {
@@ -17,7 +19,8 @@ internal static class HeadEvidence
         var sweep = await rows.ReadNoteAsync<SweepNote>(SweepNote.Name, stop);
         var isSwept = sweep is not null && sweep.IsValid() && sweep.HasEnded() && !sweep.Left.Contains(ledger.Value);
 
-        // In this order: a leader stores its alarm before a block, and raises its head before it gives up the alarm.
+        // Read the alarm first and the head second. A leader stores its alarm before it writes a block, and stores its new head before it
+        // deletes the alarm, so this order cannot miss both.
         var isArmed = await rows.FindDueAsync(ledger, stop) == default(Timestamp);
         return await rows.FindHeadAsync(ledger, stop) is { Hash: { } hash } head
             ? new StoredHead(head.Height, hash, IsCurrent: isSwept && !isArmed && !hasDamage)

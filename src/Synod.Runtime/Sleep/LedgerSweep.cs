@@ -1,48 +1,52 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Wakes each ledger once, after the store has lost alarms or has got a new timeline or signing key. Between two sweeps it takes the steps
-/// of the weekly <see cref="AlarmCheck"/>. The directory's leader runs it.
+/// Runs the sweep, which wakes every ledger once (docs/internals/sleeping.md, "The sweep"). After alarms are lost, or the store gets a new
+/// timeline or signing key, a sleeping ledger may have work that no alarm or timer announces. Waking the ledger writes its rows again.
+/// Between sweeps, this class runs the weekly <see cref="AlarmCheck"/>. Only the leader of the ledger directory takes these steps.
 /// </summary>
-/// <param name="watch">Has the note of the progress.</param>
+/// <param name="watch">Provides the sweep's progress record.</param>
 /// <param name="directory">The list of ledgers.</param>
-/// <param name="visitAsync">Asks all shards of a ledger. It returns why that failed; null if it did not.</param>
+/// <param name="visitAsync">Wakes a ledger by querying all its shards. It returns the reason for a failure, or null on success.</param>
 internal sealed class LedgerSweep(
     AlarmWatch watch, IShard directory, Func<LedgerName, VisitShard, CancellationToken, Task<string?>> visitAsync)
 {
     private const int LedgersPerSecond = 200;
 
-    // Far below the size that a note may have in Azure tables.
+    // Keeps the progress record far below the size limit of Azure tables.
     private const int MaxDamageIds = 700;
 
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromDays(7);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan MaxStall = TimeSpan.FromMinutes(5);
 
-    // After a restart, the clock is judged by a block that is at most this much older than the newest.
-    private static readonly TimeSpan NotedEvery = TimeSpan.FromHours(1);
+    // The progress record is rewritten when its NewestBlock is this far behind. After a restart, the clock is checked against that time.
+    private static readonly TimeSpan NewestBlockMaxLag = TimeSpan.FromHours(1);
 
     private readonly AlarmCheck _check = new(watch, visitAsync);
 
-    // The note is written again after a change of the acceptors, since a change by version 1.7 does not copy it.
+    // The last progress record that this process has written, and the acceptor set that got it. The record is written again after a change
+    // of the acceptors, because a change that version 1.7 carries out does not copy it.
     private (int Set, SweepNote Note)? _written;
 
-    // The position of another process's sweep, and when it was first seen here; null if none is due.
+    // For detecting a stall: the position of the sweep that another process runs, and when this process first saw that position. Null if no
+    // sweep is due.
     private (string? After, long Since)? _seen;
 
-    // Once only failed ledgers are left, their retries take turns with the weekly check.
+    // True if the failed ledgers were just retried. Once only failed ledgers are left, their retries alternate with steps of the weekly
+    // check.
     private bool _hasRetried;
 
-    // The last name that was visited beyond the position of a full note.
+    // How far VisitAheadAsync has got: the last ledger that it woke while the progress record had no room for more failed ledgers.
     private (SweepNote Note, string After)? _ahead;
 
-    /// <summary>Why some ledgers are not swept; null if none has failed.</summary>
+    /// <summary>Why the sweep could not wake some ledgers; null if none has failed.</summary>
     public string? Trouble { get; private set; }
 
-    /// <summary>Takes the next step, if there is one.</summary>
+    /// <summary>Takes the next step of the sweep or of the weekly check, which handles one page of ledgers.</summary>
     /// <param name="signer">The key and the origin that sign the directory now.</param>
     /// <param name="stop">Ends it at any point.</param>
-    /// <returns>The pause between the start of this step and the next one; null if the sweep is done.</returns>
+    /// <returns>The time from the start of this step until the next step is due; null if there is nothing more to do now.</returns>
     public async Task<TimeSpan?> StepAsync(ShardSigner signer, CancellationToken stop)
     {
         var set = watch.Store.Plan.Set;
@@ -52,19 +56,20 @@ internal sealed class LedgerSweep(
         if (note.IsDone)
         {
             Trouble = null;
-            return await KeepDoneAsync(note, set, stop);
+            return await StepBetweenSweepsAsync(note, set, stop);
         }
 
         if (note.HasPassedAll && _hasRetried)
         {
             // Reset first, so that a check that throws does not end the retries.
             _hasRetried = false;
-            var pause = await KeepDoneAsync(note, set, stop);
+            var pause = await StepBetweenSweepsAsync(note, set, stop);
             _hasRetried = pause is not null;
             return pause ?? TimeSpan.Zero;
         }
 
-        // The note comes first, since it lets other processes start without opening all ledgers.
+        // Write a new sweep's progress record before waking any ledger. Its existence lets other processes start without opening all
+        // ledgers.
         if (ReferenceEquals(note, fresh))
         {
             if (known is null && _written is not null)
@@ -76,7 +81,8 @@ internal sealed class LedgerSweep(
             _ahead = null;
         }
 
-        // A ledger that fails must not hold up the others. So it is tried again at the end, unless too many fail.
+        // A ledger that fails to wake must not hold up the others, so it is added to Left and retried at the end. If Left is full, the
+        // sweep's position stops advancing until retries have made room.
         var isFull = note.Left.Length >= LedgersPerSecond;
         var listed = isFull || note.HasPassedAll ? [] : await ListAsync(NameOf(note.After), LedgersPerSecond, stop);
         string[] page = [.. listed.Select(ledger => ledger.Name.Value)];
@@ -98,8 +104,10 @@ internal sealed class LedgerSweep(
         return left.Length > 0 ? RetryPause : TimeSpan.Zero;
     }
 
-    /// <summary>Asks for a new sweep if this process has met damage that the last one did not know. Any process may call it.</summary>
-    /// <remarks>A running sweep ends first. Otherwise widespread damage would set it back again and again.</remarks>
+    /// <summary>
+    /// Starts a new sweep if this process has found a damaged row that was not known when the last sweep began. Any process may call it.
+    /// </summary>
+    /// <remarks>It does nothing while a sweep is running. Otherwise widespread damage would restart the sweep again and again.</remarks>
     public async Task RestartForDamageAsync(CancellationToken stop)
     {
         if (watch.Sweep is { } done && done.HasEnded() && watch.Findings.DamageIds.Except(done.Damage).Any())
@@ -108,7 +116,10 @@ internal sealed class LedgerSweep(
         }
     }
 
-    /// <summary>While this process takes no step: a warning if a sweep is due and does not advance; otherwise null.</summary>
+    /// <summary>
+    /// Returns a warning if a sweep is due but has not advanced for five minutes; otherwise null. Call it when this process is not running
+    /// the sweep itself.
+    /// </summary>
     public string? FindStall(ShardSigner? signer, TimeProvider time)
     {
         var note = watch.Sweep;
@@ -137,18 +148,21 @@ internal sealed class LedgerSweep(
         CheckedAt = Timestamp.From(watch.Time.GetUtcNow()).Microseconds,
     };
 
-    /// <summary>Renews the note of a sweep that has ended, and checks the next page of ledgers if the weekly check is due.</summary>
-    private async Task<TimeSpan?> KeepDoneAsync(SweepNote note, int set, CancellationToken stop)
+    /// <summary>
+    /// Does the work between sweeps: rewrites the progress record if it is outdated, and checks the next page of ledgers if the weekly
+    /// check is due.
+    /// </summary>
+    private async Task<TimeSpan?> StepBetweenSweepsAsync(SweepNote note, int set, CancellationToken stop)
     {
         _written ??= (set, note);
-        var hasAged = watch.NewestBlock.ToDateTimeOffset() - new Timestamp(note.NewestBlock).ToDateTimeOffset() > NotedEvery;
+        var hasAged = watch.NewestBlock.ToDateTimeOffset() - new Timestamp(note.NewestBlock).ToDateTimeOffset() > NewestBlockMaxLag;
         if (hasAged || _written.Value.Set != set)
         {
             await AdvanceAsync(note, note, set, stop);
             return null;
         }
 
-        // A check from the future is due too: the clock was set back.
+        // Duration() also makes the check due if the last one is far in the future, which means that the clock was set back.
         var now = watch.Time.GetUtcNow();
         if ((now - new Timestamp(note.CheckedAt).ToDateTimeOffset()).Duration() < CheckPeriod)
         {
@@ -167,8 +181,14 @@ internal sealed class LedgerSweep(
         return TimeSpan.FromSeconds((double)page.Count / LedgersPerSecond);
     }
 
-    /// <summary>Wakes a page of the ledgers beyond a note that has no room for more failures, so that their timed work runs.</summary>
-    /// <remarks>The note keeps its position, since it vouches for each earlier ledger that it does not list.</remarks>
+    /// <summary>
+    /// Wakes the next page of ledgers although the progress record has no room for more failed ledgers, so that their timed work still
+    /// runs.
+    /// </summary>
+    /// <remarks>
+    /// The record's position does not advance, because the record asserts that every ledger before that position has woken unless it is
+    /// listed as failed.
+    /// </remarks>
     private async Task<TimeSpan> VisitAheadAsync(SweepNote note, CancellationToken stop)
     {
         var after = _ahead is { } ahead && ahead.Note.IsAt(note) ? ahead.After : note.After;
@@ -202,10 +222,14 @@ internal sealed class LedgerSweep(
         return [.. ledgers.Where((_, i) => failures[i] is not null)];
     }
 
-    /// <summary>Replaces a note, unless the store has another one or none. The next step then starts from that.</summary>
+    /// <summary>
+    /// Replaces the progress record <paramref name="from"/> with <paramref name="to"/>, provided that the store still has
+    /// <paramref name="from"/>. Otherwise the next step continues from whatever the store has.
+    /// </summary>
     private async Task AdvanceAsync(SweepNote from, SweepNote to, int set, CancellationToken stop)
     {
-        // If the note has vanished, so have the alarms of the ledgers that it covers.
+        // Do not simply rewrite a record that has vanished: the alarms of the swept ledgers have vanished with it, so a new sweep must
+        // begin. The exception is a change of the acceptors that did not copy the record.
         var stored = await watch.ReadSweepAsync(stop);
         var isForNewAcceptors = stored is null && _written is { } written && written.Set != set;
         if (isForNewAcceptors || stored?.IsAt(from) == true)

@@ -15,6 +15,7 @@ internal sealed class LingeringShards(TimeProvider time)
     // Guarded by _lock.
     private readonly Queue<(Shard Shard, long Since)> _shards = [];
 
+    /// <summary>Adds a shard that is to stay awake for <see cref="Period"/>.</summary>
     /// <returns>The oldest shard, if it must make room.</returns>
     public Shard? Add(Shard shard)
     {
@@ -25,7 +26,7 @@ internal sealed class LingeringShards(TimeProvider time)
         }
     }
 
-    /// <summary>The shards whose period has not ended.</summary>
+    /// <summary>Returns the shards that were added less than <see cref="Period"/> ago, and forgets the others.</summary>
     public Shard[] List()
     {
         lock (_lock)

@@ -1,25 +1,32 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// The heads whose blocks are from the last <see cref="Window"/>, for readers that poll. Their lists overlap widely, and all change rows
-/// are in one partition. So each poll reads only the rows since the one before. Any thread may use it.
+/// Caches the heads (newest blocks) from the last <see cref="Window"/>, for readers that poll for changes. Consecutive polls cover nearly
+/// the same period, and all change rows are in one storage partition. So each poll reads only the rows that were written since the previous
+/// poll. Any thread may use it.
 /// </summary>
 internal sealed class NewHeads
 {
     public static readonly TimeSpan Window = TimeSpan.FromSeconds(30);
 
-    /// <summary>A change row has the time of its leader's clock, which may be a little behind the time of its block.</summary>
+    /// <summary>
+    /// How much earlier a change row's time may be than the time of its block. The row's time comes from the leader's clock, which may be a
+    /// little behind ledger time.
+    /// </summary>
     public static readonly TimeSpan BlockAheadOfRow = TimeSpan.FromSeconds(5);
 
-    // For the leaders' clocks. A slow write needs none: its leader reports the head until the row is stored, and that head is kept here.
+    // Consecutive reads overlap by this much, to allow for differences between the leaders' clocks. A slowly written row needs no overlap:
+    // its leader reports the head until the row is stored, and that head is cached here.
     private static readonly TimeSpan Overlap = TimeSpan.FromSeconds(2);
 
     private volatile Copy? _last;
 
-    /// <summary>The heads after a time, of awake and sleeping ledgers; null if the change rows do not reach back so far.</summary>
-    /// <param name="recent">The awake shards. Readers that share this list also share the read.</param>
-    /// <param name="since">A time in the window. Earlier heads may be in the result.</param>
-    /// <param name="readAsync">Reads the heads in the change rows from a time on; null as above.</param>
+    /// <summary>
+    /// Returns the heads of the awake and sleeping ledgers that got a block after a time; null if the change rows do not go back that far.
+    /// </summary>
+    /// <param name="recent">The heads of the awake shards. Callers that pass the same instance share one read.</param>
+    /// <param name="since">A time within the last <see cref="Window"/>. The result may also contain earlier heads.</param>
+    /// <param name="readAsync">Reads the heads in the change rows from a time on; null if the rows do not go back that far.</param>
     public async Task<LedShard[]?> ReadAsync(ShardHeads recent, Timestamp since, Func<Timestamp, Task<IEnumerable<LedShard>?>> readAsync)
     {
         var start = since < recent.Now ? since : recent.Now;

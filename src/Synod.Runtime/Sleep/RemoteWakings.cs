@@ -2,15 +2,18 @@ using System.Collections.Concurrent;
 
 namespace Synod.Runtime;
 
-/// <summary>The poller's calls for timers. A silo that hangs keeps only some of the workers, so the other silos' timers go on.</summary>
+/// <summary>
+/// Lets the poller (the silo that reads the timers for the whole cluster) ask other silos to wake their ledgers. It limits how many workers
+/// wait for one slow silo, so that a silo that hangs does not delay the timers of the others.
+/// </summary>
 internal sealed class RemoteWakings(ISleepPeers peers)
 {
     public static readonly TimeSpan LateAfter = TimeSpan.FromSeconds(5);
 
-    // How many late calls to each silo are awaited.
+    // For each silo, the number of calls that have taken longer than LateAfter and are still awaited.
     private readonly ConcurrentDictionary<string, int> _late = new();
 
-    /// <returns>Why the ledger does not wake; null if it does.</returns>
+    /// <returns>Why the ledger could not be woken; null on success.</returns>
     public async Task<string?> ServeAsync(TimeKey timer, TimeProvider time, CancellationToken stop)
     {
         var silo = peers.NameLeaderOf(timer.Ledger!.Value);
@@ -42,7 +45,7 @@ internal sealed class RemoteWakings(ISleepPeers peers)
         }
         catch (Exception e)
         {
-            // The worker may have stopped waiting.
+            // Return the failure instead of throwing: ServeAsync may have stopped waiting, and the exception would go unobserved.
             return stop.IsCancellationRequested ? null : $"The silo of the ledger '{timer.Ledger}' does not answer: {e.Message}";
         }
     }

@@ -1,8 +1,9 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Leaves the ledgers of a restored store as if they had fallen asleep, so that their timed work does not wait for the sweep. No process
-/// may use the store yet. It writes nothing to a store that keeps no alarms, or whose format admits programs that do not know them.
+/// Writes the heads and timers of a restored store's ledgers as if those had fallen asleep, so that their timed work need not wait for the
+/// <see cref="LedgerSweep"/>. No process may be using the store yet. It writes nothing if the store keeps no alarms, or if its format still
+/// allows versions that do not know alarms.
 /// </summary>
 /// <param name="store">The acceptors.</param>
 /// <param name="format">The format that the store gets.</param>
@@ -11,7 +12,9 @@ public sealed class RestoredSleep(IStoreAcceptors store, int format, TimeProvide
 {
     private readonly StoreAlarms _rows = new(store, StoreAlarms.ListTimeout, time) { Requests = new WorkCount() };
 
-    /// <summary>True to leave the timed work to the sweep if the format has no timers.</summary>
+    /// <summary>
+    /// True to write no alarms with due times if the store format is too old for timers. Timed work then waits for the sweep.
+    /// </summary>
     public bool SkipsDatedAlarms { get; init; }
 
     private bool IsPossible => store.KeepsAlarms && format >= StoreFormats.WithSleeping;
@@ -30,7 +33,9 @@ public sealed class RestoredSleep(IStoreAcceptors store, int format, TimeProvide
         await _rows.RestoreAsync(head, withAlarm, asTimer, cancellationToken);
     }
 
-    /// <summary>Writes the note of a sweep that has not begun, and waits for the writes to a minority.</summary>
+    /// <summary>
+    /// Finishes the restore: writes a progress record that makes a new sweep begin, and waits for the writes to the slower acceptors.
+    /// </summary>
     /// <param name="newestBlock">The time of the newest block of any ledger.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>

@@ -2,16 +2,16 @@ using Microsoft.Extensions.Logging;
 
 namespace Synod.Runtime;
 
-/// <summary>All that a <see cref="SleepKeeper"/> asks of its service.</summary>
+/// <summary>The operations and settings that a <see cref="SleepKeeper"/> needs from its <see cref="LedgerService"/>.</summary>
 /// <param name="Directory">The list of ledgers.</param>
-/// <param name="ReadCensus">Reads this process's state of that list; null while it has none.</param>
+/// <param name="ReadCensus">Returns a summary of the list of ledgers; null until this process has loaded the list.</param>
 /// <param name="Led">Returns the awake shards of ledgers that this process leads.</param>
 /// <param name="Leads">True if this process is to lead a shard.</param>
-/// <param name="FindAsync">Finds a ledger. That does not count as a use of it.</param>
+/// <param name="FindAsync">Finds a ledger. The lookup does not count as activity that keeps the ledger awake.</param>
 /// <param name="RequireFormatAsync">Raises the store's format for sleep, unless an older process runs.</param>
 /// <param name="ForgetUnused">Called after each poll, so that the service drops ledgers that it has not used since.</param>
-/// <param name="MaxBlocks">A longer chain stays awake.</param>
-/// <param name="Log">Gets a warning when a trouble begins.</param>
+/// <param name="MaxBlocks">A ledger with more blocks than this never falls asleep.</param>
+/// <param name="Log">Gets a warning when some of the keeper's work begins to fail.</param>
 internal sealed record SleepHost(
     IShard Directory, Func<LedgerCensus?> ReadCensus, Func<IEnumerable<Shard>> Led, Func<ShardKey, bool> Leads,
     Func<LedgerName, CancellationToken, ValueTask<LedgerShards>> FindAsync, Func<CancellationToken, ValueTask> RequireFormatAsync,

@@ -2,26 +2,34 @@ using System.Collections.Concurrent;
 
 namespace Synod.Runtime;
 
-/// <content>One poller for many silos. A silo that gets no answer from it polls for itself, as among few.</content>
+/// <content>
+/// In a large cluster one silo, the poller, reads the alarms and timers for all. A silo that gets no response from the poller reads them
+/// itself, as every silo does in a small cluster.
+/// </content>
 internal sealed partial class SleepKeeper
 {
-    /// <summary>How many ledgers the poller wakes at once in the whole cluster. One partition has the alarms of them all.</summary>
+    /// <summary>
+    /// How many ledgers the poller wakes at once in the whole cluster. The limit is cluster-wide because all their alarms are in one
+    /// storage partition.
+    /// </summary>
     public const int WakingsOfPoller = 64;
 
-    // Silos ask in their first tick after the full minute.
+    // How long the poller collects requests before it reads the alarms once for all of them. Silos send their requests within about a
+    // second after the full minute.
     private static readonly TimeSpan Gathering = TimeSpan.FromSeconds(1.5);
 
-    // Two long waits would outlast the two minutes for which timers are read ahead.
+    // A request to the poller is retried only if it failed within this time. Two long waits would outlast the two minutes for which timers
+    // are read ahead.
     private static readonly TimeSpan MaxWaitBeforeRetry = TimeSpan.FromSeconds(15);
 
     private readonly ConcurrentDictionary<LedgerName, bool> _servedForPoller = new();
     private readonly Lock _lock = new();
 
-    // The read that has not begun yet. Guarded by _lock.
+    // The next read of the alarms, which has not begun yet, so that new requests can still share it. Guarded by _lock.
     private Task<AlarmShare?>? _gathered;
 
-    // The answer to the last poll; null if this silo has read for itself, or was the poller.
-    private volatile AlarmShare? _share;
+    // The poller's response to this silo's last poll; null if this silo read the alarms itself, or was the poller.
+    private volatile AlarmShare? _pollerResponse;
     private volatile bool _hasPollFailed;
     private volatile bool _haveTimersFailed;
 
@@ -56,7 +64,8 @@ internal sealed partial class SleepKeeper
         await Task.Delay(Gathering, _time, CancellationToken.None);
         lock (_lock)
         {
-            // A later request needs a later read: an older alarm would wake a ledger that has fallen asleep since.
+            // Requests from now on need a new read. This read could give them an outdated alarm, which would wake a ledger that has since
+            // fallen asleep.
             _gathered = null;
         }
 
@@ -67,7 +76,7 @@ internal sealed partial class SleepKeeper
         }
         catch (Exception e) when (e is NoQuorumException or StoreException or OperationCanceledException)
         {
-            // This silo's own poll reports it.
+            // Decline the requests. This silo's own poll reports the failure.
             return null;
         }
     }
@@ -77,7 +86,7 @@ internal sealed partial class SleepKeeper
         try
         {
             var share = await _watch.PollAsync(_watch.IsOn && _host.Peers is { HavePoller: true } ? AskShareAsync : null, stop);
-            _share = IsPoller ? null : share;
+            _pollerResponse = IsPoller ? null : share;
             _queue.Limit = IsPoller ? WakingsOfPoller : WakingsAtOnce;
             _hasPollFailed = false;
         }
@@ -98,7 +107,7 @@ internal sealed partial class SleepKeeper
             return share;
         }
 
-        // The poller may have a successor by then.
+        // Retry once after a pause, since another silo may have become the poller by then.
         await Task.Delay(peers.DrawPause(), _time, stop);
         return peers.HavePoller ? await peers.AskShareAsync(stop) : null;
     }
@@ -110,7 +119,8 @@ internal sealed partial class SleepKeeper
             return await ServeHereAsync(due, stop);
         }
 
-        // The row stays until its ledger has woken, so whichever silo polls for that ledger now finds it.
+        // Another silo leads this ledger, and only the poller forwards timers. Skipping is safe: the row stays until the ledger has woken,
+        // so the silo that is now responsible will find it.
         return IsPoller && due.Time != default ? await _remote!.ServeAsync(due, _time, stop) : null;
     }
 

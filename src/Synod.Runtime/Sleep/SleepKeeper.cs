@@ -5,12 +5,16 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Runtime;
 
 /// <summary>
-/// One process's work in the background while ledgers sleep (docs/internals/sleeping.md). It offers sleep to idle shards, wakes the ledgers
-/// whose alarms and timers are due, and runs the sweep. None of these waits for another, or for a poll.
+/// The background loop that lets idle ledgers sleep and wakes them on time (docs/internals/sleeping.md). No process has a sleeping ledger
+/// in memory, so its timed work, such as an expiry, is announced by an alarm or timer row in the store. This loop polls those rows and
+/// wakes the ledgers that are due. It also asks idle shards to fall asleep, and runs the <see cref="LedgerSweep"/>. These tasks run
+/// concurrently, so none waits for another or for a poll.
 /// </summary>
 internal sealed partial class SleepKeeper
 {
-    /// <summary>How many ledgers are woken at once for due work, and for the sweep. Callers' wakings have no limit.</summary>
+    /// <summary>
+    /// How many ledgers are woken at once for due work, and how many for the sweep. Wakings by client requests are not limited.
+    /// </summary>
     public const int WakingsAtOnce = 16;
 
     private const int OffersAtOnce = 64;
@@ -19,7 +23,8 @@ internal sealed partial class SleepKeeper
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
 
-    // Each retry of a waking reads all alarms, and a damaged ledger may fail for days.
+    // A failed waking is retried every RetryPause for this long, and afterwards only at the regular polls. Each retry reads all alarms, and
+    // a damaged ledger may fail for days.
     private static readonly TimeSpan QuickRetriesFor = TimeSpan.FromMinutes(5);
 
     private readonly AlarmWatch _watch;
@@ -36,7 +41,7 @@ internal sealed partial class SleepKeeper
     // The ledgers that have fallen asleep here since the last poll began.
     private readonly ConcurrentDictionary<LedgerName, bool> _justAsleep = new();
 
-    // Both set when the work begins.
+    // Both are set by RunAsync.
     private CancellationToken _stop;
     private TimeProvider _time;
 
@@ -57,24 +62,26 @@ internal sealed partial class SleepKeeper
         _remote = host.Peers is null ? null : new RemoteWakings(host.Peers);
     }
 
-    private int Overdue => _share?.Overdue ?? (_watch.Overdue + _timers.Overdue);
+    private int Overdue => _pollerResponse?.Overdue ?? (_watch.Overdue + _timers.Overdue);
 
-    // A second, unless a test lets its ledgers sleep sooner.
+    // The period of the loop: one second, or less if a test sets a shorter SleepAfter.
     private TimeSpan Tick => TimeSpan.FromSeconds(Math.Clamp(_watch.Options.SleepAfter!.Value.TotalSeconds, 0.005, 1));
 
     public IEnumerable<Trouble> Troubles => [.. _failures.Troubles, .. Trouble.Of(BackgroundWork.Sleep, _watch.Findings.Warnings)];
 
-    /// <summary>The status of a service in which this many ledgers are awake; null while all must stay awake.</summary>
+    /// <summary>
+    /// Returns the sleep status of the service, given how many of its ledgers are awake; null while sleep is not turned on.
+    /// </summary>
     public SleepStatus? StatusOf(int awake) => _watch.IsOn && _host.ReadCensus() is { } census
         ? new SleepStatus(awake, Math.Max(0, census.Count - awake), Overdue, _watch.Sweep?.FindSweptKey(census.Signer))
         : null;
 
-    /// <summary>Turns sleep on, unless a process of the store may write no alarms.</summary>
+    /// <summary>Turns sleep on, unless some process of the store is too old to write alarms.</summary>
     public async Task TryTurnOnAsync(CancellationToken stop)
     {
         if (_watch.IsStoreNew)
         {
-            // First, so that no ledger falls asleep without a timer.
+            // Raise a new store's format for timers before turning sleep on, so that no ledger falls asleep without a timer.
             await KeepChangesAsync(stop);
         }
 
@@ -82,7 +89,8 @@ internal sealed partial class SleepKeeper
         {
             if (!_watch.IsOn)
             {
-                // Even if the store has the format: a block raises it without asking the other processes.
+                // Check the other processes even if the store already has the format, because writing a block can raise the format without
+                // that check.
                 await _host.RequireFormatAsync(stop);
                 _watch.TurnOn();
             }
@@ -154,12 +162,12 @@ internal sealed partial class SleepKeeper
 
     private static bool MaySleep(Shard shard, LedgerCensus census) => shard.IsAtRest && shard.Key.Ledger != census.OldestOpen?.Name;
 
-    /// <summary>A tick, or less if a ledger falls due before its end.</summary>
+    /// <summary>Returns how long the loop should pause: one <see cref="Tick"/>, or less if a ledger is due sooner.</summary>
     private TimeSpan FindPause()
     {
         var left = _queue.FindFirst()?.ToDateTimeOffset() - _watch.Time.GetUtcNow();
 
-        // Timers count whole milliseconds: a shorter wait would end at once, again and again.
+        // Round up to whole milliseconds. Task.Delay would end a shorter wait at once, and the loop would spin.
         return left > TimeSpan.Zero && left < Tick ? TimeSpan.FromMilliseconds(Math.Ceiling(left.Value.TotalMilliseconds)) : Tick;
     }
 
@@ -180,7 +188,8 @@ internal sealed partial class SleepKeeper
         var hasPolled = false;
         await TryAsync(MayBeLate, async () =>
         {
-            // Read before the poll: a ledger that falls asleep meanwhile must not be woken by its old alarm.
+            // List the awake shards before reading the alarms. Otherwise a ledger that falls asleep during the read would be woken again by
+            // its old alarm.
             Shard[] led = [.. _host.Led()];
             _justAsleep.Clear();
             await ReadAlarmsAsync(stop);
@@ -196,20 +205,27 @@ internal sealed partial class SleepKeeper
             _queue.Renew(ListDue(led));
             _wakings.Start(stop);
             await RestoreAlarmsAsync(unarmed, stop);
-            await (_share is null ? _timers.CountOverdueAsync(stop) : Task.CompletedTask);
+            if (_pollerResponse is null)
+            {
+                await _timers.CountOverdueAsync(stop);
+            }
+
             await KeepChangesAsync(stop);
             hasPolled = true;
             return Overdue > 0 ? $"{Overdue} sleeping ledgers are over a minute late for timed work." : null;
         });
 
-        // Ledgers that are only late ask for no earlier poll, which would add to the load.
+        // Poll again soon only if the poll itself failed. If ledgers are merely overdue, an earlier poll would only add load.
         if (!hasPolled)
         {
             _watch.PollWithin(RetryPause);
         }
     }
 
-    /// <summary>The alarms that this process is to serve. A ledger that never sleeps is due at once unless it is awake.</summary>
+    /// <summary>
+    /// Returns the alarms of the ledgers that this process must wake. A ledger that must never sleep, but is not awake, is included as due
+    /// at once.
+    /// </summary>
     private TimeKey[] ListDue(Shard[] led)
     {
         var awake = led.Select(shard => shard.Key.Ledger).ToHashSet();
@@ -240,7 +256,11 @@ internal sealed partial class SleepKeeper
     {
         _haveTimersFailed = !await TryAsync($"{MayBeLate} The timers cannot be read.", async () =>
         {
-            await (_share is null ? _timers.FillAsync(stop) : Task.CompletedTask);
+            if (_pollerResponse is null)
+            {
+                await _timers.FillAsync(stop);
+            }
+
             return null;
         });
         _wakings.Start(stop);
@@ -258,7 +278,9 @@ internal sealed partial class SleepKeeper
         return null;
     });
 
-    /// <summary>The shards that were awake before the last poll, and whose alarms it has not found.</summary>
+    /// <summary>
+    /// Returns the shards that were awake before the last poll, but whose alarms that poll did not find. Their alarms may be lost.
+    /// </summary>
     private Shard[] FindUnarmed(Shard[] led)
     {
         var armed = _watch.Armed.ToHashSet();
@@ -266,7 +288,8 @@ internal sealed partial class SleepKeeper
             .OrderBy(shard => shard.Key.Ledger.Value, StringComparer.Ordinal)];
     }
 
-    // A sweep finds these ledgers awake, and so writes nothing for them. After a crash, no poll would wake them.
+    // Makes the leaders of awake ledgers store their lost alarms again. A sweep would not do that, since it writes nothing for a ledger
+    // that is already awake. Without an alarm, nothing would wake the ledger after a crash.
     private async Task RestoreAlarmsAsync(Shard[] unarmed, CancellationToken stop)
     {
         var wasLost = await Workers.RunAsync(unarmed, WakingsAtOnce, shard => shard.RestoreAlarmAsync(stop), stop);
@@ -276,8 +299,11 @@ internal sealed partial class SleepKeeper
         }
     }
 
-    /// <summary>Wakes a due ledger, waits for its timed work, and offers it sleep. So the ledgers that are awake for it are few.</summary>
-    /// <returns>Why the ledger does not wake; null if it does.</returns>
+    /// <summary>
+    /// Wakes a due ledger, waits for its timed work, and asks it to fall asleep again. This keeps the number of ledgers that are awake only
+    /// for timed work small.
+    /// </summary>
+    /// <returns>Why the ledger could not be woken; null on success.</returns>
     private async Task<string?> ServeHereAsync(TimeKey due, CancellationToken stop)
     {
         var key = new ShardKey(due.Ledger!.Value, 0);
@@ -290,7 +316,7 @@ internal sealed partial class SleepKeeper
         }
         catch (LedgerNotFoundException)
         {
-            // An acceptor that was away during the purge has kept the row.
+            // The ledger was deleted, so drop its rows. They survived on an acceptor that was unreachable during the purge.
             await _watch.Rows.DropAsync(key.Ledger, stop);
             await _watch.Rows.DropTimersAsync(due, stop);
             return null;
@@ -306,7 +332,8 @@ internal sealed partial class SleepKeeper
 
     private async Task FinishVisitAsync(Shard shard, Timestamp due, CancellationToken stop)
     {
-        // The leader deletes only timers below its own alarm, since a deposed one may have answered the visit.
+        // Let the shard's leader delete the served timers. It deletes only those of earlier leaders than itself, which is safe even if it
+        // has been deposed.
         if (due != default)
         {
             await shard.DeleteTimersAsync(due, stop);
@@ -318,7 +345,7 @@ internal sealed partial class SleepKeeper
         }
         catch (UnavailableException)
         {
-            // It has ended, and its alarm is due at once. Or its own status reports the reason.
+            // Nothing to report here. Either the shard has ended, and its alarm will wake it again, or its own status reports the failure.
             return;
         }
 
@@ -342,7 +369,7 @@ internal sealed partial class SleepKeeper
         }
     }
 
-    /// <returns>Why the visit has failed; null if it has not.</returns>
+    /// <returns>Why the ledger could not be woken, or does not use the expected signing key yet; null on success.</returns>
     private async Task<string?> VisitAsync(LedgerName name, VisitShard visit, CancellationToken stop)
     {
         try
@@ -365,7 +392,8 @@ internal sealed partial class SleepKeeper
 
     private Task<bool> OfferAsync(LedgerCensus census, CancellationToken stop) => TryAsync("Some ledgers stay awake.", async () =>
     {
-        // In this order: a shard begins to linger while it is being served.
+        // Check IsBeingServed before listing the lingering shards. A shard starts to linger while it is still being served, so this order
+        // cannot miss it.
         Shard[] resting = [.. _host.Led().Where(shard => MaySleep(shard, census) && !IsBeingServed(shard.Key.Ledger))];
         Shard[] idle = [.. resting.Except(_lingering.List()).OrderBy(shard => shard.Key.Ledger.Value, StringComparer.Ordinal)];
         await Workers.RunAsync(idle, OffersAtOnce, shard => TryOfferAsync(shard, stop), stop);
@@ -411,7 +439,8 @@ internal sealed partial class SleepKeeper
         }
         else
         {
-            // Its alarm is still due at once, and it may have work.
+            // The shard has closed without falling asleep properly. Its alarm is still due at once and it may have timed work, so poll
+            // again soon.
             _watch.PollWithin(RetryPause);
         }
 
@@ -450,9 +479,11 @@ internal sealed partial class SleepKeeper
         }
     }
 
-    /// <summary>Runs some work, and keeps its failure as a trouble until it succeeds.</summary>
+    /// <summary>
+    /// Runs some work, and reports its failure as a health warning until a later run succeeds. Returns false if the work failed.
+    /// </summary>
     /// <param name="harm">The consequence of a failure, in a sentence.</param>
-    /// <param name="work">Returns or throws its failure.</param>
+    /// <param name="work">The work. To fail, it throws or returns the reason. It returns null on success.</param>
     private async Task<bool> TryAsync(string harm, Func<Task<string?>> work)
     {
         try
@@ -468,7 +499,10 @@ internal sealed partial class SleepKeeper
         }
     }
 
-    /// <summary>Returns the failure of a waking, for the silo that has asked for it. A bug is reported here, where its stack is.</summary>
+    /// <summary>
+    /// Awaits a waking, and returns its failure as text, which may go to another silo. An unexpected exception is also reported in this
+    /// process, where its stack trace is available.
+    /// </summary>
     private async Task<string?> TryServeAsync(Task<string?> waking)
     {
         try
@@ -486,7 +520,7 @@ internal sealed partial class SleepKeeper
         }
     }
 
-    /// <summary>Keeps a failure as a trouble. Null ends it.</summary>
+    /// <summary>Reports a failure as a health warning, or clears that warning if <paramref name="failure"/> is null.</summary>
     private void Report(string harm, string? failure, Exception? cause = null)
     {
         if (failure is null)

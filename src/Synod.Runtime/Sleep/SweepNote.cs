@@ -2,35 +2,50 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>The progress of the newest sweep (docs/reference/formats.md, "Alarms").</summary>
-/// <param name="Origin">The directory's origin when the sweep began, which names the timeline.</param>
-/// <param name="Key">The directory's signing key then, in Base64.</param>
+/// <summary>
+/// The stored progress record of the latest <see cref="LedgerSweep"/>, which wakes every ledger once (docs/reference/formats.md, "Alarms").
+/// </summary>
+/// <param name="Origin">The name of the ledger directory's log when the sweep began, which identifies the timeline.</param>
+/// <param name="Key">The public key that signed the ledger directory when the sweep began, in Base64.</param>
 internal sealed record SweepNote(string Origin, string Key)
 {
     public const string Name = "sweep";
 
-    /// <summary>The last name that the sweep has passed; null for none.</summary>
+    /// <summary>The name of the last ledger that the sweep has visited, in name order; null if it has visited none.</summary>
     public string? After { get; init; }
 
-    /// <summary>The ledgers up to that name that have failed.</summary>
+    /// <summary>The ledgers up to <see cref="After"/> that failed to wake, and must be retried.</summary>
     public string[] Left { get; init; } = [];
 
     /// <summary>True once every ledger has woken.</summary>
     public bool IsDone { get; init; }
 
-    /// <summary>True once only the ledgers in <see cref="Left"/> remain. Version 1.6 takes such a sweep for a running one.</summary>
+    /// <summary>
+    /// True once the sweep has visited every ledger, and only those in <see cref="Left"/> remain. Version 1.6 does not know this field, and
+    /// treats such a sweep as still running.
+    /// </summary>
     public bool HasPassedAll { get; init; }
 
-    /// <summary>The time of a recent block of any ledger, in microseconds. A start reads it, since the busiest ledger may sleep.</summary>
+    /// <summary>
+    /// The time of a recent block of any ledger, in microseconds. A starting process checks its clock against this time, since the ledger
+    /// with the newest block may be asleep.
+    /// </summary>
     public long NewestBlock { get; init; }
 
-    /// <summary>The ids of damaged rows that were known when a sweep began. Such a row may stay, and starts no further sweep.</summary>
+    /// <summary>
+    /// The ids of the damaged rows that were known when this sweep began. Such a row may remain in the store, and does not start another
+    /// sweep.
+    /// </summary>
     public string[] Damage { get; init; } = [];
 
-    /// <summary>When the sweep began, or the last weekly check of the alarms ended, in microseconds; 0 in a note of version 1.5.</summary>
+    /// <summary>
+    /// When the sweep began, or the last weekly <see cref="AlarmCheck"/> ended, in microseconds; 0 in a record that version 1.5 wrote.
+    /// </summary>
     public long CheckedAt { get; init; }
 
-    /// <summary>The last name that the running weekly check has passed; null for none.</summary>
+    /// <summary>
+    /// The name of the last ledger that the running weekly <see cref="AlarmCheck"/> has checked; null if it has checked none.
+    /// </summary>
     public string? CheckedAfter { get; init; }
 
     /// <summary>False if the JSON lacks a field, or has a value that no sweep writes.</summary>
@@ -42,13 +57,16 @@ internal sealed record SweepNote(string Origin, string Key)
     /// <summary>True if the alarms and heads of all ledgers can be trusted, except those of <see cref="Left"/>.</summary>
     public bool HasEnded() => IsDone || HasPassedAll;
 
-    /// <summary>True if the other note is of the same sweep, at the same position.</summary>
+    /// <summary>True if the other record describes the same sweep, at the same position.</summary>
     public bool IsAt(SweepNote other) =>
         (Origin, Key, After, IsDone, HasEnded()) == (other.Origin, other.Key, other.After, other.IsDone, other.HasEnded());
 
     public bool IsOf(ShardSigner signer) => Origin == signer.Origin && Key == Convert.ToBase64String(signer.Key.Span);
 
-    /// <summary>The id of the key, if the sweep is done and the key still signs the directory; otherwise null.</summary>
+    /// <summary>
+    /// Returns the id of the signing key that all ledgers are known to use. That requires a finished sweep for the key that still signs the
+    /// ledger directory. Otherwise it returns null.
+    /// </summary>
     public string? FindSweptKey(ShardSigner? signer) =>
         IsDone && signer is not null && IsOf(signer) ? $"{VerifierKey.For(signer.Origin, signer.Key).KeyId:x8}" : null;
 

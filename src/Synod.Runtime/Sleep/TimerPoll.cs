@@ -1,6 +1,8 @@
 namespace Synod.Runtime;
 
-/// <summary>Reads the timers of the ledgers that a process is to wake into its queue, a page at a time.</summary>
+/// <summary>
+/// Reads stored timers a page at a time, and adds those of the ledgers that this process must wake to a <see cref="DueQueue"/>.
+/// </summary>
 /// <param name="watch">Has the rows and the clock.</param>
 /// <param name="queue">Gets the timers.</param>
 /// <param name="wakes">True if this process is to wake a shard.</param>
@@ -8,12 +10,15 @@ internal sealed class TimerPoll(AlarmWatch watch, DueQueue queue, Func<ShardKey,
 {
     private static readonly TimeSpan MaxDelay = TimeSpan.FromMinutes(1);
 
-    // A process that starts after an outage finds late timers, and needs a moment for them.
+    // Late timers count as overdue only after they have been seen for this long. A process that starts after an outage finds late timers,
+    // and needs a moment to serve them.
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(30);
 
     private DateTimeOffset? _lateSince;
 
-    /// <summary>How many ledgers of the service had a timer at the last poll that was due over a minute ago, up to a page.</summary>
+    /// <summary>
+    /// How many ledgers of the service had a timer that was over a minute late at the last poll. It counts at most one page of timers.
+    /// </summary>
     public int Overdue { get; private set; }
 
     private Timestamp Now => Timestamp.From(watch.Time.GetUtcNow());
@@ -31,7 +36,8 @@ internal sealed class TimerPoll(AlarmWatch watch, DueQueue queue, Func<ShardKey,
         var now = Now;
         while (queue.BeginNewest(now) is { } after)
         {
-            // After a full page, the other timers of its last time are skipped. At midnight, that is nearly all of them.
+            // After a full page, the next read starts after that page's last time, and skips any further timers with the same time. This
+            // passes quickly over a mass of timers for one moment, such as midnight. The scan of the oldest timers serves them.
             var page = await watch.Rows.ReadDueTimersAsync(TimeKey.After(after), now, stop);
             queue.AddNewest(OwnIn(page), page.Next?.Time ?? now);
         }
