@@ -11,7 +11,7 @@ public sealed partial class AccessControl
     private ICheckpointSigner? _signer;
     private byte[]? _secret;
 
-    /// <summary>Sets the signing key from which the author ids of tokens are derived: see <see cref="AuthorOf"/>.</summary>
+    /// <summary>Sets the signing key from which the author ids of token subjects are derived: see <see cref="AuthorOf"/>.</summary>
     public void KnowAuthorsBy(ICheckpointSigner signer)
     {
         ArgumentNullException.ThrowIfNull(signer);
@@ -25,7 +25,9 @@ public sealed partial class AccessControl
     /// </summary>
     public AuthorId AuthorOf(string subject) => _secret is null ? AuthorId.None : Derive(_secret, subject);
 
-    /// <summary>The same id, by the key that a signer uses now.</summary>
+    /// <summary>
+    /// Returns a subject's author id like <see cref="AuthorOf"/>, but derives it from the key that <paramref name="signer"/> uses now.
+    /// </summary>
     public static AuthorId AuthorOfUser(ICheckpointSigner signer, string subject)
     {
         ArgumentNullException.ThrowIfNull(signer);
@@ -33,8 +35,8 @@ public sealed partial class AccessControl
     }
 
     /// <summary>
-    /// All author ids that a subject has or had: one for each signing key whose private half this process has. There are none before
-    /// <see cref="KnowAuthorsBy"/>.
+    /// Returns all author ids that a subject has or had: one for each signing key whose private key this process has. The list is empty
+    /// until <see cref="KnowAuthorsBy"/> has been called.
     /// </summary>
     public IReadOnlyList<AuthorId> AuthorsOfSubject(string subject)
     {
@@ -43,7 +45,7 @@ public sealed partial class AccessControl
             return [];
         }
 
-        // Tokens keep the secret of the start, even if its key has been deleted since.
+        // Include the secret from this process's start. Tokens still get their ids from it, even if its signing key has been deleted since.
         return [.. _signer.Keys.SecretsFor(AuthorsPurpose).Append(_secret).Select(secret => Derive(secret, subject)).Distinct()];
     }
 

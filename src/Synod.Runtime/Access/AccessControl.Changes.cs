@@ -1,10 +1,10 @@
 namespace Synod.Runtime;
 
-/// <content>Changes of the keys. Each is recorded under <see cref="Authorship.Current"/>.</content>
+/// <content>Creating, revoking, erasing and importing API keys. Each change is attributed to <see cref="Authorship.Current"/>.</content>
 public sealed partial class AccessControl
 {
-    // So many keys of the largest size fit into a slot.
-    private const int KeysInSlot = 25;
+    // This many API keys of the largest size fit into one slot of the key log.
+    private const int MaxKeysPerSlot = 25;
 
     private enum ChangeOutcome
     {
@@ -13,11 +13,11 @@ public sealed partial class AccessControl
         NeedsLog,
     }
 
-    private IEntropy Entropy => entropy ?? throw HasNone();
+    private IEntropy Entropy => entropy ?? throw NoKeyStore();
 
-    /// <summary>Makes a key, without moving the keys to the key log.</summary>
+    /// <summary>Creates an API key, without moving the keys from the key document to the key log.</summary>
     /// <returns>The key with its secret, which is not stored; null if the name is taken, or if there is no room for it.</returns>
-    /// <exception cref="StoreException">It may or may not have been made.</exception>
+    /// <exception cref="StoreException">The key may or may not have been created.</exception>
     public async Task<(AccessKey Key, string Secret)?> CreateAsync(
         string name, IReadOnlyList<Permission> may, CancellationToken cancellationToken)
     {
@@ -31,20 +31,31 @@ public sealed partial class AccessControl
         }
     }
 
-    /// <summary>Makes a key that does not expire. The keys move to the key log if it has a rate, or does not fit into their text.</summary>
+    /// <summary>
+    /// Creates an API key that does not expire. If the new key has a rate limit or does not fit into the key document, all keys first move
+    /// to the key log.
+    /// </summary>
     public Task<(AccessKey Key, string Secret)> CreateAsync(
         string name, IReadOnlyList<Permission> may, int? rate, Func<ValueTask>? requireFormat, CancellationToken cancellationToken) =>
         CreateAsync(name, may, rate, expiresAt: null, requireFormat, cancellationToken);
 
-    /// <summary>Makes a key. The keys move to the key log if it has a rate, expires, or does not fit into their text.</summary>
+    /// <summary>
+    /// Creates an API key. If the new key has a rate limit, expires, or does not fit into the key document, all keys first move to the key
+    /// log.
+    /// </summary>
     /// <param name="may">Its permissions.</param>
     /// <param name="rate">Its <see cref="AccessKey.Rate"/>.</param>
     /// <param name="expiresAt">Its <see cref="AccessKey.ExpiresAt"/>.</param>
-    /// <param name="requireFormat">Raises the store's format to the one that this key needs, or throws; null to refuse instead.</param>
+    /// <param name="requireFormat">
+    /// Raises the store format to the one that this key needs, or throws. If null, a key that needs the key log or a newer format is
+    /// refused.
+    /// </param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>The key with its secret, which is not stored.</returns>
-    /// <exception cref="KeyRefusedException">The name is taken, the key is too large or has expired, or the keys cannot move.</exception>
-    /// <exception cref="StoreException">It may or may not have been made.</exception>
+    /// <exception cref="KeyRefusedException">
+    /// The name is taken, the key is too large or has already expired, or the keys cannot move to the key log.
+    /// </exception>
+    /// <exception cref="StoreException">The key may or may not have been created.</exception>
     public async Task<(AccessKey Key, string Secret)> CreateAsync(
         string name, IReadOnlyList<Permission> may, int? rate, Timestamp? expiresAt, Func<ValueTask>? requireFormat,
         CancellationToken cancellationToken)
@@ -57,8 +68,9 @@ public sealed partial class AccessControl
         RequireRoomFor(may);
         if (expiresAt is not null)
         {
-            // A request that is refused must not raise the format.
-            Create(HasCome(expiresAt) ? throw new KeyRefusedException($"The key would have expired at {expiresAt}. Give a later time.")
+            // Check the expiry time and the name first, because a request that is refused must not raise the store format. The result of
+            // Create is not used here.
+            Create(HasExpired(expiresAt) ? throw new KeyRefusedException($"The key would have expired at {expiresAt}. Give a later time.")
                 : await ReadAsync(cancellationToken));
             await AllowExpiryAsync(requireFormat, cancellationToken);
         }
@@ -76,14 +88,15 @@ public sealed partial class AccessControl
     }
 
     /// <summary>
-    /// Gives a service that has never had a key its first one, which permits everything. Several processes may do so at the same time.
+    /// Creates the first API key, which permits everything, if the service has never had a key. Several processes may call it at the same
+    /// time.
     /// </summary>
     /// <param name="hash">The key's <see cref="AccessKey.Hash"/>. Only the key's owner has the secret.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="StoreException">The key may or may not have been stored.</exception>
     public async Task EnsureFirstAsync(string hash, CancellationToken cancellationToken)
     {
-        var store = _store ?? throw HasNone();
+        var store = _store ?? throw NoKeyStore();
         while (await store.ReadAsync(cancellationToken) is null && !await store.IsLockedAsync(cancellationToken)
             && (_log is not { } log || !await UseStoreAsync(() => log.HasKeysAsync(cancellationToken))))
         {
@@ -94,20 +107,20 @@ public sealed partial class AccessControl
         await OpenAsync(store, cancellationToken);
     }
 
-    /// <summary>Revokes a key. Its name is kept, to identify the author of its entries.</summary>
-    /// <returns>False if there is none of that name.</returns>
+    /// <summary>Revokes an API key. The key's name is kept, so that the author of its ledger entries can still be identified.</summary>
+    /// <returns>False if no valid key has that name.</returns>
     /// <exception cref="StoreException">It may or may not have been revoked.</exception>
     public async Task<bool> RevokeAsync(string name, CancellationToken cancellationToken) => ChangeOutcome.Changed == await ChangeAsync(
         keys => keys.Named(name) is { } key ? [RecordNow(KeyStep.Revoked, key.Author, name)] : [], cancellationToken);
 
     /// <summary>
-    /// Moves the keys to the key log if a revoked key has this name. Call it before <see cref="ForgetAsync"/>: the text keeps no record of
-    /// an erased key, so the import of an older backup would revive it.
+    /// Moves the keys from the key document to the key log if a revoked key has this name. Call it before <see cref="ForgetAsync"/>. The
+    /// key document keeps no record of an erased key, so importing an older backup would make that key valid again.
     /// </summary>
     /// <param name="requireFormat">Raises the store's format to that of the key log, or throws.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <returns>Why the keys cannot move; null if they have, or need not.</returns>
-    /// <exception cref="StoreException">They may or may not have moved.</exception>
+    /// <returns>Why the keys cannot move; null if they have moved, or do not need to.</returns>
+    /// <exception cref="StoreException">The keys may or may not have moved.</exception>
     public async Task<string?> MoveBeforeForgettingAsync(string name, Func<ValueTask> requireFormat, CancellationToken cancellationToken)
     {
         try
@@ -132,7 +145,10 @@ public sealed partial class AccessControl
     public async Task<bool> ForgetAsync(string name, CancellationToken cancellationToken) =>
         (await EraseNameAsync(name, cancellationToken)).WasThere;
 
-    /// <summary>As <see cref="ForgetAsync"/>, and returns the acceptors that did not answer. Repeat the call when they are back.</summary>
+    /// <summary>
+    /// Erases a name like <see cref="ForgetAsync"/>, and also returns the acceptors that did not respond and may still store it. Repeat the
+    /// call when they are back.
+    /// </summary>
     /// <exception cref="StoreException">It may or may not have been erased.</exception>
     public async Task<(bool WasThere, IReadOnlyList<int> MissingAcceptors)> EraseNameAsync(string name, CancellationToken cancellationToken)
     {
@@ -142,20 +158,20 @@ public sealed partial class AccessControl
             wasThere = true;
         }
 
-        // Runs even if the name is gone already, so that a repeat completes an interrupted call.
+        // Erase the stored copies even if no key has the name any more, so that repeating the call completes an interrupted erasure.
         var missing = new SortedSet<int>();
         await EraseAsync(name, missing, cancellationToken);
         return (wasThere, [.. missing]);
 
         KeyRecord[] Forget(AccessKeys keys) =>
-            [.. keys.RevokedAs(name).Take(KeysInSlot).Select(author => RecordNow(KeyStep.Forgotten, author, null))];
+            [.. keys.RevokedAs(name).Take(MaxKeysPerSlot).Select(author => RecordNow(KeyStep.Forgotten, author, null))];
     }
 
-    /// <summary>Moves the keys from their text to the key log, unless they are there.</summary>
+    /// <summary>Moves the API keys from the key document to the key log, unless they are already there.</summary>
     /// <param name="requireFormat">Raises the store's format to that of the key log, or throws.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="KeyRefusedException">The store cannot have a key log, or its acceptors are changing.</exception>
-    /// <exception cref="StoreException">They may or may not have moved.</exception>
+    /// <exception cref="StoreException">The keys may or may not have moved.</exception>
     public async Task MoveAsync(Func<ValueTask> requireFormat, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(requireFormat);
@@ -164,7 +180,7 @@ public sealed partial class AccessControl
         var keys = await ReadAsync(cancellationToken);
         if (!_usesLog)
         {
-            // A request that is refused must not raise the format.
+            // Check for a change of the acceptors first, because a request that is refused must not raise the store format.
             if (await UseStoreAsync(() => log.AreAcceptorsChangingAsync(cancellationToken)))
             {
                 throw KeyLog.RefuseMove();
@@ -175,10 +191,11 @@ public sealed partial class AccessControl
 
         while (!_usesLog)
         {
-            keys = await InTurnAsync(
+            keys = await WithLockAsync(
                 async () =>
                 {
-                    // A service with only tokens has no text yet, and a log without a text would close it.
+                    // A service that has used only tokens has no key document yet, so create one first. A key log without a key document
+                    // counts as damage, and would make the service refuse all keys.
                     if (_text is not null || await _store!.ReplaceAsync(null, keys.ToString(), cancellationToken))
                     {
                         await log.TryMoveAsync(_store!, cancellationToken);
@@ -190,25 +207,30 @@ public sealed partial class AccessControl
         }
     }
 
-    /// <summary>As <see cref="MergeAsync"/>, but returns only the authors of the keys that were added.</summary>
+    /// <summary>Imports keys like <see cref="MergeAsync"/>, but returns only the author ids of the keys that were added.</summary>
     public async Task<IReadOnlySet<AuthorId>> ImportAsync(
         IReadOnlyList<KeyRecord> records, Func<ValueTask> requireFormat, CancellationToken cancellationToken) =>
         (await MergeAsync(records, requireFormat, cancellationToken)).Added;
 
     /// <summary>
-    /// Adds keys of another store with their history, except valid ones with a taken name or hash. A key that either store has revoked is
-    /// revoked afterwards, as is any key with its secret. A name that the other store has erased is erased.
+    /// Imports the API keys of another store, with their history. A valid key is skipped if its name or hash is already in use here. A key
+    /// that either store has revoked ends up revoked, and so does any key with the same secret. A name that the other store has erased is
+    /// erased here too.
     /// </summary>
     /// <param name="records">All records of each key.</param>
     /// <param name="requireFormat">Raises the store's format to the one that these keys need, or throws.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="KeyRefusedException">A key is too large, or the keys cannot move.</exception>
+    /// <exception cref="KeyRefusedException">A key is too large, or the keys cannot move to the key log.</exception>
     /// <exception cref="StoreException">Some may have been added.</exception>
     public async Task<KeyImport> MergeAsync(
         IReadOnlyList<KeyRecord> records, Func<ValueTask> requireFormat, CancellationToken cancellationToken)
     {
         records.ToList().ForEach(RequireFits);
-        await (records.Any(one => one.ExpiresAt is not null) ? AllowExpiryAsync(requireFormat, cancellationToken) : Task.CompletedTask);
+        if (records.Any(one => one.ExpiresAt is not null))
+        {
+            await AllowExpiryAsync(requireFormat, cancellationToken);
+        }
+
         await MoveAsync(requireFormat, cancellationToken);
         var added = new HashSet<AuthorId>();
         var revoked = new List<string>();
@@ -217,8 +239,9 @@ public sealed partial class AccessControl
             .GroupBy(record => record.Author).ToLookup(other => other.Last().Step == KeyStep.Created);
         var validThere = others[true].Select(other => other.Last().Hash!).ToHashSet();
 
-        // Revoked keys come first, since they may free a name. A key's records share a slot, so that an interruption leaves none valid.
-        foreach (var some in others[false].Concat(others[true]).Chunk(KeysInSlot))
+        // Import revoked keys first, since a revocation may free a name. All records of one key go into the same slot of the key log, so
+        // that an interruption cannot leave a revoked key valid.
+        foreach (var some in others[false].Concat(others[true]).Chunk(MaxKeysPerSlot))
         {
             var before = AccessKeys.None;
             var changes = Array.Empty<KeyRecord>();
@@ -230,7 +253,8 @@ public sealed partial class AccessControl
             bool IsNew(AuthorId author) => !before.Knows(author);
         }
 
-        // Also the names that an earlier import has forgotten, so that a repeat completes an interrupted one.
+        // This includes names that an earlier import has already marked as erased, so that repeating an interrupted import completes the
+        // erasure.
         var forgotten = records.Where(one => one.Step == KeyStep.Forgotten).Select(one => one.Author).ToHashSet();
         var missing = new SortedSet<int>();
         foreach (var name in Keys!.FormerNamesOf(forgotten))
@@ -243,8 +267,11 @@ public sealed partial class AccessControl
         KeyRecord Revoke(AuthorId author, string name) => RecordNow(KeyStep.Revoked, author, name);
     }
 
-    /// <summary>Writes a text with only a new key where the text is missing, or is a marker. The key log then grants nothing.</summary>
-    /// <returns>Null if there is another text.</returns>
+    /// <summary>
+    /// Starts over with a single new API key, by writing a key document that contains only that key. The keys in the key log are then no
+    /// longer accepted. It writes only if the document is missing or, with <paramref name="replacesMarker"/>, merely points to the key log.
+    /// </summary>
+    /// <returns>The new key and its secret; null if the document was not written.</returns>
     internal async Task<(AccessKey Key, string Secret)?> TryStartOverAsync(
         IAccessStore store, string name, IReadOnlyList<Permission> may, bool replacesMarker, CancellationToken cancellationToken)
     {
@@ -266,18 +293,24 @@ public sealed partial class AccessControl
         }
     }
 
-    // It reads the whole log, so it takes no turn: revocations must not wait for it.
+    // Erases a name from old versions of the key document and from the key log. It reads the whole log, so it runs without _storeLock:
+    // revocations must not wait for it.
     private async Task EraseAsync(string name, ISet<int> missing, CancellationToken cancellationToken)
     {
         await ((_store as DecidedKeys)?.EraseEarlierAsync(missing, cancellationToken) ?? _store!.EraseEarlierAsync(cancellationToken));
         await UseStoreAsync(async () =>
         {
-            await (_log?.EraseAsync(name, () => ReadAsync(cancellationToken), missing, cancellationToken) ?? Task.CompletedTask);
+            if (_log is { } log)
+            {
+                await log.EraseAsync(name, () => ReadAsync(cancellationToken), missing, cancellationToken);
+            }
+
             return true;
         });
     }
 
-    // Only the first key that expires passes the gate. An older process that starts later cannot read its record, and admits no key.
+    // Raises the store format before the first key with an expiry time is stored. Later keys skip the check: a process of an older version
+    // that starts afterwards cannot read the first key's record, and so accepts no key at all.
     private async Task AllowExpiryAsync(Func<ValueTask>? requireFormat, CancellationToken cancellationToken)
     {
         if (!(await ReadAsync(cancellationToken)).History(0).Any(record => record.ExpiresAt is not null))
@@ -285,7 +318,7 @@ public sealed partial class AccessControl
             var gate = requireFormat ?? throw new KeyRefusedException(
                 "The first key that expires raises the store's format. Create it through the running service, without --data or --store.");
 
-            // The move skips the gate if the keys have moved already.
+            // MoveAsync does not call the gate if the keys are already in the key log, so call it again afterwards.
             await MoveAsync(gate, cancellationToken);
             await gate();
         }
@@ -294,10 +327,10 @@ public sealed partial class AccessControl
     private KeyRecord RecordNow(KeyStep step, AuthorId author, string? name) =>
         new(step, author, name) { At = Timestamp.From(time.GetUtcNow()), By = Authorship.Current };
 
-    private Task<ChangeOutcome> ChangeAsync(Func<AccessKeys, KeyRecord[]> decide, CancellationToken cancellationToken) => InTurnAsync(
+    private Task<ChangeOutcome> ChangeAsync(Func<AccessKeys, KeyRecord[]> decide, CancellationToken cancellationToken) => WithLockAsync(
         async () =>
         {
-            var store = _store ?? throw HasNone();
+            var store = _store ?? throw NoKeyStore();
             while (await LoadAsync(store, cancellationToken) is var keys && decide(keys) is { Length: > 0 } records)
             {
                 var text = _usesLog ? null : keys.With(records).ToString();

@@ -1,6 +1,8 @@
 namespace Synod.Runtime;
 
-/// <content>The keys' part in the <see cref="StateMemory"/> of their process. They count with the list of ledgers.</content>
+/// <content>
+/// Accounts for the API keys' memory in the process's <see cref="StateMemory"/>, as part of the state of the ledger directory.
+/// </content>
 public sealed partial class AccessControl
 {
     private readonly Lock _counting = new();
@@ -8,7 +10,10 @@ public sealed partial class AccessControl
     // Written under _counting.
     private volatile CountedState? _counted;
 
-    /// <summary>Counts the keys from now on. While the memory is full, only keys that may administer are made.</summary>
+    /// <summary>
+    /// Starts to count the keys' size towards the memory limit. While that limit is reached, only keys with the right to administer can be
+    /// created.
+    /// </summary>
     internal void CountIn(StateMemory memory)
     {
         lock (_counting)

@@ -4,11 +4,15 @@ using Microsoft.Extensions.Logging;
 
 namespace Synod.Runtime;
 
-/// <summary>This process's view of a service's access keys. It also creates and revokes keys.</summary>
+/// <summary>
+/// This process's view of a service's API keys, which it also creates and revokes. The keys start in one JSON text, the <i>key
+/// document</i>. When they outgrow it, or need rate limits or expiry, they move to the <see cref="KeyLog"/>, and the document becomes a
+/// <i>marker</i> that points to the log. Each process reloads the keys periodically, to learn of changes that other processes have made.
+/// </summary>
 /// <param name="entropy">Makes secrets; null for a service that keeps no keys.</param>
 /// <param name="time">The source of the keys' creation times.</param>
 /// <param name="isLocked">
-/// True for a service that requires credentials even before it has a key, since it has a provider of tokens or gets a first key.
+/// True for a service that requires credentials even before it has a key, because it has a token provider or is about to get its first key.
 /// </param>
 [SuppressMessage("Reliability", "CA1001", Justification = "It lives as long as the process, and no wait handle of the semaphore is used.")]
 public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, bool isLocked = false)
@@ -20,25 +24,26 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
     private static readonly TimeSpan UntilOpen = TimeSpan.FromSeconds(1);
 
     // Held from a read of the store until its keys are in use. A slow read would otherwise bring back a key that was revoked meanwhile.
-    private readonly SemaphoreSlim _turn = new(1);
+    private readonly SemaphoreSlim _storeLock = new(1);
 
-    // By the hashes of keys that have had a waiting request.
+    // By key hash, for each key that a waiting request has used: the source of the token that Watch returns.
     private readonly ConcurrentDictionary<string, CancellationTokenSource> _watched = [];
 
-    // Guarded by _turn: the text that was last read, its keys, and whether the store is known to have neither text nor log.
+    // Guarded by _storeLock: the key document as last read, its parsed keys, and whether the store is known to have neither a key document
+    // nor a key log.
     private string? _text;
-    private AccessKeys? _ofText;
+    private AccessKeys? _documentKeys;
     private bool _isKeyless;
 
-    // Guarded by _turn: whether this process has ever read a text.
-    private bool _hadText;
+    // Guarded by _storeLock: whether this process has ever read a key document.
+    private bool _hasReadDocument;
 
-    // Written under _turn. _readAt is when the last successful read began.
+    // Written under _storeLock. _readAt is when the last successful read began.
     private long _readAt;
     private volatile bool _usesLog;
     private volatile bool _isSound;
     private volatile bool _isCurrent;
-    private volatile string? _ignored;
+    private volatile string? _ignoredKeysWarning;
     private volatile KeyLog? _log;
     private volatile IAccessStore? _store;
     private volatile AccessKeys? _keys = isLocked ? AccessKeys.None : null;
@@ -51,13 +56,18 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
     /// <summary>The store of the keys; null for a service that cannot have keys, and until the store is opened.</summary>
     public IAccessStore? Store => _store;
 
-    /// <summary>True until it is known whether there are keys.</summary>
+    /// <summary>True until the store of the keys has been opened. Before that, it is not known whether callers need a key.</summary>
     public bool IsWaiting => entropy is not null && _store is null;
 
-    /// <summary>True while <see cref="Keys"/> must admit no caller: the key log is damaged, or the keys are over a minute old.</summary>
+    /// <summary>
+    /// True while this process must refuse all API keys: the key log is damaged, or the keys could not be reloaded for over a minute.
+    /// </summary>
     public bool IsClosed => (_usesLog && !_isSound) || AreKeysOld;
 
-    /// <summary>True while it <see cref="IsClosed"/> by an outage. Damage closes every process, and must not end their readiness.</summary>
+    /// <summary>
+    /// True while <see cref="IsClosed"/> is caused by an outage and not by damage. Only an outage makes the process unready: damage affects
+    /// every process, and must not take them all out of service.
+    /// </summary>
     public bool IsStale => _isSound && AreKeysOld;
 
     /// <summary>The message for a caller while <see cref="IsClosed"/> or <see cref="IsBehind"/>.</summary>
@@ -68,26 +78,30 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
     /// <summary>True if the last read of the key log failed, so that an unknown key may be a valid one.</summary>
     public bool IsBehind => _usesLog && !_isCurrent;
 
-    /// <summary>What <see cref="KeepRefreshingAsync"/> found wrong the last time; null for nothing.</summary>
+    /// <summary>The problem that <see cref="KeepRefreshingAsync"/> found in its last reload; null if it found none.</summary>
     public string? Trouble => _trouble;
 
-    /// <summary>The callers' rates.</summary>
+    /// <summary>The rate limiter for the callers' transactions.</summary>
     public TransactionRates Rates { get; init; } = new(time);
 
-    /// <summary>Is called after each read or change that shows a key.</summary>
+    /// <summary>Called after each reload or change that results in at least one valid key.</summary>
     public Action? OnKeys { get; set; }
 
     /// <inheritdoc cref="ReplicatedValue.ReadsOnly"/>
     internal bool ReadsOnly { get; init; }
 
-    // A text in a store's home has no limit: the ledgers outlive the loss of that one account.
+    // True if the keys are stored on a majority of acceptors. Only then are they refused after a minute without a reload. A key document in
+    // the store's primary storage account has no such limit, because the ledgers keep working when that one account is lost.
     private bool AreKeysOnMajority => _usesLog || (_store is DecidedKeys && _keys is { Keys.Count: > 0 });
 
     private bool AreKeysOld => AreKeysOnMajority && time.GetElapsedTime(Volatile.Read(ref _readAt)) > Timeouts.KeyLog;
 
-    /// <summary>Begins to use a store. A key log that cannot be read leaves it <see cref="IsClosed"/>.</summary>
-    /// <exception cref="StoreException">The keys' text cannot be read.</exception>
-    public Task OpenAsync(IAccessStore store, CancellationToken cancellationToken) => InTurnAsync(
+    /// <summary>
+    /// Loads the keys from a store, and uses that store from now on. If the key log cannot be read, the call still succeeds, but
+    /// <see cref="IsClosed"/> is true.
+    /// </summary>
+    /// <exception cref="StoreException">The key document cannot be read.</exception>
+    public Task OpenAsync(IAccessStore store, CancellationToken cancellationToken) => WithLockAsync(
         async () =>
         {
             _log = store.Acceptors is StoreAcceptors votes && entropy is not null ? new KeyLog(votes, entropy, time, ReadsOnly) : null;
@@ -98,7 +112,7 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
             }
             catch (StoreException) when (_usesLog)
             {
-                // The host must start, to vote and to repair. The next refresh reports the failure.
+                // The host must start anyway, so that it can vote and repair the key log. The next refresh reports the failure.
             }
 
             return _store = store;
@@ -109,7 +123,7 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
     /// <exception cref="StoreException">The store cannot be read now. The keys are unchanged.</exception>
     public Task RefreshAsync(CancellationToken cancellationToken) => _store is null ? Task.CompletedTask : ReadAsync(cancellationToken);
 
-    /// <summary>Refreshes the keys as often as their store asks for, until it is stopped.</summary>
+    /// <summary>Reloads the keys at the interval that their store specifies, until it is stopped.</summary>
     /// <param name="clock">Times the pauses.</param>
     /// <param name="log">Gets a <see cref="Trouble"/> when it begins, and when its consequence changes.</param>
     /// <param name="stop">Ends it, without an exception.</param>
@@ -125,7 +139,7 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
             {
                 await SharedTimer.NextAsync(IsStale ? UntilOpen : _store?.Patience ?? UntilOpen, clock, stop);
                 await RefreshAsync(stop);
-                _trouble = harm = _ignored;
+                _trouble = harm = _ignoredKeysWarning;
                 if (usedLog && !_usesLog && _keys is { Keys.Count: > 0 })
                 {
                     LogKeyLogAbandoned(log);
@@ -143,7 +157,8 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
                 _trouble = $"{harm} {e.Message}";
             }
 
-            // Also without a change of the keys: one may have expired, or they may have been unreadable for too long.
+            // Check the waiting requests even if the keys have not changed: a key may have expired, or the keys may have been unreadable
+            // for too long.
             EndWatches();
             if (_trouble is { } trouble && harm != before)
             {
@@ -152,17 +167,19 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
         }
     }
 
-    /// <summary>True if the key with this hash admits its caller now.</summary>
+    /// <summary>True if the API key with this hash is accepted now.</summary>
     public bool Admits(string hash) => !IsClosed && _keys?.WithHash(hash) is { } key && FindExpiry(key) is null;
 
     /// <summary>The message for the caller of an expired key; null if the key has not expired by this process's clock.</summary>
     public string? FindExpiry(AccessKey key)
     {
         ArgumentNullException.ThrowIfNull(key);
-        return HasCome(key.ExpiresAt) ? $"The key '{key.Name}' expired at {key.ExpiresAt}. Ask an administrator for a new one." : null;
+        return HasExpired(key.ExpiresAt) ? $"The key '{key.Name}' expired at {key.ExpiresAt}. Ask an administrator for a new one." : null;
     }
 
-    /// <summary>Returns a token that is cancelled when a key no longer admits its caller.</summary>
+    /// <summary>
+    /// Returns a token that is cancelled when the API key is no longer accepted, for example after its revocation or expiry.
+    /// </summary>
     public CancellationToken Watch(AccessKey key)
     {
         ArgumentNullException.ThrowIfNull(key);
@@ -182,9 +199,9 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
 
     /// <summary>Reloads the keys, and returns them.</summary>
     internal Task<AccessKeys> ReadAsync(CancellationToken cancellationToken) =>
-        InTurnAsync(() => LoadAsync(_store ?? throw HasNone(), cancellationToken), cancellationToken);
+        WithLockAsync(() => LoadAsync(_store ?? throw NoKeyStore(), cancellationToken), cancellationToken);
 
-    private static InvalidOperationException HasNone() => new("This service does not store API keys.");
+    private static InvalidOperationException NoKeyStore() => new("This service does not store API keys.");
 
     private static async Task<T> UseStoreAsync<T>(Func<Task<T>> use)
     {
@@ -206,16 +223,16 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
         }
     }
 
-    private async Task<T> InTurnAsync<T>(Func<Task<T>> use, CancellationToken cancellationToken)
+    private async Task<T> WithLockAsync<T>(Func<Task<T>> use, CancellationToken cancellationToken)
     {
-        await _turn.WaitAsync(cancellationToken);
+        await _storeLock.WaitAsync(cancellationToken);
         try
         {
             return await UseStoreAsync(use);
         }
         finally
         {
-            _turn.Release();
+            _storeLock.Release();
         }
     }
 
@@ -225,18 +242,25 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
         try
         {
             var text = await ReadTextAsync(store, cancellationToken);
-            _ofText = text == _text ? _ofText : text is null ? null : AccessKeys.Parse(text);
+            if (text != _text)
+            {
+                _documentKeys = text is null ? null : AccessKeys.Parse(text);
+            }
+
             _text = text;
             var keys = await FindKeysAsync(store, cancellationToken);
             Use(keys);
             Volatile.Write(ref _readAt, began);
-            (_isSound, _isCurrent, _usesLog) = (true, true, _ofText?.MovedTo is not null);
-            _ignored = _usesLog && _ofText!.Keys.Count > 0
+            var usesLog = _documentKeys?.MovedTo is not null;
+            _isSound = true;
+            _isCurrent = true;
+            _usesLog = usesLog;
+            _ignoredKeysWarning = _usesLog && _documentKeys!.Keys.Count > 0
                 ? "An older version of Synod has written keys beside the key log. They are ignored: create them again with this version."
                 : null;
-            if (text is not null && !_hadText)
+            if (text is not null && !_hasReadDocument)
             {
-                _hadText = true;
+                _hasReadDocument = true;
                 await TryLockAsync(store, cancellationToken);
             }
 
@@ -250,10 +274,11 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
         }
     }
 
-    // Only starting over replaces a marker, so the last one serves while the home is away. Any other text may have changed.
+    // Reads the key document. If it is a marker that points to the key log, the last read stays in use while the primary storage account is
+    // unreachable, because only --start-over replaces a marker. A document with keys may have changed, so it must be read.
     private async ValueTask<string?> ReadTextAsync(IAccessStore store, CancellationToken cancellationToken)
     {
-        if (!_isSound || _ofText?.MovedTo is null || store.Acceptors is not { } acceptors)
+        if (!_isSound || _documentKeys?.MovedTo is null || store.Acceptors is not { } acceptors)
         {
             return await store.ReadAsync(cancellationToken);
         }
@@ -263,18 +288,18 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
         return text;
     }
 
-    // Sets _usesLog before it reads the log, so that a failure leaves the service locked.
+    // Sets _usesLog before it reads the key log, so that after a failed read the service still requires keys.
     private async Task<AccessKeys?> FindKeysAsync(IAccessStore store, CancellationToken cancellationToken)
     {
-        _isKeyless &= _ofText is null;
-        if (_ofText?.MovedTo is { } first)
+        _isKeyless &= _documentKeys is null;
+        if (_documentKeys?.MovedTo is { } first)
         {
             _usesLog = true;
             return await (_log ?? throw new FormatException("The keys have moved to a key log that this store does not have."))
                 .ReadAsync(first, cancellationToken);
         }
 
-        if (_ofText is null && !_isKeyless)
+        if (_documentKeys is null && !_isKeyless)
         {
             _isSound = _isSound && _keys is not null;
             _usesLog = true;
@@ -283,7 +308,7 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
                 throw new FormatException("The store has a key log, and the marker that names its first slot is missing.");
             }
 
-            if (!_hadText && await store.IsLockedAsync(cancellationToken))
+            if (!_hasReadDocument && await store.IsLockedAsync(cancellationToken))
             {
                 throw new FormatException(
                     "The store has had API keys, and their document is missing: access.json, or the row access/keys of SynodStore.");
@@ -292,8 +317,8 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
             _isKeyless = true;
         }
 
-        // Once a service has had keys, it stays locked, even if their text disappears from the store.
-        return _ofText ?? _keys;
+        // Once a service has had keys, it keeps requiring them, even if the key document disappears from the store.
+        return _documentKeys ?? _keys;
     }
 
     private async Task TryLockAsync(IAccessStore store, CancellationToken cancellationToken)
@@ -311,7 +336,7 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
         }
     }
 
-    private bool HasCome(Timestamp? end) => end is { } at && Timestamp.From(time.GetUtcNow()) >= at;
+    private bool HasExpired(Timestamp? end) => end is { } at && Timestamp.From(time.GetUtcNow()) >= at;
 
     private void Use(AccessKeys? keys)
     {

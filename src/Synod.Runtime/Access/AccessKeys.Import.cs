@@ -1,16 +1,20 @@
 namespace Synod.Runtime;
 
-/// <content>The rules of an import. A recorded revocation always wins, whatever the order of imports.</content>
+/// <content>
+/// The rules for importing the API keys of another store. A recorded revocation always wins, whatever the order of imports.
+/// </content>
 public sealed partial class AccessKeys
 {
-    /// <summary>True for the author of a valid key.</summary>
+    /// <summary>True if this author id belongs to a valid key.</summary>
     internal bool IsValid(AuthorId author) => NameOf(author) is { } name && Named(name)?.Author == author;
 
-    /// <summary>The names that the records of some keys had when they were read, even if they are forgotten now.</summary>
+    /// <summary>
+    /// Returns the names that these authors' keys had when their records were loaded, even if the names have been erased since.
+    /// </summary>
     internal IEnumerable<string> FormerNamesOf(IReadOnlySet<AuthorId> authors) =>
         _history.Where(record => authors.Contains(record.Author)).Select(record => record.Name).OfType<string>().Distinct();
 
-    /// <summary>The records that add the keys of another store to these.</summary>
+    /// <summary>Returns the records to append in order to import the keys of another store.</summary>
     /// <param name="others">All records of each key.</param>
     /// <param name="validThere">The hashes of the other store's valid keys.</param>
     /// <param name="revoke">Makes the record of a revocation that the other store does not have.</param>
@@ -53,13 +57,14 @@ public sealed partial class AccessKeys
             .Concat(last.Step == KeyStep.Forgotten && name is not null ? [last] : []);
     }
 
-    // A revocation before the key log has no hash. A restored service makes its first key anew, usually from the same secret.
+    // Finds the key named "first" that an imported revocation of that name must revoke here too. A revocation from before the key log has
+    // no hash to match. But a restored service creates its first key again, usually from the same secret, which would undo the revocation.
     private AccessKey? RecreatedFirst(string? revoked, IReadOnlySet<string> validThere) =>
         revoked == AccessKey.FirstName && Named(revoked) is { CreatedBy: null } first && !validThere.Contains(first.Hash) ? first : null;
 }
 
 /// <summary>The effect of an import of keys.</summary>
-/// <param name="Added">The authors of the keys that were added, valid or revoked.</param>
+/// <param name="Added">The author ids of the keys that were added, whether valid or revoked.</param>
 /// <param name="Revoked">The names of the keys that were valid here or in the other store, and that the import has revoked.</param>
 public sealed record KeyImport(IReadOnlySet<AuthorId> Added, IReadOnlyList<string> Revoked)
 {

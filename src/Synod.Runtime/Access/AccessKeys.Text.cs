@@ -4,15 +4,20 @@ using System.Text.Json.Serialization;
 
 namespace Synod.Runtime;
 
-/// <content>The one text that holds all keys until they move to the key log, and is a marker afterwards.</content>
+/// <content>
+/// The key document: one JSON text that holds all API keys until they move to the key log. After the move it is a <i>marker</i>, which only
+/// names the slot of the key log that the keys were copied to.
+/// </content>
 public sealed partial class AccessKeys
 {
-    /// <summary>The most characters of the text of all keys: a row of a table has room for no more. That is some hundred keys.</summary>
+    /// <summary>
+    /// The maximum length of the key document in characters, so that it fits into one table row. That is enough for about 100 keys.
+    /// </summary>
     public const int MostText = 30_000;
 
     private const int Version = 1;
 
-    // No key can have such a name.
+    // The prefix of the pseudo key by which a marker names its slot in the key log. No real key's name can contain a colon.
     private const string Moved = "moved:";
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
@@ -23,20 +28,25 @@ public sealed partial class AccessKeys
         RespectNullableAnnotations = true,
     };
 
-    /// <summary>A marker for a slot that no key log reaches. A process that reads it accepts no key, and changes none.</summary>
+    /// <summary>
+    /// A key document that locks every caller out, by pointing to a slot that no key log will ever reach. A process that reads it accepts
+    /// no key, and changes none.
+    /// </summary>
     public static string ClosingMarker => MarkerOf(1UL << 62);
 
-    /// <summary>For a marker, the slot of the key log that has the import; otherwise null.</summary>
+    /// <summary>
+    /// If this key document says that the keys have moved to the key log, the slot of the log that they were copied to; otherwise null.
+    /// </summary>
     internal ulong? MovedTo => Revoked.FirstOrDefault(key => key.Name.StartsWith(Moved, StringComparison.Ordinal)) is not { } marker ? null
         : ulong.TryParse(marker.Name.AsSpan(Moved.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var slot) && slot > 0 ? slot
         : throw new FormatException($"'{marker.Name}' names no slot of the key log.");
 
-    /// <summary>True for a text which says that the keys have moved to the key log.</summary>
-    /// <exception cref="FormatException">This program does not understand it.</exception>
+    /// <summary>True if the text is a marker: a key document which says that the keys have moved to the key log.</summary>
+    /// <exception cref="FormatException">The text is not a key document that this version can read.</exception>
     public static bool IsMarker(string? text) => text is not null && Parse(text).MovedTo is not null;
 
     /// <summary>Reads what <see cref="ToString"/> wrote.</summary>
-    /// <exception cref="FormatException">This program does not understand it.</exception>
+    /// <exception cref="FormatException">The text is not a key document that this version can read.</exception>
     public static AccessKeys Parse(string text)
     {
         try
@@ -62,7 +72,10 @@ public sealed partial class AccessKeys
         return JsonSerializer.Serialize(new Document(Version, [.. keys], [.. revoked]), Json) + "\n";
     }
 
-    /// <summary>A marker is a valid text without keys, so a version without the key log refuses every caller.</summary>
+    /// <summary>
+    /// Returns the key document which says that the keys have moved to a slot of the key log. It is a valid document without keys, so a
+    /// version that does not know the key log refuses every caller.
+    /// </summary>
     internal static string MarkerOf(ulong slot) =>
         new AccessKeys([], [new RevokedKey($"{Moved}{slot}", AuthorOf(new string('f', 2 * AuthorId.Size)))]).ToString();
 

@@ -5,7 +5,9 @@ using System.Text;
 
 namespace Synod.Runtime;
 
-/// <summary>The keys of a service. Once it has had one, it requires a key from every caller, even if none is left.</summary>
+/// <summary>
+/// The API keys of a service. Once a service has had a key, it requires one from every caller, even if all keys are revoked.
+/// </summary>
 /// <remarks>It is immutable. A change shares most of its memory with the state before, and takes logarithmic time.</remarks>
 public sealed partial class AccessKeys
 {
@@ -14,15 +16,16 @@ public sealed partial class AccessKeys
     private readonly ImmutableSortedSet<AccessKey> _byName =
         ImmutableSortedSet.Create<AccessKey>(Comparer<AccessKey>.Create((one, other) => string.CompareOrdinal(one.Name, other.Name)));
 
-    // All keys that there ever were. An erased name is null.
+    // The names of all keys that ever existed, valid or revoked. An erased name is null.
     private readonly ImmutableDictionary<AuthorId, string?> _names = ImmutableDictionary<AuthorId, string?>.Empty;
     private readonly ImmutableDictionary<string, AuthorId[]> _authors = ImmutableDictionary<string, AuthorId[]>.Empty;
     private readonly ImmutableList<KeyRecord> _history = [];
 
-    // The hashes of revoked keys. A revocation before the key log has left none.
+    // The hashes of revoked keys. Keys that were revoked before the move to the key log are missing, since the key document drops their
+    // hashes.
     private readonly ImmutableHashSet<string> _revokedHashes = [];
 
-    /// <summary>The keys.</summary>
+    /// <summary>Creates a set of API keys.</summary>
     /// <param name="keys">The valid keys, with unique names.</param>
     /// <param name="revoked">The revoked keys whose names are not erased.</param>
     public AccessKeys(IEnumerable<AccessKey> keys, IReadOnlyList<RevokedKey> revoked)
@@ -51,7 +54,7 @@ public sealed partial class AccessKeys
                 authors[record.Name] = [.. authors.GetValueOrDefault(record.Name, []), record.Author];
             }
 
-            // Only a revoked key loses its name, so a record without one grants nothing.
+            // A record without a name never makes a key valid, because only revoked keys have their names erased.
             if ((record.Name ?? names[record.Author]) is not { } name)
             {
                 revokedHashes.UnionWith(record.Hash is null ? [] : [record.Hash]);
@@ -73,7 +76,8 @@ public sealed partial class AccessKeys
                 }
                 else
                 {
-                    // Only an import of a revoked key can clash with a valid one.
+                    // A valid key already has this name or hash. That happens only when a revoked key is imported, so record the hash as
+                    // revoked.
                     revokedHashes.Add(hash);
                 }
             }
@@ -101,7 +105,7 @@ public sealed partial class AccessKeys
     /// <summary>No keys.</summary>
     public static AccessKeys None { get; } = new();
 
-    /// <summary>The valid keys, by name.</summary>
+    /// <summary>The valid keys, sorted by name.</summary>
     public IReadOnlyList<AccessKey> Keys => _byName;
 
     /// <summary>The records of revoked keys, in the order of their revocation.</summary>
@@ -117,24 +121,26 @@ public sealed partial class AccessKeys
     /// <summary>The valid key of a name; null if there is none.</summary>
     public AccessKey? Named(string name) => _byName.TryGetValue(Probe(name), out var key) ? key : null;
 
-    /// <summary>The valid keys that match some filters, by name. Null matches all.</summary>
+    /// <summary>Returns the valid keys that match all filters, sorted by name. A null filter matches every key.</summary>
     /// <param name="ledger">A ledger that one of a key's permissions names.</param>
-    /// <param name="search">A part of its name, in upper or lower case.</param>
-    /// <param name="after">A name that comes before its own.</param>
+    /// <param name="search">Text that the key's name must contain, ignoring case.</param>
+    /// <param name="after">For paging: only keys whose names sort after this name are returned.</param>
     public IEnumerable<AccessKey> Matching(LedgerName? ledger, string? search, string? after) =>
         _byName.Skip(_byName.IndexOf(Probe(after ?? "")) is var index && index < 0 ? ~index : index + 1).Where(key =>
             key.Name.Contains(search ?? "", StringComparison.OrdinalIgnoreCase)
             && (ledger is null || key.May.Any(permission => permission.Ledger == ledger)));
 
-    /// <summary>The changes in their order, without erased names.</summary>
-    /// <param name="skipped">How many of the first to leave out.</param>
+    /// <summary>Returns the changes of all keys, oldest first. Erased names are removed from the records.</summary>
+    /// <param name="skipped">How many of the oldest changes to skip.</param>
     public IEnumerable<KeyRecord> History(int skipped) =>
         _history.Skip(skipped).Select(record => NameOf(record.Author) is null ? record.Erased() : record);
 
     /// <summary>The name of an author's key; null if the author had no key, or the name was erased.</summary>
     public string? NameOf(AuthorId author) => _names.GetValueOrDefault(author);
 
-    /// <summary>The authors that a text names: the one with this id, and those of all keys that have or had this name.</summary>
+    /// <summary>
+    /// Resolves a user's text to author ids: the text itself if it is an id, and the ids of all keys that have or had it as their name.
+    /// </summary>
     /// <param name="text">A name or an id.</param>
     /// <param name="keys">The keys; null for a service without any.</param>
     public static ValueList<AuthorId> AuthorsOf(string text, AccessKeys? keys) => new(
@@ -144,7 +150,7 @@ public sealed partial class AccessKeys
         .. keys?.RevokedAs(text) ?? [],
     ]);
 
-    /// <summary>True for the author of a valid or revoked key.</summary>
+    /// <summary>True if this author id belongs to a valid or a revoked key.</summary>
     public bool Knows(AuthorId author) => _names.ContainsKey(author);
 
     internal AccessKey? WithHash(string hash) => _byHash.GetValueOrDefault(hash);
@@ -155,7 +161,7 @@ public sealed partial class AccessKeys
     internal IEnumerable<AuthorId> RevokedAs(string name) =>
         (_authors.GetValueOrDefault(name) ?? []).Where(author => NameOf(author) is not null && author != Named(name)?.Author);
 
-    /// <summary>A copy with some changes.</summary>
+    /// <summary>Returns a new set of keys with these changes applied.</summary>
     internal AccessKeys With(IEnumerable<KeyRecord> records) => new(this, records);
 
     private static AccessKey Probe(string name) => new(name, default, "", default, new([]));
@@ -163,13 +169,13 @@ public sealed partial class AccessKeys
 
 /// <summary>An access key. Only the hash of its secret is kept.</summary>
 /// <param name="Name">Its name.</param>
-/// <param name="Author">The id that stands for its owner in entries.</param>
+/// <param name="Author">The author id that is recorded in the ledger entries that are made with this key.</param>
 /// <param name="Hash">SHA-256 of its secret, in hex.</param>
 /// <param name="CreatedAt">When it was made.</param>
 /// <param name="May">Its permissions.</param>
 public sealed record AccessKey(string Name, AuthorId Author, string Hash, Timestamp CreatedAt, ValueList<Permission> May)
 {
-    /// <summary>The rule for names.</summary>
+    /// <summary>The rule for key names, as a message for users.</summary>
     public const string NameRule = "A key's name is 1 to 63 of a-z 0-9 -.";
 
     /// <summary>The name of the key that a service may have from its first start on.</summary>
@@ -180,19 +186,21 @@ public sealed record AccessKey(string Name, AuthorId Author, string Hash, Timest
 
     private const int SecretSize = 32;
 
-    /// <summary>How many items a second it may submit to one process; null for that process's default.</summary>
+    /// <summary>How many items a second the key's user may submit to one process; null to use that process's default.</summary>
     public int? Rate { get; init; }
 
-    /// <summary>From when on it admits no caller; null for never. It stays among the keys until it is revoked.</summary>
+    /// <summary>
+    /// The time from which the key is no longer accepted; null if it never expires. An expired key is listed until it is revoked.
+    /// </summary>
     public Timestamp? ExpiresAt { get; init; }
 
     /// <summary>Who made or imported it, as in <see cref="KeyRecord.By"/>.</summary>
     public AuthorId? CreatedBy { get; init; }
 
-    /// <summary>True for a name: see <see cref="NameRule"/>.</summary>
+    /// <summary>True if the text is a valid key name: see <see cref="NameRule"/>.</summary>
     public static bool IsName(string? text) => Webhook.IsName(text);
 
-    /// <summary>True for a <see cref="Hash"/>.</summary>
+    /// <summary>True if the text has the form of a <see cref="Hash"/>.</summary>
     public static bool IsHash(string text) => text.Length == 2 * SHA256.HashSizeInBytes && text.All(char.IsAsciiHexDigitLower);
 
     /// <summary>Makes a key.</summary>
@@ -223,5 +231,5 @@ public sealed record AccessKey(string Name, AuthorId Author, string Hash, Timest
 
 /// <summary>The record of a revoked key.</summary>
 /// <param name="Name">Its name.</param>
-/// <param name="Author">The id that stands for its owner in entries.</param>
+/// <param name="Author">The author id that is recorded in the ledger entries that were made with this key.</param>
 public sealed record RevokedKey(string Name, AuthorId Author);

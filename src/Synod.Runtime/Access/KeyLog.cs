@@ -1,6 +1,10 @@
 namespace Synod.Runtime;
 
-/// <summary>The changes of a store's keys, as a chain on its acceptors (docs/reference/formats.md, "Key log").</summary>
+/// <summary>
+/// The key log: every change of a store's API keys, as a chain of slots on the acceptors (docs/reference/formats.md, "Key log"). It
+/// replaces the key document, which has room for only about 100 keys. The document's keys are copied into one slot, the <i>import</i>, and
+/// the document becomes a <i>marker</i> that names this slot. Readers start at the import, and apply all later changes.
+/// </summary>
 /// <remarks>Calls of <see cref="ReadAsync"/> and <see cref="TryAppendAsync"/> must not overlap.</remarks>
 internal sealed class KeyLog(StoreAcceptors store, IEntropy entropy, TimeProvider time, bool readsOnly)
 {
@@ -8,13 +12,13 @@ internal sealed class KeyLog(StoreAcceptors store, IEntropy entropy, TimeProvide
 
     private readonly ReplicatedValue _chain = new(ReplicatedValue.KeyLog, store, entropy, time) { ReadsOnly = readsOnly };
 
-    // The keys from the import in slot _first up to the version _last.
+    // The keys that result from applying the slots from _first (the copy of the key document) through _last.
     private AccessKeys _keys = AccessKeys.None;
     private ulong _first;
     private TextVersion _last = Start;
     private bool _hasRead;
 
-    /// <summary>True if keys were ever written to it. A change of the acceptors writes only empty slots.</summary>
+    /// <summary>True if keys were ever written to the log. The empty slots that a change of the acceptors writes do not count.</summary>
     public async Task<bool> HasKeysAsync(CancellationToken cancellationToken)
     {
         var hasKeys = false;
@@ -23,27 +27,32 @@ internal sealed class KeyLog(StoreAcceptors store, IEntropy entropy, TimeProvide
     }
 
     /// <summary>Reads the slots that are new since the last call, and returns the keys.</summary>
-    /// <param name="first">The slot that the marker names.</param>
+    /// <param name="first">The slot into which the key document was copied, as named by the document's marker.</param>
     /// <param name="cancellationToken">Cancels at any point.</param>
-    /// <exception cref="FormatException">That slot has no import, or a record cannot be read.</exception>
+    /// <exception cref="FormatException">That slot has no copy of the key document, or a record cannot be read.</exception>
     /// <exception cref="CorruptRecordException">A slot is lost.</exception>
     public async Task<AccessKeys> ReadAsync(ulong first, CancellationToken cancellationToken)
     {
         if (first != _first)
         {
-            (_keys, _first, _last, _hasRead) = (AccessKeys.None, first, new TextVersion(first - 1, null), false);
+            var beforeFirst = new TextVersion(first - 1, null);
+            _keys = AccessKeys.None;
+            _first = first;
+            _last = beforeFirst;
+            _hasRead = false;
         }
 
         var followsRead = _hasRead;
         _hasRead = false;
         if (followsRead)
         {
-            // Most calls are polls, which must stay one request.
+            // Most calls are periodic polls for new slots, so this path must cost only one request.
             await _chain.ReadAfterAsync(_last, Take, cancellationToken);
         }
         else
         {
-            // An older plan may lack the set that has the import, or name acceptors that are gone. The read then fails.
+            // Reload the acceptor plan first. An outdated plan may lack the acceptors that have the first slot, or name acceptors that are
+            // gone, and the read would fail.
             await StoreHome.TryReadAsync(store, store.RefreshAsync, time, cancellationToken);
             await _chain.ReadWholeAsync(_last, Take, cancellationToken);
         }
@@ -67,7 +76,7 @@ internal sealed class KeyLog(StoreAcceptors store, IEntropy entropy, TimeProvide
         return _keys;
     }
 
-    /// <summary>The refusal of a move while the acceptors are changing.</summary>
+    /// <summary>Creates the exception for an attempt to move the keys to the key log during a change of the acceptors.</summary>
     public static KeyRefusedException RefuseMove() =>
         new("The keys cannot move to the key log during a change of the acceptors. Try again after it.");
 
@@ -77,8 +86,12 @@ internal sealed class KeyLog(StoreAcceptors store, IEntropy entropy, TimeProvide
         return store.Plan.Stage != ChangeStage.None;
     }
 
-    /// <summary>Makes one attempt to copy the keys' text into the log, and to replace it with a marker.</summary>
-    /// <remarks>The store's format must have been raised: every change of the acceptors that begins later then moves the log.</remarks>
+    /// <summary>
+    /// Makes one attempt to copy the key document into the key log, and to replace the document with a marker that points to the copy.
+    /// </summary>
+    /// <remarks>
+    /// The store format must already be raised. That ensures that every later change of the acceptors also copies the key log.
+    /// </remarks>
     /// <exception cref="KeyRefusedException">The acceptors are changing.</exception>
     public async Task TryMoveAsync(IAccessStore texts, CancellationToken cancellationToken)
     {
@@ -89,7 +102,8 @@ internal sealed class KeyLog(StoreAcceptors store, IEntropy entropy, TimeProvide
             throw RefuseMove();
         }
 
-        // The text is read after the end of a log that is not empty. So an erasure in between takes the slot, or finds the import.
+        // Make the log non-empty first, and read the key document only after reading the log's end. A concurrent erasure of a name then
+        // either takes the next slot, so that this copy fails, or finds the copy and erases the name in it.
         if (end.Number == 0)
         {
             await _chain.TryReplaceAsync(end, "", cancellationToken);
@@ -101,9 +115,12 @@ internal sealed class KeyLog(StoreAcceptors store, IEntropy entropy, TimeProvide
         }
     }
 
-    /// <summary>Erases a name from all records, including those that do not count, except for the keys that still have it.</summary>
+    /// <summary>
+    /// Erases a key name from all records of the log, including those that readers ignore. Records of keys that still have this name, such
+    /// as a newer valid key, are left alone.
+    /// </summary>
     /// <param name="readKeys">Reads the keys anew.</param>
-    /// <param name="missing">Gets the numbers of the acceptors that may still have it.</param>
+    /// <param name="missing">Receives the numbers of the acceptors that may still store the name.</param>
     /// <param name="cancellationToken">Cancels at any point.</param>
     public async Task EraseAsync(string name, Func<Task<AccessKeys>> readKeys, ISet<int> missing, CancellationToken cancellationToken)
     {
@@ -113,8 +130,8 @@ internal sealed class KeyLog(StoreAcceptors store, IEntropy entropy, TimeProvide
             return;
         }
 
-        // Decides the next slot, for which a move may hold a text with the name. The keys are read afterwards, so that a key of this
-        // name which they lack is in a later slot.
+        // Fill the next slot, because a concurrent move to the key log may be about to write an old key document with the name into it.
+        // Then read the keys: any key of this name that they lack must be in a later slot, which is not erased.
         await _chain.TryReplaceAsync(end, "", cancellationToken);
         var keys = await readKeys();
         var versions = new List<TextVersion>();
@@ -133,7 +150,10 @@ internal sealed class KeyLog(StoreAcceptors store, IEntropy entropy, TimeProvide
 
     private void Take(List<TextVersion> page)
     {
-        (_keys, _last) = (_keys.With(page.SelectMany(RecordsOf)), page[^1]);
+        var keys = _keys.With(page.SelectMany(RecordsOf));
+        var last = page[^1];
+        _keys = keys;
+        _last = last;
         store.KeyLogEnd = _last.Number;
     }
 

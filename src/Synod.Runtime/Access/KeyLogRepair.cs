@@ -4,8 +4,8 @@ namespace Synod.Runtime;
 
 /// <summary>Finds and repairs damaged and lost records of the key log (docs/operate/repair.md).</summary>
 /// <remarks>
-/// The key log has no hash chain. But a backup has all its changes in order, so the sound slots around a damaged one show which changes
-/// that slot had.
+/// The key log has no hash chain against which a recovered slot could be verified. But a backup has all changes of the keys in order, so
+/// the intact slots before and after a damaged slot show which of those changes the damaged slot contained.
 /// </remarks>
 /// <param name="acceptors">The votes of each acceptor; null for one that is lost.</param>
 /// <param name="entropy">For the ballots of the new records.</param>
@@ -23,7 +23,7 @@ internal sealed class KeyLogRepair(IReadOnlyList<ISlotStore?> acceptors, IEntrop
     public long Mended { get; private set; }
 
     /// <summary>Repairs all damaged records, or none.</summary>
-    /// <param name="texts">The store of the marker.</param>
+    /// <param name="texts">The store of the key document, whose marker names the first slot of the key log that counts.</param>
     /// <param name="readSaved">Reads the keys of a backup; null if it has none.</param>
     public async Task RunAsync(IAccessStore texts, Func<AccessKeys?> readSaved)
     {
@@ -37,7 +37,8 @@ internal sealed class KeyLogRepair(IReadOnlyList<ISlotStore?> acceptors, IEntrop
         {
             var text = await texts.ReadAsync(cancellationToken) ?? throw new FormatException("Its marker is missing. " + GiveUp);
 
-            // Slots before the marker's, or without a marker, do not count, so an empty one can take their place.
+            // Readers ignore the slots before the one that the marker names, and all slots if there is no marker. So those can be repaired
+            // with an empty value.
             var first = AccessKeys.Parse(text).MovedTo ?? ulong.MaxValue;
             var counted = slots.FindAll(slot => slot.Number >= first);
             var lost = counted.Exists(slot => slot.Value is null) ? Recover(counted, [.. readSaved()?.History(0) ?? []]) : [];
@@ -52,8 +53,11 @@ internal sealed class KeyLogRepair(IReadOnlyList<ISlotStore?> acceptors, IEntrop
         }
     }
 
-    /// <summary>The changes of the lost slots, from the history of a backup. Neighbouring lost slots are merged into the first.</summary>
-    /// <exception cref="FormatException">The backup does not prove them.</exception>
+    /// <summary>
+    /// Reconstructs the changes of the lost slots from the key history in a backup. If consecutive slots are lost, the first of them gets
+    /// all their changes.
+    /// </summary>
+    /// <exception cref="FormatException">The backup does not show which changes a lost slot had.</exception>
     private static Dictionary<ulong, KeyBatch> Recover(List<LogSlot> slots, List<KeyRecord> saved)
     {
         var sound = slots.SelectMany(slot => ChangesOf(slot, slots[0].Number), (slot, record) => (slot.Number, Record: record)).ToList();
@@ -83,8 +87,9 @@ internal sealed class KeyLogRepair(IReadOnlyList<ISlotStore?> acceptors, IEntrop
             next++;
         }
 
-        // The backup ends in or before the lost slot. It has whole slots, so any further change that it has read from this log is that
-        // slot's. Changes without an author come from the text before the move.
+        // One lost slot remains, and the backup has none of the changes after it. A backup contains only whole slots, so its remaining
+        // changes must be those of the lost slot. That does not hold for changes without an author, which come from the key document and
+        // not from this log.
         if (lost.Count == 1 && next > 0 && next < saved.Count && (saved[next].ImportedBy ?? saved[next].By) is not null
             && !saved.Skip(next).Select(one => one.Erased()).Intersect(sound.Select(one => one.Record.Erased())).Any())
         {
@@ -96,7 +101,8 @@ internal sealed class KeyLogRepair(IReadOnlyList<ISlotStore?> acceptors, IEntrop
         void Take(ulong slot, int end)
         {
             KeyRecord[] records = [.. saved[next..end].Select(record => erased.Contains(record.Author) ? record.Erased() : record)];
-            (batches[slot], next) = (new KeyBatch(records, IsImport: slot == slots[0].Number), end);
+            batches[slot] = new KeyBatch(records, IsImport: slot == slots[0].Number);
+            next = end;
         }
     }
 
@@ -144,7 +150,7 @@ internal sealed class KeyLogRepair(IReadOnlyList<ISlotStore?> acceptors, IEntrop
         return later.SelectMany(records => records).Any(record => record.IsDamaged || record.State is not null);
     }
 
-    // All acceptors get the value, since a sound one may have a vote that lost.
+    // Write to all acceptors, including undamaged ones, since they may have voted for a value that was not chosen.
     private async Task WriteAsync(LogSlot slot, string recovered)
     {
         var ballot = new Ballot(Ballot.AboveAllRounds, Shard.DrawProposerId(entropy));
@@ -157,7 +163,9 @@ internal sealed class KeyLogRepair(IReadOnlyList<ISlotStore?> acceptors, IEntrop
         }
     }
 
-    /// <summary>A slot with its value, which is null if damage hides it.</summary>
+    /// <summary>
+    /// One slot of the key log with each acceptor's record. Its value is null if too many records are damaged or lost to determine it.
+    /// </summary>
     private sealed record LogSlot(ulong Number, AcceptorRecord[] Records, ReadOnlyMemory<byte>? Value)
     {
         public bool IsLost => Records.All(HasNoVote);

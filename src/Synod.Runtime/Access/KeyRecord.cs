@@ -29,7 +29,7 @@ public sealed record KeyRecord(KeyStep Step, AuthorId Author, string? Name)
     /// <summary>For a creation, <see cref="AccessKey.Hash"/>.</summary>
     public string? Hash { get; init; }
 
-    /// <summary>For a creation, the permissions. They may name accounts, so they are erased with the name.</summary>
+    /// <summary>For a creation, the permissions. They may contain account ids, so they are erased together with the key's name.</summary>
     public ValueList<Permission>? May { get; init; }
 
     /// <summary>For a creation, <see cref="AccessKey.Rate"/>.</summary>
@@ -38,28 +38,34 @@ public sealed record KeyRecord(KeyStep Step, AuthorId Author, string? Name)
     /// <summary>For a creation, <see cref="AccessKey.ExpiresAt"/>.</summary>
     public Timestamp? ExpiresAt { get; init; }
 
-    /// <summary>When it happened; null for a revocation before the key log.</summary>
+    /// <summary>When the change was made; null for a revocation from before the keys moved to the key log.</summary>
     public Timestamp? At { get; init; }
 
-    /// <summary>Who did it: <see cref="AuthorId.None"/> for direct access to the store, and null before the key log.</summary>
+    /// <summary>
+    /// Who made the change. It is <see cref="AuthorId.None"/> if the change was made directly in the store, and null if it was made before
+    /// the keys moved to the key log.
+    /// </summary>
     public AuthorId? By { get; init; }
 
-    /// <summary>Who brought it from another store. All other fields are then only that caller's claims.</summary>
+    /// <summary>
+    /// Who imported this record from another store; null if it was not imported. The original fields of an imported record are unverified
+    /// claims of that caller.
+    /// </summary>
     public AuthorId? ImportedBy { get; init; }
 
-    /// <summary>When it was brought from another store.</summary>
+    /// <summary>When this record was imported from another store.</summary>
     public Timestamp? ImportedAt { get; init; }
 
     /// <summary><see cref="Step"/> as a word.</summary>
     public string Change => Words[(int)Step];
 
-    /// <summary>The text of a <see cref="By"/>.</summary>
+    /// <summary>Formats a value of <see cref="By"/>. <see cref="AuthorId.None"/> becomes "machine".</summary>
     public static string? TextOf(AuthorId? by) => by == AuthorId.None ? Machine : by?.ToString();
 
-    /// <summary>Reads the text of a <see cref="By"/>.</summary>
+    /// <summary>Parses what <see cref="TextOf"/> has written.</summary>
     public static bool TryParseBy(string? text, out AuthorId by) => AuthorId.TryParse(text, out by) || text == Machine;
 
-    /// <summary>Reads a <see cref="Change"/>.</summary>
+    /// <summary>Parses a word of <see cref="Change"/>, such as "created".</summary>
     public static bool TryParseStep(string? text, out KeyStep step) => (step = (KeyStep)Array.IndexOf(Words, text)) >= 0;
 
     internal KeyRecord Erased() => this with { Name = null, May = null };
@@ -77,7 +83,10 @@ public sealed record KeyRecord(KeyStep Step, AuthorId Author, string? Name)
 
 /// <summary>The text of one slot of the key log, or of the keys in a backup (docs/reference/formats.md, "Key log").</summary>
 /// <param name="Records">The changes, which take effect together.</param>
-/// <param name="IsImport">True for a copy of the keys' text, which counts only if the marker names its slot.</param>
+/// <param name="IsImport">
+/// True if the records are a copy of the key document, made when the keys moved to the key log. Readers use such a copy only if the
+/// document's marker names its slot.
+/// </param>
 internal sealed record KeyBatch(IReadOnlyList<KeyRecord> Records, bool IsImport = false)
 {
     private static readonly JsonSerializerOptions Json = new()
@@ -89,7 +98,7 @@ internal sealed record KeyBatch(IReadOnlyList<KeyRecord> Records, bool IsImport 
         RespectRequiredConstructorParameters = true,
     };
 
-    /// <exception cref="FormatException">This program does not understand it.</exception>
+    /// <exception cref="FormatException">The text is not a batch of key changes that this version can read.</exception>
     public static KeyBatch Parse(string text)
     {
         try

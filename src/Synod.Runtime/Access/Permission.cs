@@ -14,7 +14,7 @@ public enum Right
     /// <summary>Everything.</summary>
     Administer,
 
-    /// <summary>Let transactions go past overdrafts.</summary>
+    /// <summary>Submit transactions that exceed an account's overdraft limit.</summary>
     PastOverdraft,
 
     /// <summary>Submit transactions that debit some accounts.</summary>
@@ -81,7 +81,10 @@ public sealed record Permission(Right Right, LedgerName? Ledger, string? Account
         return permission is not null;
     }
 
-    /// <summary>True if it gives a right for all accounts of a ledger; of all ledgers, if none is named.</summary>
+    /// <summary>
+    /// True if this permission grants a right for all accounts of a ledger. If <paramref name="ledger"/> is null, it must grant the right
+    /// in all ledgers.
+    /// </summary>
     public bool Covers(Right right, LedgerName? ledger) => Accounts is null && Includes(right) && IsOf(ledger);
 
     /// <summary>True if it gives a right for an account.</summary>
