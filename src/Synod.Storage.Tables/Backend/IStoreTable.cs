@@ -1,13 +1,16 @@
 namespace Synod.Storage.Tables;
 
-/// <summary>Rows in the ordinal order of their keys, with conditional writes. A write is durable when it returns.</summary>
+/// <summary>
+/// A table of small rows, sorted by the ordinal order of their keys. It supports conditional writes, and a write is durable when it
+/// returns.
+/// </summary>
 /// <remarks>
 /// Conflicts and missing rows are return values. Reads and writes of a missing table throw <see cref="MissingTableException"/>. Every other
 /// failure is a <see cref="StoreException"/>, and leaves the outcome of a write unknown.
 /// </remarks>
 public interface IStoreTable
 {
-    /// <summary>The table's place, for an operator.</summary>
+    /// <summary>Describes where the table is, for use in messages to an operator.</summary>
     string Where { get; }
 
     /// <summary>Creates the table if it is missing.</summary>
@@ -16,11 +19,11 @@ public interface IStoreTable
     /// <summary>Deletes the table and its rows.</summary>
     ValueTask DropAsync(CancellationToken cancellationToken);
 
-    /// <summary>Reads a row; null if it is not there.</summary>
+    /// <summary>Reads a row, or returns null if the row does not exist.</summary>
     ValueTask<TableRow?> GetAsync(string partitionKey, string rowKey, CancellationToken cancellationToken);
 
     /// <summary>Replaces a row if it still has the given version. With a null version, inserts the row if it does not exist.</summary>
-    /// <returns>The row's new version; null if another one was found and nothing was written.</returns>
+    /// <returns>The row's new version, or null if the stored row did not meet the condition and nothing was written.</returns>
     ValueTask<string?> WriteAsync(TableRow row, string? version, CancellationToken cancellationToken);
 
     /// <summary>Inserts a row, or replaces it regardless of its version.</summary>
@@ -29,14 +32,19 @@ public interface IStoreTable
     /// <summary>Deletes a row if it is there, regardless of its version.</summary>
     ValueTask DeleteAsync(TableRow row, CancellationToken cancellationToken);
 
-    /// <summary>Reads the rows of a range. Fewer than the limit means that it has no more.</summary>
-    /// <remarks>A row for which <paramref name="parse"/> returns null is skipped, and does not count.</remarks>
+    /// <summary>
+    /// Reads up to <paramref name="limit"/> rows of a range. A result shorter than the limit means that the range has no more rows.
+    /// </summary>
+    /// <remarks>A row for which <paramref name="parse"/> returns null is skipped, and does not count toward the limit.</remarks>
     ValueTask<IReadOnlyList<T>> QueryAsync<T>(KeyRange range, int limit, Func<TableRow, T?> parse, CancellationToken cancellationToken)
         where T : class;
 
-    /// <summary>Reads the first rows of a range, up to a limit of at most 1,000. Only an empty page means that it has no more.</summary>
+    /// <summary>
+    /// Reads the first page of a range: up to <paramref name="limit"/> rows, where the limit is at most 1,000. More rows can follow even a
+    /// short page. Only an empty page means that the range has no more rows.
+    /// </summary>
     ValueTask<IReadOnlyList<TableRow>> FirstPageAsync(KeyRange range, int limit, CancellationToken cancellationToken);
 }
 
-/// <summary>The service has answered that a table does not exist.</summary>
+/// <summary>The table service was reached, and reported that the table does not exist.</summary>
 public sealed class MissingTableException(string message, Exception? inner = null) : StoreException(message, inner);

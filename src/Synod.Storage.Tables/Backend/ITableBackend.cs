@@ -2,100 +2,154 @@ using Synod.Index;
 
 namespace Synod.Storage.Tables;
 
-/// <summary>A kind of service that can hold a store. Its methods send nothing.</summary>
+/// <summary>
+/// A kind of table service in which Synod can keep a store, such as Azure Table Storage or PostgreSQL. Its methods only create client
+/// objects and send no requests.
+/// </summary>
 public interface ITableBackend
 {
-    /// <summary>False if every new store is one without a home, even in a single service.</summary>
+    /// <summary>
+    /// True if a new store may have a primary account (a "home"): one table service that alone holds the store's plan of acceptors and its
+    /// API keys. If false, every new store replicates them on its acceptors, even when it uses a single service.
+    /// </summary>
     bool AllowsHome => true;
 
-    /// <summary>False if a running process takes an emptied service for one that has lost commits, whichever acceptor it gets.</summary>
+    /// <summary>
+    /// True if a table service that once held an acceptor may receive a new acceptor after it was emptied. False if a running process would
+    /// mistake the emptied service for one that has lost committed writes.
+    /// </summary>
     bool ReusesAddresses => true;
 
-    /// <summary>What messages call its services.</summary>
+    /// <summary>The nouns that messages use for this backend, such as "account" or "database".</summary>
     ServiceWords Words => new("account", "account", "tables");
 
-    /// <summary>True if a service that has lost commits refuses requests, so that one whose tables come back may be asked again.</summary>
+    /// <summary>
+    /// True if the backend detects a table service that has lost committed writes, and refuses its requests. It is then safe to check a
+    /// lost acceptor again when its tables reappear.
+    /// </summary>
     bool IsGuarded => false;
 
-    /// <summary>Dangers, such as a failure of <see cref="RememberCommits"/>. No text changes while its cause lasts.</summary>
+    /// <summary>
+    /// The backend's current warnings for an operator, such as a failure of <see cref="RememberCommits"/>. A warning's text stays the same
+    /// for as long as its cause lasts.
+    /// </summary>
     IEnumerable<string> Warnings => [];
 
-    /// <summary>Runs the steps of a service's start. The backend tells it which failed requests are outages.</summary>
+    /// <summary>
+    /// Retries the steps of a process's startup during an outage of the store. The backend reports to this object which failed requests
+    /// were caused by an outage.
+    /// </summary>
     StartRetries Start { get; }
 
-    /// <summary>Has a backend whose services can be set back check them across restarts. A service calls it before it connects.</summary>
+    /// <summary>
+    /// Makes the backend save its latest commits in a local directory, so that after a restart it can detect a database that was rolled
+    /// back. A server or silo calls this before it connects. It does nothing for a backend whose services cannot be rolled back.
+    /// </summary>
     /// <param name="directory">The value of <c>--data</c>; null for none.</param>
     void RememberCommits(string? directory)
     {
     }
 
-    /// <summary>The service that a value of <c>--store</c> names.</summary>
-    /// <exception cref="TableStoreException">The connection is invalid. The message does not quote it: it may hold a key.</exception>
+    /// <summary>Returns a client for the table service that a value of <c>--store</c> names.</summary>
+    /// <exception cref="TableStoreException">
+    /// The connection is invalid. The message does not quote the connection, which may contain a secret.
+    /// </exception>
     ITableService Connect(string connection);
 
-    /// <summary>The blobs that a value of <c>--index-blobs</c> names.</summary>
+    /// <summary>Returns a client for the blob storage that a value of <c>--index-blobs</c> names.</summary>
     /// <exception cref="TableStoreException">The connection is invalid.</exception>
     IIndexBlobs ConnectIndex(string connection);
 
-    /// <summary>The signer for a key that stays in a vault.</summary>
+    /// <summary>Returns a signer for a signing key that is kept in a key vault and never leaves it.</summary>
     RemoteSigning ConnectVault(Uri key);
 
-    /// <summary>A valid connection as the plan of the acceptors keeps it.</summary>
+    /// <summary>
+    /// Converts a valid connection to the form that is saved in the store's <see cref="AcceptorPlan"/>. PostgreSQL, for example, removes
+    /// the passwords.
+    /// </summary>
     string ToStored(string connection) => connection;
 
-    /// <summary>The default of <c>--index-blobs</c> for a store's connections; null for the local disk.</summary>
+    /// <summary>
+    /// Returns the default value of <c>--index-blobs</c> for a store with these connections, or null to keep the index on the local disk.
+    /// </summary>
     string? DefaultIndex(IReadOnlyList<string> connections) => null;
 }
 
-/// <summary>A backend's nouns in messages.</summary>
-/// <param name="Service">That which answers requests.</param>
-/// <param name="Place">That which an operator creates for an acceptor, and deletes after it.</param>
-/// <param name="Tables">That which an operator deletes to empty a place.</param>
+/// <summary>The nouns that messages to an operator use for one backend.</summary>
+/// <param name="Service">The noun for the server that answers requests, such as "account" or "database".</param>
+/// <param name="Place">
+/// The noun for the container that an operator creates for an acceptor, and deletes once the acceptor is retired, such as "account" or
+/// "schema".
+/// </param>
+/// <param name="Tables">The noun for the objects that an operator deletes to remove a store, such as "tables" or "schema".</param>
 public readonly record struct ServiceWords(string Service, string Place, string Tables);
 
-/// <summary>One account or database. Its tables fail together.</summary>
+/// <summary>One storage account or database. An outage affects all its tables together.</summary>
 public interface ITableService
 {
-    /// <summary>Its address without secrets. Two connections lead to one service if their addresses are equal.</summary>
+    /// <summary>The service's address, without secrets. Two connections count as the same service if their addresses are equal.</summary>
     string Address { get; }
 
-    /// <summary>A name that outlasts a change of address, and differs for a copy. The keys of the index derive from it.</summary>
+    /// <summary>
+    /// A name for the service that stays the same when its address changes, but differs for a copy of its data. It is one of the inputs
+    /// from which the keys of an index in blobs are derived.
+    /// </summary>
     string Name { get; }
 
-    /// <summary>The connection's user, by which a pooler may choose among servers; null for none.</summary>
+    /// <summary>
+    /// The user name in the connection, or null if there is none. It matters because a connection pooler may route different users to
+    /// different servers.
+    /// </summary>
     string? User => null;
 
-    /// <summary>A danger that earlier requests have shown, for an operator; null for none.</summary>
+    /// <summary>
+    /// A warning for an operator about a risk that earlier requests to this service have revealed, or null if there is none.
+    /// </summary>
     string? Warning => null;
 
-    /// <summary>The warning for a service that lacks a commit which another has noted; null for none. Its text does not change.</summary>
+    /// <summary>
+    /// The warning that this database has lost a commit which is recorded elsewhere, so it was rolled back; otherwise null. The text does
+    /// not change once it is set.
+    /// </summary>
     string? LostCommits => null;
 
-    /// <summary>True if the last request reached the service, and failed for its password.</summary>
+    /// <summary>True if the last request reached the service, and the service rejected the password.</summary>
     bool RefusesPassword => false;
 
     /// <summary>The votes of all acceptors in this service.</summary>
     IVoteTable Votes { get; }
 
-    /// <summary>A table of small rows, which need not exist yet.</summary>
+    /// <summary>Returns a client for the named table of small rows. The table need not exist yet.</summary>
     IStoreTable Table(string name);
 
-    /// <summary>False if a row that records this <see cref="Name"/> was copied here, so that its acceptor must not vote.</summary>
-    /// <remarks>A backend that detects copies by itself returns true, and fails their requests.</remarks>
+    /// <summary>
+    /// Returns false if an acceptor's row, which recorded the <see cref="Name"/> of the service that it was written for, was copied here
+    /// from another service. Such a copy may lack votes, so its acceptor must not vote.
+    /// </summary>
+    /// <remarks>A backend that detects copied data by itself always returns true, and instead fails the requests to a copy.</remarks>
     bool IsOriginal(string recordedName) => recordedName == Name;
 
-    /// <summary>Looks for <see cref="LostCommits"/>, before the service's first vote in this process.</summary>
-    /// <exception cref="StoreException">It has lost some, or does not answer.</exception>
+    /// <summary>
+    /// Checks that the service has not lost committed writes (see <see cref="LostCommits"/>). A process calls this before it first uses the
+    /// service for a vote.
+    /// </summary>
+    /// <exception cref="StoreException">The service has lost commits, or does not answer.</exception>
     Task CheckCommitsAsync() => Task.CompletedTask;
 }
 
-/// <summary>A service's votes, in a layout of the backend's choice. A failed request throws <see cref="StoreException"/>.</summary>
+/// <summary>
+/// The table in which one table service stores its acceptors' Paxos votes. The backend chooses the layout. A failed request throws
+/// <see cref="StoreException"/>.
+/// </summary>
 public interface IVoteTable
 {
     /// <inheritdoc cref="IStoreTable.Where"/>
     string Where { get; }
 
-    /// <summary>Creates the table if it is missing. Nothing else may create it, or lost votes would read as empty slots.</summary>
+    /// <summary>
+    /// Creates the table if it is missing. No other method may create it: if a lost table were recreated, its lost votes would look like
+    /// slots in which nobody has voted.
+    /// </summary>
     ValueTask CreateIfMissingAsync(CancellationToken cancellationToken);
 
     /// <summary>True if the table exists.</summary>
@@ -104,6 +158,6 @@ public interface IVoteTable
     /// <summary>True if the table exists and has a vote.</summary>
     ValueTask<bool> HasVotesAsync(CancellationToken cancellationToken);
 
-    /// <summary>The votes of one acceptor, by the store's service id and the acceptor's number.</summary>
+    /// <summary>Returns the votes of one acceptor, which is identified by the store's service id and the acceptor's number.</summary>
     ISlotStore Of(string serviceId, int acceptor);
 }

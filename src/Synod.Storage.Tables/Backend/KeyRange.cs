@@ -1,9 +1,12 @@
 namespace Synod.Storage.Tables;
 
-/// <summary>The conditions on one key. Each applies unless it is null, and both bounds are exclusive.</summary>
+/// <summary>
+/// The conditions that a partition key or a row key must meet. A null condition is ignored. <c>After</c> and <c>Before</c> are exclusive
+/// bounds.
+/// </summary>
 public readonly record struct KeyBounds(string? Only = null, string? After = null, string? Before = null);
 
-/// <summary>Consecutive rows of a table, which a backend finds without a scan.</summary>
+/// <summary>A range of consecutive rows, which a backend can find without scanning the whole table.</summary>
 public sealed class KeyRange
 {
     private KeyRange(KeyBounds partitionKey, KeyBounds rowKey)
@@ -24,10 +27,10 @@ public sealed class KeyRange
     /// <summary>One row.</summary>
     public static KeyRange Row(string partitionKey, string rowKey) => new(new(Only: partitionKey), new(Only: rowKey));
 
-    /// <summary>The rows of a partition, or those between two row keys.</summary>
+    /// <summary>Selects the rows of one partition, optionally only those strictly between two row keys.</summary>
     public static KeyRange In(string partitionKey, string? after = null, string? before = null) =>
         new(new(Only: partitionKey), new(After: after, Before: before));
 
-    /// <summary>The partitions between two keys.</summary>
+    /// <summary>Selects all rows whose partition key is strictly between two keys.</summary>
     public static KeyRange Partitions(string after, string? before = null) => new(new(After: after, Before: before), default);
 }

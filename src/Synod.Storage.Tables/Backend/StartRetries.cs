@@ -1,44 +1,52 @@
 namespace Synod.Storage.Tables;
 
-/// <summary>Repeats the steps of a process's start while its store has an outage. Any thread may use it.</summary>
-/// <param name="onWait">Is told each new cause of a wait.</param>
+/// <summary>Retries the steps of a process's startup while the store has an outage. It is thread-safe.</summary>
+/// <param name="onWait">Called with a message when a step has to wait, and again whenever the cause changes.</param>
 public sealed class StartRetries(Action<string>? onWait)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    // The numbers of outages so far: of all, and of those without a limit.
+    // How many failed requests NoteOutage has counted so far: all of them, and those for which the startup waits without a time limit.
     private long _outages;
-    private long _endless;
+    private long _unlimitedOutages;
 
-    /// <summary>True if any failure of the store counts as an outage, since nothing calls <see cref="NoteOutage"/>.</summary>
+    /// <summary>
+    /// True if an ordinary failure of the store counts as an outage without further evidence. Set it where no backend reports outages
+    /// through <see cref="NoteOutage"/>.
+    /// </summary>
     public bool AssumesOutage { get; init; }
 
     internal TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Notes that a request has failed for a cause that may pass.</summary>
-    /// <param name="hasLimit">False if the start waits for other processes, however long those take.</param>
+    /// <summary>Records that a request has failed for a reason that may be temporary.</summary>
+    /// <param name="hasLimit">
+    /// False if the request failed because it has to wait for other processes. The startup then keeps retrying, however long they take.
+    /// </param>
     public void NoteOutage(bool hasLimit = true)
     {
         Interlocked.Increment(ref _outages);
-        Interlocked.Add(ref _endless, hasLimit ? 0 : 1);
+        Interlocked.Add(ref _unlimitedOutages, hasLimit ? 0 : 1);
     }
 
-    /// <summary>Runs a step, and repeats it for <see cref="Timeouts.DatabaseStart"/> from its first failure in an outage.</summary>
+    /// <summary>
+    /// Runs a step of the startup, and retries it every second while it fails because of an outage. It gives up once
+    /// <see cref="Timeouts.DatabaseStart"/> has passed since the first failure. An outage without a time limit restarts that period.
+    /// </summary>
     public async Task<T> RunAsync<T>(Func<Task<T>> step, CancellationToken cancellationToken)
     {
         var failedAt = default(long?);
-        var said = "";
+        var lastMessage = "";
         while (true)
         {
             var outages = Volatile.Read(ref _outages);
-            var endless = Volatile.Read(ref _endless);
+            var unlimitedOutages = Volatile.Read(ref _unlimitedOutages);
             try
             {
                 return await step();
             }
             catch (Exception error) when (IsOutage(error, outages))
             {
-                if (failedAt is null || Volatile.Read(ref _endless) > endless)
+                if (failedAt is null || Volatile.Read(ref _unlimitedOutages) > unlimitedOutages)
                 {
                     failedAt = Time.GetTimestamp();
                 }
@@ -48,10 +56,10 @@ public sealed class StartRetries(Action<string>? onWait)
                     throw;
                 }
 
-                if (error.Message != said)
+                if (error.Message != lastMessage)
                 {
-                    said = error.Message;
-                    onWait?.Invoke("Waiting for the store. " + said);
+                    lastMessage = error.Message;
+                    onWait?.Invoke("Waiting for the store. " + lastMessage);
                 }
             }
 
@@ -72,7 +80,8 @@ public sealed class StartRetries(Action<string>? onWait)
     {
         TableStoreException => Volatile.Read(ref _outages) > outagesBefore,
 
-        // An open store may still fail just after an outage: its shards back off, and a request can time out in the guard's pause.
+        // Any earlier outage counts here, because an open store can still fail shortly after one: its shards back off, and a request can
+        // time out while the PostgreSQL backend pauses requests to check for lost commits.
         (StoreException and not CorruptRecordException) or UnavailableException { Reason: UnavailableReason.NoQuorum } =>
             AssumesOutage || Volatile.Read(ref _outages) > 0,
         _ => false,

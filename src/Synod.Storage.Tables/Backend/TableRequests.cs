@@ -1,6 +1,6 @@
 namespace Synod.Storage.Tables;
 
-/// <summary>Requests that are the same on every backend.</summary>
+/// <summary>Extension methods for <see cref="IStoreTable"/> that work the same way on every backend.</summary>
 public static class TableRequests
 {
     /// <summary>True if the table exists. It needs only the permission to read rows.</summary>
@@ -17,7 +17,7 @@ public static class TableRequests
         }
     }
 
-    /// <summary>Reads a row; null if it or the table is not there.</summary>
+    /// <summary>Reads a row, or returns null if the row or the table does not exist.</summary>
     internal static async ValueTask<TableRow?> GetIfTableExistsAsync(
         this IStoreTable table, string partitionKey, string rowKey, CancellationToken cancellationToken)
     {
@@ -31,7 +31,7 @@ public static class TableRequests
         }
     }
 
-    /// <summary>Reads the rows of a range; none if the table is not there.</summary>
+    /// <summary>Reads the rows of a range, or returns an empty list if the table does not exist.</summary>
     internal static async ValueTask<IReadOnlyList<TableRow>> ReadIfTableExistsAsync(
         this IStoreTable table, KeyRange range, CancellationToken cancellationToken)
     {

@@ -6,7 +6,7 @@ public sealed class TableRow(string partitionKey, string rowKey)
 {
     private readonly Dictionary<string, object> _values = [];
 
-    /// <summary>The first key in the order of rows.</summary>
+    /// <summary>The partition key. Rows are sorted by this key first, and then by <see cref="RowKey"/>.</summary>
     public string PartitionKey => partitionKey;
 
     /// <summary>The key within the partition.</summary>
@@ -15,13 +15,13 @@ public sealed class TableRow(string partitionKey, string rowKey)
     /// <summary>The version of a row that was read. Every write changes it.</summary>
     public string? Version { get; init; }
 
-    /// <summary>The time of the last write of a row that was read, by the service's clock.</summary>
+    /// <summary>For a row that was read from a table: when it was last written, by the table service's clock.</summary>
     public DateTimeOffset? WrittenAt { get; init; }
 
     /// <summary>The values by their names.</summary>
     public IReadOnlyDictionary<string, object> Values => _values;
 
-    /// <summary>A value; null if the row has none of that name.</summary>
+    /// <summary>Gets or sets a value by its name. A missing value reads as null, and setting null removes the value.</summary>
     public object? this[string name]
     {
         get => _values.GetValueOrDefault(name);

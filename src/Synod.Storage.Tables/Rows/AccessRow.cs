@@ -1,7 +1,10 @@
 namespace Synod.Storage.Tables;
 
-/// <summary>The access keys of a store, in a row of its home.</summary>
-/// <param name="table">The table with the acceptors' rows.</param>
+/// <summary>
+/// Keeps the document with a store's API keys in one table row. Only a store with a primary account uses it, and the row is in that
+/// account.
+/// </summary>
+/// <param name="table">The primary account's <c>SynodStore</c> table.</param>
 /// <param name="acceptors">The store's acceptors.</param>
 internal sealed class AccessRow(IStoreTable table, IStoreAcceptors acceptors) : IAccessStore
 {
@@ -11,7 +14,7 @@ internal sealed class AccessRow(IStoreTable table, IStoreAcceptors acceptors) : 
     private const string Text = "Text";
     private const string Saved = "Saved";
 
-    /// <summary>How often keys in tables are read. Each read costs money.</summary>
+    /// <summary>How often a process rereads API keys that are stored in tables. The interval is long because each read is billed.</summary>
     public static TimeSpan PollInterval { get; } = TimeSpan.FromSeconds(10);
 
     public TimeSpan Patience => PollInterval;
@@ -32,7 +35,8 @@ internal sealed class AccessRow(IStoreTable table, IStoreAcceptors acceptors) : 
         return await table.WriteAsync(new TableRow(PartitionKey, RowKey) { [Text] = text }, row?.Version, cancellationToken) is not null;
     }
 
-    // A store of version 1.5 has no marker yet. Its garbled keys must not read as none.
+    // The "locked" row records that the store has had API keys. A store of version 1.5 lacks that row, so a keys row without readable text
+    // also counts. Otherwise damaged keys would be mistaken for a store that has no keys.
     public async ValueTask<bool> IsLockedAsync(CancellationToken cancellationToken) =>
         await table.GetAsync(PartitionKey, LockedRowKey, cancellationToken) is not null
         || (await table.GetAsync(PartitionKey, RowKey, cancellationToken) is { } row && TextOf(row) is null);
@@ -40,8 +44,11 @@ internal sealed class AccessRow(IStoreTable table, IStoreAcceptors acceptors) : 
     public ValueTask LockAsync(CancellationToken cancellationToken) =>
         table.PutAsync(new TableRow(PartitionKey, LockedRowKey), cancellationToken);
 
-    /// <summary>Refuses a store whose keys are lost. Without its home's lock, it would admit everyone.</summary>
-    /// <returns>The row.</returns>
+    /// <summary>
+    /// Throws if the store has had API keys and their row is now missing or damaged. Only the primary account records that there were keys,
+    /// so after an upgrade removed that account's role, such a store would admit every caller.
+    /// </summary>
+    /// <returns>The row with the API keys, or null if the store has never had keys.</returns>
     public async Task<TableRow?> RequireNotLostAsync(CancellationToken cancellationToken)
     {
         var row = await table.GetAsync(PartitionKey, RowKey, cancellationToken);
@@ -55,8 +62,12 @@ internal sealed class AccessRow(IStoreTable table, IStoreAcceptors acceptors) : 
         return row;
     }
 
-    /// <summary>Sets the text aside, so that a process which still reads this row accepts no key. The call may be repeated.</summary>
-    /// <returns>The text; null if the store has never had keys.</returns>
+    /// <summary>
+    /// Closes this row during a <see cref="StoreUpgrade"/>: moves the API key document to the row's <c>Saved</c> value, and puts
+    /// <see cref="AccessKeys.ClosingMarker"/> in its place. A process that still reads the row then accepts no API key. It is safe to
+    /// repeat.
+    /// </summary>
+    /// <returns>The API key document, or null if the store has never had keys.</returns>
     public async Task<string?> CloseAsync(CancellationToken cancellationToken)
     {
         while (true)
@@ -72,11 +83,14 @@ internal sealed class AccessRow(IStoreTable table, IStoreAcceptors acceptors) : 
         }
     }
 
-    /// <summary>The row, if it has a text that was set aside.</summary>
+    /// <summary>Returns the API keys' row if it still has the document that <see cref="CloseAsync"/> saved; otherwise null.</summary>
     public static async Task<TableRow?> FindSavedAsync(IStoreTable table, CancellationToken cancellationToken) =>
         await table.GetAsync(PartitionKey, RowKey, cancellationToken) is { } row && row.Has(Saved) ? row : null;
 
-    /// <summary>Deletes the text that was set aside, since no erasure of a name would reach it.</summary>
+    /// <summary>
+    /// Deletes the API key document that <see cref="CloseAsync"/> saved. It must not stay, because a later erasure of a key's name would
+    /// miss it.
+    /// </summary>
     public static async Task DeleteSavedAsync(IStoreTable table, CancellationToken cancellationToken)
     {
         if (await FindSavedAsync(table, cancellationToken) is { } row)

@@ -2,8 +2,10 @@ using Synod.Ledger;
 
 namespace Synod.Storage.Tables;
 
-/// <summary>When the last complete backup of a store began, in a row of one account.</summary>
-/// <param name="table">The table with the acceptors' rows.</param>
+/// <summary>
+/// Records, in one table service, when the store's last complete backup began and the warning that the last backup run left.
+/// </summary>
+/// <param name="table">The service's <c>SynodStore</c> table.</param>
 internal sealed class BackupNoteRow(IStoreTable table) : IBackupNote
 {
     private const string PartitionKey = "backup";
@@ -16,7 +18,7 @@ internal sealed class BackupNoteRow(IStoreTable table) : IBackupNote
     public async ValueTask<Timestamp?> ReadAsync(CancellationToken cancellationToken) =>
         (await table.GetAsync(PartitionKey, RowKey, cancellationToken))?[Began] is long began ? new Timestamp(began) : null;
 
-    // If another backup writes the row meanwhile, its note stays.
+    // The write is conditional and is not retried: if another backup writes the row meanwhile, that backup's time is kept.
     public async ValueTask WriteAsync(Timestamp began, CancellationToken cancellationToken)
     {
         var row = await table.GetAsync(PartitionKey, RowKey, cancellationToken);
@@ -35,7 +37,10 @@ internal sealed class BackupNoteRow(IStoreTable table) : IBackupNote
         }
     }
 
-    /// <summary>The warning, with the number that orders its copies in several accounts.</summary>
+    /// <summary>
+    /// Reads the last backup's warning and its revision number. When several table services have a warning, the one with the highest
+    /// revision is the newest.
+    /// </summary>
     public async Task<(long Number, string? Warning)> ReadRevisionAsync(CancellationToken cancellationToken)
     {
         var row = await table.GetAsync(PartitionKey, WarningRowKey, cancellationToken);
@@ -45,7 +50,7 @@ internal sealed class BackupNoteRow(IStoreTable table) : IBackupNote
     public ValueTask WriteRevisionAsync(long number, string? warning, CancellationToken cancellationToken) =>
         table.PutAsync(new TableRow(PartitionKey, WarningRowKey) { [Text] = warning ?? "", [Revision] = number }, cancellationToken);
 
-    /// <summary>Takes the note and the warning of the store, in an account that is new to them.</summary>
+    /// <summary>Copies the time and the warning of the store's last backup into this table service, which does not have them yet.</summary>
     public async Task CopyFromAsync(IBackupNote source, CancellationToken cancellationToken)
     {
         if (await source.ReadAsync(cancellationToken) is { } began)

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace Synod.Storage.Tables;
 
-/// <summary>The secret of an index in blobs, in a row of the store's home.</summary>
+/// <summary>The row, in a store's primary account, with the random secret from which the keys of an index in blobs are derived.</summary>
 internal static class IndexSecretRow
 {
     private const string PartitionKey = "index";
@@ -16,7 +16,7 @@ internal static class IndexSecretRow
         TableRow? row;
         while ((row = await table.GetAsync(PartitionKey, RowKey, cancellationToken)) is null)
         {
-            // The first insert wins.
+            // If several processes insert at once, only one succeeds, and all of them read that secret in the next iteration.
             await table.WriteAsync(new TableRow(PartitionKey, RowKey) { [Secret] = NewSecret() }, version: null, cancellationToken);
         }
 

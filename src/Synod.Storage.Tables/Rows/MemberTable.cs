@@ -3,10 +3,10 @@ using System.Net;
 
 namespace Synod.Storage.Tables;
 
-/// <summary>A silo's row in <c>SynodMembers</c>.</summary>
-/// <param name="Status">The name of its status in Orleans.</param>
-/// <param name="Gateway">Its port for client apps.</param>
-/// <param name="Alive">Its sign of life, by its own clock.</param>
+/// <summary>A silo's row in the membership table <c>SynodMembers</c>.</summary>
+/// <param name="Status">The name of the silo's Orleans status, such as <c>Active</c>.</param>
+/// <param name="Gateway">The port on which the silo accepts Orleans clients.</param>
+/// <param name="Alive">The time of the silo's latest heartbeat, by the silo's own clock.</param>
 public sealed record MemberRow(
     string Cluster, IPEndPoint Endpoint, int Generation, string Status, int Gateway, string Host, string Name, DateTime Start,
     DateTime Alive)
@@ -19,11 +19,14 @@ public sealed record MemberRow(
         string.Create(CultureInfo.InvariantCulture, $"{endpoint.Address}-{endpoint.Port}-{generation}");
 }
 
-/// <summary>The last sign of life of a silo whose row is not marked as dead.</summary>
+/// <summary>The latest heartbeat of a silo whose membership row is not marked as dead.</summary>
 /// <param name="Key">See <see cref="MemberRow.KeyOf"/>.</param>
 public sealed record MemberSign(string Cluster, string Key, DateTime Alive);
 
-/// <summary>One account's <c>SynodMembers</c>. It has the columns of Orleans' table clustering, which client apps read.</summary>
+/// <summary>
+/// The membership table <c>SynodMembers</c> of one table service. It has the same columns as Orleans' own table clustering, so that Orleans
+/// clients can read it to find the silos.
+/// </summary>
 internal sealed class MemberTable(IStoreTable table)
 {
     private const string Status = "Status";
@@ -37,7 +40,7 @@ internal sealed class MemberTable(IStoreTable table)
     public static IEnumerable<MemberSign> SignsIn(IEnumerable<TableRow> rows) =>
         rows.Where(IsLiving).Select(row => new MemberSign(row.PartitionKey, row.RowKey, TimeOf(row[Alive] as string)));
 
-    /// <summary>Reads the rows of a cluster, or with null those of all clusters.</summary>
+    /// <summary>Reads the rows of one cluster, or of all clusters if <paramref name="cluster"/> is null.</summary>
     public async Task<IReadOnlyList<TableRow>> ReadAsync(string? cluster, CancellationToken cancellationToken) =>
         await table.ReadIfTableExistsAsync(cluster is null ? KeyRange.All : KeyRange.In(cluster), cancellationToken);
 
@@ -59,7 +62,10 @@ internal sealed class MemberTable(IStoreTable table)
         return table.WriteOrCreateAsync(() => table.PutAsync(row, cancellationToken), cancellationToken);
     }
 
-    /// <summary>Marks the silos of some rows as dead, and deletes the rows that have long been so.</summary>
+    /// <summary>
+    /// Marks the rows whose keys are in <paramref name="dead"/> as dead. Each call also deletes at most one row that has been marked as
+    /// dead for over a day.
+    /// </summary>
     public async Task SweepAsync(
         string cluster, IReadOnlyList<TableRow> rows, IReadOnlyCollection<string> dead, CancellationToken cancellationToken)
     {
@@ -103,8 +109,8 @@ internal sealed class MemberTable(IStoreTable table)
             await table.PutAsync(row, cancellationToken);
         }
 
-        // A silo that still uses this table for its clustering takes only a higher version. Orleans may keep that in several rows.
-        // They are read anew, since a silo may have joined meanwhile.
+        // Increase the membership version, because a silo that still uses this table for Orleans clustering ignores changes until the
+        // version rises. Orleans may keep the version in several rows. Read them again here, since a silo may have joined meanwhile.
         var isRaised = false;
         while (!isRaised)
         {

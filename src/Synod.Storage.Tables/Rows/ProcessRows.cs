@@ -3,8 +3,9 @@ using System.Globalization;
 namespace Synod.Storage.Tables;
 
 /// <summary>
-/// The processes that serve a store: rows beside those of the acceptors. Each process rewrites its row as a heartbeat, and counts as
-/// gone after some seconds without one. Only the service's timestamps are compared, so the machines' clocks do not matter.
+/// Tracks the server processes that use a store, with one row for each in the <c>SynodStore</c> table. Each process rewrites its row as a
+/// heartbeat, and counts as gone after some seconds without one. Only the table service's timestamps are compared, so the processes' own
+/// clocks do not matter.
 /// </summary>
 internal abstract class ProcessRows : IStoreProcesses
 {
@@ -15,7 +16,7 @@ internal abstract class ProcessRows : IStoreProcesses
     private static readonly TimeSpan KeptFor = TimeSpan.FromHours(1);
 
     private readonly CancellationTokenSource _stop = new();
-    private Task _writing = Task.CompletedTask;
+    private Task _heartbeats = Task.CompletedTask;
     private long _number;
 
     /// <summary>How often a process writes its row.</summary>
@@ -29,7 +30,7 @@ internal abstract class ProcessRows : IStoreProcesses
         if (_number == 0)
         {
             _number = await TakeNumberAsync(cancellationToken);
-            _writing = WriteAlwaysAsync(_stop.Token);
+            _heartbeats = SendHeartbeatsAsync(_stop.Token);
             await AskAsync(DeleteOldAsync, cancellationToken);
         }
 
@@ -49,14 +50,16 @@ internal abstract class ProcessRows : IStoreProcesses
         ];
     }
 
-    /// <summary>The numbers of the processes that have not ended, and have written their rows after a time.</summary>
+    /// <summary>
+    /// Returns the numbers of the processes that have not ended, and whose latest heartbeat is later than <paramref name="since"/>.
+    /// </summary>
     public static async Task<IEnumerable<long>> FindLivingAsync(IStoreTable table, DateTimeOffset since, CancellationToken stop) =>
         (await ReadAsync(table, stop)).Where(row => row[Ended] is not true && row.WrittenAt > since).Select(NumberOf);
 
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
-        await _writing;
+        await _heartbeats;
         if (_number > 0)
         {
             // Marks the row as ended, so that other processes need not wait for it to expire.
@@ -64,17 +67,17 @@ internal abstract class ProcessRows : IStoreProcesses
         }
     }
 
-    /// <summary>Rewrites the row, ignoring failures of the service.</summary>
+    /// <summary>Writes this process's heartbeat row. A failure of the table service is ignored.</summary>
     internal async Task WriteAsync(bool hasEnded, CancellationToken cancellationToken)
     {
         try
         {
-            // The row may have been deleted while this process was paused.
+            // Write unconditionally, because another process may have deleted the row while this one was paused.
             await PutAsync(Row(_number, hasEnded), cancellationToken);
         }
         catch (StoreException)
         {
-            // The next heartbeat replaces this one.
+            // Ignore the failure: the next heartbeat writes the row again.
         }
     }
 
@@ -86,10 +89,15 @@ internal abstract class ProcessRows : IStoreProcesses
     protected static async Task<IReadOnlyList<TableRow>> ReadAsync(IStoreTable table, CancellationToken cancellationToken) =>
         await table.ReadPartitionAsync(PartitionKey, cancellationToken);
 
-    /// <summary>Takes a number above all others, and writes its first row.</summary>
+    /// <summary>
+    /// Allocates a number for this process that is higher than every other process's, and writes the process's first heartbeat row.
+    /// </summary>
     protected abstract Task<long> TakeNumberAsync(CancellationToken cancellationToken);
 
-    /// <summary>Sends a request to each table that has the rows, and returns enough of the answers.</summary>
+    /// <summary>
+    /// Sends a request to each table that holds the heartbeat rows. Returns the primary account's response or, in a store without one, the
+    /// responses of a majority.
+    /// </summary>
     protected abstract Task<IReadOnlyList<T>> AskAsync<T>(
         Func<IStoreTable, CancellationToken, Task<T>> ask, CancellationToken cancellationToken);
 
@@ -101,7 +109,7 @@ internal abstract class ProcessRows : IStoreProcesses
         },
         cancellationToken);
 
-    private async Task WriteAlwaysAsync(CancellationToken stop)
+    private async Task SendHeartbeatsAsync(CancellationToken stop)
     {
         try
         {
@@ -113,7 +121,7 @@ internal abstract class ProcessRows : IStoreProcesses
         }
         catch (OperationCanceledException)
         {
-            // The process ends.
+            // The heartbeats were stopped because this object is being disposed.
         }
     }
 

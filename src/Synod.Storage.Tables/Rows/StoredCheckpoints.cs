@@ -6,8 +6,8 @@ using Synod.Ledger;
 namespace Synod.Storage.Tables;
 
 /// <summary>
-/// The signed checkpoints stored beside the votes, against which an audit checks the chain. They are the newest of each shard, and one for
-/// each block in any remaining index that older versions kept in tables.
+/// The signed checkpoints in one table service, against which an audit checks the chain. The table <c>SynodCheckpoints</c> has the newest
+/// checkpoint of each shard. If the table <c>SynodIndex</c> of an older version still exists, it supplies one for each block in it.
 /// </summary>
 public sealed class StoredCheckpoints : IStoredCheckpoints
 {
@@ -18,19 +18,21 @@ public sealed class StoredCheckpoints : IStoredCheckpoints
     private const int Page = 1_000;
     private const int RowsAtOnce = 64;
 
-    // Shards fall asleep or move away, so all remembered rows are forgotten after this many writes.
+    // The cache below is cleared after this many writes. Otherwise it would keep entries for shards that have fallen asleep or moved to
+    // another silo.
     private const int WritesRemembered = 1 << 17;
 
-    // The rows that this process wrote last. Their versions save the read before the next write.
+    // The height and row version of each shard's checkpoint as this process last wrote it. With the version, the next conditional write
+    // needs no read first.
     private readonly ConcurrentDictionary<ShardKey, (ulong Height, string Version)> _written = new();
     private readonly IStoreTable _newest;
-    private readonly IStoreTable _older;
+    private readonly IStoreTable _legacyIndex;
     private int _writes;
 
     internal StoredCheckpoints(ITableService service)
     {
         _newest = service.Table(TableName);
-        _older = service.Table("SynodIndex");
+        _legacyIndex = service.Table("SynodIndex");
     }
 
     /// <inheritdoc/>
@@ -44,9 +46,10 @@ public sealed class StoredCheckpoints : IStoredCheckpoints
     public async IAsyncEnumerable<string> ReadAsync(ShardKey shard, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var from = "b!";
-        while (await _older.ExistsAsync(cancellationToken))
+        while (await _legacyIndex.ExistsAsync(cancellationToken))
         {
-            var rows = await _older.FirstPageAsync(KeyRange.In(Partition(shard), after: from, before: "b!:"), Page, cancellationToken);
+            var rows = await _legacyIndex.FirstPageAsync(
+                KeyRange.In(Partition(shard), after: from, before: "b!:"), Page, cancellationToken);
             foreach (var row in rows)
             {
                 yield return NoteOf(row);
@@ -69,14 +72,14 @@ public sealed class StoredCheckpoints : IStoredCheckpoints
     /// <inheritdoc/>
     public async ValueTask<bool> DeleteOlderAsync(CancellationToken cancellationToken)
     {
-        if (!await _older.ExistsAsync(cancellationToken))
+        if (!await _legacyIndex.ExistsAsync(cancellationToken))
         {
             return false;
         }
 
         // Each shard is a partition, so the first row after a partition belongs to the next shard.
         var shard = "";
-        while (await _older.FirstPageAsync(KeyRange.Partitions(after: shard), 1, cancellationToken) is [var next])
+        while (await _legacyIndex.FirstPageAsync(KeyRange.Partitions(after: shard), 1, cancellationToken) is [var next])
         {
             shard = next.PartitionKey;
             var (newest, older) = await HeightsAsync(shard, cancellationToken);
@@ -85,14 +88,14 @@ public sealed class StoredCheckpoints : IStoredCheckpoints
                     + "Synod serve that ledger first: it signs within a minute.");
         }
 
-        await _older.DropAsync(cancellationToken);
+        await _legacyIndex.DropAsync(cancellationToken);
         return true;
     }
 
     /// <inheritdoc/>
     public async ValueTask KeepAsync(ShardKey shard, ulong height, string note, CancellationToken cancellationToken)
     {
-        // Removed first: after any failure, the next call reads the row.
+        // Remove the cached version before using it, so that after any failure the next call reads the row again.
         if (_written.TryRemove(shard, out var last) && height > last.Height
             && await TryWriteAsync(shard, height, note, last.Version, cancellationToken))
         {
@@ -102,7 +105,7 @@ public sealed class StoredCheckpoints : IStoredCheckpoints
         var found = await FindOrCreateTableAsync(shard, cancellationToken);
         if (height > HeightOf(found))
         {
-            // If another process wrote first, its checkpoint is as recent.
+            // A conflict needs no retry: the process that wrote first has stored a checkpoint that is about as recent.
             await TryWriteAsync(shard, height, note, found?.Version, cancellationToken);
         }
     }
@@ -124,7 +127,7 @@ public sealed class StoredCheckpoints : IStoredCheckpoints
     public async ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken)
     {
         var range = KeyRange.In(Partition(shard));
-        foreach (var table in new[] { _older, _newest })
+        foreach (var table in new[] { _legacyIndex, _newest })
         {
             while (await table.ExistsAsync(cancellationToken)
                 && await table.FirstPageAsync(range, RowsAtOnce, cancellationToken) is { Count: > 0 } rows)
@@ -134,7 +137,9 @@ public sealed class StoredCheckpoints : IStoredCheckpoints
         }
     }
 
-    /// <summary>Copies the newest checkpoints to an account that lacks them.</summary>
+    /// <summary>
+    /// Copies each shard's newest checkpoint to another table service, unless that service already has one for the shard.
+    /// </summary>
     internal async Task CopyToAsync(StoredCheckpoints other, CancellationToken cancellationToken)
     {
         if (!await _newest.ExistsAsync(cancellationToken))
@@ -186,11 +191,11 @@ public sealed class StoredCheckpoints : IStoredCheckpoints
 
     private async ValueTask<(ulong Newest, ulong Older)> HeightsAsync(string partition, CancellationToken cancellationToken) => (
         HeightOf(await _newest.GetIfTableExistsAsync(partition, Newest, cancellationToken)),
-        HeightOf(await _older.GetIfTableExistsAsync(partition, "head", cancellationToken)));
+        HeightOf(await _legacyIndex.GetIfTableExistsAsync(partition, "head", cancellationToken)));
 
     private static StoredCheckpoint CheckpointOf(TableRow row) => new(HeightOf(row), NoteOf(row));
 
-    // A property may be missing or have another type, and the next checkpoint must still replace its row.
+    // A missing or mistyped height reads as 0 instead of throwing, so that the next checkpoint can replace the damaged row.
     private static ulong HeightOf(TableRow? row) => row?["Height"] is long height and > 0 ? (ulong)height : 0;
 
     private static string NoteOf(TableRow row) => row["Checkpoint"] as string ?? "";

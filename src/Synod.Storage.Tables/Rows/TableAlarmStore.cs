@@ -5,8 +5,14 @@ using Synod.Proofs;
 
 namespace Synod.Storage.Tables;
 
-/// <summary>The alarms of one acceptor in a table (docs/reference/formats.md, "Alarms").</summary>
-/// <remarks>The first write creates the table. If all acceptors lose theirs, the note of the sweep is gone, so a sweep follows.</remarks>
+/// <summary>
+/// Stores one acceptor's rows about sleeping ledgers in a table: the alarms and timers that wake ledgers, their last known heads, their
+/// change rows, and the records of background tasks (docs/reference/formats.md, "Alarms").
+/// </summary>
+/// <remarks>
+/// The first write creates the table. If all acceptors lose their tables, the progress record of the sweep is lost too. That starts a new
+/// sweep, which wakes each ledger once and so rewrites its rows.
+/// </remarks>
 /// <param name="table">The table; acceptors may share one.</param>
 /// <param name="serviceId">The store's service id.</param>
 /// <param name="acceptor">The acceptor's number, from 1.</param>
@@ -22,7 +28,8 @@ internal sealed class TableAlarmStore(IStoreTable table, string serviceId, int a
     private readonly string _notes = string.Create(CultureInfo.InvariantCulture, $"{serviceId}_note_{acceptor}");
     private readonly string _changes = string.Create(CultureInfo.InvariantCulture, $"{serviceId}_change_{acceptor}");
 
-    // The start of each timer's partition key. Timers have a partition each, so that the service can spread the first of the month.
+    // The prefix of each timer's partition key. Each timer has its own partition, so that the table service can spread the load when many
+    // timers are due together, as on the first of a month.
     private readonly string _timers = string.Create(CultureInfo.InvariantCulture, $"{serviceId}_timer_{acceptor}_");
     private readonly AlarmDamage _damage = new();
 
@@ -32,11 +39,13 @@ internal sealed class TableAlarmStore(IStoreTable table, string serviceId, int a
     public ValueTask DeleteAsync(Alarm alarm, CancellationToken cancellationToken) =>
         WriteAsync(() => table.DeleteAsync(new TableRow(_alarms, KeyOf(alarm)), cancellationToken), cancellationToken);
 
-    // The backquote follows the underscore, and neither is in a name.
+    // The range selects all keys that start with "LEDGER_": the backquote is the next character after the underscore, and a ledger's name
+    // contains neither.
     public ValueTask<IReadOnlyList<Alarm>> ReadAsync(LedgerName ledger, CancellationToken cancellationToken) => ReadAsync(
         KeyRange.In(_alarms, after: ledger.Value + "_", before: ledger.Value + "`"), int.MaxValue, AlarmIn, cancellationToken);
 
-    // From format 7 on, the partition has only the awake ledgers and the remains of older formats.
+    // Reading the whole partition is cheap: from store format 7 on, it has only the alarms of awake ledgers and those left by older
+    // formats.
     public ValueTask<IReadOnlyList<Alarm>> ReadDueAsync(Timestamp until, CancellationToken cancellationToken) => ReadAsync(
         KeyRange.In(_alarms), int.MaxValue, row => AlarmIn(row) is var alarm && alarm.Due <= until ? alarm : null, cancellationToken);
 
@@ -46,7 +55,8 @@ internal sealed class TableAlarmStore(IStoreTable table, string serviceId, int a
         var range = KeyRange.In(_alarms, after: ledgers[0].Value, before: last);
         List<Alarm> alarms = [.. ledgers.Count > 1 ? await ReadAsync(range, int.MaxValue, AlarmIn, cancellationToken) : []];
 
-        // The underscore follows the digits, so the keys of "t1" are after those of "t19", and beyond a range that ends there.
+        // The range above misses the last ledger, and can miss any ledger whose name is a prefix of the last one's. The underscore sorts
+        // after the digits, so the key "t1_..." is beyond a range that ends at "t19". Read those ledgers one by one.
         foreach (var ledger in ledgers.Where(ledger => last.StartsWith(ledger.Value, StringComparison.Ordinal)))
         {
             alarms.AddRange(await ReadAsync(ledger, cancellationToken));
@@ -70,7 +80,8 @@ internal sealed class TableAlarmStore(IStoreTable table, string serviceId, int a
     public ValueTask AddChangeAsync(ChangeRow change, CancellationToken cancellationToken) =>
         PutAsync(RowOf(_changes, KeyOf(change), change.Head), cancellationToken);
 
-    // The dollar sign follows the exclamation mark, and precedes every character of a name.
+    // A key is "TIME!LEDGER!...". The dollar sign sorts after "!" and before every character of a ledger's name, so the range starts right
+    // after all rows of the given time and ledger.
     public ValueTask<IReadOnlyList<ChangeRow>> ReadChangesAsync(TimeKey after, int limit, CancellationToken cancellationToken) => ReadAsync(
         KeyRange.In(_changes, after: $"{Pad(after.Time.Microseconds)}!{after.Ledger}$"), limit, ChangeIn, cancellationToken);
 
@@ -93,7 +104,7 @@ internal sealed class TableAlarmStore(IStoreTable table, string serviceId, int a
                 && (found is null || Replaces(head, TryParse(found, HeadIn)))
                 && await table.WriteAsync(row, found?.Version, cancellationToken) is null)
             {
-                // Another leader has written first.
+                // The conditional write lost to another leader's write. Read the row again, and compare again.
             }
         },
         cancellationToken);
@@ -131,7 +142,7 @@ internal sealed class TableAlarmStore(IStoreTable table, string serviceId, int a
 
     private static string KeyOf(Alarm alarm) => $"{alarm.Ledger}_{PrepareOf(alarm)}";
 
-    // The separator precedes every character of a name, so the rows have the order of their names.
+    // "!" sorts before every character of a ledger's name, so rows with the same time are sorted by ledger name.
     private static string KeyOf(ChangeRow change) =>
         $"{Pad(change.At.Microseconds)}!{change.Head.Ledger}!{Pad(long.MaxValue - checked((long)change.Head.Height))}";
 
@@ -170,7 +181,8 @@ internal sealed class TableAlarmStore(IStoreTable table, string serviceId, int a
             new ProposerId(UInt128.Parse(proposer, NumberStyles.HexNumber, CultureInfo.InvariantCulture)));
         var alarm = new Alarm(LedgerName.Parse(ledger), new Slot(ulong.Parse(slot, CultureInfo.InvariantCulture)), ballot, due);
 
-        // No leader could delete a key in another spelling, so it would wake its ledger at every poll.
+        // Reject a key that parses but is not in canonical form, such as one with a leading zero. A leader deletes an alarm by its
+        // canonical key, so this row would stay and wake its ledger at every poll.
         return KeyOf(alarm) == key ? alarm : throw new FormatException("The key has another spelling.");
     }
 

@@ -1,7 +1,10 @@
 namespace Synod.Storage.Tables;
 
-/// <summary>The servers of a store with a home. The insert of a row there issues its number.</summary>
-/// <param name="table">The home's table with the acceptors' rows.</param>
+/// <summary>
+/// Tracks the server processes of a store that has a primary account. A process claims its number by inserting a row with that number in
+/// the primary account.
+/// </summary>
+/// <param name="table">The primary account's <c>SynodStore</c> table.</param>
 internal sealed class TableProcesses(IStoreTable table) : ProcessRows
 {
     protected override async Task<long> TakeNumberAsync(CancellationToken cancellationToken)

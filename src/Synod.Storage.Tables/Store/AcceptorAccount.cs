@@ -1,17 +1,20 @@
 namespace Synod.Storage.Tables;
 
-/// <summary>The account of one acceptor of a store without a home. Only the acceptor's row shows which connection leads to it.</summary>
+/// <summary>
+/// Finds and verifies the table service (a storage account or database) that holds one acceptor, in a store without a primary account. A
+/// connection does not say which acceptor it leads to, so each candidate service is searched for the acceptor's row.
+/// </summary>
 internal sealed class AcceptorAccount
 {
     private readonly IReadOnlyList<StoreTables> _candidates;
     private readonly Func<StoreTables, CancellationToken, Task<AcceptorLoss?>> _findLoss;
     private volatile StoreTables? _tables;
 
-    /// <param name="store">The store's description.</param>
+    /// <param name="store">The row that describes the store.</param>
     /// <param name="candidates">The services that may have the acceptor.</param>
-    /// <param name="refusesCopy">False if tables that were copied from another account will do.</param>
+    /// <param name="refusesCopy">True to count the acceptor as lost if its tables were copied from another table service.</param>
     /// <param name="isNew">True for an acceptor that was just created in the only candidate, and needs no check.</param>
-    /// <param name="current">Returns the acceptor's votes under its newest address.</param>
+    /// <param name="current">Returns the acceptor's votes at its newest address, so that requests follow a change of address.</param>
     public AcceptorAccount(
         StoreRow store, int number, IReadOnlyList<StoreTables> candidates, bool refusesCopy, bool isNew, TimeProvider clock,
         Func<LateVotes?>? current = null)
@@ -30,22 +33,22 @@ internal sealed class AcceptorAccount
 
     public LateVotes Votes { get; }
 
-    /// <summary>Why no candidate may be asked; null if they may.</summary>
+    /// <summary>The reason why none of the candidate services may be contacted, or null if they may be.</summary>
     public string? Refusal { get; init; }
 
-    /// <summary>The account; null until it is found.</summary>
+    /// <summary>The table service that holds the acceptor, or null until it has been found.</summary>
     public StoreTables? Tables => _tables;
 
-    /// <summary>The account, which was verified once.</summary>
-    /// <exception cref="StoreException">It is lost, or silent.</exception>
+    /// <summary>Returns the acceptor's table service. An earlier successful verification is reused, without a new request.</summary>
+    /// <exception cref="StoreException">The acceptor is lost, or its table service does not answer.</exception>
     public async Task<StoreTables> RequireAsync(CancellationToken cancellationToken)
     {
         await Votes.RequireVerifiedAsync(cancellationToken);
         return _tables!;
     }
 
-    /// <summary>The account, which has the acceptor's row and the table of votes now.</summary>
-    /// <exception cref="StoreException">It is lost, or silent.</exception>
+    /// <summary>Checks again that the table service has the acceptor's row and the table of votes, and returns that service.</summary>
+    /// <exception cref="StoreException">The acceptor is lost, or its table service does not answer.</exception>
     public async Task<StoreTables> VerifyAsync(CancellationToken cancellationToken) =>
         await FindLossAsync(cancellationToken) is { } loss ? throw new StoreException(loss.Why) : _tables!;
 

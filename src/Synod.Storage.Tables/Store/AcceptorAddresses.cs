@@ -1,21 +1,32 @@
 namespace Synod.Storage.Tables;
 
 /// <summary>
-/// Chooses between an acceptor's address in the plan and the connections that a process was given (docs/operate/acceptors.md, "Change a
-/// database's address"). A copy of a database has the plan too, and that plan leads to the original.
+/// Decides which table service to use for an acceptor when the address in the store's <see cref="AcceptorPlan"/> differs from the
+/// connections given as <c>--store</c> (docs/operate/acceptors.md, "Change a database's address").
 /// </summary>
-/// <param name="store">The row that described the store at the opening.</param>
+/// <remarks>
+/// The plan cannot simply be trusted: a copy of a database contains the plan too, and that plan's addresses lead to the original databases.
+/// Nor can <c>--store</c>, which may name an outdated copy.
+/// </remarks>
+/// <param name="store">The row that described the store when it was opened.</param>
 /// <param name="isReading">True for an audit or a backup, which does not vote.</param>
 internal sealed class AcceptorAddresses(StoreSearch search, StoreRow store, bool isReading)
 {
-    // The rows of a store with a home do not record where they were written.
+    // True if no given service is known to be an original, by its recorded name or address. It is always false for a store with a primary
+    // account, whose rows do not record which service they were written for.
     private readonly bool _mayAllBeCopies = store.Mode == StoreMode.Majority && !search.Rows.Any(one =>
         one.Row.Account == one.Service.Name || one.Row.KnownAddresses.Contains((one.Row.Acceptor, one.Service.ToString())));
 
-    /// <summary>The plan at the end of the opening; null until then. An address that is decided later overrides the connections.</summary>
+    /// <summary>
+    /// The plan of acceptors when this process finished opening the store, or null until then. An address that enters the plan later takes
+    /// precedence over the connections given as <c>--store</c>.
+    /// </summary>
     public AcceptorPlan? AtOpening { get; set; }
 
-    /// <summary>The service of an acceptor that has an address in the plan, and why it must not be used; null if it may.</summary>
+    /// <summary>
+    /// Returns the table service for an acceptor that has an address in the plan. <c>Refusal</c> says why that service must not be used,
+    /// and is null if it can be used.
+    /// </summary>
     public (StoreTables Tables, string? Refusal) Resolve(AcceptorPlace place)
     {
         var planned = search.Connect(place.At);
@@ -36,14 +47,19 @@ internal sealed class AcceptorAddresses(StoreSearch search, StoreRow store, bool
                 + $"If that is the store's own {search.Words.Service}, give all of them as --store.");
     }
 
-    /// <summary>The services that may be used for the addresses in a plan.</summary>
+    /// <summary>
+    /// Returns the table services of the acceptors that have an address in the plan, except those that <see cref="Resolve"/> refuses.
+    /// </summary>
     public IEnumerable<StoreTables> UsableIn(AcceptorPlan plan) =>
         plan.All.Where(place => place.At.Length > 0).Select(Resolve).Where(one => one.Refusal is null).Select(one => one.Tables);
 
-    /// <summary>Why an acceptor must not be used; null if it may.</summary>
+    /// <summary>Returns the reason why an acceptor's table service must not be used, or null if it can be used.</summary>
     public string? FindRefusal(AcceptorPlace place) => place.At.Length > 0 ? Resolve(place).Refusal : null;
 
-    /// <summary>Why a service that stands in for the plan's address needs a rename before a change; null if there is none.</summary>
+    /// <summary>
+    /// If the acceptor is in use at a different address than the plan records, returns a message that asks for <c>synod acceptors
+    /// rename</c>; otherwise null. The acceptors must not be changed until the plan has the right address.
+    /// </summary>
     public string? FindUnrecordedMove(AcceptorPlace place) =>
         place.At.Length > 0 && Resolve(place) is (var used, null) && used != search.Connect(place.At) ? DescribeMove(place) : null;
 

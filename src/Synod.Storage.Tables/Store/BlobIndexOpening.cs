@@ -6,13 +6,16 @@ using Synod.Storage.Sqlite;
 
 namespace Synod.Storage.Tables;
 
-/// <summary>Opens the index in blobs of a store on tables. Its keys derive from a secret in the store's tables.</summary>
+/// <summary>
+/// Opens the index of a store on tables when that index is kept in blob storage. The index's cryptographic keys are derived from a secret
+/// in the store's tables.
+/// </summary>
 public sealed class BlobIndexOpening
 {
     private readonly IIndexBlobs _blobs;
     private readonly int _cacheMib;
 
-    /// <summary>Checks the settings; nothing is sent yet.</summary>
+    /// <summary>Validates the settings. It sends no request.</summary>
     /// <param name="connection">See <see cref="IndexSettings.Blobs"/>.</param>
     /// <param name="cacheMib">See <see cref="IndexSettings.CacheMib"/>.</param>
     /// <exception cref="TableStoreException">The connection or the size of the cache is invalid.</exception>
@@ -20,10 +23,11 @@ public sealed class BlobIndexOpening
     {
         TableStoreException.ThrowIf(cacheMib is null or >= BlobIndexOptions.MinCacheMib ? null
             : $"--index-cache-mib must be at least {BlobIndexOptions.MinCacheMib}, not {cacheMib}.");
-        (_blobs, _cacheMib) = (backend.ConnectIndex(connection), cacheMib ?? BlobIndexOptions.DefaultCacheMib);
+        _blobs = backend.ConnectIndex(connection);
+        _cacheMib = cacheMib ?? BlobIndexOptions.DefaultCacheMib;
     }
 
-    /// <summary>Opens the index. It opens while the blobs are away too, and then warns.</summary>
+    /// <summary>Opens the index. This succeeds even if blob storage is unreachable, in which case the index reports a warning.</summary>
     /// <param name="directory">The directory of the cache.</param>
     /// <param name="cancellationToken">Cancels the opening.</param>
     /// <exception cref="StoreException">The secret cannot be read or written.</exception>
@@ -32,7 +36,7 @@ public sealed class BlobIndexOpening
     {
         var index = IndexDirectory.OpenCache(directory, _blobs, await OptionsOfAsync(store, cancellationToken));
 
-        // The status shows a failure, and the index keeps trying.
+        // A failed probe does not fail the opening: the service's status reports it, and the index keeps retrying.
         await index.ProbeAsync().WaitAsync(Timeouts.Acceptor, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return index;
     }
@@ -46,7 +50,8 @@ public sealed class BlobIndexOpening
     {
         var (secret, account) = await ((TableAcceptors)store.Sets).ReadIndexSecretAsync(cancellationToken);
 
-        // Copied tables keep the store's id and its secret. Their account, or their timeline, gives their chains blobs of their own.
+        // A copy of the tables has the same store id and secret as the original, but its chains may diverge. So the account's name and the
+        // origin, which names the timeline, go into the key: a copy then gets its own blobs.
         var history = Encoding.UTF8.GetBytes($"{account}\n{store.Origin}");
         return new BlobIndexOptions(store.StoreId, HMACSHA256.HashData(secret, history))
         {

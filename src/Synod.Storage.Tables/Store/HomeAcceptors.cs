@@ -4,10 +4,18 @@ using Synod.Ledger;
 
 namespace Synod.Storage.Tables;
 
-/// <summary>The acceptors of a store with a home. Their plan and the store's format are in the row of its home.</summary>
+/// <summary>The acceptors of a store that has a primary account, which the code calls its "home".</summary>
+/// <remarks>
+/// All processes must agree on the set of acceptors and on the store format. Here one row in the primary account is the authority for both,
+/// and is changed by conditional writes. The other acceptors' rows have copies that may lag. The store therefore cannot be opened while the
+/// primary account is down. <see cref="MajorityAcceptors"/> has no such dependence.
+/// </remarks>
 internal sealed class HomeAcceptors : TableAcceptors
 {
-    /// <summary>The format that any payment may need. A store on several accounts gets it early, while its home answers.</summary>
+    /// <summary>
+    /// The store format that an ordinary payment may require. A store on several storage accounts is raised to it at startup, because the
+    /// format cannot be raised while the primary account is down, and payments must continue then.
+    /// </summary>
     public const int FormatOfPayments = 4;
 
     private readonly StoreTables _home;
@@ -25,12 +33,13 @@ internal sealed class HomeAcceptors : TableAcceptors
         Addresses.AtOpening = Plan;
     }
 
-    // A command waits for every account, and leaves no work to the background.
+    // Only a server or silo carries on without the primary account. A CLI command waits for every storage account, and leaves no work to
+    // the background.
     public override bool OutlivesHome => _isServing && HasSeveralAccounts(Plan);
 
     /// <summary>
-    /// Opens an existing store. A lost acceptor is reported to the operator and never recreated: without its votes it could let two blocks
-    /// be chosen in one slot.
+    /// Opens an existing store. A lost acceptor is reported to the operator and never recreated: having forgotten its votes, it could let
+    /// two different blocks be chosen in one slot.
     /// </summary>
     public static async Task<SharedTables> OpenStoreAsync(
         StoreSearch search, StoreTables home, StoreRow row, StoreUse use, TimeProvider clock, CancellationToken cancellationToken)
@@ -62,7 +71,8 @@ internal sealed class HomeAcceptors : TableAcceptors
 
     public override string Describe(AcceptorPlace place) => ServiceOf(place).ToString();
 
-    // The acceptor of a lost home has no address, so it is sought in the new home.
+    // The plan has no address for an acceptor in the primary account. If that account was lost and replaced, the acceptor therefore appears
+    // to be in the new primary account, which the operator must not be told to delete.
     public override string AdviceOn(AcceptorPlace retired) => retired.At.Length == 0 && Describe(retired) == _home.ToString()
         ? $"Keep '{_home}', the store's home. If the acceptor was in another account that has none left, delete that, "
             + $"and run {ForgetCommand(retired.Number)}."
@@ -80,7 +90,7 @@ internal sealed class HomeAcceptors : TableAcceptors
         {
             await _home.ChangeRowAsync(Row.Acceptor, row => row.RaisedTo(format), cancellationToken);
 
-            // Notes the format, and fails if the home had no row to change.
+            // Reading the row back updates the cached format, and throws if the primary account had no row to change.
             await ReadRowAsync(cancellationToken);
             BeginCatchingUp();
         }
@@ -130,19 +140,20 @@ internal sealed class HomeAcceptors : TableAcceptors
         }
 
         _format.Note(format);
-        await ChangeCopiesAsync(plan, row => row.PlanOrFirst.Revision < plan.Revision ? WithPlan(row) : null, cancellationToken);
+        await ChangeOtherRowsAsync(plan, row => row.PlanOrFirst.Revision < plan.Revision ? WithPlan(row) : null, cancellationToken);
         return true;
 
         StoreRow WithPlan(StoreRow row) => (row.RaisedTo(format) ?? row).With(plan);
     }
 
-    // The plan does not store the home's connection, since every process already has it.
+    // The plan stores an empty address for the primary account, since every process already has that account's connection.
     protected override string ReadPlace(string typed) => ConnectTyped(typed).ToString() == _home.ToString() ? "" : typed;
 
     protected override Task CreateAsync(int number, StoreTables tables, CancellationToken cancellationToken) =>
         tables.CreateAsync(Row.With(Plan).For(number, tables), cancellationToken);
 
-    // An original acceptor is located only by its row, so a missing row does not prove that the acceptor is gone.
+    // An acceptor that the store was created with has no address in the plan, and is found only by its row. A missing row therefore counts
+    // as a failure to reach the acceptor, and not as proof that it was deleted.
     protected override async Task<StoreTables> FindRetiredAsync(AcceptorPlace retired, CancellationToken cancellationToken) =>
         await ServiceOf(retired).FindLossAsync(Row, retired.Number, cancellationToken) is { } loss
             ? throw new StoreException(loss.Why)
@@ -188,7 +199,8 @@ internal sealed class HomeAcceptors : TableAcceptors
     private string DescribeLoss(int number, AcceptorLoss loss) =>
         DescribeLoss(number, loss, _isServing, asksAgain: loss.IsSilent && OutlivesHome);
 
-    // Waits for no account. A service polls the plan, so what fails is tried again.
+    // Starts two things in the background, without waiting: a new check of each storage account that has not answered yet, and the copying
+    // of the store format to the other acceptors' rows. Each poll of the plan calls this, which retries whatever failed.
     private void BeginCatchingUp()
     {
         foreach (var place in Plan.All)
@@ -229,10 +241,10 @@ internal sealed class HomeAcceptors : TableAcceptors
     protected override async ValueTask ChangeRowsAsync(Func<StoreRow, StoreRow?> change, CancellationToken cancellationToken)
     {
         await _home.ChangeRowAsync(Row.Acceptor, change, cancellationToken);
-        await ChangeCopiesAsync(Plan, change, cancellationToken);
+        await ChangeOtherRowsAsync(Plan, change, cancellationToken);
     }
 
-    private async Task ChangeCopiesAsync(AcceptorPlan plan, Func<StoreRow, StoreRow?> change, CancellationToken cancellationToken)
+    private async Task ChangeOtherRowsAsync(AcceptorPlan plan, Func<StoreRow, StoreRow?> change, CancellationToken cancellationToken)
     {
         foreach (var place in plan.All.Where(place => place.Number != Row.Acceptor))
         {
@@ -242,7 +254,8 @@ internal sealed class HomeAcceptors : TableAcceptors
             }
             catch (StoreException)
             {
-                // A stale copy is harmless: every opening reads the plan from the home's row.
+                // An outdated row in this account is harmless: a process that opens the store reads the plan from the primary account's
+                // row.
             }
         }
     }

@@ -1,12 +1,16 @@
 namespace Synod.Storage.Tables;
 
-/// <summary>The newest format that this process has seen in the store's home. Any thread may use it.</summary>
-/// <param name="store">The home's row at the opening.</param>
+/// <summary>
+/// Tracks the highest store format that this process has seen in the primary account, and copies it to the other acceptors' rows in the
+/// background. It is thread-safe.
+/// </summary>
+/// <param name="store">The primary account's row when the store was opened.</param>
 internal sealed class HomeFormat(StoreRow store)
 {
     private readonly Lock _lock = new();
 
-    // Guarded by _lock: the last attempt for each acceptor. Its result is the format that the row has at least, or 0.
+    // Guarded by _lock. For each acceptor, the latest attempt to write the store format to its row. The task's result is the format that
+    // the row now has at least, or 0 if the attempt failed.
     private readonly Dictionary<int, Task<int>> _copies = [];
 
     // Written under _lock.
@@ -22,7 +26,9 @@ internal sealed class HomeFormat(StoreRow store)
         }
     }
 
-    /// <summary>Begins to raise an acceptor's row to <see cref="Seen"/>, unless that is done or under way.</summary>
+    /// <summary>
+    /// Starts raising the store format in an acceptor's row to <see cref="Seen"/>, unless that is already done or in progress.
+    /// </summary>
     public void BeginCopy(int acceptor, StoreTables tables)
     {
         lock (_lock)
@@ -43,7 +49,8 @@ internal sealed class HomeFormat(StoreRow store)
         }
         catch (Exception error) when (error is StoreException or FormatException)
         {
-            // The next poll of the plan tries again. The status already names an account that fails.
+            // The next poll of the plan retries. Nothing is logged here, since the service's status already reports a failing storage
+            // account.
             return 0;
         }
     }

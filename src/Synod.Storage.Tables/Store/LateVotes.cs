@@ -4,8 +4,9 @@ using Synod.Ledger;
 namespace Synod.Storage.Tables;
 
 /// <summary>
-/// The votes of an acceptor whose account may not have answered yet. Every request fails until its row and table are verified, since an
-/// account that returns without them has forgotten its promises.
+/// The votes of an acceptor whose table service may not have answered yet when the store was opened. Every request fails until the
+/// acceptor's row and the table of votes are verified to exist. A service that comes back without them has forgotten its Paxos promises,
+/// and must not vote.
 /// </summary>
 internal sealed class LateVotes : ISlotStore
 {
@@ -24,23 +25,27 @@ internal sealed class LateVotes : ISlotStore
         _check = new CachedCall<AcceptorLoss?>(async () => _loss = await findLoss(), clock);
     }
 
-    /// <summary>Why the acceptor does not vote; null once it does.</summary>
+    /// <summary>The reason why the acceptor cannot vote, or null if it is verified and can vote.</summary>
     public AcceptorLoss? Loss => _loss;
 
     /// <inheritdoc cref="ITableBackend.IsGuarded"/>
     public bool IsGuarded { get; init; }
 
-    /// <summary>True if the acceptor does not vote, and a later answer of its account may change that.</summary>
+    /// <summary>True if the acceptor cannot vote now, but a later check of its table service may allow it to.</summary>
     public bool MayReturn => _loss is { } loss && (loss.IsSilent || (IsGuarded && !loss.IsMisplaced));
 
     public bool HasBoundedRanges => Current.Verified?.HasBoundedRanges ?? false;
 
-    // Shards and grains keep this object when its acceptor is renamed, and must not vote at the old address then.
+    // Shards and grains keep a reference to this object even after the acceptor's address changes. So requests go to the object for the
+    // newest address, and never vote at the old one.
     private LateVotes Current => _current?.Invoke() ?? this;
 
     private ISlotStore? Verified => _loss is null ? _votes.Value : null;
 
-    /// <summary>Asks the account again, at most once a second. Without a guard, its first answer is final.</summary>
+    /// <summary>
+    /// Checks the acceptor's table service again if the acceptor <see cref="MayReturn"/>, at most once a second. Unless the backend
+    /// <see cref="IsGuarded"/>, the service's first response is final: only a service that did not answer is checked again.
+    /// </summary>
     public Task CheckAsync() => MayReturn ? _check.Ask().Answer : Task.CompletedTask;
 
     public async ValueTask<StoredSlot?> ReadAsync(ShardKey shard, Slot slot, CancellationToken cancellationToken)
@@ -61,7 +66,8 @@ internal sealed class LateVotes : ISlotStore
         }
         catch (MissingTableException error)
         {
-            // Each poll of a decided plan comes here. An emptied account's alarms and checkpoints would otherwise read as none.
+            // The table of votes is gone, so mark the acceptor as lost. Otherwise the emptied service's alarms and checkpoints would be
+            // read as valid but empty. Each poll of the plan's Paxos chain calls this method, so the loss is noticed soon.
             current._loss = new AcceptorLoss(error.Message);
             throw;
         }
@@ -94,7 +100,8 @@ internal sealed class LateVotes : ISlotStore
 
     public IReadOnlyList<DamagedRecord> TakeDamaged() => Current.Verified?.TakeDamaged() ?? [];
 
-    /// <exception cref="StoreException">The acceptor does not vote.</exception>
+    /// <summary>Checks the acceptor's table service if necessary, and throws unless the acceptor is verified.</summary>
+    /// <exception cref="StoreException">The acceptor is lost, or its table service does not answer.</exception>
     public async ValueTask RequireVerifiedAsync(CancellationToken cancellationToken)
     {
         await CheckAsync().WaitAsync(cancellationToken);

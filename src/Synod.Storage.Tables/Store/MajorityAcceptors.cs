@@ -2,20 +2,25 @@ using Synod.Ledger;
 
 namespace Synod.Storage.Tables;
 
-/// <summary>What a process does with a store.</summary>
+/// <summary>The purpose for which a process opens a store.</summary>
 internal enum StoreUse
 {
-    /// <summary>It serves, and asks a silent account again.</summary>
+    /// <summary>The process is a server or silo. It keeps retrying a table service that does not answer.</summary>
     Service,
 
-    /// <summary>It is a command that may write.</summary>
+    /// <summary>The process runs a CLI command that may write to the store.</summary>
     Command,
 
-    /// <summary>It is an audit or a backup, which writes no vote.</summary>
+    /// <summary>The process runs an audit or a backup, and writes no votes.</summary>
     Reading,
 }
 
-/// <summary>The acceptors of a store on tables without a home. They decide its plan and its keys, as nodes do.</summary>
+/// <summary>The acceptors of a store on tables that has no primary account.</summary>
+/// <remarks>
+/// Such a store must start and work with any majority of its table services, so no single row can be the authority for its own metadata.
+/// Instead the acceptors decide the plan of acceptors, the API keys and the list of silos by Paxos, each in its own chain, as the nodes of
+/// a cluster do. Each acceptor's row has a copy of the plan, from which a starting process finds the acceptors.
+/// </remarks>
 internal sealed class MajorityAcceptors : TableAcceptors
 {
     private readonly StoreUse _use;
@@ -33,7 +38,7 @@ internal sealed class MajorityAcceptors : TableAcceptors
             AcceptsMinority = use == StoreUse.Reading,
         };
         _plans = new DecidedPlans(
-            this, place => new StoredAcceptor(DecidedPlans.Chain, _accounts.Of(place).Votes), ReadCopiesAsync, TellAsync,
+            this, place => new StoredAcceptor(DecidedPlans.Chain, _accounts.Of(place).Votes), ReadPlansInRowsAsync, PublishPlanAsync,
             new CryptographicEntropy(), TimeProvider.System)
         {
             ReadsOnly = use == StoreUse.Reading,
@@ -48,7 +53,9 @@ internal sealed class MajorityAcceptors : TableAcceptors
         field ??= [TextOf(ReplicatedValue.Silos), TextOf(ReplicatedValue.Keys), TextOf(ReplicatedValue.Servers)];
 
     /// <summary>Opens a store that <see cref="StoreSearch.IsMajority"/>. Lost acceptors are reported, and never recreated.</summary>
-    /// <exception cref="TableStoreException">The tables are copies, and the process is not a reader.</exception>
+    /// <exception cref="TableStoreException">
+    /// The tables were copied from another table service, and the process is not an audit or a backup.
+    /// </exception>
     public static async Task<SharedTables> OpenStoreAsync(
         StoreSearch search, StoreUse use, TimeProvider clock, CancellationToken cancellationToken)
     {
@@ -133,7 +140,8 @@ internal sealed class MajorityAcceptors : TableAcceptors
             return false;
         }
 
-        // A stale copy is harmless: every opening follows the chain from there.
+        // A failure to copy the plan to the acceptors' rows is ignored. A process that opens the store starts from the plan in the rows,
+        // and reads any newer revisions from the plan's Paxos chain.
         await CopyPlanAsync(plan, FormatAtOpening, cancellationToken);
         return true;
     }
@@ -145,7 +153,8 @@ internal sealed class MajorityAcceptors : TableAcceptors
         var row = Row.With(Plan).For(number, tables);
         await tables.CreateAsync(row, cancellationToken);
 
-        // A change that was refused before the store's upgrade may have left a row of this number.
+        // A change of acceptors that was refused while the store still had a primary account may have left a row with this number. Such a
+        // row has no Account value, and is overwritten.
         await tables.ChangeRowAsync(number, stored => stored.Account is null ? row : null, cancellationToken);
         await tables.BackupNote.CopyFromAsync(new MajorityBackupNote(_accounts), cancellationToken);
     }
@@ -171,7 +180,7 @@ internal sealed class MajorityAcceptors : TableAcceptors
         }
         catch (NoQuorumException)
         {
-            // The losses name the causes, and a store without a majority must still be readable.
+            // Continue: the checks below report why each acceptor is lost, and a store without a majority must still open for reading.
         }
 
         var checks = Plan.All.Select(place => _accounts.Of(place).Votes.CheckAsync().WaitAsync(cancellationToken));
@@ -181,7 +190,8 @@ internal sealed class MajorityAcceptors : TableAcceptors
         bool IsRestLeaving() => Plan.All.All(place => place.Number == Search.Leaving || LossProblem(place.Number) is null);
     }
 
-    // The last step of a creation, restore or upgrade may have reached only one row, and the store must not depend on that one.
+    // Marks a majority of the acceptors' rows as finished. The last step of a creation, restore or upgrade may have marked only one row,
+    // and the store must still open if that row's table service is lost.
     private async Task FinishRowsAsync(CancellationToken cancellationToken)
     {
         var (_, failure) = await MajorityAnswers.AskAsync(
@@ -190,7 +200,7 @@ internal sealed class MajorityAcceptors : TableAcceptors
         TableStoreException.ThrowIf(failure);
     }
 
-    private async Task<IEnumerable<AcceptorPlan>> ReadCopiesAsync(AcceptorPlan known, CancellationToken cancellationToken)
+    private async Task<IEnumerable<AcceptorPlan>> ReadPlansInRowsAsync(AcceptorPlan known, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(AnswerTimeout);
@@ -210,7 +220,7 @@ internal sealed class MajorityAcceptors : TableAcceptors
         return copies.SelectMany(plans => plans);
     }
 
-    private async Task TellAsync(AcceptorPlan plan, CancellationToken cancellationToken)
+    private async Task PublishPlanAsync(AcceptorPlan plan, CancellationToken cancellationToken)
     {
         var format = Math.Max(FormatAtOpening, await ReadAsync(cancellationToken));
         if (await CopyPlanAsync(plan, format, cancellationToken) is { } failure)
@@ -219,7 +229,8 @@ internal sealed class MajorityAcceptors : TableAcceptors
         }
     }
 
-    /// <returns>Why no majority of the plan's newest set has it; null if one does.</returns>
+    /// <summary>Writes a plan and a store format to the rows of the plan's newest set of acceptors.</summary>
+    /// <returns>Null if a majority of those rows has the plan; otherwise the reason for the failure.</returns>
     private async Task<string?> CopyPlanAsync(AcceptorPlan plan, int format, CancellationToken cancellationToken)
     {
         var planned = plan.All.Where(place => place.At.Length > 0).Select(place => (place.Number, Search.Connect(place.At).ToString()));
@@ -231,6 +242,7 @@ internal sealed class MajorityAcceptors : TableAcceptors
             : row.RaisedTo(format);
     }
 
+    /// <summary>Changes one acceptor's row. If <paramref name="change"/> returns null, the row is only read.</summary>
     /// <returns>The row before the change.</returns>
     private Task<StoreRow> ChangeRowAsync(AcceptorPlace place, Func<StoreRow, StoreRow?> change, CancellationToken cancellationToken) =>
         _accounts.AskOneAsync(

@@ -2,7 +2,10 @@ using Synod.Ledger;
 
 namespace Synod.Storage.Tables;
 
-/// <summary>The note of the last backup in a store without a home. Every account gets it, and the newest of a majority counts.</summary>
+/// <summary>
+/// The record of the last backup, in a store without a primary account. A write goes to every table service. A read asks a majority of them
+/// and takes the newest record.
+/// </summary>
 internal sealed class MajorityBackupNote(StoreAccounts accounts) : IBackupNote
 {
     public async ValueTask<Timestamp?> ReadAsync(CancellationToken cancellationToken) =>

@@ -3,8 +3,13 @@ using Synod.Ledger;
 
 namespace Synod.Storage.Tables;
 
-/// <summary>The checkpoints of a store without a home. Every account gets them, and the highest of a majority counts.</summary>
-/// <remarks>Audits do without the index that older versions kept in tables, since only one account has it.</remarks>
+/// <summary>
+/// The signed checkpoints of a store without a primary account. A write goes to every table service. A read asks a majority of them and
+/// takes the checkpoint with the greatest height.
+/// </summary>
+/// <remarks>
+/// Reads ignore the checkpoints in the index that older versions kept in tables, since only one storage account has that index.
+/// </remarks>
 internal sealed class MajorityCheckpoints(StoreAccounts accounts) : IStoredCheckpoints
 {
     public ValueTask KeepAsync(ShardKey shard, ulong height, string note, CancellationToken cancellationToken) =>
@@ -17,7 +22,7 @@ internal sealed class MajorityCheckpoints(StoreAccounts accounts) : IStoredCheck
     public ValueTask DeleteAsync(ShardKey shard, StoredCheckpoint read, CancellationToken cancellationToken) =>
         accounts.WriteAsync((tables, token) => tables.Checkpoints.DeleteAsync(shard, read, token), cancellationToken);
 
-    // It fails while an account is away, so the deletion repeats it.
+    // This needs every acceptor's table service, and fails while one is unreachable. The deletion of the ledger then retries it.
     public async ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken)
     {
         await accounts.WriteEachAsync((tables, _) => tables.Checkpoints.DropAsync(shard, cancellationToken).AsTask(), cancellationToken);

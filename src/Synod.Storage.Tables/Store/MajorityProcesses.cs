@@ -3,8 +3,11 @@ using System.Globalization;
 
 namespace Synod.Storage.Tables;
 
-/// <summary>The servers of a store without a home. The acceptors decide the numbers, and every account gets the heartbeats.</summary>
-/// <param name="last">The last number that was issued.</param>
+/// <summary>
+/// Tracks the server processes of a store without a primary account. The acceptors allocate each process's number by Paxos, and heartbeats
+/// are written to every table service.
+/// </summary>
+/// <param name="last">The replicated counter that holds the last process number allocated.</param>
 internal sealed class MajorityProcesses(StoreAcceptors sets, StoreAccounts accounts, ReplicatedValue last) : ProcessRows
 {
     private long _refreshedAt = Stopwatch.GetTimestamp();
@@ -30,7 +33,10 @@ internal sealed class MajorityProcesses(StoreAcceptors sets, StoreAccounts accou
         }
     }
 
-    /// <summary>Continues the numbers of a former home, whose rows would otherwise pass for those of new servers.</summary>
+    /// <summary>
+    /// During a <see cref="StoreUpgrade"/>, sets the counter of process numbers to the highest number in the former primary account.
+    /// Otherwise new servers would reuse numbers, and the old rows there would be mistaken for theirs.
+    /// </summary>
     public static async Task ContinueAsync(IStoreTable home, ReplicatedValue last, CancellationToken cancellationToken)
     {
         if (await ReadAsync(home, cancellationToken) is [.., var newest] && await last.ReadAsync(cancellationToken) is { Text: null } read)
@@ -44,7 +50,8 @@ internal sealed class MajorityProcesses(StoreAcceptors sets, StoreAccounts accou
     {
         try
         {
-            // A server keeps this object when it closes the store to stand by. Nothing else reads this plan then.
+            // Refresh the plan of acceptors here. A server that closes the store to become a standby keeps using this object, and then
+            // nothing else keeps this object's plan up to date.
             if (Stopwatch.GetElapsedTime(Volatile.Read(ref _refreshedAt)) > sets.PollInterval)
             {
                 await sets.RefreshAsync(cancellationToken);

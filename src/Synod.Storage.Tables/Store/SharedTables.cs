@@ -5,80 +5,96 @@ namespace Synod.Storage.Tables;
 /// <summary>One acceptor of a store on tables.</summary>
 /// <param name="Number">Its number, from 1.</param>
 /// <param name="Endpoint">The address of its table service.</param>
-/// <param name="Store">Its votes; null if the acceptor is lost, and this process does not ask its account again.</param>
-/// <param name="Lost">Why it was lost at the opening, a sentence for an operator; null if it was not.</param>
+/// <param name="Store">
+/// The acceptor's votes, or null if the acceptor is lost and this process will not check its table service again.
+/// </param>
+/// <param name="Lost">
+/// A sentence for an operator that says why the acceptor was lost when the store was opened, or null if it was not lost.
+/// </param>
 public sealed record TableAcceptor(int Number, string Endpoint, ISlotStore? Store, string? Lost);
 
 /// <summary>
-/// The part of a store on tables that its processes share: the votes, <c>SynodStore</c>, which names the store, and
-/// <c>SynodCheckpoints</c>. <see cref="TablesStore"/> adds the index and the signer of a serving process.
+/// The part of a store on tables that all its processes share: the votes, the table <c>SynodStore</c>, which describes the store, and the
+/// table <c>SynodCheckpoints</c>. <see cref="TablesStore"/> adds the index and the signer that a server or silo needs.
 /// </summary>
 /// <remarks>
-/// Several processes may have the same store open. Acceptors in one storage account share its fate. To separate them, pass one connection
-/// for each acceptor. Every service's row names its store and is compared at every opening. A lost table is reported and never made anew.
+/// Several processes may have the same store open. Acceptors in the same storage account or database fail together. To make them
+/// independent, pass one connection for each acceptor. Each acceptor has a row that names its store, which is checked whenever the store is
+/// opened. A lost table is reported and never recreated.
 /// </remarks>
-/// <param name="Place">The address of the store's home, or else of its first acceptor.</param>
+/// <param name="Place">The address of the store's primary account or, if it has none, of its first acceptor.</param>
 /// <param name="StoreId">The store's id: 16 random bytes, as 32 hex digits.</param>
 /// <param name="Origin">The prefix of the shards' origins (docs/reference/formats.md, "Checkpoint").</param>
-/// <param name="ServiceId">The service id of an Orleans cluster on the same tables: it begins the key of every vote.</param>
-/// <param name="Acceptors">The acceptors that it had when it was opened, in the order of their numbers, the lost ones too.</param>
+/// <param name="ServiceId">The service id of an Orleans cluster on the same tables. It is also the prefix of every vote's key.</param>
+/// <param name="Acceptors">The store's acceptors at the time it was opened, including lost ones, sorted by number.</param>
 /// <param name="Checkpoints">The signed checkpoints that are kept beside the votes.</param>
 public sealed record SharedTables(
     string Place, string StoreId, string Origin, string ServiceId, IReadOnlyList<TableAcceptor> Acceptors,
     IStoredCheckpoints Checkpoints)
 {
-    /// <summary>The table that describes the store. It is created first, and only with a store or an acceptor.</summary>
+    /// <summary>
+    /// The name of the table that describes the store. It is created before the other tables, and only when a store or an acceptor is
+    /// created.
+    /// </summary>
     public const string StoreTable = StoreRow.TableName;
 
     /// <summary>The acceptors and their plan. A running service follows changes of the plan.</summary>
     public required StoreAcceptors Sets { get; init; }
 
-    /// <summary>The connection of the store's home; null if it has none. It may hold a key: never show it.</summary>
+    /// <summary>
+    /// The connection to the store's primary account, or null if it has none. It may contain a secret, so never display it.
+    /// </summary>
     public string? Home { get; init; }
 
-    /// <summary>The list of silos of a store without a home; otherwise null.</summary>
+    /// <summary>The membership list of the silos, for a store without a primary account; otherwise null.</summary>
     public StoreMembers? Members { get; init; }
 
     /// <inheritdoc cref="Store.Upgraded"/>
     public Task<string>? Upgraded { get; init; }
 
-    /// <summary>The store's declared format.</summary>
+    /// <summary>Reads and raises the store format, the number that says which versions of Synod can open the store.</summary>
     public required IStoreFormat Format { get; init; }
 
-    /// <summary>The keys of the services on the store.</summary>
+    /// <summary>The store's API keys.</summary>
     public required IAccessStore Access { get; init; }
 
-    /// <summary>The note of the last backup.</summary>
+    /// <summary>The record of the store's last backup.</summary>
     public required IBackupNote BackupNote { get; init; }
 
-    /// <summary>The servers on the store, not counting silos. A caller that registers as one must dispose of this object.</summary>
+    /// <summary>
+    /// Tracks the server processes that use the store. Silos are not included. A caller that registers itself as a server must dispose of
+    /// this property's value.
+    /// </summary>
     public required IStoreProcesses Processes { get; init; }
 
-    /// <summary>Dangers that an operator must know of although the store works: lost acceptors.</summary>
+    /// <summary>Warnings for an operator about a store that may still be working, for example that an acceptor is lost.</summary>
     public IEnumerable<string> Warnings => Sets.Warnings.Concat(ServiceWarnings)
         .Append(Members?.Warning).Append(Upgraded is { IsCompleted: true } ? Upgraded.Result : null).OfType<string>();
 
     /// <summary>The <see cref="ITableService.Warning"/> of each service.</summary>
     public IEnumerable<string> ServiceWarnings => ((TableAcceptors)Sets).ServiceWarnings;
 
-    /// <summary>The ports for repairing its votes. Only gaps are looked for, since reading all records costs money.</summary>
-    /// <param name="notes">Keeps the progress of the search.</param>
+    /// <summary>
+    /// Returns the dependencies that the repair of this store's votes needs. Repair looks only for missing votes, and does not scrub the
+    /// stored ones, since reading every record would be billed.
+    /// </summary>
+    /// <param name="notes">Saves how far the search for missing votes has got.</param>
     public MendingPorts Mending(ICheckNotes notes) =>
         MendingPorts.Of(Sets, notes, new CryptographicEntropy(), TimeProvider.System) with { ChecksRecords = false };
 
-    /// <summary>Checks that an acceptor's account has its row and the table of votes now.</summary>
-    /// <returns>The account's connection. It may hold a key: never show it.</returns>
-    /// <exception cref="StoreException">It does not, or is silent.</exception>
+    /// <summary>Checks that an acceptor's table service currently has the acceptor's row and the table of votes.</summary>
+    /// <returns>The connection to that table service. It may contain a secret, so never display it.</returns>
+    /// <exception cref="StoreException">The row or the table is missing, or the service does not answer.</exception>
     public async Task<string> VerifyAsync(int acceptor, CancellationToken cancellationToken) =>
         (await ((TableAcceptors)Sets).VerifyAsync(acceptor, cancellationToken)).Connection;
 
-    /// <summary>Saves the timeline of a store that no process has served yet.</summary>
+    /// <summary>Records which timeline a restored store continues on. Call it only before any process has served the store.</summary>
     /// <exception cref="StoreException">It may or may not have been saved.</exception>
     public ValueTask EnterAsync(Proofs.Timeline timeline, CancellationToken cancellationToken) =>
         ((TableAcceptors)Sets).EnterAsync(timeline, cancellationToken);
 
-    /// <summary>Allows the opening of a store whose restore has written all blocks.</summary>
-    /// <exception cref="StoreException">It may or may not be allowed.</exception>
+    /// <summary>Marks a restore as finished once it has written all blocks. Until then, no other process can open the store.</summary>
+    /// <exception cref="StoreException">The write failed, and the restore may or may not be marked as finished.</exception>
     public Task EndRestoreAsync(CancellationToken cancellationToken) => ((TableAcceptors)Sets).EndRestoreAsync(cancellationToken);
 
     /// <summary>Opens a store, or creates one where there is none.</summary>
@@ -94,7 +110,10 @@ public sealed record SharedTables(
     /// <param name="clock">The source of a new store's creation time.</param>
     /// <param name="cancellationToken">Cancels the opening.</param>
     /// <param name="isRestore">True to have a new store refuse all other openings until <see cref="EndRestoreAsync"/>.</param>
-    /// <param name="maxFormat">The limit of a new store's format. Below 8, one on three or more accounts has a home too.</param>
+    /// <param name="maxFormat">
+    /// The highest store format that a new store may get. A store on three or more storage accounts normally has no primary account, but
+    /// needs one if this limit is below 8.
+    /// </param>
     /// <exception cref="TableStoreException">The store cannot be used; the message is for an operator.</exception>
     public static async Task<SharedTables> OpenOrCreateAsync(
         ITableBackend backend, IReadOnlyList<string> connections, int? acceptors, string? origin, string? serviceId,
@@ -123,13 +142,18 @@ public sealed record SharedTables(
         ITableBackend backend, IReadOnlyList<string> connections, string? serviceId, CancellationToken cancellationToken) =>
         OpenExistingAsync(StoreTables.Of(backend, connections), serviceId, StoreUse.Reading, cancellationToken);
 
-    /// <summary>As <see cref="ReadAsync"/>, for a command that changes the keys, the acceptors or the votes.</summary>
+    /// <summary>
+    /// Opens an existing store like <see cref="ReadAsync"/>, but for a command that changes the API keys, the acceptors or the votes.
+    /// </summary>
     /// <inheritdoc cref="ReadAsync" path="/exception"/>
     public static async Task<SharedTables> OpenToChangeAsync(
         ITableBackend backend, IReadOnlyList<string> connections, string? serviceId, CancellationToken cancellationToken) =>
         RequireAddresses(await OpenExistingAsync(StoreTables.Of(backend, connections), serviceId, StoreUse.Command, cancellationToken));
 
-    /// <summary>Gives some acceptors new connections, on the operator's word that those have all their votes.</summary>
+    /// <summary>
+    /// Records new connections for acceptors that have moved. It trusts the operator that the new locations have all those acceptors'
+    /// votes.
+    /// </summary>
     /// <returns>The store's acceptors afterwards.</returns>
     /// <exception cref="TableStoreException">There is no store, or it does not match the arguments.</exception>
     /// <exception cref="AcceptorChangeException">A connection does not lead to its acceptor, or leads to a copy.</exception>
@@ -142,21 +166,31 @@ public sealed record SharedTables(
         return store.Sets;
     }
 
-    /// <summary>As <see cref="OpenToChangeAsync"/>, but waits only briefly for the acceptor that is to be replaced.</summary>
+    /// <summary>
+    /// Opens a store like <see cref="OpenToChangeAsync"/>, but waits only briefly for the acceptor <paramref name="leaving"/>, which is
+    /// about to be replaced.
+    /// </summary>
     /// <inheritdoc cref="ReadAsync" path="/exception"/>
     public static async Task<SharedTables> OpenToReplaceAsync(
         ITableBackend backend, IReadOnlyList<string> connections, string? serviceId, int leaving, CancellationToken cancellationToken) =>
         RequireAddresses(
             await OpenExistingAsync(StoreTables.Of(backend, connections), serviceId, StoreUse.Command, cancellationToken, leaving));
 
-    /// <summary>Replaces a store's lost home. The new home has no keys of callers. No service may run on the store.</summary>
+    /// <summary>
+    /// Makes another storage account the store's primary account, after the old one was lost. The API keys were in the lost account, so the
+    /// new one has none. No server or silo may be running on the store.
+    /// </summary>
     /// <param name="connections">The connections of the acceptors that are left.</param>
-    /// <param name="home">The connection of the new home.</param>
-    /// <param name="lost">The acceptor that the operator has declared lost. If the home has acceptors, it must be one of them.</param>
+    /// <param name="home">The connection to the new primary account.</param>
+    /// <param name="lost">
+    /// The number of the acceptor that the operator has declared lost. If the lost primary account held acceptors, it must be one of them.
+    /// </param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <returns>False if one of the connections leads to a home, or the store needs none: then nothing was changed.</returns>
+    /// <returns>
+    /// False if nothing was changed, because one of the connections leads to a primary account or the store does not need one.
+    /// </returns>
     /// <exception cref="TableStoreException">
-    /// The lost acceptor is not one of the home's, or the connections reach no majority of the acceptors.
+    /// The lost acceptor was not in the primary account, or the connections do not reach a majority of the acceptors.
     /// </exception>
     public static async Task<bool> MoveHomeAsync(
         ITableBackend backend, IReadOnlyList<string> connections, string home, int lost, CancellationToken cancellationToken)
@@ -194,7 +228,7 @@ public sealed record SharedTables(
     private static SharedTables RequireAddresses(SharedTables store) =>
         ((TableAcceptors)store.Sets).AddressProblem is { } problem ? throw new TableStoreException(problem) : store;
 
-    // A record would print the connection.
+    // Replaces the record's generated ToString output, which would reveal the primary account's connection and any secret in it.
     private bool PrintMembers(System.Text.StringBuilder builder) => builder.Append(Place).Length > 0;
 
     internal static string? Problem(int connections, int? acceptors) => connections <= 1 || connections == acceptors ? null

@@ -1,11 +1,20 @@
 namespace Synod.Storage.Tables;
 
-/// <summary>Keeps an account that hangs from delaying a start.</summary>
+/// <summary>Prevents a table service that hangs from delaying the startup of a process.</summary>
 internal static class SlowAccounts
 {
-    /// <summary>Waits for all requests, but only for a moment once the finished ones are enough.</summary>
-    /// <param name="isServing">False for a command, which waits longer, since it does not ask a silent account again.</param>
-    /// <param name="isRestLeaving">True if only an acceptor that the command replaces is silent.</param>
+    /// <summary>
+    /// Waits for all requests to finish. Once <paramref name="areEnough"/> returns true, the remaining requests get only a short grace
+    /// period.
+    /// </summary>
+    /// <param name="isServing">
+    /// True for a server or silo. A CLI command gets a longer grace period, because it does not later retry a table service that has not
+    /// answered.
+    /// </param>
+    /// <param name="isRestLeaving">
+    /// Returns true if the only acceptor that has not answered is the one that the command replaces. The command then skips the longer
+    /// grace period.
+    /// </param>
     public static async Task WaitAsync(
         IEnumerable<Task> requests, Func<bool> areEnough, bool isServing, Func<bool> isRestLeaving, TimeProvider clock,
         CancellationToken cancellationToken)
@@ -18,7 +27,7 @@ internal static class SlowAccounts
             await finished;
         }
 
-        // The caller counts the rest as silent.
+        // The caller treats any request that is still unfinished after this as a table service that did not answer.
         if (!await TryWaitAsync(Timeouts.SpareAccount) && !isServing && !isRestLeaving())
         {
             await TryWaitAsync(Timeouts.Acceptor - Timeouts.SpareAccount);

@@ -2,23 +2,33 @@ using System.Collections.Concurrent;
 
 namespace Synod.Storage.Tables;
 
-/// <summary>The accounts of a store without a home. An account counts once for each of its acceptors. Any thread may use it.</summary>
-/// <param name="plan">Returns the newest known plan.</param>
+/// <summary>
+/// Sends requests to the table services (storage accounts or databases) of a store without a primary account. Toward a majority, a
+/// service's response counts once for each acceptor that the service holds. It is thread-safe.
+/// </summary>
+/// <param name="plan">Returns the newest plan of acceptors that this process knows.</param>
 internal sealed class StoreAccounts(
     StoreSearch search, AcceptorAddresses addresses, StoreRow store, Func<AcceptorPlan> plan, TimeProvider clock)
 {
     private readonly ConcurrentDictionary<AcceptorPlace, AcceptorAccount> _accounts = [];
 
-    /// <summary>True for an audit or a backup of tables that were copied to other accounts.</summary>
+    /// <summary>
+    /// True if the tables are copies in other table services than the store's own. Only an audit or a backup opens such tables.
+    /// </summary>
     public bool AreCopies { get; init; }
 
-    /// <summary>True for an audit or a backup, which reads what is left of a store without a majority.</summary>
+    /// <summary>
+    /// True if a read succeeds even when only a minority answers. An audit or a backup sets it, to read what is left of a damaged store.
+    /// </summary>
     public bool AcceptsMinority { get; init; }
 
-    /// <summary>The addresses that a rename in this process is about to decide.</summary>
+    /// <summary>
+    /// New addresses of acceptors that this process is about to write to the plan. Requests already use them in place of the plan's
+    /// addresses.
+    /// </summary>
     public IReadOnlyList<AcceptorPlace> Expected { get; set; } = [];
 
-    /// <summary>The connections that this process was given, and those in the plan.</summary>
+    /// <summary>The table services that this process was given connections to, and the usable ones that the plan names.</summary>
     public IEnumerable<StoreTables> Reachable => search.Services.Concat(addresses.UsableIn(plan())).DistinctBy(tables => tables.ToString());
 
     /// <inheritdoc cref="StoreSearch.Connect"/>
@@ -30,16 +40,25 @@ internal sealed class StoreAccounts(
     /// <summary>The votes of an acceptor; null if the plan does not have it.</summary>
     public LateVotes? VotesOf(int number) => plan().Find(number) is { } place ? Of(place).Votes : null;
 
-    /// <summary>The account of a retired acceptor, whose row may be from the time of a home.</summary>
+    /// <summary>
+    /// Returns the table service of a retired acceptor. The check for copied tables is skipped, because the acceptor's row may date from
+    /// when the store had a primary account, and such rows do not name their service.
+    /// </summary>
     public AcceptorAccount OfRetired(AcceptorPlace place) =>
         new(store, place.Number, CandidatesFor(place), refusesCopy: false, isNew: false, clock) { Refusal = addresses.FindRefusal(place) };
 
-    /// <summary>Sends a request to every account, and returns the answers of a majority of the newest set.</summary>
+    /// <summary>
+    /// Sends a request to every table service, and returns the responses of a majority of the acceptors. During a change of acceptors, the
+    /// majority is that of <see cref="AcceptorPlan.Newest"/>.
+    /// </summary>
     /// <exception cref="StoreException">No majority answers.</exception>
     public Task<IReadOnlyList<T>> AskAsync<T>(Func<StoreTables, CancellationToken, Task<T>> ask, CancellationToken cancellationToken) =>
         AskAsync(ask, AcceptsMinority, cancellationToken);
 
-    /// <summary>Sends a write to every account, and waits for a majority of the newest set.</summary>
+    /// <summary>
+    /// Sends a write to every table service, and waits for a majority of the acceptors. During a change of acceptors, the majority is that
+    /// of <see cref="AcceptorPlan.Newest"/>.
+    /// </summary>
     /// <exception cref="StoreException">No majority answers.</exception>
     public async ValueTask WriteAsync(Func<StoreTables, CancellationToken, ValueTask> write, CancellationToken cancellationToken) =>
         await AskAsync(
@@ -50,12 +69,17 @@ internal sealed class StoreAccounts(
             },
             acceptsMinority: false, cancellationToken);
 
-    /// <summary>Runs a write for each acceptor, with its account and number, and waits for all of them.</summary>
-    /// <exception cref="StoreException">One has failed.</exception>
+    /// <summary>
+    /// Calls <paramref name="write"/> with the table service and the number of each acceptor, and waits for all the calls.
+    /// </summary>
+    /// <exception cref="StoreException">At least one of the writes has failed.</exception>
     public Task WriteEachAsync(Func<StoreTables, int, Task> write, CancellationToken cancellationToken) =>
         Task.WhenAll(plan().All.Select(async place => await write(await Of(place).RequireAsync(cancellationToken), place.Number)));
 
-    /// <summary>Runs a write in the accounts of the retired acceptors that answer. The status names the others.</summary>
+    /// <summary>
+    /// Runs a write in the table service of each retired acceptor, and ignores failures. The service's status already reports the retired
+    /// acceptors that are unreachable.
+    /// </summary>
     public Task TryWriteRetiredAsync(Func<StoreTables, CancellationToken, ValueTask> write, CancellationToken cancellationToken) =>
         Task.WhenAll(plan().Retired.Select(async place =>
         {
@@ -71,8 +95,8 @@ internal sealed class StoreAccounts(
             }
         }));
 
-    /// <summary>Sends a request to the account of one acceptor, with the timeout of a vote.</summary>
-    /// <exception cref="StoreException">It is lost, or does not answer.</exception>
+    /// <summary>Sends a request to the table service of one acceptor, with the same timeout as a vote.</summary>
+    /// <exception cref="StoreException">The acceptor is lost, or its table service does not answer.</exception>
     public async Task<T> AskOneAsync<T>(
         AcceptorPlace place, Func<StoreTables, CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
     {

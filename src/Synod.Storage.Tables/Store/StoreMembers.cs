@@ -1,11 +1,17 @@
 namespace Synod.Storage.Tables;
 
-/// <summary>The silos of a store without a home. The acceptors decide their list, and every account has a copy of it.</summary>
-/// <remarks>The copies decide nothing. They carry the signs of life, and tell client apps the gateways.</remarks>
+/// <summary>
+/// The membership list of the silos, in a store without a primary account. The acceptors decide the list by Paxos, and every table service
+/// has a copy in its <c>SynodMembers</c> table.
+/// </summary>
+/// <remarks>
+/// The copies in <c>SynodMembers</c> never determine who is a member. They carry the silos' heartbeats, and let Orleans clients find the
+/// silos' gateways.
+/// </remarks>
 public sealed class StoreMembers
 {
     private readonly StoreAccounts _accounts;
-    private volatile StoreTables? _further;
+    private volatile StoreTables? _extraCopy;
     private volatile string? _warning;
 
     internal StoreMembers(StoreAccounts accounts, ReplicatedValue list)
@@ -14,21 +20,27 @@ public sealed class StoreMembers
         List = list;
     }
 
-    /// <summary>The decided list.</summary>
+    /// <summary>The authoritative membership list, which the acceptors decide by Paxos.</summary>
     public ReplicatedValue List { get; }
 
-    /// <summary>Why the further copy is out of date; null if it is not. The status names the store's own accounts that fail.</summary>
+    /// <summary>
+    /// A warning that the extra membership table (see <see cref="AlsoCopyTo"/>) is out of date; otherwise null. Failures of the store's own
+    /// table services are reported separately.
+    /// </summary>
     internal string? Warning => _warning;
 
-    /// <summary>Keeps a further copy in another account, for which no call waits.</summary>
+    /// <summary>
+    /// Also maintains a copy of the membership table in another table service. That copy is updated in the background, so no call waits for
+    /// it.
+    /// </summary>
     /// <exception cref="TableStoreException">The connection is invalid.</exception>
-    public void AlsoCopyTo(string connection) => _further = _accounts.Connect(connection);
+    public void AlsoCopyTo(string connection) => _extraCopy = _accounts.Connect(connection);
 
-    /// <summary>Writes a silo's row to every account.</summary>
-    /// <exception cref="StoreException">No majority has taken it.</exception>
+    /// <summary>Writes a silo's membership row to every table service, and waits for a majority.</summary>
+    /// <exception cref="StoreException">The write did not succeed on a majority.</exception>
     public ValueTask WriteAsync(MemberRow silo, CancellationToken cancellationToken)
     {
-        _ = UseFurtherAsync(async tables =>
+        _ = UseExtraCopyAsync(async tables =>
         {
             await tables.Members.PutAsync(silo, cancellationToken);
             _warning = null;
@@ -36,24 +48,33 @@ public sealed class StoreMembers
         return _accounts.WriteAsync((tables, token) => tables.Members.PutAsync(silo, token), cancellationToken);
     }
 
-    /// <summary>Reads the signs of life of all clusters from a majority. A silo has one for each account.</summary>
+    /// <summary>
+    /// Reads the heartbeats of all clusters' silos from a majority of the table services. A silo can appear several times, since each
+    /// service has a row for it.
+    /// </summary>
     /// <exception cref="StoreException">No majority answers.</exception>
     public async Task<IEnumerable<MemberSign>> ReadAsync(CancellationToken cancellationToken) =>
         (await _accounts.AskAsync((tables, token) => tables.Members.ReadAsync(null, token), cancellationToken))
         .SelectMany(MemberTable.SignsIn);
 
-    /// <summary>Reads one cluster's signs of life from a majority, and corrects each account's rows of silos that have ended.</summary>
-    /// <param name="findDead">Returns those of some keys that the decided list does not have as living.</param>
+    /// <summary>
+    /// Reads the heartbeats of one cluster's silos from a majority of the table services. In each service, it also marks as dead the rows
+    /// of silos that have ended.
+    /// </summary>
+    /// <param name="findDead">
+    /// Takes the keys of silos' rows, and returns the keys of the silos that <see cref="List"/> does not show as alive.
+    /// </param>
     /// <exception cref="StoreException">No majority answers.</exception>
     public async Task<IEnumerable<MemberSign>> SweepAsync(
         string cluster, Func<string[], Task<string[]>> findDead, CancellationToken cancellationToken)
     {
-        _ = UseFurtherAsync(tables => SweepOneAsync(tables, cancellationToken));
+        _ = UseExtraCopyAsync(tables => SweepOneAsync(tables, cancellationToken));
         return (await _accounts.AskAsync(SweepOneAsync, cancellationToken)).SelectMany(signs => signs);
 
         async Task<MemberSign[]> SweepOneAsync(StoreTables tables, CancellationToken token)
         {
-            // The rows come first: a silo writes its row only after the list has it.
+            // Read the rows before the authoritative list. A silo writes its row only after it has joined the list, so in this order a
+            // newly joined silo is never mistaken for a dead one.
             var rows = await tables.Members.ReadAsync(cluster, token);
             MemberSign[] signs = [.. MemberTable.SignsIn(rows)];
             await tables.Members.SweepAsync(cluster, rows, await findDead([.. signs.Select(sign => sign.Key)]), token);
@@ -61,11 +82,14 @@ public sealed class StoreMembers
         }
     }
 
-    private async Task UseFurtherAsync(Func<StoreTables, Task> use)
+    private async Task UseExtraCopyAsync(Func<StoreTables, Task> use)
     {
         try
         {
-            await (_further is { } tables ? use(tables) : Task.CompletedTask);
+            if (_extraCopy is { } tables)
+            {
+                await use(tables);
+            }
         }
         catch (StoreException error)
         {

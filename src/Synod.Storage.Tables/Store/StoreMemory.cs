@@ -2,13 +2,18 @@ using Synod.Storage.Sqlite;
 
 namespace Synod.Storage.Tables;
 
-/// <summary>When a process may create a store in empty tables.</summary>
-/// <param name="Data">The directory in which it remembers its store; null for none.</param>
-/// <param name="MustExist">True if it never may.</param>
-/// <param name="RefusesSuccessor">True if it may not replace a remembered store that had API keys or a fixed origin.</param>
+/// <summary>The rules that say whether a process may create a new store when it finds the tables empty.</summary>
+/// <param name="Data">The directory in which the process records the store that it serves, or null to record nothing.</param>
+/// <param name="MustExist">True if the process must never create a store.</param>
+/// <param name="RefusesSuccessor">
+/// True if the process must not create a store when the one that it served before had API keys or an origin chosen by the operator.
+/// </param>
 public sealed record CreationRules(string? Data, bool MustExist, bool RefusesSuccessor);
 
-/// <summary><c>store.json</c>: the store that a directory's process last served. Emptied tables would otherwise look new.</summary>
+/// <summary>
+/// Records, in the local file <c>store.json</c>, which store this process last served. Without that record, tables that were emptied by
+/// accident would look like the place for a new store.
+/// </summary>
 internal sealed class StoreMemory(CreationRules rules)
 {
     private readonly MemoryFile<Served>? _file = rules.Data is null ? null : new(rules.Data, IndexDirectory.MemoryName);
@@ -17,13 +22,16 @@ internal sealed class StoreMemory(CreationRules rules)
     /// <inheritdoc cref="MemoryFile{T}.Warning"/>
     public string? Warning => _file?.Warning;
 
-    /// <summary>The warning for a store that this process has created; null if it remembers no other.</summary>
+    /// <summary>
+    /// The warning to show if this process has created a new store although <c>store.json</c> named an earlier one. It is null if the file
+    /// named none.
+    /// </summary>
     public string? SuccessorWarning => _file?.AtStart is { } lost
         ? $"This process has created a new store, although '{_file.FullName}' remembers the store {lost.Id}. "
             + "If that one was lost, stop the service, and recover it."
         : null;
 
-    /// <summary>Why no store may be created in a place; null if one may.</summary>
+    /// <summary>Returns the reason why this process must not create a store at <paramref name="place"/>, or null if it can.</summary>
     public string? FindRefusal(string place)
     {
         if (rules.MustExist)
@@ -44,7 +52,7 @@ internal sealed class StoreMemory(CreationRules rules)
             : null;
     }
 
-    /// <summary>Remembers an open store.</summary>
+    /// <summary>Records in <c>store.json</c> that this process serves the given store.</summary>
     public void Remember(SharedTables store, bool isOriginGiven)
     {
         _served = new Served(

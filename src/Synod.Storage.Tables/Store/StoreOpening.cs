@@ -4,22 +4,24 @@ using Synod.Ledger;
 
 namespace Synod.Storage.Tables;
 
-/// <summary>
-/// Opens or creates a store. The first acceptor's row is written first and claims the store. It is marked complete when everything else
-/// exists. An interrupted creation is finished at the next opening.
-/// </summary>
+/// <summary>Opens a store on tables, or creates one if the tables are empty.</summary>
+/// <remarks>
+/// Several processes may try to create the store at once, and any of them may crash. So a creation first inserts the row of acceptor 1, and
+/// only one such insert succeeds. That row is marked complete when all other tables and rows exist. The next process that opens the store
+/// finishes an interrupted creation.
+/// </remarks>
 /// <remarks>The parameters are those of <see cref="SharedTables.OpenOrCreateAsync"/>, with a service for each connection.</remarks>
 internal sealed class StoreOpening(
     IReadOnlyList<StoreTables> services, int? acceptors, string? origin, string? serviceId, Func<bool, ICheckpointSigner> signerOf,
     TimeProvider clock, bool isRestore)
 {
-    /// <summary>True if a new store gets no home.</summary>
+    /// <summary>True if a new store is created without a primary account, so that any majority of its table services can run it.</summary>
     public bool CreatesMajority { get; init; }
 
     private StoreUse Use => isRestore ? StoreUse.Command : StoreUse.Service;
 
     /// <summary>Opens or creates the store.</summary>
-    /// <exception cref="TableStoreException">It cannot be used.</exception>
+    /// <exception cref="TableStoreException">The store cannot be used.</exception>
     public async Task<SharedTables> OpenAsync(CancellationToken cancellationToken)
     {
         try
@@ -77,8 +79,9 @@ internal sealed class StoreOpening(
 
     private static string Hash(ReadOnlyMemory<byte> publicKey) => Convert.ToHexStringLower(SHA256.HashData(publicKey.Span));
 
-    // Refuses services that have votes or other acceptors' rows while the home is missing: a new store would adopt or orphan those votes.
-    // Another process may be creating the store just now. It writes the first row before the others, so a second search finds it.
+    // Reads the acceptors' rows from all services. Throws if the first acceptor's row is missing but votes or other acceptors' rows exist,
+    // because a new store would adopt or orphan those votes. Before it throws, it searches once more: another process may be creating the
+    // store right now, and since that process writes the first row before the others, the second search finds it.
     private async Task<StoreSearch> SearchAsync(CancellationToken cancellationToken)
     {
         var search = await StoreSearch.RunQuicklyAsync(services, isServing: true, clock, cancellationToken);
@@ -98,7 +101,7 @@ internal sealed class StoreOpening(
         return search.Home is null && !search.IsMajority ? throw refusal : search;
     }
 
-    // Why no store may be created where no home was found; null if one may.
+    // Called when no existing store was found. Returns the error that forbids creating a store, or null if one can be created.
     private async Task<Exception?> FindRefusalAsync(StoreSearch search, CancellationToken cancellationToken)
     {
         if (search.ExplainMissingHome() is { } refusal)
@@ -145,7 +148,8 @@ internal sealed class StoreOpening(
 
     private void RequireMatch(StoreSearch search, StoreTables home, StoreRow first, ICheckpointSigner signer)
     {
-        // Until the acceptors change, several connections also state their number. Without a home, any majority of them will do.
+        // While the store has its original acceptors, several connections must be exactly one for each acceptor. A finished store without a
+        // primary account is exempt, since it opens with connections to any majority.
         var asked = acceptors;
         if (first.Plan is null && services.Count > 1 && (first.Mode == StoreMode.Home || !first.Complete))
         {
@@ -160,7 +164,8 @@ internal sealed class StoreOpening(
             throw new TableStoreException($"The creation of the store was interrupted. Give '{home}' first.");
         }
 
-        // In another order, an acceptor would get a row in two accounts.
+        // An interrupted creation must be finished with the connections in their original order. Otherwise one acceptor would get a row in
+        // two table services.
         if (first is { Complete: false, Mode: StoreMode.Majority } && !search.IsInOrder(first) && !IsInOneAccount(first))
         {
             throw new TableStoreException(
@@ -199,7 +204,7 @@ internal sealed class StoreOpening(
     {
         if (!search.IsMajority)
         {
-            // The store was created after that search.
+            // The store was created after the search ran, so search again to get its rows.
             search = await StoreSearch.RunAsync(services, cancellationToken);
             TableStoreException.ThrowIf(search.IsMajority ? null : search.Failure?.Message ?? "The new store was deleted. Try again.");
         }

@@ -5,32 +5,39 @@ using Synod.Proofs;
 
 namespace Synod.Storage.Tables;
 
-/// <summary>Where a store on tables has its plan, its format and its keys.</summary>
+/// <summary>Where a store on tables keeps its plan of acceptors, its store format and its API keys.</summary>
 internal enum StoreMode
 {
-    /// <summary>In one account.</summary>
+    /// <summary>One storage account, the primary account or "home", has the authoritative plan, format and API keys.</summary>
     Home,
 
-    /// <summary><c>synod store upgrade</c> is moving them, and nothing else may use the store.</summary>
+    /// <summary>
+    /// <c>synod store upgrade</c> is moving the plan, format and API keys out of the primary account. No other process may use the store
+    /// meanwhile.
+    /// </summary>
     Upgrading,
 
-    /// <summary>In any majority of the accounts.</summary>
+    /// <summary>The plan, format and API keys are replicated, and can be read from any majority of the acceptors.</summary>
     Majority,
 }
 
 /// <summary>
-/// The description of a store and of the acceptor in this table service: written at the creation, compared at every opening.
+/// An acceptor's row in the <c>SynodStore</c> table, which describes the store and says that this table service holds that acceptor. It is
+/// written when the acceptor is created, and checked whenever the store is opened.
 /// </summary>
-/// <param name="StoreId">The store: 16 random bytes, in hex.</param>
-/// <param name="Acceptor">The acceptor's number, from 1; 0 in the row of a home that replaced a lost home.</param>
+/// <param name="StoreId">The store's id: 16 random bytes, in hex.</param>
+/// <param name="Acceptor">The acceptor's number, from 1. It is 0 in the row of a primary account that has replaced a lost one.</param>
 /// <param name="Acceptors">How many acceptors the store began with: 1, 3, 5 or 7.</param>
 /// <param name="Origin">The prefix of the shards' origins (docs/reference/formats.md, "Checkpoint").</param>
 /// <param name="ServiceId">The prefix of the keys of the votes.</param>
 /// <param name="CreatedAt">When the store was created, RFC 3339.</param>
 /// <param name="SigningKey">SHA-256 of the signing key's public half (SPKI), in hex.</param>
-/// <param name="Complete">False until all acceptors have their tables and rows. With a home, only its row counts.</param>
-/// <param name="Format">The format that the store's entries need: see <see cref="StoreFormats"/>.</param>
-/// <param name="Version">The version that was read; null for a row that is to be written.</param>
+/// <param name="Complete">
+/// False until the store's creation has made all acceptors' tables and rows. In a store with a primary account, only the value in that
+/// account's row counts.
+/// </param>
+/// <param name="Format">The store format, which says which versions of Synod can open the store: see <see cref="StoreFormats"/>.</param>
+/// <param name="Version">The table's version of this row when it was read, for conditional writes. It is null for a new row.</param>
 internal sealed record StoreRow(
     string StoreId, int Acceptor, int Acceptors, string Origin, string ServiceId, string CreatedAt, string SigningKey, bool Complete,
     long Format = StoreFormats.First, string? Version = null)
@@ -41,14 +48,17 @@ internal sealed record StoreRow(
     private const string PartitionKey = "store";
 
     /// <summary>
-    /// The plan of the acceptors; null if they were never changed. Only a home's plan is authoritative; other rows have copies.
+    /// The plan of the acceptors, or null if they were never changed. Only the plan in a primary account's row is authoritative. In any
+    /// other row it is a copy, which may be outdated.
     /// </summary>
     public AcceptorPlan? Plan { get; init; }
 
     /// <summary>The store's timeline.</summary>
     public Timeline Timeline { get; init; }
 
-    /// <summary>True until a restore has written all blocks. With a home, only its row has this.</summary>
+    /// <summary>
+    /// True while a restore has not yet written all blocks. In a store with a primary account, only that account's row has this flag.
+    /// </summary>
     public bool Restoring { get; init; }
 
     public StoreMode Mode { get; init; }
@@ -56,16 +66,27 @@ internal sealed record StoreRow(
     /// <inheritdoc cref="IStoreFormat.CreatorFormat"/>
     public long CreatorFormat { get; init; }
 
-    /// <summary>Without a home: the <see cref="ITableService.Name"/> of the account for which this row was written.</summary>
+    /// <summary>
+    /// The <see cref="ITableService.Name"/> of the table service for which this row was written, which reveals a row that was copied
+    /// elsewhere. Only a store without a primary account sets it.
+    /// </summary>
     public string? Account { get; init; }
 
-    /// <summary>Without a home: the secret from which the keys of an index in blobs derive.</summary>
+    /// <summary>
+    /// The secret from which the keys of an index in blobs are derived. Only a store without a primary account keeps it in this row.
+    /// </summary>
     public byte[]? IndexSecret { get; init; }
 
-    /// <summary>Without a home: the name of the account that enters those keys. It outlasts that account.</summary>
+    /// <summary>
+    /// The name of the table service that, with <see cref="IndexSecret"/>, is an input to the keys of an index in blobs. It stays the same
+    /// even after that service is replaced. Only a store without a primary account sets it.
+    /// </summary>
     public string? IndexAccount { get; init; }
 
-    /// <summary>Without a home: a line <c>NUMBER ADDRESS</c> for each address that an acceptor has had, oldest first.</summary>
+    /// <summary>
+    /// Every address that an acceptor has had, as one line <c>NUMBER ADDRESS</c> each, oldest first. Only a store without a primary account
+    /// sets it.
+    /// </summary>
     public string? Addresses { get; init; }
 
     /// <summary>The lines of <see cref="Addresses"/>.</summary>
@@ -74,7 +95,10 @@ internal sealed record StoreRow(
         let words = line.Split(' ', 2)
         select (int.TryParse(words[0], CultureInfo.InvariantCulture, out var number) ? number : 0, words[^1]);
 
-    /// <summary>False until the row gets a plan that has its acceptor. A refused change leaves such a row, without any votes.</summary>
+    /// <summary>
+    /// True once the plan in this row includes the row's own acceptor. A refused change of acceptors leaves a row for which this stays
+    /// false, and whose acceptor has no votes.
+    /// </summary>
     public bool HasJoined => Acceptor <= PlanOrFirst.Highest;
 
     /// <summary><see cref="Plan"/>, or the one that the store began with.</summary>
@@ -91,11 +115,14 @@ internal sealed record StoreRow(
         [.. (await table.ReadPartitionAsync(PartitionKey, cancellationToken)).Select(Of).OrderBy(row => row.Acceptor)];
 
     /// <summary>
-    /// The row with a plan. Its format is raised, so that an older program refuses it instead of using the original acceptors.
+    /// Returns this row with the given plan. It also raises the store format if necessary, so that a version of Synod that does not know
+    /// plans refuses the store instead of using the original acceptors.
     /// </summary>
     public StoreRow With(AcceptorPlan plan) => this with { Plan = plan, Format = Math.Max(Format, StoreFormats.WithAcceptorPlans) };
 
-    /// <summary>The row with a higher format; null if it has that one already.</summary>
+    /// <summary>
+    /// Returns this row with its store format raised to <paramref name="format"/>, or null if the format is already at least that high.
+    /// </summary>
     public StoreRow? RaisedTo(int format) => Format < format ? this with { Format = format } : null;
 
     public TableRow ToRow() => new(PartitionKey, RowKey(Acceptor))
@@ -120,7 +147,10 @@ internal sealed record StoreRow(
         ["Addresses"] = Addresses,
     };
 
-    /// <summary>The row with the values that all rows of a store without a home share.</summary>
+    /// <summary>
+    /// Returns this row converted for a store without a primary account, with the mode, the index's secret and the acceptors' addresses
+    /// that all such a store's rows share.
+    /// </summary>
     public StoreRow WithoutHome(StoreTables first, byte[] indexSecret, Func<AcceptorPlace, string> addressOf) => this with
     {
         Format = Math.Max(Format, StoreFormats.WithoutHome),
@@ -131,12 +161,15 @@ internal sealed record StoreRow(
         Addresses = string.Join('\n', PlanOrFirst.Acceptors.Select(place => $"{place.Number} {addressOf(place)}")),
     };
 
-    /// <summary>The row of a store without a home after its creation, restore or upgrade; null if it is that already.</summary>
+    /// <summary>
+    /// For a store without a primary account, returns this row with its creation, restore or upgrade marked as finished. Returns null if
+    /// the row is already marked so.
+    /// </summary>
     public StoreRow? Finished() => Mode == StoreMode.Majority && Complete && !Restoring
         ? null
         : this with { Mode = StoreMode.Majority, Complete = true, Restoring = false };
 
-    /// <summary>The same description as the row of another acceptor.</summary>
+    /// <summary>Returns a row with the same description of the store, for the given acceptor in the given table service.</summary>
     public StoreRow For(int acceptor, StoreTables tables) => Mode == StoreMode.Home
         ? this with { Acceptor = acceptor, Complete = false, Restoring = false }
         : this with { Acceptor = acceptor, Account = tables.Name };
@@ -144,17 +177,17 @@ internal sealed record StoreRow(
     /// <summary>An acceptor's newest entry in <see cref="Addresses"/>; null if it has none.</summary>
     public string? AddressOf(int acceptor) => KnownAddresses.LastOrDefault(one => one.Acceptor == acceptor).Address;
 
-    /// <summary>The row with further <see cref="Addresses"/>.</summary>
+    /// <summary>Returns this row with more entries in <see cref="Addresses"/>.</summary>
     public StoreRow WithAddresses(IEnumerable<(int Acceptor, string Address)> more) =>
         this with { Addresses = string.Join('\n', KnownAddresses.Union(more).Select(one => $"{one.Acceptor} {one.Address}")) };
 
-    /// <summary>Refuses a store whose chains may have holes.</summary>
-    /// <exception cref="TableStoreException">Its restore has not finished.</exception>
+    /// <summary>Throws if a restore into this store has not finished, because its chains may still lack blocks.</summary>
+    /// <exception cref="TableStoreException">The restore has not finished.</exception>
     public void RequireRestored(StoreTables home) => TableStoreException.ThrowIf(!Restoring ? null
         : $"The restore to '{home}' has not finished. If it was interrupted, "
             + $"delete the store's {home.Backend.Words.Tables} and repeat it.");
 
-    /// <summary>True if both are rows of one store.</summary>
+    /// <summary>True if this row and <paramref name="other"/> describe the same store.</summary>
     public bool IsOfStore(StoreRow other) => StoreId == other.StoreId && Acceptors == other.Acceptors;
 
     private static string RowKey(int acceptor) => string.Create(CultureInfo.InvariantCulture, $"acceptor-{acceptor}");
@@ -186,7 +219,7 @@ internal sealed record StoreRow(
 
         var timeline = stored.Has("Timeline") ? Get<string>("Timeline") : null;
 
-        // Before the service id could be chosen, rows did not have it.
+        // Rows from versions in which the service id could not be chosen have no ServiceId value, and get the default.
         var row = new StoreRow(
             Get<string>("StoreId"), (int)Get<long>("Acceptor"), (int)Get<long>("Acceptors"), Get<string>("Origin"),
             stored.Has("ServiceId") ? Get<string>("ServiceId") : ServiceIds.Default, Get<string>("CreatedAt"),

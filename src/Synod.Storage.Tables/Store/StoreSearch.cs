@@ -2,11 +2,14 @@ using System.Collections.Concurrent;
 
 namespace Synod.Storage.Tables;
 
-/// <summary>The store's rows, as found through a list of connections. The connections may be in any order.</summary>
+/// <summary>
+/// The result of reading the acceptors' rows through a list of connections, which shows which table service holds which acceptor. The
+/// connections may be in any order.
+/// </summary>
 /// <remarks>
-/// A store's <em>home</em> has the authoritative row, the keys of callers, the checkpoints and the list of silos. It is the service of the
-/// first acceptor, and stays the home when that acceptor is replaced, until <see cref="MoveHomeAsync"/> makes another one.
-/// A store in <see cref="StoreMode.Majority"/> has none.
+/// A store's primary account, or <em>home</em>, has the authoritative row, the API keys, the checkpoints and the list of silos. It is the
+/// table service of the first acceptor, and keeps that role when the acceptor is replaced, until <see cref="MoveHomeAsync"/> picks another
+/// service. A store in <see cref="StoreMode.Majority"/> has no primary account.
 /// </remarks>
 internal sealed class StoreSearch
 {
@@ -22,7 +25,10 @@ internal sealed class StoreSearch
 
     public IReadOnlyList<(StoreTables Service, StoreRow Row)> Rows => _rows;
 
-    /// <summary>True for a store without a home. One row proves it, since it is written only when all rows are prepared.</summary>
+    /// <summary>
+    /// True for a store without a primary account. One complete row in <see cref="StoreMode.Majority"/> is proof enough, because a creation
+    /// or upgrade writes such a row only after it has prepared all acceptors' rows.
+    /// </summary>
     public bool IsMajority => _rows.Any(one => one.Row is { Mode: StoreMode.Majority, Complete: true });
 
     public IReadOnlyList<StoreTables> Services { get; }
@@ -32,11 +38,15 @@ internal sealed class StoreSearch
     /// <summary>The error of the first service that failed to answer; null if all answered.</summary>
     public StoreException? Failure { get; }
 
-    /// <summary>The home with the newest plan, and its row; null if none was found.</summary>
+    /// <summary>
+    /// The primary account and its row, or null if none was found. If several services claim that role, the one with the newest plan is
+    /// chosen.
+    /// </summary>
     public (StoreTables Service, StoreRow Row)? Home => Newest(_rows.Where(one => one.Row.Acceptor <= 1));
 
     /// <summary>
-    /// True if each connection leads to exactly one acceptor, all different. Connections of lost accounts may then be omitted.
+    /// True if each connection leads to exactly one acceptor, and no two lead to the same one. In that case the operator may omit the
+    /// connections of lost storage accounts.
     /// </summary>
     public bool AreSeparate => Services.All(service => AcceptorsIn(service).Count() == 1)
         && _rows.DistinctBy(one => one.Row.Acceptor).Count() == Services.Count;
@@ -44,17 +54,22 @@ internal sealed class StoreSearch
     /// <summary>The first service that has no row, or did not answer; null if there is none.</summary>
     public StoreTables? Blank => Services.FirstOrDefault(service => !AcceptorsIn(service).Any());
 
-    /// <summary>The acceptor that this command replaces, and so waits for only briefly; null for none.</summary>
+    /// <summary>
+    /// The number of the acceptor that the running command replaces, or null. The command waits only briefly for that acceptor.
+    /// </summary>
     public int? Leaving { get; private set; }
 
     private Exception? Unreadable { get; init; }
 
-    /// <summary>Asks all services at once. Creates nothing.</summary>
+    /// <summary>Reads the acceptors' rows from all table services in parallel. It creates no table.</summary>
     /// <exception cref="TableStoreException">This program does not understand a row.</exception>
     public static async Task<StoreSearch> RunAsync(IReadOnlyList<StoreTables> services, CancellationToken cancellationToken) =>
         Of(services, await Task.WhenAll(services.Select(service => AskAsync(service, cancellationToken)))).RequireReadable();
 
-    /// <summary>As <see cref="RunAsync"/>, but leaves out a slow service that the store can be opened without.</summary>
+    /// <summary>
+    /// Reads the acceptors' rows like <see cref="RunAsync"/>, but stops waiting for a slow table service if the store can be opened without
+    /// it.
+    /// </summary>
     public static async Task<StoreSearch> RunQuicklyAsync(
         IReadOnlyList<StoreTables> services, bool isServing, TimeProvider clock, CancellationToken cancellationToken, int? leaving = null)
     {
@@ -71,17 +86,26 @@ internal sealed class StoreSearch
         StoreSearch SoFar() => Of(services, [.. requests.Where(one => one.IsCompletedSuccessfully).Select(one => one.Result)]);
     }
 
-    /// <summary>The service of a connection. One of <see cref="Services"/> at that address wins, so that a key can be changed.</summary>
+    /// <summary>
+    /// Returns the table service for a connection. If one of <see cref="Services"/> has the same address, that one is returned, so that
+    /// credentials given as <c>--store</c> override those saved in the plan and can be rotated.
+    /// </summary>
     public StoreTables Connect(string connection)
     {
         var named = ConnectExactly(connection);
         return Services.FirstOrDefault(given => given.ToString() == named.ToString()) ?? named;
     }
 
-    /// <summary>The service of a connection, with that connection's own user and key.</summary>
+    /// <summary>
+    /// Returns the table service for a connection, with exactly that connection's user and credentials. Unlike <see cref="Connect"/>, it
+    /// never substitutes one of <see cref="Services"/>.
+    /// </summary>
     public StoreTables ConnectExactly(string connection) => _connected.GetOrAdd(connection, Services[0].Other);
 
-    /// <summary>The row with the newest plan of a store that <see cref="IsMajority"/>. Copied rows count only without others.</summary>
+    /// <summary>
+    /// For a store without a primary account, returns the row with the newest plan, and its table service. Rows that were copied from
+    /// another service are considered only if there is no original row.
+    /// </summary>
     /// <exception cref="TableStoreException">The connections lead to several stores.</exception>
     public (StoreTables Service, StoreRow Row) DescribeMajority()
     {
@@ -97,7 +121,9 @@ internal sealed class StoreSearch
     }
 
     /// <summary>The row that describes an existing store, and its service.</summary>
-    /// <exception cref="TableStoreException">There is no whole store, or it has another service id.</exception>
+    /// <exception cref="TableStoreException">
+    /// There is no store, its creation or restore has not finished, or it has another service id.
+    /// </exception>
     public (StoreTables Service, StoreRow Row) RequireStore(string? serviceId)
     {
         var (service, row) = IsMajority ? DescribeMajority() : Home ?? throw ExplainMissingHome()
@@ -109,6 +135,7 @@ internal sealed class StoreSearch
             : (service, row);
     }
 
+    /// <summary>Throws if <c>synod store upgrade</c> is running on the store, or was interrupted.</summary>
     /// <exception cref="TableStoreException">An upgrade has begun, and no row shows its end.</exception>
     public void RequireNoUpgrade()
     {
@@ -119,7 +146,10 @@ internal sealed class StoreSearch
         }
     }
 
-    /// <summary>Why no home was found; null if all services have answered, and none has a row.</summary>
+    /// <summary>
+    /// Returns the error that explains why no primary account was found. Returns null if all table services have answered and none has a
+    /// row, which means that there is no store yet.
+    /// </summary>
     public Exception? ExplainMissingHome()
     {
         if (Newest(_rows) is not var (service, row))
@@ -143,27 +173,37 @@ internal sealed class StoreSearch
     public StoreTables? ServiceOf(StoreRow store, int acceptor) =>
         _rows.FirstOrDefault(one => one.Row.Acceptor == acceptor && one.Row.IsOfStore(store)).Service;
 
-    /// <summary>As <see cref="ServiceOf"/>, but only for a row that <see cref="StoreRow.HasJoined"/>.</summary>
+    /// <summary>
+    /// Returns the table service that has an acceptor's row, or null. Unlike <see cref="ServiceOf"/>, it ignores a row whose acceptor has
+    /// not joined the store (see <see cref="StoreRow.HasJoined"/>).
+    /// </summary>
     public StoreTables? HolderOf(StoreRow store, int acceptor) =>
         _rows.FirstOrDefault(one => one.Row.Acceptor == acceptor && one.Row.HasJoined && one.Row.IsOfStore(store)).Service;
 
-    /// <summary>True if there is a connection for each of the store's first acceptors, and no row contradicts their order.</summary>
+    /// <summary>
+    /// True if there is one connection for each acceptor that the store was created with, and the rows found are consistent with connection
+    /// n leading to acceptor n.
+    /// </summary>
     public bool IsInOrder(StoreRow store) => Services.Count == store.Acceptors
         && Services.Index().All(one => !AcceptorsIn(one.Item).Any() || AcceptorsIn(one.Item).Contains(one.Index + 1));
 
-    /// <summary>Makes a service the home of a store whose home is lost, with the newest copy of the plan. No service may run.</summary>
-    /// <param name="home">The new home.</param>
+    /// <summary>
+    /// Makes a table service the primary account of a store that has lost its primary account. The service gets the newest plan found in
+    /// the remaining rows. No server or silo may be running on the store.
+    /// </summary>
+    /// <param name="home">The new primary account.</param>
     /// <param name="lost">The acceptor that the operator has declared lost.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="TableStoreException">
-    /// The lost acceptor is not one of the home's, or the connections reach no majority of the acceptors.
+    /// The lost acceptor was not in the primary account, or the connections do not reach a majority of the acceptors.
     /// </exception>
     public async Task MoveHomeAsync(StoreTables home, int lost, CancellationToken cancellationToken)
     {
         var (_, row) = Newest(_rows) ?? throw new TableStoreException(Failure?.Message ?? $"There is no store in '{Services[0]}'.");
         var set = row.PlanOrFirst.Acceptors;
 
-        // The old home may only be unreachable, or missing from the connections. A second home would give the store two plans.
+        // Require the operator to declare an acceptor of the old primary account lost. That account may merely be unreachable or missing
+        // from the connections, and a second primary account would give the store two conflicting plans.
         var inHome = set.Where(place => place.Number == 1 || (place.At.Length == 0 && place.Number > row.Acceptors)).ToArray();
         if (inHome.Length > 0 && !inHome.Any(place => place.Number == lost))
         {
@@ -178,7 +218,7 @@ internal sealed class StoreSearch
                 $"The connections lead to {found} of the store's {set.Count} acceptors. Give those of all that are left.");
         }
 
-        // The copies get a new format in the background, so some may be behind.
+        // Take the highest store format of all rows. A raised format is copied to the rows in the background, so some may lag.
         var format = _rows.Where(one => one.Row.IsOfStore(row)).Max(one => one.Row.Format);
         await home.CreateAsync(row.With(row.PlanOrFirst) with { Acceptor = 0, Complete = true, Format = format }, cancellationToken);
     }
@@ -206,7 +246,8 @@ internal sealed class StoreSearch
         Unreadable = answers.Select(answer => answer.Unreadable).FirstOrDefault(error => error is not null),
     };
 
-    // Without a home, such an account is only lost. A newer format is in a majority of the rows, so the store then does not open.
+    // Throws if a row could not be parsed, unless the store has no primary account. In such a store, an unreadable row only makes its
+    // acceptor lost. That is safe for a store format that is too new, because it is in a majority of the rows, so the store does not open.
     private StoreSearch RequireReadable() => Unreadable is { } error && !IsMajority ? throw error : this;
 
     private bool IsEnough(bool isServing)
@@ -216,13 +257,15 @@ internal sealed class StoreSearch
             return isServing && HasHomeAndAllButOne();
         }
 
-        // The plan has the connections of the other acceptors.
+        // An acceptor with an address in the plan counts as found, since it can be reached without the given connections.
         var (_, row) = DescribeMajority();
         var set = row.PlanOrFirst.Newest;
         return 2 * set.Count(place => place.At.Length > 0 || ServiceOf(row, place.Number) is not null) > set.Count;
     }
 
-    // Of two services without rows, either might have a given acceptor. A copy that is newer than the home's plan shows a moved home.
+    // True if the primary account was found, and at most one of three or more services has shown no row. With two such services, it would
+    // be unclear which holds which acceptor. No row may have a newer plan than the primary account's, because that would mean that the role
+    // has moved to another account.
     private bool HasHomeAndAllButOne() => Services.Count > 2 && Services.Count(service => !AcceptorsIn(service).Any()) <= 1
         && Home is { Row: var home } && _rows.All(one => one.Row.PlanOrFirst.Revision <= home.PlanOrFirst.Revision);
 

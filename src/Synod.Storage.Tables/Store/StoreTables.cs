@@ -1,22 +1,23 @@
 namespace Synod.Storage.Tables;
 
-/// <summary>The tables of one table service.</summary>
+/// <summary>Synod's tables in one table service, which is a storage account or a database.</summary>
 internal sealed class StoreTables
 {
     private readonly ITableBackend _backend;
     private readonly ITableService _service;
 
-    /// <summary>Connects to a service; nothing is sent yet.</summary>
+    /// <summary>Creates the client for a table service. It sends no request.</summary>
     /// <exception cref="TableStoreException">The connection is invalid.</exception>
     public StoreTables(ITableBackend backend, string connection)
     {
         _backend = backend;
         Connection = connection;
         _service = backend.Connect(connection);
-        (Store, Alarms) = (_service.Table(StoreRow.TableName), _service.Table(TableAlarmStore.TableName));
+        Store = _service.Table(StoreRow.TableName);
+        Alarms = _service.Table(TableAlarmStore.TableName);
     }
 
-    /// <summary>The connection, which may hold a key: never show it.</summary>
+    /// <summary>The connection to the table service. It may contain a secret, so never display it.</summary>
     public string Connection { get; }
 
     /// <inheritdoc cref="ITableService.Name"/>
@@ -39,10 +40,10 @@ internal sealed class StoreTables
     /// <summary>The table that identifies the store and its acceptors.</summary>
     public IStoreTable Store { get; }
 
-    /// <summary>The votes.</summary>
+    /// <summary>The table of the acceptors' Paxos votes.</summary>
     public IVoteTable Votes => _service.Votes;
 
-    /// <summary>The alarms.</summary>
+    /// <summary>The table of the alarms, timers and other rows about sleeping ledgers (see <see cref="TableAlarmStore"/>).</summary>
     public IStoreTable Alarms { get; }
 
     public StoredCheckpoints Checkpoints => field ??= new(_service);
@@ -56,12 +57,15 @@ internal sealed class StoreTables
     public static IReadOnlyList<StoreTables> Of(ITableBackend backend, IEnumerable<string> connections) =>
         [.. connections.Select(one => new StoreTables(backend, one))];
 
-    /// <summary>The tables of an acceptor of a new store: one service has all acceptors, or each has its own service.</summary>
+    /// <summary>
+    /// Returns the table service that holds an acceptor of a new store. Either one service holds all acceptors, or each has its own, in the
+    /// order of their numbers.
+    /// </summary>
     public static StoreTables With(IReadOnlyList<StoreTables> services, int acceptor) =>
         services.Count == 1 ? services[0] : services[acceptor - 1];
 
-    /// <summary>Reads the rows of the acceptors that are here. Creates nothing.</summary>
-    /// <exception cref="TableStoreException">This program does not understand them.</exception>
+    /// <summary>Reads the rows of the acceptors in this table service. It does not create the table if that is missing.</summary>
+    /// <exception cref="TableStoreException">A row is invalid, or has a store format that this version does not know.</exception>
     public async Task<IReadOnlyList<StoreRow>> ReadRowsAsync(CancellationToken cancellationToken)
     {
         try
@@ -78,7 +82,9 @@ internal sealed class StoreTables
     /// <exception cref="TableStoreException">The connection is invalid.</exception>
     public StoreTables Other(string connection) => new(_backend, connection);
 
-    /// <summary>Creates the tables that are missing, and an acceptor's row unless it is there.</summary>
+    /// <summary>
+    /// Creates <c>SynodStore</c> and the table of votes if they are missing, and inserts an acceptor's row unless it already exists.
+    /// </summary>
     public async Task CreateAsync(StoreRow row, CancellationToken cancellationToken)
     {
         await Store.CreateIfMissingAsync(cancellationToken);
@@ -86,7 +92,9 @@ internal sealed class StoreTables
         await Store.WriteAsync(row.ToRow(), version: null, cancellationToken);
     }
 
-    /// <summary>Changes an acceptor's row, if it is here.</summary>
+    /// <summary>
+    /// Changes an acceptor's row if this table service has it. After a conflicting write, it reads the row again and retries.
+    /// </summary>
     /// <param name="acceptor">Its number.</param>
     /// <param name="change">Returns the new row; null to leave the row unchanged.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
@@ -108,14 +116,23 @@ internal sealed class StoreTables
     /// <summary>The service's address, for an operator.</summary>
     public override string ToString() => _service.Address;
 
-    /// <summary>True if a row of a store without a home was written for this account, and not copied here.</summary>
+    /// <summary>
+    /// True if the row was written for this table service, and not copied here from another. It is always false for a row of a store with a
+    /// primary account, since such a row does not name its service.
+    /// </summary>
     public bool IsOriginal(StoreRow row) => row.Account is { } name && _service.IsOriginal(name);
 
-    /// <summary>Why an acceptor of a store is not here; null if it is.</summary>
+    /// <summary>
+    /// Checks that this table service has an acceptor's row and the table of votes. Returns null if it does, and otherwise the reason why
+    /// the acceptor is lost.
+    /// </summary>
     public Task<AcceptorLoss?> FindLossAsync(StoreRow store, int number, CancellationToken cancellationToken) =>
         FindLossAsync(store, number, refusesCopy: false, cancellationToken);
 
-    /// <summary>The same. With <paramref name="refusesCopy"/>, its row must be <see cref="IsOriginal"/>.</summary>
+    /// <summary>
+    /// Checks that this table service has an acceptor's row and the table of votes. Returns null if it does, and otherwise the reason why
+    /// the acceptor is lost. With <paramref name="refusesCopy"/>, a row that was copied from another service also counts as a loss.
+    /// </summary>
     public async Task<AcceptorLoss?> FindLossAsync(StoreRow store, int number, bool refusesCopy, CancellationToken cancellationToken)
     {
         try
@@ -149,5 +166,7 @@ internal sealed class StoreTables
 
 /// <summary>Why an acceptor was not found in its service.</summary>
 /// <param name="IsSilent">True if the service gave no answer, so that it may still have the acceptor.</param>
-/// <param name="IsMisplaced">True if the plan and the connections disagree on its address.</param>
+/// <param name="IsMisplaced">
+/// True if the store's plan and the connections given as <c>--store</c> disagree on the acceptor's address.
+/// </param>
 internal sealed record AcceptorLoss(string Why, bool IsSilent = false, bool IsMisplaced = false);

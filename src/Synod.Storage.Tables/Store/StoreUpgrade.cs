@@ -2,25 +2,40 @@ using Synod.Ledger;
 
 namespace Synod.Storage.Tables;
 
-/// <summary>Removes a store's home (docs/internals/acceptors.md, "Stores without a home"). Every step may be repeated.</summary>
-/// <param name="connections">The connections of the store's accounts.</param>
+/// <summary>
+/// Implements <c>synod store upgrade</c>, which ends a store's dependence on its primary account (docs/internals/acceptors.md, "Stores
+/// without a home").
+/// </summary>
+/// <remarks>
+/// All servers and silos must be stopped. The upgrade first marks every acceptor's row so that no process can start. It then copies the API
+/// keys, the checkpoints and the other data that only the primary account has to all acceptors, and finally switches the rows to
+/// <see cref="StoreMode.Majority"/>. Every step is safe to repeat, so running the upgrade again finishes an interrupted one.
+/// </remarks>
+/// <param name="connections">The connections to the store's storage accounts.</param>
 /// <param name="serviceId">The service id that the store must have; null for any.</param>
-/// <param name="clock">The clock with which signs of life are compared.</param>
+/// <param name="clock">
+/// The clock against which the heartbeats of silos and servers are compared, to see whether any is still running.
+/// </param>
 public sealed class StoreUpgrade(ITableBackend backend, IReadOnlyList<string> connections, string? serviceId, TimeProvider clock)
 {
     private const string NeedsAll =
         "The upgrade needs every account. Replace a lost one first, or pass --skip-lost if the upgrade has begun.";
 
-    // Three periods of a silo before version 1.6.
-    private static readonly TimeSpan SignCountsFor = TimeSpan.FromSeconds(90);
+    // A process counts as running for this long after its last heartbeat. It is three heartbeat periods of a silo older than version 1.6.
+    private static readonly TimeSpan HeartbeatTimeout = TimeSpan.FromSeconds(90);
 
-    /// <summary>The connection of the account that lists the silos, if that is not the home.</summary>
+    /// <summary>
+    /// The connection to the storage account with the silos' membership table, or null if that table is in the primary account.
+    /// </summary>
     public string? Cluster { get; init; }
 
-    /// <summary>The silos' cluster id; null if all listed silos are the store's.</summary>
+    /// <summary>The cluster id of the store's silos, or null if every silo in the membership table belongs to this store.</summary>
     public string? ClusterId { get; init; }
 
-    /// <summary>True to finish an interrupted upgrade without a minority of the accounts, which must then be replaced.</summary>
+    /// <summary>
+    /// True to finish an interrupted upgrade even though a minority of the storage accounts is lost. Their acceptors must be replaced
+    /// afterwards.
+    /// </summary>
     public bool SkipsLost { get; init; }
 
     /// <summary>Checks that the store can be upgraded once its processes have stopped. It writes nothing.</summary>
@@ -48,10 +63,10 @@ public sealed class StoreUpgrade(ITableBackend backend, IReadOnlyList<string> co
     }
 
     /// <summary>Upgrades the store, or finishes an upgrade that was interrupted.</summary>
-    /// <returns>False if the store had no home already.</returns>
+    /// <returns>False if the store already had no primary account.</returns>
     /// <exception cref="TableStoreException">It cannot be upgraded, or a process still runs.</exception>
     /// <exception cref="StoreException">An account does not answer. The upgrade may have begun.</exception>
-    /// <exception cref="NoQuorumException">Several do not.</exception>
+    /// <exception cref="NoQuorumException">Too few storage accounts answer to form a majority.</exception>
     public async Task<bool> RunAsync(CancellationToken cancellationToken)
     {
         var search = await SearchAsync(cancellationToken);
@@ -77,7 +92,7 @@ public sealed class StoreUpgrade(ITableBackend backend, IReadOnlyList<string> co
         return !search.IsMajority;
     }
 
-    // Includes the accounts that only the plan names.
+    // Repeats the search, and includes the storage accounts that are named in the plan but were not given as connections.
     private static Task<StoreSearch> SearchAllAsync(StoreSearch search, CancellationToken cancellationToken)
     {
         var row = search.Rows.MaxBy(one => one.Row.PlanOrFirst.Revision).Row;
@@ -132,11 +147,13 @@ public sealed class StoreUpgrade(ITableBackend backend, IReadOnlyList<string> co
 
     private bool MaySkip(StoreSearch search) => SkipsLost && search.Rows.Any(one => one.Row.Mode != StoreMode.Home);
 
-    // A row is prepared only after everything else has left the home.
+    // True if the primary account is lost, but the upgrade had already copied its data and can finish without it. A row that names its own
+    // account proves this, because the upgrade writes that name only after it has copied everything else.
     private bool HasLostHomeAfterCopy(StoreSearch search) => SkipsLost && !search.IsMajority && search.Home is null
         && search.Rows.Any(one => one.Row.Mode == StoreMode.Upgrading && one.Service.IsOriginal(one.Row));
 
-    // An account that is left out never votes again, so a minority would leave a store that nothing can open or repair.
+    // Returns the acceptors whose rows are marked as upgrading, and throws unless they are a majority. An acceptor that the upgrade skips
+    // never votes again, so upgrading only a minority would leave a store that cannot be opened or repaired.
     private (int Number, StoreTables Tables)[] RequireClosedMajority(StoreSearch search)
     {
         var (service, row) = search.DescribeMajority();
@@ -188,7 +205,8 @@ public sealed class StoreUpgrade(ITableBackend backend, IReadOnlyList<string> co
         return store;
     }
 
-    // Afterwards no process starts, the plan stays, and a frozen silo ends when it resumes.
+    // Closes the store to all other processes. Afterwards no process can start on it, its plan of acceptors cannot change, and a silo that
+    // was only paused exits when it resumes.
     private async Task CloseAsync(OldStore store, CancellationToken cancellationToken)
     {
         await RequireStoppedAsync(store, cancellationToken);
@@ -212,7 +230,7 @@ public sealed class StoreUpgrade(ITableBackend backend, IReadOnlyList<string> co
 
     private async Task RequireStoppedAsync(OldStore store, CancellationToken cancellationToken)
     {
-        var since = clock.GetUtcNow() - SignCountsFor;
+        var since = clock.GetUtcNow() - HeartbeatTimeout;
         var silos = MemberTable.SignsIn((await store.Members.ReadAsync(ClusterId, cancellationToken)).Where(row => row.WrittenAt > since));
         var servers = await ProcessRows.FindLivingAsync(store.Home.Store, since, cancellationToken);
         string[] running = [.. silos.Select(silo => $"silo {silo.Key} of '{silo.Cluster}'"), .. servers.Select(one => $"server {one}")];
@@ -220,7 +238,7 @@ public sealed class StoreUpgrade(ITableBackend backend, IReadOnlyList<string> co
         {
             throw new TableStoreException(
                 $"The store is in use by {string.Join(", ", running)}. Stop all silos and servers first. "
-                + $"One that was killed counts as running for {SignCountsFor.TotalSeconds} seconds.");
+                + $"One that was killed counts as running for {HeartbeatTimeout.TotalSeconds} seconds.");
         }
     }
 
@@ -228,7 +246,10 @@ public sealed class StoreUpgrade(ITableBackend backend, IReadOnlyList<string> co
     {
         public AccessRow Keys => new(Home.Store, Sets);
 
-        /// <summary>The home's row, and then those of the acceptors that are not lost.</summary>
+        /// <summary>
+        /// The number and table service of each row to upgrade: first the primary account's, and then those of the acceptors that are not
+        /// lost.
+        /// </summary>
         public IEnumerable<(int Number, StoreTables Tables)> Rows => Sets.Plan.Acceptors
             .Where(place => Sets.LossProblem(place.Number) is null)
             .Select(place => (place.Number, Sets.ServiceOf(place))).Prepend((Row.Acceptor, Home)).Distinct();

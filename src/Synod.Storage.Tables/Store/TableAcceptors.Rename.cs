@@ -1,9 +1,14 @@
 namespace Synod.Storage.Tables;
 
-/// <content>New addresses for acceptors that keep their votes.</content>
+/// <content>
+/// Implements <c>synod acceptors rename</c>, which records new addresses for acceptors that have moved with all their votes.
+/// </content>
 internal abstract partial class TableAcceptors
 {
-    /// <summary>Decides new addresses, unless the plan has them. It works during a change, which a moved acceptor may stall.</summary>
+    /// <summary>
+    /// Writes new addresses of acceptors to the plan, unless it already has them. This is allowed during a change of acceptors, because
+    /// that change may be stalled by the very acceptor that has moved.
+    /// </summary>
     /// <param name="typed">The acceptors' numbers and new connections.</param>
     /// <param name="cancellationToken">Cancels the call. The plan may be written all the same.</param>
     /// <inheritdoc cref="StoreAcceptors.RequestChangeAsync" path="/exception"/>
@@ -19,7 +24,7 @@ internal abstract partial class TableAcceptors
         RequireOneUserEach(renamed);
         await Task.WhenAll(renamed.Select(place => RequireMovedAsync(place, cancellationToken)));
 
-        // The old addresses may have no majority left to decide the plan.
+        // Use the new addresses at once: writing the plan may need a majority, and too few acceptors may be left at the old addresses.
         await ExpectAsync(renamed, cancellationToken);
         await RefreshAsync(cancellationToken);
         var next = WithAddresses(Plan, renamed);
@@ -31,10 +36,11 @@ internal abstract partial class TableAcceptors
         await AdoptAsync(next);
     }
 
-    /// <summary>Makes this process ask some acceptors at addresses that are not decided yet.</summary>
+    /// <summary>Makes this process contact the given acceptors at their new addresses, before those addresses are in the plan.</summary>
     protected virtual Task ExpectAsync(IReadOnlyList<AcceptorPlace> renamed, CancellationToken cancellationToken) => Task.CompletedTask;
 
-    // AcceptorPlan.Rename takes acceptors with equal addresses for one node, and a store's first acceptors all have an empty one.
+    // AcceptorPlan.Rename cannot be used here. It treats acceptors with equal addresses as one node, and the acceptors that a store on
+    // tables was created with all have the same, empty address.
     private static AcceptorPlan WithAddresses(AcceptorPlan plan, AcceptorPlace[] renamed)
     {
         var moves = renamed.ToLookup(place => plan.Find(place.Number)?.At ?? throw Overtaken(), place => place.At);
@@ -75,7 +81,8 @@ internal abstract partial class TableAcceptors
             throw Refuse($"'{tables}' has only a copy of its tables, or has missed the change that added it. Replace the acceptor.");
         }
 
-        // Only another address of the same service shows the row's new version.
+        // Rewrite the row unchanged, to give it a new version. Any other address that then shows the new version leads to the same service.
+        // One that shows a different version leads to a separate copy.
         await tables.ChangeRowAsync(number, stored => stored, cancellationToken);
         var version = (await TryReadRowAsync(tables, number, cancellationToken))?.Version;
         var holders = Search.Rows.Where(one => one.Row.Acceptor == number).Select(one => one.Service);
@@ -87,7 +94,8 @@ internal abstract partial class TableAcceptors
             }
         }
 
-        // The plan has no passwords, so a live original often refuses this command. A lone database votes with no other.
+        // The plan stores no passwords, so an original database that is still running often rejects this command, and the check above
+        // misses it. Refuse in that case, unless one database holds all acceptors and so never votes together with another.
         var isAlone = Plan.All.All(one => Search.HolderOf(Row, one.Number) == tables);
         if (!isAlone && (planned is null ? Search.Services : [planned]).FirstOrDefault(one => one.RefusesPassword) is { } running)
         {

@@ -4,16 +4,19 @@ using Synod.Proofs;
 
 namespace Synod.Storage.Tables;
 
-/// <summary>The acceptors of a store on tables, with or without a home.</summary>
-/// <param name="search">The connections, and their rows at the opening.</param>
-/// <param name="description">The row that described the store at the opening.</param>
+/// <summary>
+/// The acceptors of a store on tables. This base class creates new acceptors, reaches retired ones and reports lost ones.
+/// <see cref="HomeAcceptors"/> and <see cref="MajorityAcceptors"/> differ in where they keep the plan of acceptors and the store format.
+/// </summary>
+/// <param name="search">The table services that the process was given, and the rows found in them when the store was opened.</param>
+/// <param name="description">The row that described the store when it was opened.</param>
 /// <param name="use">What the process does with the store.</param>
 internal abstract partial class TableAcceptors(StoreSearch search, StoreRow description, StoreUse use)
     : StoreAcceptors(description.StoreId, description.PlanOrFirst), IStoreFormat
 {
     public override bool KeepsAlarms => true;
 
-    // Each read is a request that costs money.
+    // The plan is polled only every few seconds, because each read is a billed request.
     public override TimeSpan PollInterval { get; } = TimeSpan.FromSeconds(5);
 
     public override (string Store, string Place)? CommandArguments => ("--store CONNECTION", "CONNECTION");
@@ -30,7 +33,10 @@ internal abstract partial class TableAcceptors(StoreSearch search, StoreRow desc
     /// <summary>The <see cref="ITableService.LostCommits"/> of each service.</summary>
     public IEnumerable<string> LostCommits => ServicesInUse.Select(tables => tables?.LostCommits).OfType<string>().Distinct();
 
-    /// <summary>Why no majority is usable, if an address is among the causes; otherwise null.</summary>
+    /// <summary>
+    /// An error message if no majority of the acceptors is usable and at least one of them is refused because of its address; otherwise
+    /// null.
+    /// </summary>
     public string? AddressProblem => !HasMajority() && Plan.Acceptors.Any(place => Addresses.FindRefusal(place) is not null)
         ? "The connections lead to no majority of the acceptors. " + string.Join(' ', Warnings)
         : null;
@@ -56,13 +62,15 @@ internal abstract partial class TableAcceptors(StoreSearch search, StoreRow desc
 
     public abstract ValueTask<int> ReadAsync(CancellationToken cancellationToken);
 
-    /// <summary>The account of an acceptor; null if it is not known.</summary>
+    /// <summary>Returns the table service that holds an acceptor, or null if it is not known.</summary>
     public abstract StoreTables? ServiceOf(AcceptorPlace place);
 
-    /// <summary>Checks that an acceptor's account has its row and the table of votes now, and returns that account.</summary>
+    /// <summary>
+    /// Checks that an acceptor's table service currently has the acceptor's row and the table of votes, and returns that service.
+    /// </summary>
     public abstract Task<StoreTables> VerifyAsync(int number, CancellationToken cancellationToken);
 
-    /// <summary>The secret and the account's name from which the keys of an index in blobs derive.</summary>
+    /// <summary>Returns the secret and the name of the table service from which the keys of an index in blobs are derived.</summary>
     public abstract Task<(byte[] Secret, string Account)> ReadIndexSecretAsync(CancellationToken cancellationToken);
 
     /// <inheritdoc cref="SharedTables.EndRestoreAsync"/>
@@ -84,7 +92,8 @@ internal abstract partial class TableAcceptors(StoreSearch search, StoreRow desc
     /// <summary>Creates the tables and the row of a new acceptor.</summary>
     protected abstract Task CreateAsync(int number, StoreTables tables, CancellationToken cancellationToken);
 
-    /// <exception cref="StoreException">No account that answers has it.</exception>
+    /// <summary>Returns the table service that holds a retired acceptor.</summary>
+    /// <exception cref="StoreException">The acceptor is in none of the table services that answer.</exception>
     protected abstract Task<StoreTables> FindRetiredAsync(AcceptorPlace retired, CancellationToken cancellationToken);
 
     protected bool HasMajority() =>
@@ -96,6 +105,7 @@ internal abstract partial class TableAcceptors(StoreSearch search, StoreRow desc
         return $"{Plan.NameOf(number)} is lost{(isServing && !loss.IsMisplaced ? howLong : "")}. {loss.Why}";
     }
 
+    /// <summary>Returns the table service for a connection that an operator has typed.</summary>
     /// <exception cref="AcceptorChangeException">The connection is invalid.</exception>
     protected StoreTables ConnectTyped(string typed)
     {
@@ -130,7 +140,7 @@ internal abstract partial class TableAcceptors(StoreSearch search, StoreRow desc
                     throw new AcceptorChangeException($"'{tables}' belongs to another store. Name another {Words.Place}.");
                 }
 
-                await RequireNoAmnesiaAsync(requested, tables, cancellationToken);
+                await RequireVotesNotLostAsync(requested, tables, cancellationToken);
                 await RequireNotRebuiltAsync(tables, cancellationToken);
                 await CreateAsync(place.Number, tables, cancellationToken);
             }
@@ -155,7 +165,8 @@ internal abstract partial class TableAcceptors(StoreSearch search, StoreRow desc
         return true;
     }
 
-    // Connections with one address count as one service, so two servers behind a pooler would become one.
+    // Refuses connections that have the same address but different users. They would count as one table service, although a connection
+    // pooler may route them to two different servers.
     private void RequireOneUserEach(IReadOnlyList<AcceptorPlace> added)
     {
         var named = added.Where(place => place.At.Length > 0).Select(place => search.ConnectExactly(place.At)).ToArray();
@@ -180,8 +191,9 @@ internal abstract partial class TableAcceptors(StoreSearch search, StoreRow desc
         }
     }
 
-    // Recreating a lost table of votes would bring that account's acceptors back empty, for any service that has them open.
-    private async Task RequireNoAmnesiaAsync(AcceptorPlan requested, StoreTables tables, CancellationToken cancellationToken)
+    // Refuses to put a new acceptor in a table service that has lost its table of votes. Creating that table again would bring the
+    // service's existing acceptors back without their votes, for any process that has them open.
+    private async Task RequireVotesNotLostAsync(AcceptorPlan requested, StoreTables tables, CancellationToken cancellationToken)
     {
         if (requested.Acceptors.FirstOrDefault(place => Describe(place) == tables.ToString()) is { } lost
             && !await tables.Votes.ExistsAsync(cancellationToken))

@@ -3,17 +3,17 @@ using Synod.Storage.Sqlite;
 
 namespace Synod.Storage.Tables;
 
-/// <summary>The store with its votes in tables, and its index in blobs or on this machine's disk.</summary>
+/// <summary>A store that keeps its votes in tables, and its index in blob storage or on the local disk.</summary>
 public sealed class TablesStore : Store
 {
-    private readonly string[] _dangers;
+    private readonly string[] _startupWarnings;
     private readonly PemCheckpointSigner _signer;
     private readonly ITableBackend _backend;
     private readonly StoreMemory _memory;
 
     private TablesStore(
         ITableBackend backend, StoreMemory memory, SharedTables tables, PemCheckpointSigner signer, IShardIndex index, string indexPath,
-        string?[] dangers)
+        string?[] startupWarnings)
     {
         _backend = backend;
         _memory = memory;
@@ -21,13 +21,13 @@ public sealed class TablesStore : Store
         _signer = signer;
         Index = index;
         IndexPath = Path.TrimEndingDirectorySeparator(Path.GetFullPath(indexPath));
-        _dangers = [.. dangers.OfType<string>()];
+        _startupWarnings = [.. startupWarnings.OfType<string>()];
     }
 
     /// <summary>The directory of the index, or of its cache.</summary>
     public string IndexPath { get; }
 
-    /// <summary>The tables.</summary>
+    /// <summary>The part of the store that is in tables, and is shared with other processes.</summary>
     public SharedTables Tables { get; }
 
     /// <inheritdoc/>
@@ -62,7 +62,7 @@ public sealed class TablesStore : Store
         Tables.Mending(new CheckNotesFile(IndexPath)) with { CopyNotes = new CopyNotesFile(IndexPath, Origin) };
 
     /// <inheritdoc/>
-    public override IReadOnlyList<string> Warnings => [.. Tables.Warnings, .. _dangers];
+    public override IReadOnlyList<string> Warnings => [.. Tables.Warnings, .. _startupWarnings];
 
     /// <inheritdoc/>
     public override IReadOnlyList<string> IndexWarnings =>
@@ -84,10 +84,11 @@ public sealed class TablesStore : Store
     /// <inheritdoc/>
     public override Task<string>? Upgraded => Tables.Upgraded;
 
-    // A container may be evicted for the size of its files, while its disk shows the host's free space.
+    // The size above which an index on the local disk causes a warning. Watching free disk space is not enough: a container can be evicted
+    // for the size of its files while its disk still shows the host's free space.
     private int? LocalLimitMib { get; init; }
 
-    /// <summary>Why a value of <c>--max-format</c> does not fit a backend; null if it does.</summary>
+    /// <summary>Returns an error message if the backend does not support this value of <c>--max-format</c>; otherwise null.</summary>
     public static string? FormatProblem(ITableBackend backend, int? maxFormat) =>
         !backend.AllowsHome && maxFormat < StoreFormats.WithoutHome
             ? $"A store in a {backend.Words.Service} has format {StoreFormats.WithoutHome} or later. "
@@ -95,7 +96,10 @@ public sealed class TablesStore : Store
             : null;
 
     /// <summary>Opens a store, or creates one as <see cref="SharedTables.OpenOrCreateAsync"/> does.</summary>
-    /// <remarks>The key is a PEM file, which is made for a new store. The index's directory is chosen by the store's id.</remarks>
+    /// <remarks>
+    /// <paramref name="key"/> names the signing key's PEM file, which is created for a new store. <paramref name="indexOf"/> returns the
+    /// index's directory for the store's id.
+    /// </remarks>
     /// <exception cref="TableStoreException">The tables cannot be used.</exception>
     /// <exception cref="KeyFileException">The key cannot be used.</exception>
     /// <exception cref="StoreDirectoryException">The directory of the index cannot be used.</exception>
@@ -125,7 +129,7 @@ public sealed class TablesStore : Store
                     TimeProvider.System, cancellationToken, maxFormat: maxFormat),
                 cancellationToken);
             var path = indexOf(tables.StoreId);
-            string?[] dangers =
+            string?[] startupWarnings =
             [
                 SigningKeyFile.Warning(key), inBlobs is null ? NetworkShare.Warning(path, ownsIndex) : IndexDirectory.FindLeftIndex(path),
                 isCreated ? memory.SuccessorWarning : null,
@@ -134,7 +138,7 @@ public sealed class TablesStore : Store
                 ? IndexDirectory.Open(path, tables.StoreId, ownsIndex)
                 : await backend.Start.RunAsync(() => inBlobs.OpenAsync(tables, path, cancellationToken), cancellationToken);
             memory.Remember(tables, isOriginGiven: origin is not null);
-            return new TablesStore(backend, memory, tables, signer!, index, path, dangers)
+            return new TablesStore(backend, memory, tables, signer!, index, path, startupWarnings)
             {
                 IsNew = isCreated,
                 LocalLimitMib = inBlobs is null ? settings.CacheMib : null,
