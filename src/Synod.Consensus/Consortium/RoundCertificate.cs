@@ -23,7 +23,8 @@ public sealed record RoundCertificate(IReadOnlyList<IReadOnlyList<MemberVote>> Q
     {
         for (var i = 0; i < Quorums.Count; i++)
         {
-            var (quorum, round) = (Quorums[i], Round - Quorums.Count + i);
+            var quorum = Quorums[i];
+            var round = Round - Quorums.Count + i;
             if (!Committee.AreAlike(quorum, committee.Quorum) || round < 0
                 || (quorum[0].Slot, quorum[0].Round) != (slot, round) || quorum[0].Kind == VoteKind.Final)
             {

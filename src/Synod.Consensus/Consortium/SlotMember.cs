@@ -289,7 +289,11 @@ public sealed class SlotMember(Committee committee, int self, ulong slot, bool a
 
         public void NoteOwn(MemberVote ballot)
         {
-            OwnVote = ballot.Kind == VoteKind.Vote ? ballot.Block : OwnVote;
+            if (ballot.Kind == VoteKind.Vote)
+            {
+                OwnVote = ballot.Block;
+            }
+
             HasFinal |= ballot.Kind == VoteKind.Final;
             HasSkipped |= ballot.Kind == VoteKind.Skip;
         }
