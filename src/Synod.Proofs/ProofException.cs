@@ -21,7 +21,13 @@ public sealed class ProofException : Exception
 
     /// <summary>A fault in a part of a receipt, in a line of it, or both. The message begins with them.</summary>
     public ProofException(ProofFault fault, int? part, int? line, string message)
-        : base(PlaceOf(part, line) + message) => (Fault, Part, Line, _what) = (fault, part, line, message);
+        : base(PlaceOf(part, line) + message)
+    {
+        Fault = fault;
+        Part = part;
+        Line = line;
+        _what = message;
+    }
 
     /// <summary>The kind of fault.</summary>
     public ProofFault Fault { get; }

@@ -20,7 +20,8 @@ public sealed class Member
 
     internal Member(VerifierKey key, string? address)
     {
-        (Key, Address) = (key, address);
+        Key = key;
+        Address = address;
         _verifier = new(() =>
         {
             var verifier = ECDsa.Create();
@@ -46,7 +47,8 @@ public sealed class Member
     public static bool TryReadAddress(string? text, out string host, out int port)
     {
         var colon = text?.LastIndexOf(':') ?? -1;
-        (host, port) = (colon > 0 ? text![..colon] : "", 0);
+        host = colon > 0 ? text![..colon] : "";
+        port = 0;
         var kind = Uri.CheckHostName(host);
         if (kind == UriHostNameType.Unknown || (kind == UriHostNameType.IPv6 && host[0] != '[')
             || !NoteSyntax.TryReadNumber(text.AsSpan(colon + 1), out var number) || number is 0 or > ushort.MaxValue)
@@ -54,7 +56,8 @@ public sealed class Member
             return false;
         }
 
-        (host, port) = (host.Trim('[', ']'), (int)number);
+        host = host.Trim('[', ']');
+        port = (int)number;
         return true;
     }
 

@@ -98,7 +98,9 @@ public sealed class MemberList
             throw new FormatException($"A member list has at most {MaxLength} characters.");
         }
 
-        var (list, lines, count) = (new MemberList(), text.TrimStart('\uFEFF').ReplaceLineEndings("\n").Split('\n'), 0);
+        var list = new MemberList();
+        var lines = text.TrimStart('\uFEFF').ReplaceLineEndings("\n").Split('\n');
+        var count = 0;
         for (var i = 0; i < lines.Length; i++)
         {
             var words = lines[i].Split(default(char[]), StringSplitOptions.RemoveEmptyEntries);
@@ -138,7 +140,8 @@ public sealed class MemberList
     {
         var isTime = DateTimeOffset.TryParseExact(
             time, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at);
-        (Origin, Founded) = (origin, at);
+        Origin = origin;
+        Founded = at;
         return !NoteSyntax.IsKeyName(origin) ? $"An origin is {NoteSyntax.KeyNameRule}."
             : isTime && at > DateTimeOffset.UnixEpoch ? null
             : "The time must be after 1970, in UTC, and written like 2026-01-01T00:00:00Z.";

@@ -116,8 +116,10 @@ internal static class Sha256Block
     private static (Vector128<uint> Row0, Vector128<uint> Row1, Vector128<uint> Row2, Vector128<uint> Row3) Transpose(
         Vector128<uint> row0, Vector128<uint> row1, Vector128<uint> row2, Vector128<uint> row3)
     {
-        var (low01, high01) = (Sse2.UnpackLow(row0, row1).AsUInt64(), Sse2.UnpackHigh(row0, row1).AsUInt64());
-        var (low23, high23) = (Sse2.UnpackLow(row2, row3).AsUInt64(), Sse2.UnpackHigh(row2, row3).AsUInt64());
+        var low01 = Sse2.UnpackLow(row0, row1).AsUInt64();
+        var high01 = Sse2.UnpackHigh(row0, row1).AsUInt64();
+        var low23 = Sse2.UnpackLow(row2, row3).AsUInt64();
+        var high23 = Sse2.UnpackHigh(row2, row3).AsUInt64();
         return (
             Sse2.UnpackLow(low01, low23).AsUInt32(), Sse2.UnpackHigh(low01, low23).AsUInt32(),
             Sse2.UnpackLow(high01, high23).AsUInt32(), Sse2.UnpackHigh(high01, high23).AsUInt32());

@@ -22,8 +22,14 @@ internal static class Sha256Rounds<TLanes, TVector>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static void Compress(Span<TVector> state, Span<TVector> words)
     {
-        var (a, b, c, d) = (state[0], state[1], state[2], state[3]);
-        var (e, f, g, h) = (state[4], state[5], state[6], state[7]);
+        var a = state[0];
+        var b = state[1];
+        var c = state[2];
+        var d = state[3];
+        var e = state[4];
+        var f = state[5];
+        var g = state[6];
+        var h = state[7];
 
         // The schedule is a ring of 16 words: those of these eight rounds, and those of the next.
         var now = words[..Unrolled];

@@ -53,16 +53,19 @@ public static class ConsistencyProof
     private static bool Walk(
         ulong first, ulong second, Hash256 firstRoot, Hash256 secondRoot, IReadOnlyList<Hash256> path)
     {
-        var (fn, sn) = (first - 1, second - 1);
+        var fn = first - 1;
+        var sn = second - 1;
         while ((fn & 1) != 0)
         {
-            (fn, sn) = (fn >> 1, sn >> 1);
+            fn >>= 1;
+            sn >>= 1;
         }
 
         // If the first size is a power of two, its tree is a node of the second one, and the proof begins with its root.
         var startsAtRoot = ulong.IsPow2(first);
         var start = startsAtRoot ? firstRoot : path[0];
-        var (firstHash, secondHash) = (start, start);
+        var firstHash = start;
+        var secondHash = start;
         foreach (var hash in path.Skip(startsAtRoot ? 0 : 1))
         {
             if (sn == 0)
@@ -81,7 +84,8 @@ public static class ConsistencyProof
                 secondHash = MerkleHash.Node(secondHash, hash);
             }
 
-            (fn, sn) = (fn >> 1, sn >> 1);
+            fn >>= 1;
+            sn >>= 1;
         }
 
         return sn == 0 && firstHash == firstRoot && secondHash == secondRoot;

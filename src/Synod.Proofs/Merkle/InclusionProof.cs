@@ -38,7 +38,9 @@ public static class InclusionProof
         }
 
         // The names of the RFC: fn is the node's number in its level, sn the number of that level's last node.
-        var (fn, sn, hash) = (index, size - 1, leafHash);
+        var fn = index;
+        var sn = size - 1;
+        var hash = leafHash;
         foreach (var sibling in path)
         {
             if (sn == 0)
@@ -56,7 +58,8 @@ public static class InclusionProof
                 hash = MerkleHash.Node(hash, sibling);
             }
 
-            (fn, sn) = (fn >> 1, sn >> 1);
+            fn >>= 1;
+            sn >>= 1;
         }
 
         return sn == 0 && hash == root;
@@ -70,7 +73,8 @@ public static class InclusionProof
     {
         while (fn != 0 && (fn & 1) == 0)
         {
-            (fn, sn) = (fn >> 1, sn >> 1);
+            fn >>= 1;
+            sn >>= 1;
         }
 
         return (fn, sn);

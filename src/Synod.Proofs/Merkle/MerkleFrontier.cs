@@ -109,10 +109,13 @@ public sealed class MerkleFrontier
         var before = this;
         for (var i = 0; i < counts.Length; i++)
         {
-            var (tree, runs) = (before.Grown(before.Size + (ulong)counts[i]), new List<TileRun>(1));
+            var tree = before.Grown(before.Size + (ulong)counts[i]);
+            var runs = new List<TileRun>(1);
             for (var height = 0; height < added.Count && tree.Size >> height > before.Size >> height; height++)
             {
-                var (first, start, end) = (Size >> height, before.Size >> height, tree.Size >> height);
+                var first = Size >> height;
+                var start = before.Size >> height;
+                var end = tree.Size >> height;
                 var hashes = added[height].AsSpan((int)(start - first), (int)(end - start));
                 tree._roots[height] = hashes[^1];
                 if (height % TileId.Height == 0)
@@ -159,7 +162,8 @@ public sealed class MerkleFrontier
             }
 
             var nodes = MerkleHash.Nodes(children.AsSpan(0, count));
-            for (var (i, next) = (0, 0); i < trees.Length; i++)
+            var next = 0;
+            for (var i = 0; i < trees.Length; i++)
             {
                 if (left[i] != 0)
                 {

@@ -33,7 +33,8 @@ public sealed record TileRun(TileId Tile, int Offset, IReadOnlyList<Hash256> Has
     {
         while (!hashes.IsEmpty)
         {
-            var (number, offset) = (first / TileId.Width, (int)(first % TileId.Width));
+            var number = first / TileId.Width;
+            var offset = (int)(first % TileId.Width);
             var count = Math.Min(TileId.Width - offset, hashes.Length);
             runs.Add(new TileRun(new TileId(level, number), offset, hashes[..count].ToArray()));
             first += (ulong)count;

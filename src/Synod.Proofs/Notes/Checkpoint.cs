@@ -99,7 +99,8 @@ public sealed record Checkpoint(string Origin, ulong TreeSize, Hash256 Root, ulo
 
     private static bool TryReadBlock(string? line, out ulong height, out Hash256 hash)
     {
-        (height, hash) = (0, default);
+        height = 0;
+        hash = default;
         return line is not null
             && line.StartsWith(BlockPrefix, StringComparison.Ordinal)
             && line[BlockPrefix.Length..].Split(' ') is [var number, var base64]

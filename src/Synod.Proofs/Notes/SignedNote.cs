@@ -106,7 +106,8 @@ public sealed record SignedNote(string Text, IReadOnlyList<NoteSignature> Signat
         {
             if (key is null)
             {
-                var (first, last) = (1 + linesBefore, SignatureLine(0) - 2 + linesBefore);
+                var first = 1 + linesBefore;
+                var last = SignatureLine(0) - 2 + linesBefore;
                 throw new ProofException(
                     ProofFault.BadSignature,
                     first,

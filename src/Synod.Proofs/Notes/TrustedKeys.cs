@@ -83,7 +83,8 @@ public static class TrustedKeys
     private static VerifierKey[] SharedByTimelines(IReadOnlyList<VerifierKey> trusted, string origin)
     {
         // Comparing the number first spares parsing the names of up to 255 other shards.
-        var (shard, number) = (Timeline.ShardOf(origin), origin.Split('/')[^1]);
+        var shard = Timeline.ShardOf(origin);
+        var number = origin.Split('/')[^1];
         var ofShard = trusted.Where(key => key.Name.EndsWith(number, StringComparison.Ordinal))
             .Where(key => key.Members is null && Timeline.ShardOf(key.Name) == shard).ToArray();
         return ofShard.Any(key => !key.IsInherited && !Timeline.Of(key.Name).IsFirst) ? [] : ofShard;

@@ -37,7 +37,9 @@ public sealed record VerifierKey
 
     private VerifierKey(MemberList members)
     {
-        (Name, PublicKey, Members) = (members.Origin, members.Key, members);
+        Name = members.Origin;
+        PublicKey = members.Key;
+        Members = members;
         KeyId = BinaryPrimitives.ReadUInt32BigEndian(
             SHA256.HashData([.. Encoding.UTF8.GetBytes(Name + "\n"), MembersType, .. PublicKey.Span]));
     }

@@ -128,7 +128,8 @@ public sealed record Receipt(ReadOnlyMemory<byte> Entry, ulong Index, IReadOnlyL
 
     private static TextFault? ReadHeader(string[] lines, out byte[] entry, out ulong index)
     {
-        (entry, index) = ([], 0);
+        entry = [];
+        index = 0;
         if (lines[0] != Magic)
         {
             return new TextFault(1, $"a receipt begins with '{Magic}'.");

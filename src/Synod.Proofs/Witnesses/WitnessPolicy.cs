@@ -17,8 +17,14 @@ public sealed class WitnessPolicy
     private readonly IReadOnlyList<WitnessGroup> _groups;
     private readonly string _quorum;
 
-    internal WitnessPolicy(HashSet<Ed25519Key> logs, IReadOnlyList<Witness> witnesses, IReadOnlyList<WitnessGroup> groups, string quorum) =>
-        (Logs, Origins, Witnesses, _groups, _quorum) = (logs, logs.Select(key => key.Name).ToHashSet(), witnesses, groups, quorum);
+    internal WitnessPolicy(HashSet<Ed25519Key> logs, IReadOnlyList<Witness> witnesses, IReadOnlyList<WitnessGroup> groups, string quorum)
+    {
+        Logs = logs;
+        Origins = logs.Select(key => key.Name).ToHashSet();
+        Witnesses = witnesses;
+        _groups = groups;
+        _quorum = quorum;
+    }
 
     /// <summary>The keys of its <c>log</c> lines.</summary>
     public IReadOnlySet<Ed25519Key> Logs { get; }
