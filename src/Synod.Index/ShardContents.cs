@@ -101,7 +101,8 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs, MemtableBudget
     public PastCorrections[] SumCorrections(IReadOnlyList<AccountRef> accounts, DatedPlace before, ulong size)
     {
         // Sorted as in the runs, and read in batches, so that a block can be appended in between.
-        var (places, rows) = (accounts.Select(account => account.Place).ToArray(), Enumerable.Range(0, accounts.Count).ToArray());
+        var places = accounts.Select(account => account.Place).ToArray();
+        var rows = Enumerable.Range(0, accounts.Count).ToArray();
         Array.Sort(places, rows);
         var corrections = new PastCorrections[places.Length];
         for (var first = 0; first < places.Length; first += AccountsAtOnce)

@@ -42,7 +42,11 @@ internal sealed record ShardManifest(
         var hashes = Hashes.Select(part => HashFiles.Name(shard, part.Epoch, part.Level));
         var corrections = Corrections.Select(run => new SegmentName(SegmentKind.Corrections, shard, run.Epoch, run.Sequence));
         var files = runs.Concat(lines).Concat(hashes).Concat(corrections);
-        files = Heads is { } heads ? files.Append(new SegmentName(SegmentKind.Heads, shard, heads.Epoch, heads.Sequence)) : files;
+        if (Heads is { } heads)
+        {
+            files = files.Append(new SegmentName(SegmentKind.Heads, shard, heads.Epoch, heads.Sequence));
+        }
+
         return Snapshot is { } snapshot ? files.Append(snapshot.Name(shard)) : files;
     }
 

@@ -30,7 +30,9 @@ internal sealed class BlobRequests : IDisposable
 
     public BlobRequests(IIndexBlobs blobs, string root, TimeProvider time, Meter meter)
     {
-        (_blobs, _probe, _time) = (blobs, root + "probe", time);
+        _blobs = blobs;
+        _probe = root + "probe";
+        _time = time;
         _sent = meter.CreateCounter<long>("synod.index.requests", "{request}", "The requests for the index's blobs.");
     }
 

@@ -61,7 +61,8 @@ internal sealed partial class BlobShard
             try
             {
                 await AdoptAsync(manifest ?? (version is null ? _empty : throw _blobs.Damaged("its manifest does not match its seal")));
-                (_version, _deferred) = (version, default);
+                _version = version;
+                _deferred = default;
                 AbandonJob();
                 await DeleteUploadsAsync();
                 BeginLoadingFilters();
@@ -110,7 +111,8 @@ internal sealed partial class BlobShard
     // Opens the logs of a manifest that is ahead of this holder, or has fallen.
     private async Task<Start?> OpenAsync(BlobManifest next)
     {
-        var (files, heads) = (new ShardFiles(_blobs, _parts.Cache), new HeadTable());
+        var files = new ShardFiles(_blobs, _parts.Cache);
+        var heads = new HeadTable();
         if (next.Heads is { } extent)
         {
             var length = next.Logs.Select(log => log.TailAt + (log.Length % _options.PageBytes)).Append(extent.Length).Max();
@@ -151,17 +153,29 @@ internal sealed partial class BlobShard
             if (start is not null)
             {
                 Volatile.Write(ref _promisedHeight, Math.Max(_promisedHeight, Height));
-                (_files, Lines, Hashes, _rows, Height) = (start.Files, start.Lines, start.Hashes, start.Rows, next.Height);
+                _files = start.Files;
+                Lines = start.Lines;
+                Hashes = start.Hashes;
+                _rows = start.Rows;
+                Height = next.Height;
                 Interlocked.Add(ref _losses, next.Height < _manifest.Height ? 1 : 0);
             }
 
             facts.Runs.Remove(cut?.Facts ?? []);
             past.Runs.Remove(cut?.Corrections ?? []);
             runs.TakeOver();
-            (facts.Published, past.Published) = (runs.Facts, runs.Corrections);
+            facts.Published = runs.Facts;
+            past.Published = runs.Corrections;
             _files.PublishLogs(next);
-            _damage = next.Generation == _manifest.Generation && next.Height >= _manifest.Height ? _damage : null;
-            (Facts, Past, _journals, _manifest) = (facts, past, journals, next);
+            if (next.Generation != _manifest.Generation || next.Height < _manifest.Height)
+            {
+                _damage = null;
+            }
+
+            Facts = facts;
+            Past = past;
+            _journals = journals;
+            _manifest = next;
         });
 
         // An operator gets the advice for a large shard before its next block.
@@ -179,7 +193,9 @@ internal sealed partial class BlobShard
     // Builds local runs and a journal that have only the blocks after a height.
     private async Task<(FactTree, CorrectionTree, Journal[])> StageAgainAsync(ulong height)
     {
-        var (facts, past, journal) = (NewFacts(_files), NewPast(_files), new Journal(_files.Create()));
+        var facts = NewFacts(_files);
+        var past = NewPast(_files);
+        var journal = new Journal(_files.Create());
 
         // The published runs decide whether ids and terms are written apart.
         facts.Published = Facts.Published;

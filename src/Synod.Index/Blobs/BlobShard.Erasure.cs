@@ -96,11 +96,14 @@ internal sealed partial class BlobShard
         }
 
         // The count of erasures keeps these generations from ever being used: they are of rebuilds that have begun before.
-        var (before, folders) = (_manifest, await _blobs.ListAsync(""));
-        var (entries, replaced) = (before.Facts.ToArray(), new List<string>());
+        var before = _manifest;
+        var folders = await _blobs.ListAsync("");
+        var entries = before.Facts.ToArray();
+        var replaced = new List<string>();
         foreach (var (at, run) in Facts.Published.Index())
         {
-            var (entry, changed) = (entries[at], await PatchAsync(run, await erased(run)));
+            var entry = entries[at];
+            var changed = await PatchAsync(run, await erased(run));
             var pieces = changed.Offsets.Select(offset => offset / _options.PieceBytes).Distinct().ToArray();
             var file = entry.File with
             {

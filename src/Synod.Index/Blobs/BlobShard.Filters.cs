@@ -54,10 +54,15 @@ internal sealed partial class BlobShard
     // Also loads the fences, which a cold run needs too.
     private async Task LoadFilterAsync(RunFile run, PublishedRun entry)
     {
-        var (pages, fencesAt) = (RunPage.FilterPages(run.Records), RunPage.FileBytes(run.Records));
+        var pages = RunPage.FilterPages(run.Records);
+        var fencesAt = RunPage.FileBytes(run.Records);
         if (Budget.TryCreate(run.Records, run.Shape) is not { } filter)
         {
-            run.Fences = run.Fences is [] ? ReadFences(await DownloadAsync(fencesAt, entry.File.Length)) : run.Fences;
+            if (run.Fences is [])
+            {
+                run.Fences = ReadFences(await DownloadAsync(fencesAt, entry.File.Length));
+            }
+
             return;
         }
 
@@ -65,11 +70,15 @@ internal sealed partial class BlobShard
         {
             for (var first = 0L; first < pages; first += FilterPagesAtOnce)
             {
-                var (count, from) = (Math.Min(FilterPagesAtOnce, pages - first), fencesAt - ((pages - first) * RunPage.Bytes));
+                var count = Math.Min(FilterPagesAtOnce, pages - first);
+                var from = fencesAt - ((pages - first) * RunPage.Bytes);
                 var isLast = first + count == pages;
                 var part = await DownloadAsync(from, isLast ? entry.File.Length : from + (count * RunPage.Bytes));
                 run.ReadFilter(part, first, count, filter);
-                run.Fences = isLast ? ReadFences(part) : run.Fences;
+                if (isLast)
+                {
+                    run.Fences = ReadFences(part);
+                }
             }
         }
         catch

@@ -38,7 +38,8 @@ internal sealed partial class BlobShard
         Job? job;
         using (await TakeTurnAsync())
         {
-            (jobs, job) = (_jobs, _job);
+            jobs = _jobs;
+            job = _job;
             _stops++;
         }
 
@@ -66,7 +67,8 @@ internal sealed partial class BlobShard
             return;
         }
 
-        var (options, splits) = (_options.Segments, Read(Facts.IsSplitting));
+        var options = _options.Segments;
+        var splits = Read(Facts.IsSplitting);
         var facts = MergePlans.OfFacts(Facts.Published, options, isBounded: true, splits);
         var corrections = CorrectionRun.PlanMerge(Past.Published, options, isBounded: splits);
         var records = facts?.Records ?? corrections?.Records ?? 0;
@@ -83,7 +85,8 @@ internal sealed partial class BlobShard
 
     private Func<Job, Task<JobResult>>? DueTotals()
     {
-        var (last, lines) = (_manifest.Totals.LastOrDefault(), _files.Log(ShardFiles.Lines));
+        var last = _manifest.Totals.LastOrDefault();
+        var lines = _files.Log(ShardFiles.Lines);
         var due = (last?.LinesEnd ?? 0) + Math.Max(_options.LinesPerTotals, LinesPerTotalsByte * (last?.File.Length ?? 0));
         var end = _manifest.Logs.FirstOrDefault(log => log.Name == ShardFiles.Lines)?.Length ?? 0;
         return end < due ? null : async job =>
@@ -135,7 +138,11 @@ internal sealed partial class BlobShard
     {
         using (await TakeTurnAsync())
         {
-            _job = _job == job ? null : _job;
+            if (_job == job)
+            {
+                _job = null;
+            }
+
             try
             {
                 if (result is not null && !job.IsAbandoned)
@@ -163,7 +170,8 @@ internal sealed partial class BlobShard
     {
         // A large run would evict all other pages.
         var isCached = plan.Inputs.Sum(run => run.File.Length) <= _options.CacheBytes / 4;
-        var (merged, entries) = (new List<IRun>(), new List<PublishedRun>());
+        var merged = new List<IRun>();
+        var entries = new List<PublishedRun>();
         try
         {
             foreach (var (begin, folder) in plan.Outputs.Zip(job.Folders))
@@ -193,7 +201,10 @@ internal sealed partial class BlobShard
     private async Task<TRun?> WriteRunAsync<TRun>(Job job, MergeStart<TRun> begin, string folder, bool isCached)
         where TRun : class, IRun
     {
-        var (file, uploads, pieces, merged) = (_files.Create(), new Queue<Task>(), 0L, default(TRun));
+        var file = _files.Create();
+        var uploads = new Queue<Task>();
+        var pieces = 0L;
+        var merged = default(TRun);
         using var merge = await BeginAsync(() => begin(() => file));
         if (merge is null)
         {

@@ -122,7 +122,8 @@ internal sealed partial class BlobShard
 
     private async Task<bool> TryPublishAsync((ulong Height, MemoryFile Bytes)? snapshot)
     {
-        var (before, cut) = (_manifest, await CutAsync());
+        var before = _manifest;
+        var cut = await CutAsync();
         var pack = new Pack(NewUpload(), cut.Heads, cut.Logs, snapshot?.Bytes, _options);
         IRun[] runs = [.. cut.Facts, .. cut.Corrections];
         var entries = Array.ConvertAll(runs, run => EntryOf(run, NewUpload()));

@@ -133,7 +133,8 @@ internal sealed partial class BlobShard
         ReadAsync(
             () =>
             {
-                var (misses, answer) = (new PageMisses(), default(T));
+                var misses = new PageMisses();
+                var answer = default(T);
                 if (!misses.Try(() => answer = read()))
                 {
                     // Neighbours share their pages, so a sample finds nearly all of them.
@@ -222,7 +223,8 @@ internal sealed partial class BlobShard
     // Each key needs a page of each cold run, so those take turns. A merge meanwhile makes a new run, which is then searched too.
     private async Task<FoundFacts[]> FindAsync(IdKey[] keys, CancellationToken cancellationToken)
     {
-        var (known, searched) = (new FoundFacts[keys.Length], new HashSet<RunFile>());
+        var known = new FoundFacts[keys.Length];
+        var searched = new HashSet<RunFile>();
         while (!await ReadAsync(() => Read(SearchSome), cancellationToken))
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -281,7 +283,8 @@ internal sealed partial class BlobShard
 
     private IReadOnlyList<ulong> FindTogether(SearchTerm term, ulong from, ulong before, int limit)
     {
-        var (misses, found) = (new PageMisses(), default(FoundEntries));
+        var misses = new PageMisses();
+        var found = default(FoundEntries);
         if (!misses.Try(() => found = FindEntries(term, from, before, limit)))
         {
             foreach (var (key, start, end) in Terms.PartsOf(term, from, before))

@@ -40,13 +40,19 @@ internal sealed partial class BlobShard : ShardContents
     public BlobShard(ShardBlobs blobs, SharedParts parts, string? draft)
         : base(blobs.HashKey, isInBlobs: true, blobs.Options.Segments.Memtables)
     {
-        (_blobs, _options, _parts) = (blobs, blobs.Options, parts);
+        _blobs = blobs;
+        _options = blobs.Options;
+        _parts = parts;
         _manifestName = draft is null ? ShardBlobs.Manifest : $"{draft}/{ShardBlobs.Manifest}";
         _manifest = _empty = new BlobManifest(draft ?? FirstGeneration);
         _files = new ShardFiles(blobs, parts.Cache);
-        (Facts, Past, _journals) = (NewFacts(_files), NewPast(_files), [new Journal(_files.Create())]);
+        Facts = NewFacts(_files);
+        Past = NewPast(_files);
+        _journals = [new Journal(_files.Create())];
         (Lines, Hashes, _rows) = OpenLogs(_files, _empty, new HeadTable());
-        (TermsFrom, _id, _activeAt) = (0, _options.DrawName(), _options.Time.GetTimestamp());
+        TermsFrom = 0;
+        _id = _options.DrawName();
+        _activeAt = _options.Time.GetTimestamp();
 
         // If the manifest cannot be read, the shard begins empty and replays its chain, until a later poll adopts the manifest.
         Opened = _options.RunAsync(PollAsync);
@@ -169,7 +175,8 @@ internal sealed partial class BlobShard : ShardContents
 
     private static (LineTable, HashFiles, BlockRows) OpenLogs(ShardFiles files, BlobManifest manifest, HeadTable heads)
     {
-        var (lines, hashes) = (new LineFiles(files, 0, ShardFiles.Epoch), new HashFiles(files, 0, ShardFiles.Epoch));
+        var lines = new LineFiles(files, 0, ShardFiles.Epoch);
+        var hashes = new HashFiles(files, 0, ShardFiles.Epoch);
         lines.Continue(files.Log(ShardFiles.Lines).Length);
         foreach (var level in Enumerable.Range(0, HashFiles.MaxLevels).Select(level => (uint)level))
         {

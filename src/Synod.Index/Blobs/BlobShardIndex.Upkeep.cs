@@ -79,7 +79,10 @@ public sealed partial class BlobShardIndex
     {
         lock (_lock)
         {
-            running = running.IsCompleted && !_isDisposed ? _options.RunAsync(work) : running;
+            if (running.IsCompleted && !_isDisposed)
+            {
+                running = _options.RunAsync(work);
+            }
         }
     }
 

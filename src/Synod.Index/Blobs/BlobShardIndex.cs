@@ -34,7 +34,10 @@ public sealed partial class BlobShardIndex : ISharedIndex, IAsyncDisposable
     /// <param name="draft">The generation of a rebuild; null for the index in use.</param>
     internal BlobShardIndex(IIndexBlobs blobs, IPageDisk disk, BlobIndexOptions options, string? draft = null)
     {
-        (_disk, _options, _draft, _seals) = (disk, options, draft, new BlobSeals(options));
+        _disk = disk;
+        _options = options;
+        _draft = draft;
+        _seals = new BlobSeals(options);
         _requests = new BlobRequests(blobs, _seals.Root, options.Time, _meter);
         var cache = new PageCache(disk, options.CacheBytes);
         _parts = new SharedParts(

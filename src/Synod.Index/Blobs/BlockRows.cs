@@ -31,7 +31,9 @@ internal sealed class BlockRows
 
     public BlockRows(ShardFiles files, BlobManifest manifest)
     {
-        (_files, _rowsPerPage, Checkpoints) = (files, (ulong)(files.PageBytes / RowBytes), manifest.Checkpoints);
+        _files = files;
+        _rowsPerPage = (ulong)(files.PageBytes / RowBytes);
+        Checkpoints = manifest.Checkpoints;
         for (var span = 1UL; span < 1UL << 40; span *= _rowsPerPage)
         {
             _levels.Add(files.Log(LogOf(_levels.Count)));
@@ -99,7 +101,10 @@ internal sealed class BlockRows
     {
         foreach (var row in block.BeginsSigner ? new[] { Newest, block.Row } : [])
         {
-            Checkpoints = row is { Checkpoint.Length: > 0 } ? Checkpoints.SetItem(row.Height, row.Checkpoint) : Checkpoints;
+            if (row is { Checkpoint.Length: > 0 })
+            {
+                Checkpoints = Checkpoints.SetItem(row.Height, row.Checkpoint);
+            }
         }
 
         Remember(block.Row);
@@ -135,7 +140,9 @@ internal sealed class BlockRows
     public BlockRow[] From(ulong first, int limit)
     {
         var count = first == 0 || first > Height ? 0 : (int)Math.Min((ulong)limit, Height - first + 1);
-        var (records, rows, misses) = (Read(first - 1, count), new BlockRow[count], new PageMisses());
+        var records = Read(first - 1, count);
+        var rows = new BlockRow[count];
+        var misses = new PageMisses();
         for (var i = 0; i < count; i++)
         {
             var at = i;
@@ -160,10 +167,12 @@ internal sealed class BlockRows
             level++;
         }
 
-        var (page, first) = (ArrayPool<byte>.Shared.Rent(_files.PageBytes), 0UL);
+        var page = ArrayPool<byte>.Shared.Rent(_files.PageBytes);
+        var first = 0UL;
         for (; ; level--)
         {
-            var (low, high) = (0, (int)Math.Min(_rowsPerPage, CountOn(level) - first));
+            var low = 0;
+            var high = (int)Math.Min(_rowsPerPage, CountOn(level) - first);
             _levels[level].Read(page.AsSpan(0, high * RowBytes), (long)first * RowBytes);
             while (low < high)
             {
@@ -233,7 +242,9 @@ internal sealed class BlockRows
             return kept is null ? row : row with { Checkpoint = kept };
         }
 
-        var (log, number, bytes) = (_files.Log(CheckpointLog), (row.Height / CheckpointInterval) - 1, new byte[CheckpointBytes]);
+        var log = _files.Log(CheckpointLog);
+        var number = (row.Height / CheckpointInterval) - 1;
+        var bytes = new byte[CheckpointBytes];
         log.Read(bytes, (long)number * CheckpointBytes);
         var text = Verify(log, bytes, number).Slice(sizeof(ushort), BinaryPrimitives.ReadUInt16LittleEndian(bytes));
         return row with { Checkpoint = Encoding.UTF8.GetString(text) };

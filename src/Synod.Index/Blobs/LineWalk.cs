@@ -19,7 +19,8 @@ internal sealed class LineWalk
     /// <param name="limit">The most lines.</param>
     public LineWalk(int account, (LinePosition Position, ulong Number) start, int limit)
     {
-        (_account, _newest) = (account, start.Number);
+        _account = account;
+        _newest = start.Number;
         _lines = new StatementLine[Math.Min(start.Number, (ulong)limit)];
         _isFound = new bool[_lines.Length];
         Note(start.Position, start.Number);
@@ -29,7 +30,9 @@ internal sealed class LineWalk
     /// <exception cref="MissingPagesException">It is not. The next call continues.</exception>
     public StatementLine[] Continue(LineFiles files)
     {
-        var (reader, misses, waiting) = (new LineReader(files, _account), new PageMisses(), new Stack<(LinePosition, ulong)>());
+        var reader = new LineReader(files, _account);
+        var misses = new PageMisses();
+        var waiting = new Stack<(LinePosition, ulong)>();
         try
         {
             while (_open.TryPop(out var next))

@@ -16,7 +16,8 @@ internal sealed class Pack
     public Pack(
         string folder, IndexFile heads, (string Name, PagedFile File, long Length)[] logs, IndexFile? snapshot, BlobIndexOptions options)
     {
-        var (page, piece) = (options.PageBytes, options.PieceBytes);
+        var page = options.PageBytes;
+        var piece = options.PieceBytes;
         Add(heads, 0, heads.Length);
         var tails = Array.ConvertAll(logs, log => Add(log.File, log.Length / page * page, log.Length % page));
         var snapshotAt = snapshot is null ? 0 : Add(snapshot, 0, snapshot.Length);
@@ -25,12 +26,17 @@ internal sealed class Pack
         {
             // These pages are read one by one, so each is a page of the pack too.
             var bytes = length % piece / page * page;
-            _length = bytes > 0 ? (_length + page - 1) / page * page : _length;
+            if (bytes > 0)
+            {
+                _length = (_length + page - 1) / page * page;
+            }
+
             logged.Add(new PublishedLog(name, length, Add(file, length / piece * piece, bytes), tailAt));
         }
 
         File = new BlobFile(folder, _length);
-        (Logs, Heads) = (logged, new Extent(File, 0, heads.Length));
+        Logs = logged;
+        Heads = new Extent(File, 0, heads.Length);
         Snapshot = snapshot is null ? null : new Extent(File, snapshotAt, snapshot.Length);
     }
 
@@ -49,7 +55,8 @@ internal sealed class Pack
         var misses = new PageMisses();
         foreach (var (at, file, from, length) in _parts)
         {
-            var (start, end) = (Math.Max(at, offset), Math.Min(at + length, offset + bytes.Length));
+            var start = Math.Max(at, offset);
+            var end = Math.Min(at + length, offset + bytes.Length);
             if (start < end)
             {
                 misses.Try(() => file.Read(bytes.AsSpan((int)(start - offset), (int)(end - start)), from + start - at));

@@ -24,7 +24,8 @@ internal sealed class ShardBlobs(ShardKey shard, BlobRequests requests, BlobSeal
     /// <summary>Runs a job for each item, a few at once. After a failure it begins no further job, and waits for the others.</summary>
     public static async Task EachAsync<T>(IEnumerable<T> items, Func<T, Task> run)
     {
-        var (all, next) = (items.ToArray(), -1);
+        var all = items.ToArray();
+        var next = -1;
         await Task.WhenAll(Enumerable.Range(0, Math.Min(PiecesAtOnce, all.Length)).Select(async _ =>
         {
             try
@@ -66,7 +67,8 @@ internal sealed class ShardBlobs(ShardKey shard, BlobRequests requests, BlobSeal
     public async Task<List<byte[]>> ReadAsync(PageRange range)
     {
         var pages = (range.Bytes + options.PageBytes - 1) / options.PageBytes;
-        var (name, length) = (_root + range.Piece, range.Bytes + (pages * BlobSeals.Bytes));
+        var name = _root + range.Piece;
+        var length = range.Bytes + (pages * BlobSeals.Bytes);
         var blob = await requests.ReadAsync(name, (range.Page * (options.PageBytes + BlobSeals.Bytes), length), isLarge: pages > 1)
             ?? throw new MissingBlobException(range.Piece);
         return (blob.Bytes.Length == length ? seals.Open(name, range.Page, blob.Bytes.Span) : null)
@@ -79,7 +81,8 @@ internal sealed class ShardBlobs(ShardKey shard, BlobRequests requests, BlobSeal
     /// <param name="start">The offset that the range has in the result.</param>
     public async Task<MemoryFile> DownloadAsync(Extent extent, ulong seed = 0, long start = 0)
     {
-        var (first, end) = (extent.Offset / options.PageBytes, PagesOf(extent.Offset + extent.Length));
+        var first = extent.Offset / options.PageBytes;
+        var end = PagesOf(extent.Offset + extent.Length);
         var pages = new byte[end - first][];
         var pieces = Enumerable.Range(0, pages.Length).GroupBy(at => (first + at) / options.PagesPerPiece);
         await EachAsync(pieces, async piece =>

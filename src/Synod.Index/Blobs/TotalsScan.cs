@@ -29,7 +29,8 @@ internal sealed class TotalsScan(ShardBlobs blobs)
         if (start is not null)
         {
             Load(await blobs.DownloadAsync(new Extent(start.File, 0, start.File.Length)));
-            (Entries, LinesEnd) = (start.Entries, start.LinesEnd);
+            Entries = start.Entries;
+            LinesEnd = start.LinesEnd;
         }
 
         using var loader = new PageLoader();
@@ -86,7 +87,9 @@ internal sealed class TotalsScan(ShardBlobs blobs)
             }
 
             var length = LineRecord.LengthOf(bytes);
-            (_totals[line.Account], Entries, LinesEnd) = (line.ToLine().Totals, line.Entry + 1, LinesEnd + length);
+            _totals[line.Account] = line.ToLine().Totals;
+            Entries = line.Entry + 1;
+            LinesEnd += length;
             bytes = bytes[length..];
         }
 

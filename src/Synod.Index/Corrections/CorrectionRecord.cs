@@ -27,7 +27,8 @@ internal readonly record struct CorrectionRecord(
     /// <summary>The record of a correction.</summary>
     public static CorrectionRecord Of(in Correction correction)
     {
-        var (debits, credits) = (correction.Debits.Value, correction.Credits.Value);
+        var debits = correction.Debits.Value;
+        var credits = correction.Credits.Value;
         return new CorrectionRecord(
             correction.Place, correction.At.Time.Microseconds, correction.At.Index, correction.IsTakenBack,
             correction.IsTakenBack ? unchecked(UInt128.Zero - debits) : debits,

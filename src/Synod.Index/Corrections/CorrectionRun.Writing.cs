@@ -87,7 +87,10 @@ internal sealed partial class CorrectionRun
                 var first = 0;
                 for (var i = 1; i < _scans.Count; i++)
                 {
-                    first = _scans[i].Current.CompareTo(_scans[first].Current) < 0 ? i : first;
+                    if (_scans[i].Current.CompareTo(_scans[first].Current) < 0)
+                    {
+                        first = i;
+                    }
                 }
 
                 _writer.Add(_scans[first].Current);
@@ -194,7 +197,8 @@ internal sealed partial class CorrectionRun
         private void WritePages()
         {
             file.Append(_pages.AsSpan(0, _full * PageBytes), _written * PageBytes);
-            (_written, _full) = (_written + _full, 0);
+            _written += _full;
+            _full = 0;
         }
     }
 }

@@ -16,7 +16,12 @@ internal sealed partial class CorrectionRun : IRun
 
     private readonly IndexFile _file;
 
-    public CorrectionRun(IndexFile file, long records, ulong newest) => (_file, Records, Newest) = (file, records, newest);
+    public CorrectionRun(IndexFile file, long records, ulong newest)
+    {
+        _file = file;
+        Records = records;
+        Newest = newest;
+    }
 
     /// <inheritdoc/>
     public SegmentName Name => _file.Name;
@@ -70,7 +75,8 @@ internal sealed partial class CorrectionRun : IRun
     /// <param name="sums">The sums to add to, in the order of the accounts.</param>
     public void AddSums(ReadOnlySpan<int> accounts, DatedPlace before, ulong size, Span<CorrectionRecord> sums)
     {
-        var (read, from) = (Reader(), (long?)null);
+        var read = Reader();
+        long? from = null;
         for (var i = 0; i < accounts.Length; i++)
         {
             var end = CorrectionRecord.At(accounts[i], before);
@@ -127,7 +133,8 @@ internal sealed partial class CorrectionRun : IRun
     // Returns a reader of records by number, which caches the current page.
     private Func<long, CorrectionRecord> Reader()
     {
-        var (page, bytes) = (-1L, Array.Empty<byte>());
+        var page = -1L;
+        var bytes = Array.Empty<byte>();
         return number =>
         {
             if (number / PageRecords != page)

@@ -67,7 +67,8 @@ internal sealed class BloomFilter : IDisposable
     /// <summary>Adds a key to its block as a run stores it.</summary>
     public static void Add(Span<byte> block, in IdKey key)
     {
-        for (var (at, choices) = (0, key.Low); at < BlockBytes; at += sizeof(ulong), choices >>= BitsPerChoice)
+        var choices = key.Low;
+        for (var at = 0; at < BlockBytes; at += sizeof(ulong), choices >>= BitsPerChoice)
         {
             BinaryPrimitives.WriteUInt64LittleEndian(block[at..], BinaryPrimitives.ReadUInt64LittleEndian(block[at..]) | Choice(choices));
         }
@@ -76,7 +77,8 @@ internal sealed class BloomFilter : IDisposable
     /// <summary>False if a key was never added to its block, as a run stores it.</summary>
     public static bool MayHave(ReadOnlySpan<byte> block, in IdKey key)
     {
-        for (var (at, choices) = (0, key.Low); at < BlockBytes; at += sizeof(ulong), choices >>= BitsPerChoice)
+        var choices = key.Low;
+        for (var at = 0; at < BlockBytes; at += sizeof(ulong), choices >>= BitsPerChoice)
         {
             if ((BinaryPrimitives.ReadUInt64LittleEndian(block[at..]) & Choice(choices)) == 0)
             {
@@ -166,7 +168,8 @@ internal sealed class BloomFilter : IDisposable
                     == Vector256<ulong>.Zero;
         }
 
-        var (choices, has) = (key.Low, true);
+        var choices = key.Low;
+        var has = true;
         foreach (var word in block)
         {
             has &= (Choice(choices) & ~word) == 0;

@@ -75,13 +75,15 @@ internal sealed class FactCheck(SipKey key, bool isInBlobs = false)
     private static void Check(ReadOnlySpan<FactRecord> records, ReadOnlySpan<IdKey> asked, ReadOnlySpan<FoundFacts> known, bool isPartial)
     {
         var next = 0;
-        var (last, creation) = (default(IdKey), default(ulong?));
+        var last = default(IdKey);
+        var creation = default(ulong?);
         for (var i = 0; i < records.Length; i++)
         {
             ref readonly var record = ref records[i];
             if (i == 0 || record.Key != last)
             {
-                (last, creation) = (record.Key, null);
+                last = record.Key;
+                creation = null;
             }
 
             for (; next < asked.Length && !record.Key.IsBefore(asked[next]); next++)

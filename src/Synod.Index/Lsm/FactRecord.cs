@@ -70,11 +70,13 @@ internal readonly record struct FactRecord(IdKey Key, ulong Value) : IComparable
     /// <param name="merged">The destination. The second list may occupy its end.</param>
     public static void Merge(ReadOnlySpan<FactRecord> first, ReadOnlySpan<FactRecord> second, Span<FactRecord> merged)
     {
-        var (i, j) = (0, 0);
+        var i = 0;
+        var j = 0;
         while (i < first.Length && j < second.Length)
         {
             // Branch-free, since the processor cannot predict the order: both are written, and the next step overwrites the later one.
-            var (one, other) = (first[i], second[j]);
+            var one = first[i];
+            var other = second[j];
             var isLater = other.IsBefore(one) ? 1 : 0;
             merged[i + j + isLater] = one;
             merged[i + j + 1 - isLater] = other;

@@ -182,7 +182,9 @@ internal sealed class FactTree(IndexFiles directory, Func<SegmentName> names, IE
     // Writes the records that belong to a shape, if there are any.
     private void Write(ReadOnlySpan<FactRecord> records, RunShape shape, List<RunFile> written)
     {
-        var (hasIds, hasTerms, count) = (shape.HasIds, shape.HasTerms, 0);
+        var hasIds = shape.HasIds;
+        var hasTerms = shape.HasTerms;
+        var count = 0;
         foreach (ref readonly var record in records)
         {
             count += (record.IsTerm ? hasTerms : hasIds) ? 1 : 0;

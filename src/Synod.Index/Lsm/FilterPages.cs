@@ -13,7 +13,8 @@ internal ref struct FilterProbe
     /// <param name="page">Room for a page. Sorted keys share the pages that they read.</param>
     public FilterProbe(RunFile run, Span<byte> page)
     {
-        (_run, _filter) = (run, run.Filter);
+        _run = run;
+        _filter = run.Filter;
         _page = page;
     }
 

@@ -94,8 +94,10 @@ internal sealed class MergingRuns<TRun>(IndexFiles directory, Func<SegmentName> 
     /// <exception cref="CorruptRecordException">A run is damaged.</exception>
     public IEnumerable<SegmentName> EndMerge()
     {
-        var (merge, plan) = (_merge!, _merging!);
-        (_merge, _merging) = (null, null);
+        var merge = _merge!;
+        var plan = _merging!;
+        _merge = null;
+        _merging = null;
         _awaitsSave |= plan.IsSplit;
         switch (merge.Exception?.InnerException)
         {
@@ -128,13 +130,19 @@ internal sealed class MergingRuns<TRun>(IndexFiles directory, Func<SegmentName> 
             return;
         }
 
-        (_due, _isPlanned) = (_isPlanned ? _due : choose(), true);
+        if (!_isPlanned)
+        {
+            _due = choose();
+            _isPlanned = true;
+        }
+
         if (_due is not { } plan || (plan.IsSplit && _awaitsSave))
         {
             return;
         }
 
-        (_merging, _isStopping) = (plan, false);
+        _merging = plan;
+        _isStopping = false;
         _merge = new Task<List<TRun>>(() => Complete(plan));
         if (plan.Records <= directory.Options.TableRecords)
         {

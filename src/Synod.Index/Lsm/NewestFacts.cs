@@ -74,7 +74,9 @@ internal sealed class NewestFacts : IDisposable
     /// <param name="records">The facts, in order. They must not change until they are committed, or others are staged.</param>
     public void Stage(ReadOnlyMemory<FactRecord> records)
     {
-        (_staged, _staying, _largerFilter) = (records, _starts.Count, null);
+        _staged = records;
+        _staying = _starts.Count;
+        _largerFilter = null;
         while (_staying > 0 && ListAt(_staying - 1).Length < 2 * (Count - StartOf(_staying) + records.Length))
         {
             _staying--;
@@ -156,13 +158,15 @@ internal sealed class NewestFacts : IDisposable
         {
             _facts.AsSpan(0, Count).CopyTo(facts);
             FactBuffers.Return(ref _facts);
-            (_facts, _largerFacts) = (facts, null);
+            _facts = facts;
+            _largerFacts = null;
         }
 
         if (_largerFilter is { } filter)
         {
             _filter.Dispose();
-            (_filter, _largerFilter) = (filter, null);
+            _filter = filter;
+            _largerFilter = null;
         }
     }
 
@@ -197,7 +201,8 @@ internal sealed class NewestFacts : IDisposable
 
     private static int FirstOf(ReadOnlySpan<FactRecord> facts, in FactRecord record)
     {
-        var (low, high) = (0, facts.Length);
+        var low = 0;
+        var high = facts.Length;
         while (low < high)
         {
             var middle = (low + high) / 2;

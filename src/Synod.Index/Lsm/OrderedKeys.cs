@@ -65,7 +65,9 @@ internal sealed class OrderedKeys(SipKey key, int count) : IDisposable
         var sum = 0;
         foreach (ref var place in sizes)
         {
-            (place, sum) = (sum, sum + place);
+            var size = place;
+            place = sum;
+            sum += size;
         }
     }
 
@@ -85,7 +87,8 @@ internal sealed class OrderedKeys(SipKey key, int count) : IDisposable
         for (var i = 0; i < unordered.Length; i++)
         {
             var at = next[(int)(unordered[i].High >> (64 - bits))]++;
-            (_keys[at], _places[at]) = (unordered[i], i);
+            _keys[at] = unordered[i];
+            _places[at] = i;
         }
 
         ArrayPool<int>.Shared.Return(places);
@@ -93,12 +96,15 @@ internal sealed class OrderedKeys(SipKey key, int count) : IDisposable
 
     private void MoveDown(int at)
     {
-        var (one, place) = (_keys[at], _places[at]);
+        var one = _keys[at];
+        var place = _places[at];
         for (; at > 0 && one.IsBefore(_keys[at - 1]); at--)
         {
-            (_keys[at], _places[at]) = (_keys[at - 1], _places[at - 1]);
+            _keys[at] = _keys[at - 1];
+            _places[at] = _places[at - 1];
         }
 
-        (_keys[at], _places[at]) = (one, place);
+        _keys[at] = one;
+        _places[at] = place;
     }
 }

@@ -123,7 +123,9 @@ internal sealed class RunFile(IndexFile file, long records, BloomFilter? filter)
     {
         lock (_lock)
         {
-            (successor._filter, successor.Fences, _filter) = (_filter, Fences, null);
+            successor._filter = _filter;
+            successor.Fences = Fences;
+            _filter = null;
         }
     }
 

@@ -131,7 +131,9 @@ internal sealed class RunCursor(RunFile run, long first, long end, int rotation)
         var room = rest.Length + (PagesAtOnce * RunPage.Records);
         var records = room <= _records.Length ? _records : new FactRecord[BitOperations.RoundUpToPowerOf2((uint)room)];
         rest.CopyTo(records);
-        (_records, _from, _to) = (records, 0, rest.Length);
+        _records = records;
+        _from = 0;
+        _to = rest.Length;
 
         var pages = _pages.AsSpan(0, (int)Math.Min(PagesAtOnce, _end - _next) * RunPage.Bytes);
         run.ReadPages(_next, pages);

@@ -10,7 +10,8 @@ internal sealed class RunReader(RunFile run)
     /// <exception cref="StoreException">A page is damaged, or cannot be read.</exception>
     public long LowerBound(in FactRecord record)
     {
-        var (low, high) = (0L, run.Records);
+        var low = 0L;
+        var high = run.Records;
         while (low < high)
         {
             var middle = (low + high) / 2;

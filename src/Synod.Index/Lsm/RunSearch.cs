@@ -78,7 +78,8 @@ internal sealed class RunSearch(RunFile run)
 
     private long FirstPageThatEndsAtOrAfter(in FactRecord record)
     {
-        var (low, high) = (_from, _pages - 1);
+        var low = _from;
+        var high = _pages - 1;
         if (run.Fences is [_, ..] fences)
         {
             low = Math.Max(low, (FencesBefore(fences, record.Key.High, orAt: false) - 1L) * RunPage.PagesPerFence);
@@ -113,7 +114,8 @@ internal sealed class RunSearch(RunFile run)
 
     private static int FencesBefore(ulong[] fences, ulong key, bool orAt)
     {
-        var (low, high) = (0, fences.Length);
+        var low = 0;
+        var high = fences.Length;
         while (low < high)
         {
             var middle = (low + high) / 2;

@@ -47,7 +47,8 @@ internal sealed class RunWriter : IDisposable
         var (first, last) = _positions;
         foreach (ref readonly var record in records)
         {
-            (first, last) = (Math.Min(first, record.Position), Math.Max(last, record.Position));
+            first = Math.Min(first, record.Position);
+            last = Math.Max(last, record.Position);
         }
 
         _positions = (first, last);

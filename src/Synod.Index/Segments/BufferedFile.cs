@@ -22,12 +22,14 @@ internal sealed class BufferedFile(IndexFile file) : IndexFile(file.Name, file.S
     /// <inheritdoc/>
     public override int Read(Span<byte> bytes, long offset)
     {
-        var (onDisk, buffered) = (bytes.Length, 0);
+        var onDisk = bytes.Length;
+        var buffered = 0;
         lock (_lock)
         {
             if (Math.Max(offset, _start) is var from && Math.Min(offset + bytes.Length, _end) is var to && from < to)
             {
-                (onDisk, buffered) = ((int)(from - offset), (int)(to - from));
+                onDisk = (int)(from - offset);
+                buffered = (int)(to - from);
                 _buffer.AsSpan((int)(from - _start), buffered).CopyTo(bytes[onDisk..]);
             }
         }

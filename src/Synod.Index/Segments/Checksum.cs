@@ -81,7 +81,9 @@ internal static class LongChecksum
             var first = bytes[..PieceBytes];
             var second = bytes.Slice(PieceBytes, PieceBytes);
             var third = bytes.Slice(2 * PieceBytes, PieceBytes);
-            var (a, b, c) = (crc, 0u, 0u);
+            var a = crc;
+            var b = 0u;
+            var c = 0u;
             for (var at = 0; at < PieceBytes; at += sizeof(ulong))
             {
                 a = BitOperations.Crc32C(a, BinaryPrimitives.ReadUInt64LittleEndian(first[at..]));

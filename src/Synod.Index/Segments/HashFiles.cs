@@ -34,7 +34,8 @@ internal sealed class HashFiles(IndexFiles directory, long shard, uint epoch) : 
     /// <exception cref="CorruptRecordException">The file is missing or too short.</exception>
     public void Open(uint of, uint level, long count)
     {
-        var (name, length) = (Name(shard, of, level), count * RecordBytes);
+        var name = Name(shard, of, level);
+        var length = count * RecordBytes;
         var file = epoch == 0 ? directory.OpenToRead(name, length, mayBeLonger: true) : directory.OpenToAppend(name, length).Buffered();
         _levels[level] = new Level(file) { Count = count, Staged = count };
     }

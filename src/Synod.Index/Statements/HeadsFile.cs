@@ -127,11 +127,16 @@ internal static class PartFile
         var file = directory.Create(name);
         try
         {
-            var (offset, frame) = (0L, Array.Empty<byte>());
+            var offset = 0L;
+            var frame = Array.Empty<byte>();
             foreach (var part in parts)
             {
                 var length = part.Length + FrameBytes;
-                frame = frame.Length < length ? new byte[length] : frame;
+                if (frame.Length < length)
+                {
+                    frame = new byte[length];
+                }
+
                 BinaryPrimitives.WriteInt32LittleEndian(frame, part.Length);
                 part.Span.CopyTo(frame.AsSpan(sizeof(uint)));
                 Checksum.Seal(file.Seed ^ (ulong)offset, frame.AsSpan(0, length));

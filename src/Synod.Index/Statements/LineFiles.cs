@@ -27,7 +27,11 @@ internal sealed class LineFiles(IndexFiles directory, long shard, uint epoch) : 
         _older.Add(of, (directory.OpenToRead(Name(shard, of), length, mayBeLonger: true), length));
 
     /// <summary>Continues the file of this epoch, which all holders of an index in blobs share.</summary>
-    public void Continue(long length) => (_own, End) = (directory.OpenToAppend(Name(shard, epoch), length), length);
+    public void Continue(long length)
+    {
+        _own = directory.OpenToAppend(Name(shard, epoch), length);
+        End = length;
+    }
 
     /// <summary>The file to append to, created at the first use.</summary>
     /// <exception cref="StoreException">The file cannot be created.</exception>

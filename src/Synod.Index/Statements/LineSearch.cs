@@ -69,20 +69,27 @@ internal static class LineSearch
         LineFiles files, in NewestLines newest, LineTest isTooNew, int windowBytes = LineReader.ManyLines)
     {
         // The oldest line that is known to be too new, and the reader whose buffer has it.
-        var (reader, other) = (
-            new LineReader(files, newest.Place, windowBytes), new LineReader(files, newest.Place, windowBytes));
-        var (position, number, level, step) = (newest.Head.Line, newest.Head.Count, 0, 1UL);
+        var reader = new LineReader(files, newest.Place, windowBytes);
+        var other = new LineReader(files, newest.Place, windowBytes);
+        var position = newest.Head.Line;
+        var number = newest.Head.Count;
+        var level = 0;
+        var step = 1UL;
         while (!newest.Of(level + 1).IsNone)
         {
             var above = step * LineRecord.LevelStep;
-            var (next, nextNumber) = (newest.Of(level + 1), newest.Head.Count - (newest.Head.Count % above));
+            var next = newest.Of(level + 1);
+            var nextNumber = newest.Head.Count - (newest.Head.Count % above);
             if (!isTooNew(other.Read(next, nextNumber)))
             {
                 break;
             }
 
             (reader, other) = (other, reader);
-            (position, number, level, step) = (next, nextNumber, level + 1, above);
+            position = next;
+            number = nextNumber;
+            level++;
+            step = above;
         }
 
         while (true)
@@ -91,7 +98,8 @@ internal static class LineSearch
             if (!next.IsNone && isTooNew(other.Read(next, number - step)))
             {
                 (reader, other) = (other, reader);
-                (position, number) = (next, number - step);
+                position = next;
+                number -= step;
             }
             else if (level == 0)
             {
@@ -99,7 +107,8 @@ internal static class LineSearch
             }
             else
             {
-                (level, step) = (level - 1, step / LineRecord.LevelStep);
+                level--;
+                step /= LineRecord.LevelStep;
             }
         }
     }

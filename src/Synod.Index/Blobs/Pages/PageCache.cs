@@ -61,7 +61,9 @@ internal sealed class PageCache(IPageDisk disk, long limit)
             Write(added.Number, bytes, mayEvict: !isPublished);
             lock (_lock)
             {
-                (file[page], _bytes, _unpublishedBytes) = (added, _bytes + size, _unpublishedBytes + size);
+                file[page] = added;
+                _bytes += size;
+                _unpublishedBytes += size;
                 if (isPublished)
                 {
                     MarkPublished(added);
@@ -172,7 +174,8 @@ internal sealed class PageCache(IPageDisk disk, long limit)
             _filterBytes -= page.Node!.List == _filters ? page.Size : 0;
             page.Node.List!.Remove(page.Node);
             page.File.TryRemove(KeyValuePair.Create(page.Page, page));
-            (page.IsGone, _bytes) = (true, _bytes - page.Size);
+            page.IsGone = true;
+            _bytes -= page.Size;
         }
 
         disk.Delete(page.Number);

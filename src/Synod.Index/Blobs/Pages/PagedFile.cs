@@ -44,7 +44,12 @@ internal sealed class PagedFile(ShardBlobs blobs, PageCache cache, ulong seed) :
 
     /// <summary>Gives an empty file the length of a published one.</summary>
     /// <param name="tail">The unfinished last page of a file that will grow.</param>
-    public void Open(long length, byte[] tail) => (_length, _tailStart, _tail) = (length, length - tail.Length, tail);
+    public void Open(long length, byte[] tail)
+    {
+        _length = length;
+        _tailStart = length - tail.Length;
+        _tail = tail;
+    }
 
     /// <summary>Notes that a file that has stopped growing is in blobs.</summary>
     public void Publish(BlobFile file)
@@ -57,7 +62,8 @@ internal sealed class PagedFile(ShardBlobs blobs, PageCache cache, ulong seed) :
             var page = _tailStart / _pageBytes;
             var tail = _spilled is null ? _tail[..(int)(_length - _tailStart)] : [];
             RemoveSpilled();
-            (_tail, _tailStart) = ([], _length);
+            _tail = [];
+            _tailStart = _length;
             if (tail.Length > 0)
             {
                 Keep(page, tail);
@@ -83,7 +89,8 @@ internal sealed class PagedFile(ShardBlobs blobs, PageCache cache, ulong seed) :
 
             // Running requests may be for pieces that are deleted by now. A new reader would take their failure for damage.
             _loading.Clear();
-            (_publishedPages, _locate) = (pages, locate);
+            _publishedPages = pages;
+            _locate = locate;
         }
 
         cache.MakeRoom(0);
@@ -359,10 +366,12 @@ internal sealed class PagedFile(ShardBlobs blobs, PageCache cache, ulong seed) :
         if (length < _tailStart)
         {
             // Published bytes are committed, so this page is still on the disk.
-            var (first, tail) = (length / _pageBytes, new byte[_pageBytes]);
+            var first = length / _pageBytes;
+            var tail = new byte[_pageBytes];
             Read(tail, first * _pageBytes);
             RemovePages(page => page >= first);
-            (_tail, _tailStart) = (tail, first * _pageBytes);
+            _tail = tail;
+            _tailStart = first * _pageBytes;
         }
 
         _length = length;
