@@ -29,7 +29,8 @@ public sealed class MemberJournal(string directory) : IMemberJournal
         _ballots ??= File.OpenHandle(PathOf("ballots"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
         _decisions ??= File.OpenHandle(PathOf("decisions"), FileMode.OpenOrCreate, FileAccess.ReadWrite);
         DurableFile.SyncDirectory(directory);
-        var (bytes, records) = (new byte[RandomAccess.GetLength(_ballots)], new List<byte[]>());
+        var bytes = new byte[RandomAccess.GetLength(_ballots)];
+        var records = new List<byte[]>();
         for (var read = 0; read < bytes.Length;)
         {
             read += RandomAccess.Read(_ballots, bytes.AsSpan(read), read);

@@ -27,7 +27,12 @@ public sealed class DirectoryAcceptors : StoreAcceptors, IAsyncDisposable
     private bool _isClosed;
 
     internal DirectoryAcceptors(StoreFiles files, StoreManifest manifest, bool readsOnly)
-        : base(manifest.StoreId, manifest.PlanOrFirst()) => (_files, _manifest, _readsOnly) = (files, manifest, readsOnly);
+        : base(manifest.StoreId, manifest.PlanOrFirst())
+    {
+        _files = files;
+        _manifest = manifest;
+        _readsOnly = readsOnly;
+    }
 
     /// <inheritdoc/>
     public override (string Store, string Place)? CommandArguments => (_files.Option, "DIR");
@@ -139,12 +144,20 @@ public sealed class DirectoryAcceptors : StoreAcceptors, IAsyncDisposable
             if (IsGone(path))
             {
                 // The log and the values of a lost file cannot be rewritten, and are of no use.
-                await (erase is null ? Task.CompletedTask : Task.Run(() => StoreFiles.DeleteAcceptor(path), cancellationToken));
+                if (erase is not null)
+                {
+                    await Task.Run(() => StoreFiles.DeleteAcceptor(path), cancellationToken);
+                }
+
                 return false;
             }
 
             await using var votes = await Task.Run(() => OpenVotes(retired), cancellationToken);
-            await (erase?.Invoke(votes) ?? Task.CompletedTask);
+            if (erase is not null)
+            {
+                await erase(votes);
+            }
+
             return true;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -260,7 +273,8 @@ public sealed class DirectoryAcceptors : StoreAcceptors, IAsyncDisposable
 
     private void Create(AcceptorPlace place)
     {
-        var (directory, path) = (Describe(place), FileOf(place));
+        var directory = Describe(place);
+        var path = FileOf(place);
         if (!Directory.Exists(directory))
         {
             DurableFile.CreateDirectory(directory);

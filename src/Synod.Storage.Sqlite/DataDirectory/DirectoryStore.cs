@@ -78,7 +78,11 @@ public static class DirectoryStore
 
         public override async ValueTask DisposeAsync()
         {
-            await (ownIndex?.DisposeAsync() ?? default);
+            if (ownIndex is not null)
+            {
+                await ownIndex.DisposeAsync();
+            }
+
             await directory.DisposeAsync();
             siloLock?.Dispose();
         }

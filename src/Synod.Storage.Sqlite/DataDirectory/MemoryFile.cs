@@ -59,7 +59,8 @@ public sealed class MemoryFile<T>
                 // Two servers may share the directory.
                 using var held = DirectoryLock.Take(Path.ChangeExtension(FullName, "lock"));
                 DurableFile.WriteAllText(FullName, text);
-                (_text, _writeProblem) = (text, null);
+                _text = text;
+                _writeProblem = null;
             }
             catch (Exception error) when (error is StoreDirectoryException || NoteFile.IsOfTheDisk(error))
             {

@@ -22,8 +22,13 @@ public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
     private readonly RestoredVotes? _restored;
     private SqliteSlotStore? _votes;
 
-    private NodeDirectory(StoreFiles files, FileStream held, NodeDescription description, RestoredVotes? restored) =>
-        (_files, _held, Opened, _restored) = (files, held, description, restored);
+    private NodeDirectory(StoreFiles files, FileStream held, NodeDescription description, RestoredVotes? restored)
+    {
+        _files = files;
+        _held = held;
+        Opened = description;
+        _restored = restored;
+    }
 
     /// <summary>The directory's full path.</summary>
     public string Root => _files.Root;
@@ -109,7 +114,8 @@ public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask CreateVotesAsync(NodeDescription description, CancellationToken cancellationToken)
     {
-        var (path, identity) = (_files.Acceptor(description.Place), IdentityOf(description));
+        var path = _files.Acceptor(description.Place);
+        var identity = IdentityOf(description);
 
         // An interrupted restore starts over. Its acceptor cannot have voted, since the description does not name the store yet.
         if (_restored is not null || !File.Exists(path))
@@ -130,7 +136,11 @@ public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
     public async ValueTask<ISlotStore> OpenVotesAsync(NodeDescription description)
     {
         var path = _files.Acceptor(description.Place);
-        await (_votes?.RetireAsync() ?? default);
+        if (_votes is { } previous)
+        {
+            await previous.RetireAsync();
+        }
+
         _votes = null;
         _votes = File.Exists(path)
             ? SqliteSlotStore.Open(path, IdentityOf(description))
@@ -178,7 +188,11 @@ public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
     /// <summary>Waits for running operations, then closes the acceptor's file.</summary>
     public async ValueTask DisposeAsync()
     {
-        await (_votes?.DisposeAsync() ?? default);
+        if (_votes is { } votes)
+        {
+            await votes.DisposeAsync();
+        }
+
         await _held.DisposeAsync();
     }
 

@@ -14,7 +14,12 @@ public sealed class SiloLock : IDisposable
 
     private readonly FileStream _held;
 
-    private SiloLock(FileStream held, string? index, string group) => (_held, Index, Group) = (held, index, group);
+    private SiloLock(FileStream held, string? index, string group)
+    {
+        _held = held;
+        Index = index;
+        Group = group;
+    }
 
     /// <summary>The directory of this silo's index; null for the first silo, which uses the index of the store.</summary>
     public string? Index { get; }

@@ -38,7 +38,8 @@ internal sealed class StoreOpening(StoreFiles files, StoreManifest manifest)
     private void OpenAcceptors(DirectoryAcceptors acceptors)
     {
         _hasHistory = acceptors.OpenBase();
-        var (count, lost) = (acceptors.Base.Count, acceptors.Base.Select(acceptor => acceptor.Lost).OfType<string>().ToArray());
+        var count = acceptors.Base.Count;
+        var lost = acceptors.Base.Select(acceptor => acceptor.Lost).OfType<string>().ToArray();
         var majority = (count / 2) + 1;
         StoreDirectoryException.ThrowIf(count - lost.Length >= majority ? null
             : $"The store in '{files.Root}' has {StoreOptions.Count(count)} and needs {majority} to work. {string.Join(' ', lost)}");

@@ -17,7 +17,8 @@ public sealed class BlockingThread : SynchronizationContext
     /// <summary>Runs the work and its continuations on the calling thread, which must not be one of the thread pool.</summary>
     public static T Run<T>(Func<Task<T>> work)
     {
-        var (before, context) = (Current, new BlockingThread());
+        var before = Current;
+        var context = new BlockingThread();
         SetSynchronizationContext(context);
         try
         {

@@ -129,7 +129,9 @@ internal sealed class OpenShards(
 
     private ShardSegments TakeOver(SqliteSession session, ShardKey shard)
     {
-        var (id, epoch, manifest) = (0L, 0U, ShardManifest.Empty);
+        var id = 0L;
+        var epoch = 0U;
+        var manifest = ShardManifest.Empty;
         session.InTransaction(() =>
         {
             (id, epoch) = IndexWriter.TakeOver(session, shard);

@@ -141,14 +141,20 @@ internal sealed partial class ShardSegments
     /// Call this before committing a manifest that names this snapshot: the commit may take effect even if it reports a failure. The caller
     /// must hold the write and save locks.
     /// </summary>
-    public void MayBeNamed(SnapshotFile? snapshot) => (_newSnapshot, _isInDoubt) = (snapshot, true);
+    public void MayBeNamed(SnapshotFile? snapshot)
+    {
+        _newSnapshot = snapshot;
+        _isInDoubt = true;
+    }
 
     /// <summary>Notes that the manifest is durable. The caller must hold the write and save locks.</summary>
     public void Saved(ShardManifest manifest)
     {
         Retire(_heads, _retiring);
-        (_heads, _newHeads) = (_newHeads, null);
-        (_saved, _isInDoubt) = (manifest, false);
+        _heads = _newHeads;
+        _newHeads = null;
+        _saved = manifest;
+        _isInDoubt = false;
         Facts.Runs.NoteSave();
         if (_snapshot != manifest.Snapshot)
         {

@@ -38,7 +38,8 @@ internal sealed partial class ShardSegments : ShardContents
         _rows = new UnsavedRows(aborts);
         Shard = shard;
         _epoch = epoch;
-        (Height, _saved) = (manifest.Height, manifest);
+        Height = manifest.Height;
+        _saved = manifest;
         _heads = manifest.Heads;
         _snapshot = manifest.Snapshot;
         var heads = _heads is { } saved ? HeadsFile.Read(directory, HeadsName(saved), saved.Length) : new HeadTable();

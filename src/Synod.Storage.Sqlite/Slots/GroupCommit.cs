@@ -78,7 +78,8 @@ internal sealed class GroupCommit<TChange, TOutcome>(SqliteFile file, Func<Sqlit
     {
         lock (_lock)
         {
-            (var taken, _next) = (_next, []);
+            var taken = _next;
+            _next = [];
             taken.RemoveAll(waiting => waiting.IsGivenUp());
             return taken;
         }

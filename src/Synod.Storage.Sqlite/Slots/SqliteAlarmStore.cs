@@ -32,7 +32,11 @@ internal sealed class SqliteAlarmStore : IAlarmStore
     private readonly AlarmTables _tables = new();
     private readonly AlarmDamage _damage = new();
 
-    public SqliteAlarmStore(SqliteFile file) => (_file, _writes) = (file, new(file, Commit));
+    public SqliteAlarmStore(SqliteFile file)
+    {
+        _file = file;
+        _writes = new(file, Commit);
+    }
 
     public ValueTask SetAsync(Alarm alarm, CancellationToken cancellationToken) => WriteAsync(
         "INSERT OR REPLACE INTO alarm (ledger, slot, round, proposer, due) VALUES (?1, ?2, ?3, ?4, ?5)",

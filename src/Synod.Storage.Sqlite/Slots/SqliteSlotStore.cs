@@ -347,7 +347,8 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
 
     private static SlotWrite Write(SqliteSession session, SlotChange change, byte[] record)
     {
-        var (ledger, shard) = (change.Shard.Ledger.Value, change.Shard.Number);
+        var ledger = change.Shard.Ledger.Value;
+        var shard = change.Shard.Number;
         var count = change.Version is { } version
             ? session.Run(Update, ledger, shard, change.Number, version, record)
             : session.Run(Insert, ledger, shard, change.Number, record);
@@ -364,10 +365,12 @@ public sealed class SqliteSlotStore : ISlotStore, IAsyncDisposable
             var (shard, slot, _) = slots[count];
             if (AreConsecutiveAndFree(session, slots, count))
             {
-                (values[0], values[1]) = (shard.Ledger.Value, shard.Number);
+                values[0] = shard.Ledger.Value;
+                values[1] = shard.Number;
                 for (var i = 2; i < values.Length; i += 2, count++)
                 {
-                    (values[i], values[i + 1]) = (Number(slots[count].Slot), records[count]);
+                    values[i] = Number(slots[count].Slot);
+                    values[i + 1] = records[count];
                 }
 
                 session.Run(InsertMany, values);

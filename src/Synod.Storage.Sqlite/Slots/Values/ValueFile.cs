@@ -93,7 +93,8 @@ internal sealed class ValueFile : IDisposable
     /// <exception cref="IOException">The disk failed.</exception>
     public static byte[] Read(SafeFileHandle handle, string path, in ValueLocation place, in ValueParts parts)
     {
-        var (first, second) = (parts.First.GetOffsetAndLength(place.Length), parts.Second.GetOffsetAndLength(place.Length));
+        var first = parts.First.GetOffsetAndLength(place.Length);
+        var second = parts.Second.GetOffsetAndLength(place.Length);
         var bytes = new byte[first.Length + second.Length];
         return Fill(handle, bytes.AsSpan(0, first.Length), place.Offset + first.Offset)
             + Fill(handle, bytes.AsSpan(first.Length), place.Offset + second.Offset) == bytes.Length
@@ -112,7 +113,8 @@ internal sealed class ValueFile : IDisposable
         string path, IEnumerable<ValueLocation> kept, IReadOnlyList<(long From, long End)> zeroed, long end)
     {
         using var handle = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
-        var (written, from) = (new List<(long, long)>(), (long)Alignment);
+        var written = new List<(long, long)>();
+        var from = (long)Alignment;
         end = Math.Min(end, RandomAccess.GetLength(handle));
         var skipped = kept.Select(place => (From: place.Offset, End: place.Offset + place.Length)).Concat(zeroed);
         foreach (var range in skipped.Where(range => range.From < end).Order().Append((From: end, End: end)))
