@@ -75,7 +75,11 @@ public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        await (_memory?.DisposeAsync() ?? default);
+        if (_memory is not null)
+        {
+            await _memory.DisposeAsync();
+        }
+
         await Task.WhenAll(All().Select(database => database.DisposeAsync().AsTask()));
 
         // Only now is each database's last commit known.

@@ -75,7 +75,8 @@ internal sealed class ConnectionPool : IAsyncDisposable
                 return;
             }
 
-            (_search, _renewedAt) = (null, Stopwatch.GetTimestamp());
+            _search = null;
+            _renewedAt = Stopwatch.GetTimestamp();
             if (!cause.LacksConnections)
             {
                 Array.ForEach([.. _all.Except(cause.UnreachedHosts)], host => host.Drop());

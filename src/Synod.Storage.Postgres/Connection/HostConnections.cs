@@ -26,7 +26,9 @@ internal sealed class HostConnections(PostgresUrl url, string host)
         settings.ApplicationName ??= "synod";
         if (!PostgresUrl.IsSocket(host))
         {
-            (settings.TcpKeepAlive, settings.TcpKeepAliveTime, settings.TcpKeepAliveInterval) = (true, 10, 2);
+            settings.TcpKeepAlive = true;
+            settings.TcpKeepAliveTime = 10;
+            settings.TcpKeepAliveInterval = 2;
         }
 
         // A process must find a new primary within the guard's pause.

@@ -35,7 +35,11 @@ public sealed partial class PostgresUrl
         ["user"] = "Username",
     };
 
-    private PostgresUrl(NpgsqlConnectionStringBuilder settings, string? schema) => (Settings, Schema) = (settings, schema);
+    private PostgresUrl(NpgsqlConnectionStringBuilder settings, string? schema)
+    {
+        Settings = settings;
+        Schema = schema;
+    }
 
     /// <summary>Npgsql's settings. They may have a password: never show them.</summary>
     public NpgsqlConnectionStringBuilder Settings { get; }

@@ -210,7 +210,8 @@ internal class ReservedConnections(NpgsqlDataSource source, string name, int res
     {
         lock (_lock)
         {
-            (_failure, _failedAt) = (PostgresErrors.Explain(error), Stopwatch.GetTimestamp());
+            _failure = PostgresErrors.Explain(error);
+            _failedAt = Stopwatch.GetTimestamp();
 
             // The requests keep waiting while another connection can come.
             if (--_opening == 0 && !HasWorking)

@@ -75,7 +75,10 @@ internal sealed class CommitMemory : IAsyncDisposable
             Save();
 
             // A silent database must not delay the file.
-            checking = checking.IsCompleted ? _crossCheck.RunAsync(_databases()) : checking;
+            if (checking.IsCompleted)
+            {
+                checking = _crossCheck.RunAsync(_databases());
+            }
         }
 
         Save();

@@ -43,8 +43,14 @@ internal sealed class GuardedDatabase : IAsyncDisposable
         PostgresUrl url, ConnectionPool pool, CommitNotes notes, bool? isLossless, bool readsClosed, CommitMemory? memory,
         StartRetries start)
     {
-        (Url, _pool, _notes, _readsClosed, _isRemembered, _start) = (url, pool, notes, readsClosed, memory is not null, start);
-        (Address, _schemaName) = (url.ToString(), url.Schema ?? PostgresUrl.DefaultSchema);
+        Url = url;
+        _pool = pool;
+        _notes = notes;
+        _readsClosed = readsClosed;
+        _isRemembered = memory is not null;
+        _start = start;
+        Address = url.ToString();
+        _schemaName = url.Schema ?? PostgresUrl.DefaultSchema;
         Schema = PostgresSchema.Quote(_schemaName);
         var remembered = memory?.Recall(Address) ?? [];
         _row = new WriterRow(Schema, Guid.NewGuid(), remembered) { Address = Address };
@@ -165,7 +171,11 @@ internal sealed class GuardedDatabase : IAsyncDisposable
         {
             await _notes.CollectAsync(this, patience);
             await CompareAsync();
-            await (_restarts?.CheckAsync() ?? Task.CompletedTask);
+            if (_restarts is not null)
+            {
+                await _restarts.CheckAsync();
+            }
+
             return true;
         }
     }

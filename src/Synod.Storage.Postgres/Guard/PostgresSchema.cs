@@ -7,7 +7,8 @@ public static class PostgresSchema
     /// <exception cref="FormatException">The schema's name is invalid.</exception>
     public static string Script(string schema, string role)
     {
-        var (name, grantee) = (Quote(PostgresUrl.ParseSchema(schema)), Quote(role));
+        var name = Quote(PostgresUrl.ParseSchema(schema));
+        var grantee = Quote(role);
         return $"""
             begin;
             create schema if not exists {name};

@@ -184,7 +184,8 @@ internal sealed class VoteGroups(ConnectionPool pool, string schema, WriterRow r
     // Moves waiting requests into a group, and returns true if there were any. If the group stays empty, none is under way.
     private bool TryFill(List<Request> group)
     {
-        var (before, bytes) = (group.Count, group.Sum(one => one.Vote?.Record.Length ?? 0));
+        var before = group.Count;
+        var bytes = group.Sum(one => one.Vote?.Record.Length ?? 0);
         lock (_lock)
         {
             while (group.Count < MaxVotes && bytes < MaxBytes && _waiting.TryDequeue(out var request))
@@ -223,14 +224,16 @@ internal sealed class VoteGroups(ConnectionPool pool, string schema, WriterRow r
         {
             var written = await SendAsync(votes, isBeat).ConfigureAwait(false);
             Acknowledge();
-            (_failure, _settledDoubts) = (null, doubts);
+            _failure = null;
+            _settledDoubts = doubts;
             return written;
         }
         catch (Exception error)
         {
             Unsettle();
             row.Abandon();
-            (_failure, _failedAt) = (PostgresErrors.Explain(error), Stopwatch.GetTimestamp());
+            _failure = PostgresErrors.Explain(error);
+            _failedAt = Stopwatch.GetTimestamp();
             pool.Renew(_failure);
             return [];
         }
@@ -273,7 +276,11 @@ internal sealed class VoteGroups(ConnectionPool pool, string schema, WriterRow r
             if (answer[0] is Verdicts.Open)
             {
                 Volatile.Write(ref _born, rows is [_, _, [long read]] ? read : _born);
-                HasOnlyAsyncReplicas = isBeat ? (bool)answer[2] : HasOnlyAsyncReplicas;
+                if (isBeat)
+                {
+                    HasOnlyAsyncReplicas = (bool)answer[2];
+                }
+
                 return (bool[])answer[1];
             }
 

@@ -107,7 +107,8 @@ internal sealed class PostgresSlotStore(GuardedDatabase database, int acceptor) 
 
     private StoredSlot Decode(ShardKey shard, object[] row, Hash256 checksum)
     {
-        var (slot, version) = (new Slot((ulong)(long)row[0]), new SlotVersion(RowVersions.TextOf((long)row[1])));
+        var slot = new Slot((ulong)(long)row[0]);
+        var version = new SlotVersion(RowVersions.TextOf((long)row[1]));
         try
         {
             return new StoredSlot(SlotRecords.Decode((byte[])row[2], checksum), version);

@@ -54,7 +54,9 @@ internal sealed class PostgresTable(GuardedDatabase database, string kind) : ISt
         KeyRange range, int limit, Func<TableRow, T?> parse, CancellationToken cancellationToken)
         where T : class
     {
-        var (found, size, page) = (new List<T>(), Math.Min(limit, MaxPage), new List<TableRow>());
+        var found = new List<T>();
+        var size = Math.Min(limit, MaxPage);
+        var page = new List<TableRow>();
         do
         {
             page = await PageAsync(range, page.LastOrDefault(), size, cancellationToken);
