@@ -151,7 +151,8 @@ public sealed class MemoryShardIndex : IShardIndex, ILateCheckpoints
     // The condition must hold for a prefix of the list. Returns the last items of that prefix, newest first.
     private static T[] Newest<T>(List<T>? items, Func<T, bool> isEarly, int limit)
     {
-        var (end, late) = (0, items?.Count ?? 0);
+        var end = 0;
+        var late = items?.Count ?? 0;
         while (end < late)
         {
             var middle = end + ((late - end) / 2);
