@@ -37,7 +37,11 @@ public static class SynodClientBuilderExtensions
         }
 
         SiloDiscovery.AddTo(client, options);
-        client.Configure<ClusterOptions>(cluster => (cluster.ClusterId, cluster.ServiceId) = (options.ClusterId, options.ServiceId));
+        client.Configure<ClusterOptions>(cluster =>
+        {
+            cluster.ClusterId = options.ClusterId;
+            cluster.ServiceId = options.ServiceId;
+        });
         if (options.TlsHost is { } host)
         {
             client.UseTls(tls =>

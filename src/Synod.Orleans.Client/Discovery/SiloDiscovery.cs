@@ -57,7 +57,11 @@ internal static class SiloDiscovery
     private static void UseTable(IClientBuilder client, TableServiceClient service)
     {
         // An app can change these options of Orleans afterwards, for example to use a credential of its own.
-        client.Configure<AzureStorageGatewayOptions>(table => (table.TableServiceClient, table.TableName) = (service, MembersTable));
+        client.Configure<AzureStorageGatewayOptions>(table =>
+        {
+            table.TableServiceClient = service;
+            table.TableName = MembersTable;
+        });
         Use(client, services => new TableGateways(TableOf(services), Read<ClusterOptions>(services).ClusterId));
         AddLog(client, services => $"the table {TableOf(services).Uri.GetLeftPart(UriPartial.Path)}");
 
