@@ -20,7 +20,11 @@ internal static class ApiGrains
     {
         public async Task<ApiReply> SendAsync(ApiCall call, CancellationToken cancellationToken)
         {
-            await (declarations?.Invoke(cancellationToken) ?? Task.CompletedTask);
+            if (declarations is not null)
+            {
+                await declarations(cancellationToken);
+            }
+
             return await gateway.SendAsync(call, isTrusted: false, cancellationToken);
         }
     }

@@ -124,7 +124,8 @@ public static class SynodSubscriptionExtensions
     {
         public void ValidateConfiguration()
         {
-            var (known, storage) = (services.GetRequiredService<IServiceProviderIsKeyedService>(), subscription.Options.StorageName);
+            var known = services.GetRequiredService<IServiceProviderIsKeyedService>();
+            var storage = subscription.Options.StorageName;
             if (storage is null ? !known.IsService(typeof(IGrainStorage)) : !known.IsKeyedService(typeof(IGrainStorage), storage))
             {
                 throw new OrleansConfigurationException(

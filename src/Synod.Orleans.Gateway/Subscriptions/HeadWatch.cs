@@ -62,7 +62,8 @@ internal sealed partial class HeadWatch(ISynodClient client, IReadOnlySet<Ledger
             _hasFailed = true;
         }
 
-        (_readAt, _pausedUntil) = (null, _turn + TurnsInMinute);
+        _readAt = null;
+        _pausedUntil = _turn + TurnsInMinute;
         return ledgers;
     }
 
@@ -81,7 +82,11 @@ internal sealed partial class HeadWatch(ISynodClient client, IReadOnlySet<Ledger
         try
         {
             var changes = await client.ReadChangedHeadsAsync(since, stop);
-            _completeAt = changes.Complete == true ? changes.Now : _completeAt;
+            if (changes.Complete == true)
+            {
+                _completeAt = changes.Now;
+            }
+
             return changes;
         }
         catch (SynodProblemException)
@@ -93,7 +98,8 @@ internal sealed partial class HeadWatch(ISynodClient client, IReadOnlySet<Ledger
 
     private HashSet<LedgerName> Compare(HeadList list)
     {
-        (_readAt, _hasFailed) = (list.Now, false);
+        _readAt = list.Now;
+        _hasFailed = false;
         var grown = new HashSet<LedgerName>();
         foreach (var head in list.Heads.Where(head => ledgers.Contains(head.Ledger)))
         {

@@ -42,7 +42,8 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain
 
     private SubscriptionGrain(IGrainContext context)
     {
-        var (services, key) = (context.ActivationServices, context.GrainId.Key.ToString());
+        var services = context.ActivationServices;
+        var key = context.GrainId.Key.ToString();
         _subscription = services.GetServices<Subscription>().OfType<LedgerSubscription>().SingleOrDefault(one => one.Key == key)
             ?? throw new InvalidOperationException($"This silo does not have the subscription '{key}'.");
         _sharedKeys = services.GetRequiredService<SharedKeys>();
@@ -81,7 +82,8 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain
     {
         if (hasGrown)
         {
-            (_grownAt, _hasGrownDuringRead) = (Stopwatch.GetTimestamp(), true);
+            _grownAt = Stopwatch.GetTimestamp();
+            _hasGrownDuringRead = true;
         }
 
         if (_loop is null || (hasGrown && _status.IsResting))
@@ -102,7 +104,8 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain
         // The loop outlives the call that starts it. Nothing of that call may reach the application's grains.
         RequestContext.Clear();
         Activity.Current = null;
-        var (failures, failedAt) = (0, (Cursor: "", CallsLeft: default(int?)));
+        var failures = 0;
+        var failedAt = (Cursor: "", CallsLeft: default(int?));
         while (!_status.IsResting && !stop.IsCancellationRequested)
         {
             try
@@ -122,7 +125,8 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain
 
                 // The wait grows while nothing is delivered. Many applications create their ledger just after they have started.
                 var at = (_cursor, _delivery?.CallsLeft);
-                (failures, failedAt) = (at == failedAt && !IsMissingLedger(e) ? failures + 1 : 1, at);
+                failures = at == failedAt && !IsMissingLedger(e) ? failures + 1 : 1;
+                failedAt = at;
                 var delay = _pace.Retries.DelayAfter(failures, TimeSpan.Zero, Random.Shared.NextDouble());
                 await _subscription.Progress.PauseAsync(delay, TimeProvider.System, stop);
             }
@@ -161,7 +165,8 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain
             await SaveAsync(page.Next);
         }
 
-        (_cursor, _delivery) = (page.Next, null);
+        _cursor = page.Next;
+        _delivery = null;
         _subscription.Progress.Reach(_cursor);
         _status = new SubscriptionStatus(IsResting: mayRest && !_hasGrownDuringRead);
     }
@@ -178,7 +183,8 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain
         {
             _position.State.Cursor = cursor;
             await _position.WriteStateAsync();
-            (saved, _savedAt) = (cursor, Stopwatch.GetTimestamp());
+            saved = cursor;
+            _savedAt = Stopwatch.GetTimestamp();
         }
         catch (Exception e) when (e is not InconsistentStateException)
         {
