@@ -78,7 +78,8 @@ public static class SynodClusterAppHost
         // Two downloads of the emulator at once would damage npm's cache.
         Array.ForEach(tables[1..], one => one.Emulator.WaitFor(tables[0].Emulator));
         Array.ForEach(tables, one => blobs.WaitFor(one.Emulator));
-        var (all, addresses) = (new List<IResourceBuilder<T>>(), new ReferenceExpressionBuilder());
+        var all = new List<IResourceBuilder<T>>();
+        var addresses = new ReferenceExpressionBuilder();
         while (all.Count < silos)
         {
             var silo = addSilo($"{name}-silo-{all.Count}").WithHttpEndpoint().WithHttpHealthCheck("/health/ready");
@@ -131,7 +132,8 @@ public static class SynodClusterAppHost
                 "--inMemoryPersistence", "--disableTelemetry", "--skipApiVersionCheck", $"--{service}Host", "127.0.0.1")
             .WithHttpEndpoint()
             .WithHttpHealthCheck("/", statusCode: 400);
-        var (http, setting) = (azurite.GetEndpoint("http"), service == "table" ? "TableEndpoint" : "BlobEndpoint");
+        var http = azurite.GetEndpoint("http");
+        var setting = service == "table" ? "TableEndpoint" : "BlobEndpoint";
 
         // The endpoint's host is localhost. The blob SDK finds the account in the path only after an IP address.
         var address = ReferenceExpression.Create(
