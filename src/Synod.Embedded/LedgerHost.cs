@@ -21,7 +21,10 @@ internal sealed partial class LedgerHost : ILedgerHost, IAsyncDisposable, IDispo
 
     public LedgerHost(IOptions<SynodLedgerOptions> options, TimeProvider time, ILoggerFactory logs, LedgerDeclarations declarations)
     {
-        (_options, _time, _logs, _declarations) = (options.Value, LedgerClock.Over(time), logs, declarations);
+        _options = options.Value;
+        _time = LedgerClock.Over(time);
+        _logs = logs;
+        _declarations = declarations;
         _witnesses = HttpWitnesses.Open(_options.Witnesses, Warn);
 
         // Uses the system clock, not the application's: other processes and file times use the system clock too.
