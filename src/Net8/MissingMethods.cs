@@ -12,7 +12,8 @@ internal static class MissingMethods
 
         public static OperationStatus FromHexString(ReadOnlySpan<char> text, Span<byte> bytes, out int read, out int written)
         {
-            (read, written) = (0, 0);
+            read = 0;
+            written = 0;
             for (; read + 2 <= text.Length; read += 2, written++)
             {
                 if (written == bytes.Length)
