@@ -5,14 +5,15 @@ using Microsoft.Extensions.Options;
 namespace Synod.Grains;
 
 /// <summary>
-/// In a cluster with keys, admits only calls from its silos and from client apps with a key. Silos authenticate by a secret derived from
-/// the signing key. They always send it, since they learn of the first key at different moments.
+/// The grain call filter for access control. In a cluster with API keys, it admits only calls from the cluster's silos and from client apps
+/// with a key. Silos authenticate by a secret derived from the signing key. They send it even while the cluster has no API key, because
+/// another silo may already have learned of the first one.
 /// </summary>
-/// <remarks>Calls to other grains of the silo pass untouched: they carry no secret, and need no key.</remarks>
+/// <remarks>Calls to grains that are not Synod's pass unchanged: they carry no secret, and need no key.</remarks>
 internal sealed class GrainAccess(ClusterPorts ports, IOptions<DedicatedSiloOptions> silo)
     : IIncomingGrainCallFilter, IOutgoingGrainCallFilter
 {
-    // The author of a call, which silos pass on to each other.
+    // The request context entry in which silos pass on the author of a call, which is the API key or user that made it.
     private const string AuthorName = "synod.author";
 
     private static readonly ConcurrentDictionary<MethodInfo, Right> Rights = new();
@@ -46,7 +47,7 @@ internal sealed class GrainAccess(ClusterPorts ports, IOptions<DedicatedSiloOpti
             return context.Invoke();
         }
 
-        // Also in a store without keys, a silo's call can have an author: a user of the application.
+        // A silo's call can have an author even if the store has no API keys: the author is then a user of the host application.
         var sent = GrainCallers.Sent;
         var author = AuthorId.None;
         if (_callers.IsSilo(sent))
@@ -68,9 +69,10 @@ internal sealed class GrainAccess(ClusterPorts ports, IOptions<DedicatedSiloOpti
         await context.Invoke();
     }
 
-    // In a dedicated silo, Orleans' grain that manages silos is for administrators, like methods of ours that name no right.
-    // IApiGrain hands every call to the gateway, which checks the key or token in it. The secret of silos opens nothing there.
-    // A subscriber is a grain of the application, and silos without the ledger host and wake subscriptions too.
+    // Returns true if this filter checks the call. That holds for Synod's grains, and in a dedicated silo for Orleans' management grain.
+    // The latter needs the right to administer, like any of our methods that names no right. There are two exceptions. IApiGrain hands
+    // every call to the gateway, which checks the call's own key or token and ignores the silos' secret. And the grains of subscriptions
+    // are unguarded, because a subscriber belongs to the application, and silos without the ledger also host and wake subscriptions.
     private bool IsGuarded(IGrainCallContext context) =>
         context.InterfaceMethod.DeclaringType is { } called && called != typeof(IApiGrain)
         && called != typeof(ISynodSubscriber) && called != typeof(ISubscriptionGrain) && called != typeof(IWatchGrain)
@@ -78,7 +80,7 @@ internal sealed class GrainAccess(ClusterPorts ports, IOptions<DedicatedSiloOpti
         && (called.Assembly == typeof(GrainAccess).Assembly || called.Assembly == typeof(ILedgerGrain).Assembly
             || (called == typeof(IManagementGrain) && silo.Value.IsDedicated));
 
-    // Returns the author of a client app's call.
+    // Checks a client app's API key and permissions, and returns the author of its call. Throws if the call is not allowed.
     private AuthorId Admit(IIncomingGrainCallContext context, AccessKeys keys, string? sent)
     {
         var called = context.InterfaceMethod.DeclaringType;
@@ -89,7 +91,7 @@ internal sealed class GrainAccess(ClusterPorts ports, IOptions<DedicatedSiloOpti
 
         var key = _callers.RequireKey(keys, sent);
 
-        // The key of another grain may look like the name of a ledger.
+        // Only the grain key of an ILedgerGrain names a ledger. Another grain's key may merely look like a ledger's name.
         LedgerName? ledger =
             called == typeof(ILedgerGrain) && LedgerName.TryParse(context.TargetId.Key.ToString(), out var name) ? name : null;
         var lacking = RightsFor(context).Where(right => !key.May.Any(permission => permission.Covers(right, ledger))).ToArray();
@@ -101,7 +103,8 @@ internal sealed class GrainAccess(ClusterPorts ports, IOptions<DedicatedSiloOpti
         return key.Author;
     }
 
-    // Without keys, all client apps share one rate. The silos' own calls have none.
+    // Counts a call's commands against the caller's rate limit. Without API keys, all client apps share one limit. Calls from silos are not
+    // limited.
     private void Charge(IIncomingGrainCallContext context)
     {
         if (ports.Access is not { } access || context.InterfaceMethod.DeclaringType != typeof(ILedgerGrain)

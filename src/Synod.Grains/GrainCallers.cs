@@ -5,13 +5,14 @@ internal sealed class GrainCallers(ClusterPorts ports)
 {
     private OwnSecrets _own = new(ports.Signer.Keys);
 
-    /// <summary>The secret or key of the current call; null if it has none.</summary>
+    /// <summary>The silos' secret or the API key that came with the current call; null if neither did.</summary>
     public static string? Sent => RequestContext.Get(SynodKey.ContextName) as string;
 
-    /// <summary>Marks the next call as one of a silo.</summary>
+    /// <summary>Puts the silos' secret into the request context, so that the next grain call authenticates as a silo's.</summary>
     public void SendSiloSecret()
     {
-        // Setting a value copies the whole context. A shard's loop has inherited the secret, and calls a slot for each block.
+        // Skip the write if the secret is there already, since setting a value copies the whole context. That is the common case: a shard's
+        // loop has inherited the secret, and calls a slot grain for each block.
         var secret = Own().All[0];
         if (Sent != secret)
         {
@@ -21,8 +22,8 @@ internal sealed class GrainCallers(ClusterPorts ports)
 
     public bool IsSilo(string? sent) => sent is not null && Own().All.Contains(sent);
 
-    /// <summary>Finds the key of a client app.</summary>
-    /// <exception cref="UnauthorizedAccessException">It is missing, unknown or expired.</exception>
+    /// <summary>Returns the API key that a client app has sent, after checking that it is valid.</summary>
+    /// <exception cref="UnauthorizedAccessException">The key is missing, unknown or expired.</exception>
     /// <exception cref="UnavailableException">The silo's keys may be outdated.</exception>
     public AccessKey RequireKey(AccessKeys keys, string? sent)
     {
@@ -46,7 +47,8 @@ internal sealed class GrainCallers(ClusterPorts ports)
         return key;
     }
 
-    // During a change of the signing key, some silos use the new key and others the old.
+    // Returns the secrets of all current signing keys, cached until those keys change. There can be several, because during a change of the
+    // signing key some silos use the new key and others the old.
     private OwnSecrets Own() => ports.Signer.Keys is var keys && ReferenceEquals(keys, _own.Keys) ? _own : _own = new OwnSecrets(keys);
 
     private sealed record OwnSecrets(SigningKeys Keys)

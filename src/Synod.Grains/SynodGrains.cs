@@ -11,7 +11,10 @@ namespace Synod.Grains;
 /// <summary>Adds the ledger's grains to a silo.</summary>
 public static class SynodGrains
 {
-    /// <summary>Adds the grains and the service that asks them. It changes no option of the silo that concerns other grains.</summary>
+    /// <summary>
+    /// Adds Synod's grains and the <see cref="ILedgerService"/> that calls them. It changes no option of the silo that concerns other
+    /// grains.
+    /// </summary>
     /// <param name="ports">The ports that the grains need.</param>
     /// <param name="options">How shards behave; null for the defaults of a cluster.</param>
     public static ISiloBuilder AddSynodGrains(
@@ -24,7 +27,8 @@ public static class SynodGrains
         silo.Services.AddSingleton<RefusedCalls>();
         silo.Services.AddSingleton(services => CallAdmission.CreateLimiter(() => services.GetRequiredService<SiloShards>().Memory.Share));
 
-        // In this order, so that a key is checked after the wait, and a refused call does not count against its rate.
+        // The admission filter comes before the access filter. So an API key is checked after the call has waited, and a call that is
+        // refused as overloaded does not count against the key's rate limit.
         silo.AddIncomingGrainCallFilter<CallAdmission>();
         silo.AddIncomingGrainCallFilter<GrainAccess>();
         silo.AddOutgoingGrainCallFilter<GrainAccess>();
@@ -69,24 +73,29 @@ public static class SynodGrains
     }
 
     /// <summary>Replaces the options of the shards, after <see cref="AddSynodGrains"/>.</summary>
-    /// <remarks>A deposed activation always recovers: the activation that gets the shard's calls is not always the newer one.</remarks>
+    /// <remarks>
+    /// It always sets <see cref="WhenDeposed.WalkAgain"/>, so a deposed leader recovers instead of stopping. Of two activations of a shard,
+    /// the deposed one may be the one that gets the calls.
+    /// </remarks>
     public static ISiloBuilder UseShardOptions(this ISiloBuilder silo, Func<IServiceProvider, ShardOptions> options) =>
         silo.ConfigureServices(all => all.AddSingleton(services => options(services) with { WhenDeposed = WhenDeposed.WalkAgain }));
 
     /// <summary>
-    /// Declares that the silo has no grains but the ledger's. Then the ledger's keys also guard Orleans' management grain, and the grain
-    /// types <c>ledger</c> and <c>directory</c> answer: client apps may hold references to them from silos before version 1.2.
+    /// Declares that the silo hosts only Synod's grains. API keys then also guard Orleans' management grain. The silo also registers the
+    /// old grain types <c>ledger</c> and <c>directory</c>, because client apps may still hold references to them from before version 1.2.
     /// </summary>
     public static ISiloBuilder DedicateToSynod(this ISiloBuilder silo) => silo
         .GuardManagementGrain()
 
-        // Orleans allocates its caches at once, 18 MB by default. Shards have computed places, and need none.
+        // Shrink the grain directory caches, which Orleans allocates up front, 18 MB by default. The locations of shards are computed, and
+        // need no cache.
         .Configure<GrainDirectoryOptions>(options => options.CacheSize = 65_536)
         .Configure<GrainTypeOptions>(types => types.Classes.UnionWith(FrontClasses.Released));
 
     /// <summary>
-    /// Lets an active silo at this one's address serve until this one has read its shards, for platforms that start a replica beside the
-    /// one that it replaces. The silo port stays closed until then. Do not use it with localhost clustering, whose table needs that port.
+    /// Delays this silo's start until it has read its shards, if an older silo is still active at the same address. The older silo serves
+    /// meanwhile. It is for platforms that start a new container before they stop the old one. The silo port stays closed during the delay,
+    /// so do not use it with localhost clustering, whose membership table needs that port.
     /// </summary>
     public static ISiloBuilder ReadShardsBeforeReplacing(this ISiloBuilder silo) =>
         silo.ConfigureServices(services => services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, ReadBeforeReplacing>());

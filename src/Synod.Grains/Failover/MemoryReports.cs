@@ -2,10 +2,13 @@ using System.Collections.Concurrent;
 
 namespace Synod.Grains;
 
-/// <summary>The other silos' reports of their memory, which come with heartbeats. A silo of version 1.8 sends none.</summary>
+/// <summary>
+/// Keeps the latest memory report of each other silo. The reports arrive with heartbeats. A silo of version 1.8 sends none.
+/// </summary>
 internal sealed class MemoryReports(TimeProvider time)
 {
-    // A silo that is not a neighbour reports only while its memory is tight.
+    // A report expires after this time. A silo that is not a neighbour on the ring reports only while its memory is tight, so its last
+    // report would otherwise stay in force after it has recovered.
     private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<string, (MemoryReport Report, long At)> _reports = new();
@@ -23,7 +26,7 @@ internal sealed class MemoryReports(TimeProvider time)
             ? last.Report
             : null;
 
-    /// <summary>Forgets the silos that have left.</summary>
+    /// <summary>Keeps the reports of the given silos, and drops those of silos that have left the cluster.</summary>
     public void KeepOnly(IEnumerable<string> silos)
     {
         foreach (var silo in _reports.Keys.Except(silos))

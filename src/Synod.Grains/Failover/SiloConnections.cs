@@ -1,6 +1,8 @@
 namespace Synod.Grains;
 
-/// <summary>Lets a silo's owner watch its connections to other silos. It is among the silo's services.</summary>
+/// <summary>
+/// Lets the program that hosts a silo detect and report broken connections to other silos. Resolve it from the silo's services.
+/// </summary>
 public sealed class SiloConnections
 {
     private readonly SiloHeartbeats _heartbeats;
@@ -12,13 +14,20 @@ public sealed class SiloConnections
         _places = places;
     }
 
-    /// <summary>A connection that delivers nothing for so long while an answer is awaited is broken.</summary>
+    /// <summary>
+    /// How long a connection may deliver nothing while a response is awaited. After that, the connection counts as broken.
+    /// </summary>
     public TimeSpan MaxSilence => FailoverLimit.Scale(_heartbeats.Limit, seconds: 3);
 
-    /// <summary>True while a heartbeat to a silo is unanswered. At other times its connections may just be idle.</summary>
+    /// <summary>
+    /// Returns true while a heartbeat to a silo awaits its response. Only then does silence show a fault: at other times the connections to
+    /// that silo may just be idle.
+    /// </summary>
     public bool AwaitsAnswer(SiloAddress silo) => _heartbeats.Awaits(silo);
 
-    /// <summary>Repeats the calls to a silo. Orleans would let them wait for their timeout.</summary>
+    /// <summary>
+    /// Makes the callers that wait for a silo's shards resend their calls now. Orleans would let them wait until their timeout.
+    /// </summary>
     /// <param name="silo">The other end of a connection that has closed.</param>
     public void NoteClosed(SiloAddress silo) => _places.AbandonCalls(silo.Equals);
 }

@@ -1,49 +1,57 @@
 namespace Synod.Grains;
 
-/// <content>An idle silo leaves out the ticks between two of its heartbeats, until anything happens.</content>
+/// <content>
+/// Saves CPU time on an idle silo: the loop skips the ticks between two heartbeats, and resumes ticking as soon as there is work or a
+/// fault.
+/// </content>
 internal sealed partial class SiloHeartbeats
 {
-    // Written by the loop. Each tick replaces the signal before it looks for calls, so that no call is missed.
-    private volatile TaskCompletionSource _roused = new();
-    private volatile bool _mayDoze;
+    // Both written by the loop. The signal ends a pause early. Each tick replaces the signal before it checks for new calls to shards, so a
+    // call is either seen by that check or sets the new signal.
+    private volatile TaskCompletionSource _resumeSignal = new();
+    private volatile bool _maySkipTicks;
 
-    private void Rouse() => _roused.TrySetResult();
+    private void ResumeTicks() => _resumeSignal.TrySetResult();
 
-    // Another silo that waits for a shard here, or makes blocks, sends a heartbeat in each of its ticks.
-    private void RouseIfNeeded()
+    // Ends the skipping of ticks if a silo is unhealthy or a new block exists. It runs for each incoming heartbeat. That is often enough,
+    // because a silo that waits for a shard here, or makes blocks, sends a heartbeat in each of its ticks.
+    private void ResumeTicksIfNeeded()
     {
-        if (!_mayDoze)
+        if (!_maySkipTicks)
         {
             return;
         }
 
         if (_shards.Health.Failure is not null || Read(rule => !rule.MaySkipTicks || _ports.Clock.NewestBlock != _newestBlock.Time))
         {
-            Rouse();
+            ResumeTicks();
         }
     }
 
-    /// <summary>Waits for the next tick.</summary>
-    /// <returns>For how long the silo has dozed by its own choice; zero if it has not.</returns>
+    /// <summary>
+    /// Waits for the next tick. An idle silo waits until its next heartbeat is due, or until <see cref="ResumeTicks"/> is called.
+    /// </summary>
+    /// <returns>How long the silo has deliberately paused in order to skip ticks; zero after an ordinary wait for one tick.</returns>
     private async Task<TimeSpan> PauseAsync(CancellationToken stop)
     {
         var start = Time.GetTimestamp();
         var period = FailoverRule.IdleBeatPeriod * _tick;
-        var planned = _mayDoze ? SharedTimer.UntilNext(period) : TimeSpan.Zero;
+        var planned = _maySkipTicks ? SharedTimer.UntilNext(period) : TimeSpan.Zero;
 
-        // The last heartbeat is one tick old. If the shared timer is too far off for the next one, that one goes early.
-        if (!_mayDoze || planned > period - (0.8 * _tick))
+        // The last heartbeat was sent one tick ago. If the shared timer would fire too late for the next heartbeat, wait only one tick and
+        // send that heartbeat early.
+        if (!_maySkipTicks || planned > period - (0.8 * _tick))
         {
-            planned = _mayDoze ? _tick : TimeSpan.Zero;
+            planned = _maySkipTicks ? _tick : TimeSpan.Zero;
             await Task.Delay(_tick, Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         else
         {
-            await Task.WhenAny(SharedTimer.NextAsync(period, Time, stop), _roused.Task);
+            await Task.WhenAny(SharedTimer.NextAsync(period, Time, stop), _resumeSignal.Task);
         }
 
-        // Any more time than planned is lateness.
-        _mayDoze = false;
+        // Only the planned time counts as skipped. Any further delay means that the silo is overloaded, and the rule must see that.
+        _maySkipTicks = false;
         return TimeSpan.FromTicks(Math.Min(Time.GetElapsedTime(start).Ticks, planned.Ticks));
     }
 }

@@ -1,9 +1,12 @@
 namespace Synod.Grains;
 
-/// <content>A silo that joins as demoted.</content>
+/// <content>Lets a starting silo join the cluster as demoted, so that it leads no shard until its probation is over.</content>
 internal sealed partial class SiloHeartbeats
 {
-    /// <summary>Reads the list from the active silos, adds this one, and sends it back. So no shard moves here when it joins.</summary>
+    /// <summary>
+    /// Announces this silo as demoted before it joins, so that no shard moves here at that moment. It fetches the list of demoted silos
+    /// from the active silos, adds this silo, and sends the list back.
+    /// </summary>
     public async Task StandByAsync()
     {
         string[] others =
@@ -22,16 +25,20 @@ internal sealed partial class SiloHeartbeats
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    // The caller holds the lock. Placement sees a new silo up to a tick before the rule does.
+    // Returns the starting silos that have announced themselves as demoted. The placement sees a new silo up to a tick before the rule
+    // does, and must not give it shards meanwhile. The caller holds the lock.
     private IEnumerable<SiloAddress> Announced() => _rule.Announced.Select(SiloAddress.FromParsableString).Where(_silos.IsJoiningOrActive);
 }
 
 /// <summary>
-/// Lets a silo stand by before it leads. Its first moments in a cluster are slow: it connects, and compiles the code for that.
+/// Makes a starting silo join as demoted, so that it is a standby before it leads. Its first moments in a cluster are slow, because it
+/// connects to the other silos and JIT-compiles the code for that.
 /// </summary>
 internal sealed class StandbyFirst(SiloHeartbeats heartbeats) : ILifecycleParticipant<ISiloLifecycle>
 {
-    /// <summary>The host sets it before the silo starts, if other silos serve the shards.</summary>
+    /// <summary>
+    /// True if the silo should join as demoted. The host sets it before the silo starts, if other silos serve the shards.
+    /// </summary>
     public bool IsWanted { get; set; }
 
     public void Participate(ISiloLifecycle observer) => observer.Subscribe(

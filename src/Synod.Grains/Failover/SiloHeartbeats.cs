@@ -3,10 +3,18 @@ using Microsoft.Extensions.Logging;
 
 namespace Synod.Grains;
 
-/// <summary>Sends heartbeats, runs the <see cref="FailoverRule"/>, and gives its result to <see cref="ShardLocations"/>.</summary>
+/// <summary>
+/// The failure detector of a silo. It exchanges heartbeats with other silos, so that shards leave a failed silo long before Orleans
+/// declares that silo dead.
+/// </summary>
+/// <remarks>
+/// The <see cref="FailoverRule"/> makes the decisions, and this class does its I/O. In each tick it gives the rule the health of this
+/// silo's shards, sends the heartbeats that are due, and passes the demoted silos to <see cref="ShardLocations"/>.
+/// </remarks>
 internal sealed partial class SiloHeartbeats
 {
-    // A client may pay through the leader alone. The other silos then see only its blocks.
+    // The silo counts as idle only after this many ticks without a new block in the cluster. Its own calls do not suffice as a sign: a
+    // client may send all payments to the leader's silo, and the other silos then see only the new blocks.
     private const int TicksUntilIdle = 50;
 
     private static readonly TimeProvider Time = ClusterPorts.SiloTime;
@@ -52,7 +60,7 @@ internal sealed partial class SiloHeartbeats
         _tick = ports.FailoverAfter / FailoverRule.MinTimeout;
         _address = silos.Here.ToParsableString();
         _rule = new FailoverRule(_address, _tick);
-        places.Called = Rouse;
+        places.Called = ResumeTicks;
         shards.Memory.FindStandby = shard => _reports.Find(places.FollowerOf(shard.ToString()));
         shards.Memory.FindLeader = shard => _reports.Find(places.LeaderOf(shard.ToString()));
     }
@@ -66,29 +74,37 @@ internal sealed partial class SiloHeartbeats
         _ => null,
     });
 
-    /// <summary>A sentence for each demoted silo.</summary>
+    /// <summary>A warning for each demoted silo, which names the silo and the reason.</summary>
     public IEnumerable<string> Warnings => Read(rule => rule.Demoted).Select(Describe);
 
-    /// <summary>The <see cref="Warnings"/> that a rollout waits for. A silo that lacks memory may need that rollout to get more.</summary>
+    /// <summary>
+    /// The <see cref="Warnings"/> that hold up a rolling update. Demotions for lack of memory are omitted, because the update may be what
+    /// gives the silo more memory.
+    /// </summary>
     public IEnumerable<string> Gaps => Read(rule => rule.Demoted).Where(one => one.Cause is not DemotionCause.OutOfMemory).Select(Describe);
 
-    /// <summary>The silence after which a silo is demoted now. It grows while this silo is starved.</summary>
+    /// <summary>
+    /// The current timeout: how long a peer may be silent before this silo demotes it. It grows while this silo is short of CPU time.
+    /// </summary>
     public TimeSpan Limit => Read(rule => rule.TimeoutTicks) * _tick;
 
-    /// <summary>True if this silo is on the ring, hears all its neighbours, and is not left out.</summary>
+    /// <summary>
+    /// True if the cluster is large enough to use the <see cref="SiloRing"/>, all neighbours of this silo respond, and this silo is not
+    /// left out of the placement for lacking a majority of the acceptors.
+    /// </summary>
     public bool IsSettledOnRing => Read(rule => rule is { IsOnRing: true, MissesNeighbour: false, IsLeftOut: false });
 
     /// <summary>True while a heartbeat to a silo is in flight.</summary>
     public bool Awaits(SiloAddress silo) => _unanswered.Select(call => call.Value).Contains(silo.ToParsableString());
 
-    /// <summary>Answers another silo's heartbeat.</summary>
+    /// <summary>Processes another silo's heartbeat, and returns this silo's heartbeat as the response.</summary>
     public Heartbeat Answer(Heartbeat beat)
     {
         _ports.Clock.Note(beat.NewestBlock);
         _reports.Note(beat.Memory);
         _shards.NoteHeartbeat();
         Change(rule => rule.Adopt(beat));
-        RouseIfNeeded();
+        ResumeTicksIfNeeded();
         return Read(BeatOf);
     }
 
@@ -96,21 +112,24 @@ internal sealed partial class SiloHeartbeats
 
     private async Task BeatAsync(CancellationToken stop)
     {
-        for (var (last, dozed) = (Time.GetTimestamp(), TimeSpan.Zero); !stop.IsCancellationRequested;)
+        var last = Time.GetTimestamp();
+        var skipped = TimeSpan.Zero;
+        while (!stop.IsCancellationRequested)
         {
             var now = Time.GetTimestamp();
             await _background.TryRoundAsync(BackgroundWork.Cluster, "The silo could not send its heartbeats, and tries again.", () =>
             {
-                // A silo that leaves keeps its last result for the requests that it still answers.
+                // Only an active silo ticks. A silo that is leaving keeps its last list of demoted silos, to route the requests that it
+                // still serves.
                 if (_readiness.NotJoined is null && _silos.IsActive)
                 {
-                    Tick(Time.GetElapsedTime(last, now), dozed);
+                    Tick(Time.GetElapsedTime(last, now), skipped);
                 }
 
                 return Task.CompletedTask;
             });
             last = now;
-            dozed = await PauseAsync(stop);
+            skipped = await PauseAsync(stop);
         }
     }
 
@@ -131,7 +150,7 @@ internal sealed partial class SiloHeartbeats
         Memory = _shards.Memory.ReportAs(_address, _isShortOfMemory),
     };
 
-    private void Tick(TimeSpan sinceLast, TimeSpan dozed)
+    private void Tick(TimeSpan sinceLast, TimeSpan skipped)
     {
         var active = _silos.Active;
         var health = _shards.Health;
@@ -144,29 +163,30 @@ internal sealed partial class SiloHeartbeats
             }
 
             _isShortOfMemory = health.IsShortOfMemory;
-            _roused = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            _resumeSignal = new(TaskCreationOptions.RunContinuationsAsynchronously);
             var newest = _ports.Clock.NewestBlock;
             _newestBlock = (newest, newest == _newestBlock.Time ? _newestBlock.Ticks + 1 : 0);
             var isIdle = !_places.ForgetCalls() && _newestBlock.Ticks >= TicksUntilIdle;
 
-            // A doze counts as the ticks that it has replaced, and ends with a heartbeat.
-            health = health with { QuorumWait = _quorum?.Wait ?? TimeSpan.Zero, IsIdle = isIdle && dozed == TimeSpan.Zero };
-            if (dozed > _tick)
+            // After skipped ticks the rule is told that the silo is not idle, so that it sends a heartbeat now. The pause counts as the
+            // ticks that it has replaced, and not as a delay.
+            health = health with { QuorumWait = _quorum?.Wait ?? TimeSpan.Zero, IsIdle = isIdle && skipped == TimeSpan.Zero };
+            if (skipped > _tick)
             {
-                _rule.Skipped((int)Math.Round(dozed / _tick) - 1);
-                sinceLast -= dozed - _tick;
+                _rule.Skipped((int)Math.Round(skipped / _tick) - 1);
+                sinceLast -= skipped - _tick;
             }
 
             _rule.IsBesideOlder = !_silos.AllScale;
             _rule.AllLeaveOut = _silos.AllLeaveOut;
             _rule.Suspect(Array.ConvertAll(_places.TickCalls(), silo => silo.ToParsableString()));
 
-            // Slots are grains only on tables, which all silos share.
+            // Only a store in tables has slot storages. All silos share those tables, so a wait for them does not count against this silo.
             _rule.Tick(_view.Others, _ports.SlotStorages.Count > 0 ? health.Excuse(_acceptorTimeout) : health, sinceLast);
             Apply(_rule.IsBeatDue);
             _quorum = _rule.NeedsQuorumProbe ? _quorum ?? new QuorumProbe(_ports.Acceptors, _acceptorTimeout, Time) : null;
             _quorum?.Ask();
-            _mayDoze = isIdle && _rule.MaySkipTicks && health.LongestTurn <= _tick;
+            _maySkipTicks = isIdle && _rule.MaySkipTicks && health.LongestTurn <= _tick;
         }
     }
 
@@ -184,11 +204,12 @@ internal sealed partial class SiloHeartbeats
 
     private void Apply(bool isBeatDue)
     {
-        // A new list is sent before any call that follows it.
+        // Send the heartbeats before changing the placement, so that a new list of demoted silos leaves before any call that is routed by
+        // it.
         var beat = BeatOf(_rule);
         var recipients = _rule.Recipients(isBeatDue, isListNew: _applied.Revision != _rule.Revision);
 
-        // Any silo may lead a shard that this one stands by for.
+        // Send a report of low memory to all silos, and not only to neighbours: any silo may lead a shard whose standby is here.
         var tellsAll = isBeatDue && (_isShortOfMemory || _shards.Memory.IsTight);
         foreach (var silo in tellsAll ? recipients.Union(_view.Others) : recipients)
         {
@@ -217,7 +238,7 @@ internal sealed partial class SiloHeartbeats
         using var late = new CancellationTokenSource(timeout, Time);
         var start = Time.GetTimestamp();
 
-        // Yields even for a call that fails at once, since the caller holds the lock.
+        // The caller holds the lock, so the await below yields even if the call fails at once.
         var call = _grains.GetGrain<ISiloGrain>(silo).BeatAsync(beat, late.Token);
         _unanswered[call] = silo;
         await ((Task)call).ConfigureAwait(ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.SuppressThrowing);

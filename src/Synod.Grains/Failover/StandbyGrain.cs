@@ -5,7 +5,7 @@ using Synod.Consensus;
 
 namespace Synod.Grains;
 
-/// <summary>The silo that follows a shard. The key is "ledger/shard".</summary>
+/// <summary>Receives a leader's blocks on the shard's standby silo. The key is "ledger/shard".</summary>
 [Alias("synod.IFollowerGrain")]
 internal interface IStandbyGrain : IGrainWithStringKey
 {
@@ -14,11 +14,14 @@ internal interface IStandbyGrain : IGrainWithStringKey
     [Alias("hear")]
     Task<bool> HearAsync(ulong height, [Immutable] ReadOnlyMemory<byte> block);
 
-    /// <summary>The same for consecutive blocks. Version 1.6 lacks it.</summary>
+    /// <summary>Like <see cref="HearAsync"/>, for several consecutive blocks. A silo of version 1.6 lacks this method.</summary>
     [Alias("hear-all")]
     Task<bool> HearAllAsync(ulong first, [Immutable] ReadOnlyMemory<byte>[] blocks);
 
-    /// <summary>The same, but faster: Orleans serializes the memories in an array byte by byte. Version 1.7 lacks it.</summary>
+    /// <summary>
+    /// Like <see cref="HearAllAsync"/>, but faster, because Orleans serializes an array of <c>ReadOnlyMemory</c> byte by byte. A silo of
+    /// version 1.7 lacks this method.
+    /// </summary>
     [Alias("hear-arrays")]
     Task<bool> HearArraysAsync(ulong first, [Immutable] byte[][] blocks);
 }
@@ -64,38 +67,40 @@ internal sealed class FeedingAcceptor(IAcceptor acceptor, StandbyFeed feed) : IA
 /// <summary>Pushes each proposed block to the shard's standby once, however many acceptors are asked.</summary>
 internal sealed class StandbyFeed(IGrainFactory grains, ShardLocations places, LedgerSilos silos, ShardKey shard)
 {
-    // Further groups would only queue up, each holding its blocks in memory.
-    private const int MaxUnderWay = 4;
-    private const int MaxSmallUnderWay = 32;
+    // The most pushes in flight. Further pushes are dropped: they would only queue up, and keep their blocks in memory.
+    private const int MaxInFlight = 4;
+    private const int MaxSmallInFlight = 32;
     private const int SmallBytes = 8 << 10;
     private const int FormatOfVersion18 = 9;
     private const long Never = long.MinValue;
 
-    // A standby that needs no pushes gets another one after this time, since its acceptor may have fallen out.
-    private static readonly TimeSpan Respite = TimeSpan.FromSeconds(1);
+    // A standby declines pushes while it gets the blocks from its own silo's acceptor. Pushing resumes after this time, in case that
+    // acceptor no longer receives votes.
+    private static readonly TimeSpan PauseAfterDecline = TimeSpan.FromSeconds(1);
 
     private readonly string _key = shard.ToString();
     private long _declinedAt = Never;
-    private (Slot, Ballot) _told;
-    private int _underWay;
+    private (Slot, Ballot) _lastPushed;
+    private int _inFlight;
 
     private IStandbyGrain Standby => field ??= grains.GetGrain<IStandbyGrain>(_key);
 
-    private BlockGroups Groups => field ??= new((first, blocks) => _ = TellAsync(first, blocks), ClusterPorts.SiloTime);
+    private BlockGroups Groups => field ??= new((first, blocks) => _ = PushAsync(first, blocks), ClusterPorts.SiloTime);
 
     private bool HasJustDeclined =>
-        Volatile.Read(ref _declinedAt) is var since and not Never && ClusterPorts.SiloTime.GetElapsedTime(since) <= Respite;
+        Volatile.Read(ref _declinedAt) is var since and not Never && ClusterPorts.SiloTime.GetElapsedTime(since) <= PauseAfterDecline;
 
     private bool IsWanted => !HasJustDeclined && places.FollowerOf(_key) is not null;
 
     public void Tell(SlotRequest request)
     {
-        if (request is AcceptRequest accept && _told != (accept.Slot, accept.Ballot) && IsWanted)
+        if (request is AcceptRequest accept && _lastPushed != (accept.Slot, accept.Ballot) && IsWanted)
         {
-            _told = (accept.Slot, accept.Ballot);
+            _lastPushed = (accept.Slot, accept.Ballot);
 
-            // A standby that has declined needs one block to decline again. A silo's list of ledgers must not lag. A standby of
-            // version 1.6 would poll for the held blocks.
+            // Blocks are usually held back and pushed in groups. Three cases need a push at once. A standby that has declined pushes needs
+            // only one block to decline again. The standby of the ledger directory must not lag. And a standby of version 1.6 would poll
+            // the acceptors for the blocks that are held back.
             var mayWait = Volatile.Read(ref _declinedAt) == Never && shard != ShardKey.Directory && silos.AllScale;
             Groups.Add(accept.Slot.Number, accept.Value, mayWait);
         }
@@ -113,11 +118,11 @@ internal sealed class StandbyFeed(IGrainFactory grains, ShardLocations places, L
             : Standby.HearArraysAsync(first, Array.ConvertAll(blocks, block => block.ToArray()));
     }
 
-    private async Task TellAsync(ulong first, ReadOnlyMemory<byte>[] blocks)
+    private async Task PushAsync(ulong first, ReadOnlyMemory<byte>[] blocks)
     {
         try
         {
-            if (Interlocked.Increment(ref _underWay) <= (blocks is [{ Length: <= SmallBytes }] ? MaxSmallUnderWay : MaxUnderWay))
+            if (Interlocked.Increment(ref _inFlight) <= (blocks is [{ Length: <= SmallBytes }] ? MaxSmallInFlight : MaxInFlight))
             {
                 var declined = await SendAsync(first, blocks);
                 Volatile.Write(ref _declinedAt, declined ? ClusterPorts.SiloTime.GetTimestamp() : Never);
@@ -129,7 +134,7 @@ internal sealed class StandbyFeed(IGrainFactory grains, ShardLocations places, L
         }
         finally
         {
-            Interlocked.Decrement(ref _underWay);
+            Interlocked.Decrement(ref _inFlight);
         }
     }
 }

@@ -6,12 +6,14 @@ using Orleans.Configuration;
 namespace Synod.Grains;
 
 /// <summary>
-/// Closes a connection of the silo on which a full heap has cut a message short. Orleans fails that message and sends the next ones. The
-/// other end would take them for the rest of the first, so the connection would stay open and deliver nothing.
+/// Closes a connection on which an out-of-memory error has left a message half written. Orleans would fail that message and go on to send
+/// the next ones. The receiver would read those as the rest of the first, so the connection would stay open and deliver nothing.
 /// </summary>
 internal static class WholeMessages
 {
-    /// <remarks>Added after all other middleware, such as TLS, so that Orleans writes to it directly.</remarks>
+    /// <remarks>
+    /// The guard is added after all other connection middleware, such as TLS, so that Orleans writes directly to the guard.
+    /// </remarks>
     public static void AddTo(IServiceCollection services) => services.PostConfigure<SiloConnectionOptions>(connections =>
     {
         connections.ConfigureSiloInboundConnection(Guard);

@@ -14,22 +14,33 @@ namespace Synod.Grains;
 internal sealed class CallAdmission(CallLimiter limiter, RefusedCalls refused, IOptions<SiloMessagingOptions> messaging)
     : IIncomingGrainCallFilter
 {
-    /// <summary>The most running calls. The gateway's default limits admit as many, so it need not refuse any of them.</summary>
+    /// <summary>
+    /// The most calls that run at once on a silo. The gateway's default limits allow as many, so the gateway need not refuse an admitted
+    /// call.
+    /// </summary>
     public const int MaxCalls = 2_048;
 
-    /// <summary>The most running calls of a ledger. They fill the message to its shard, and the next one.</summary>
+    /// <summary>
+    /// The most calls that run at once for one ledger: enough to fill the batched message in flight to its shard, and the next message.
+    /// </summary>
     public const int MaxCallsOfLedger = 2 * CallBatcher.MaxCalls;
 
     /// <summary>After this wait, a call is refused if the queue is too long to be served in time.</summary>
-    /// <remarks>After 20 seconds, Orleans sends a status message for each call, and locks the activation meanwhile.</remarks>
+    /// <remarks>
+    /// It is below 20 seconds, after which Orleans sends a status message for each waiting call and locks the activation to do so.
+    /// </remarks>
     public static readonly TimeSpan ReviewAfter = TimeSpan.FromSeconds(17);
 
-    // The share of its caller's remaining time that a call may wait. The rest is for its work, or for its refusal to arrive.
+    // A call may wait in the queue for this fraction of the time until its caller gives up. The rest is for running the call, or for its
+    // refusal to reach the caller.
     private const double WaitingShare = 5.0 / 6;
 
     private readonly ConcurrentDictionary<CallId, IInvokable> _waiting = new();
 
-    /// <summary>A silo's limiter. Its waiting calls borrow half of the memory that is set aside for state and not used yet.</summary>
+    /// <summary>
+    /// Creates a silo's limiter. Waiting calls may use their own memory budget or, if that is more, half of the unused memory that is
+    /// reserved for the ledgers' state.
+    /// </summary>
     /// <param name="stateShare">Returns <see cref="StateMemory.Share"/>.</param>
     public static CallLimiter CreateLimiter(Func<double> stateShare)
     {
@@ -105,8 +116,9 @@ internal sealed class CallAdmission(CallLimiter limiter, RefusedCalls refused, I
         return isAdmitted;
     }
 
-    // Orleans hands a cancellation to any activation of a stateless worker, which searches all its calls for it. So it misses the calls
-    // of the other activations, and a flood of cancellations takes quadratic time.
+    // If this call is Orleans' cancellation of a waiting call, cancels that call here and returns true. Orleans would hand the cancellation
+    // to any one activation of the stateless worker, which searches only its own calls, one by one. It would miss the calls of other
+    // activations, and a flood of cancellations would take quadratic time.
     private bool TryCancelWaiting(IIncomingGrainCallContext context)
     {
         if (OrleansMessage.FindCancelled(context) is not { } id || !_waiting.TryRemove(id, out var request))

@@ -3,7 +3,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Synod.Grains;
 
-/// <summary>The ledgers of a cluster as one silo sees them: shards are grains, wherever they are.</summary>
+/// <summary>
+/// The <see cref="LedgerService"/> of a silo. It reaches each shard through the shard's grain, on whichever silo leads it.
+/// </summary>
 internal sealed class ClusterLedgers(
     IGrainFactory grains, ShardOptions options, ClusterPorts ports, ShardLocations places, SiloReadiness readiness, SiloShards shards,
     SiloReport report, ClusterReport cluster, ClusterWrites writes, ClusterLag lag, SiloFencing fencing, FormatGate format,
@@ -74,7 +76,8 @@ internal sealed class ClusterLedgers(
 
     protected override LedgerShards? FindOpen(LedgerName name) => _open.GetValueOrDefault(name)?.Use();
 
-    // A leader of version 1.6 answers reads of a deleted ledger until its own silo has read the tombstone.
+    // Uses this silo's copy of the ledger directory, which may lack a recent deletion. That is unsafe if any silo may be of version 1.6,
+    // whose leaders serve reads of a deleted ledger until their own silo has read the deletion.
     protected override LedgerInfo? FindInCopy(LedgerName name) =>
         silos is { AllScale: true, KnowsAll: true } ? shards.FindInCurrentCopy(name) : null;
 
@@ -132,7 +135,10 @@ internal sealed class ClusterLedgers(
             return router;
         }
 
-        /// <summary>True if the ledger may sleep, and was not used since the last call.</summary>
+        /// <summary>
+        /// Returns true if the ledger was not used since the last check, and has one shard, which allows it to sleep. Clears the record of
+        /// use.
+        /// </summary>
         public bool ResetAndCheckUnused() => !Interlocked.Exchange(ref _isUsed, false) && router.Shards.Count == 1;
     }
 }

@@ -4,19 +4,25 @@ using Synod.Client;
 
 namespace Synod.Grains;
 
-/// <summary>A call of <see cref="ILedgerGrain"/>, <see cref="IDirectoryGrain"/> or <see cref="IApiGrain"/>, before it runs.</summary>
+/// <summary>
+/// Describes an incoming call of <see cref="ILedgerGrain"/>, <see cref="IDirectoryGrain"/> or <see cref="IApiGrain"/>, so that
+/// <see cref="CallAdmission"/> can queue or refuse it before it runs.
+/// </summary>
 internal readonly struct FrontCall(IIncomingGrainCallContext context)
 {
-    /// <summary>A refused client waits at least this long. Its ten attempts then span most of its minute.</summary>
+    /// <summary>
+    /// How long a refused client is told to wait before it retries. Its ten attempts then span most of the minute for which it keeps
+    /// trying.
+    /// </summary>
     public const int RetryAfterSeconds = 5;
 
     private const int TooManyRequests = 429;
     private const string Why = "This silo has more calls than it can serve. The call had no effect. Send fewer at a time.";
 
-    // The objects of a command, beside its variable parts.
+    // The estimated memory of a command's objects, not counting its parts of variable size.
     private const int BytesPerCommand = 256;
 
-    // Clients before version 1.10 do not send their time for an attempt.
+    // The timeout of one attempt that is assumed for clients before version 1.10, which do not send theirs.
     private static readonly TimeSpan DefaultAttemptTime = new RetryPolicy().AttemptTime;
 
     private static readonly ApiReply Overloaded = new(
@@ -27,7 +33,7 @@ internal readonly struct FrontCall(IIncomingGrainCallContext context)
 
     private readonly object? _firstArgument = context.Request.GetArgumentCount() > 0 ? context.Request.GetArgument(0) : null;
 
-    /// <summary>The call's ledger; empty for none.</summary>
+    /// <summary>The name of the ledger that the call is for; empty if it is for no particular ledger.</summary>
     public string Ledger => _firstArgument is ApiCall api
         ? ApiPath.LedgerIn(api.Target.AsSpan().TrimStart('/')) ?? ""
         : context.Grain is ILedgerGrain ledger ? ledger.GetPrimaryKeyString() : "";
@@ -39,7 +45,7 @@ internal readonly struct FrontCall(IIncomingGrainCallContext context)
         _ => IsWaitingRead() ? CallKind.Unlimited : CallKind.Ordinary,
     };
 
-    /// <summary>The memory of the call's arguments.</summary>
+    /// <summary>The estimated memory that the call's arguments take.</summary>
     public long ContentBytes => _firstArgument switch
     {
         ApiCall api => api.Body.Length + (sizeof(char) * api.Target.Length),
@@ -47,13 +53,16 @@ internal readonly struct FrontCall(IIncomingGrainCallContext context)
         _ => 0,
     };
 
-    /// <summary>The response for a call that has not run. It is not thrown, since that would cost more than a payment.</summary>
+    /// <summary>
+    /// The "overloaded" response for a call that is refused without running. It is returned and not thrown, because throwing would cost
+    /// more CPU time than a payment.
+    /// </summary>
     public Response Refusal => _firstArgument is ApiCall
         ? Response.FromResult(Overloaded)
         : Response.FromException(new UnavailableException(UnavailableReason.Overloaded, Why));
 
-    /// <summary>The time until the caller gives up.</summary>
-    /// <param name="responseTimeout">Assumed for a message that does not tell.</param>
+    /// <summary>Returns the time that is left until the caller gives up.</summary>
+    /// <param name="responseTimeout">The time to assume if the call's message has no time to live.</param>
     public TimeSpan FindTimeLeft(TimeSpan responseTimeout)
     {
         var ofMessage = OrleansMessage.FindTimeLeft(context);
@@ -62,7 +71,8 @@ internal readonly struct FrontCall(IIncomingGrainCallContext context)
             return ofMessage ?? responseTimeout;
         }
 
-        // The message of such a call outlives its attempt by far, so it only tells the call's age.
+        // An API call's message expires long after the client has given up the attempt. So use the message only to compute the call's age,
+        // and subtract that from the attempt's timeout.
         var age = context.Request.GetDefaultResponseTimeout() - ofMessage;
         return (api.AttemptTime ?? DefaultAttemptTime) - age.GetValueOrDefault();
     }

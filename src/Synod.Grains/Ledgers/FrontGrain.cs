@@ -3,28 +3,34 @@ using Orleans.Concurrency;
 
 namespace Synod.Grains;
 
-/// <summary>A grain that client apps and the other grains of a silo call.</summary>
-/// <remarks>A stateless worker, and reentrant: a call only routes and waits, so no call waits for the answer to another.</remarks>
+/// <summary>
+/// The base class of the routers: the grains that client apps and an application's own grains call, and that forward each call to the
+/// shards.
+/// </summary>
+/// <remarks>It is a reentrant stateless worker. A call only forwards and waits, so it need not block other calls.</remarks>
 [StatelessWorker]
 [Reentrant]
 internal abstract class FrontGrain : Grain
 {
-    // Orleans runs startup tasks and activates grains a moment before the ledger has joined. Their calls wait for it.
+    // Orleans runs startup tasks and activates grains a moment before Synod is ready on this silo. Delay the activation until then, so that
+    // early calls wait instead of failing.
     public override Task OnActivateAsync(CancellationToken cancellationToken) =>
         ServiceProvider.GetRequiredService<SiloReadiness>().Joined.WaitAsync(cancellationToken);
 }
 
-/// <summary>The grain classes of the fronts.</summary>
+/// <summary>The concrete classes of the <see cref="FrontGrain"/>s, which a silo registers explicitly.</summary>
 /// <remarks>
 /// They are private, so that Orleans does not discover them. It would host them on every silo that has this assembly, also on one without
 /// the ledger, and a stateless worker is activated on its caller's silo wherever that is possible.
 /// </remarks>
 internal static class FrontClasses
 {
-    /// <summary>The classes that new references lead to: Orleans prefers the class that is named like its interface.</summary>
+    /// <summary>
+    /// The classes that a new grain reference resolves to, because Orleans prefers the class that is named like its interface.
+    /// </summary>
     public static Type[] Current => [typeof(LedgerGrain), typeof(DirectoryGrain)];
 
-    /// <summary>The same grains under the types that they had before version 1.2.</summary>
+    /// <summary>The same grains under the grain type names from before version 1.2, for references that client apps still hold.</summary>
     public static Type[] Released => [typeof(ReleasedLedgerGrain), typeof(ReleasedDirectoryGrain)];
 
     [GrainType(GrainTypes.Ledger)]

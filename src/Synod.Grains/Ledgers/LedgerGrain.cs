@@ -3,12 +3,15 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Synod.Grains;
 
-/// <summary>The front for client apps: <see cref="ILedgerService"/> for one ledger, on the silo that is asked.</summary>
+/// <summary>
+/// The grain that client apps call for one ledger. It forwards each call to the <see cref="ILedgerService"/> of the silo that received the
+/// call.
+/// </summary>
 internal abstract class LedgerGrain : FrontGrain, ILedgerGrain
 {
     private readonly ILedgerService _service;
 
-    // Checked by each call: Orleans hides the exception of a constructor behind one of its own.
+    // The name is validated in each call, and not in the constructor, because Orleans would wrap a constructor's exception in its own.
     private LedgerName Name => this.GetPrimaryKeyString() is var key && LedgerName.TryParse(key, out var name)
         ? name
         : throw new LedgerNotFoundException(key);
@@ -35,7 +38,7 @@ internal abstract class LedgerGrain : FrontGrain, ILedgerGrain
     public Task<CommandResult> CloseBooksAsync(Timestamp before, CancellationToken cancellationToken) =>
         _service.CloseBooksAsync(Name, before, cancellationToken).AsTask();
 
-    // As an array: apps with an older version of the packages know no other form.
+    // Returns the results as an array, because apps with older Synod packages can deserialize no other list type.
     public async Task<IReadOnlyList<CommandResult>> SubmitAsync(
         IReadOnlyList<Command> commands, CancellationToken cancellationToken)
     {
@@ -220,7 +223,8 @@ internal abstract class LedgerGrain : FrontGrain, ILedgerGrain
             ? (await _service.AskAsync(Name, new ProveClosedBalance(id, end, MayState: true), cancellationToken))!.Receipt
             : throw new ArgumentOutOfRangeException(nameof(month), "The ledger's calendar has no such month.");
 
-    // The commands are in memory already, so only small ones may wait in any number.
+    // Reserves memory for executing a batch. A batch that waits for memory already occupies some. So any number of small batches may wait,
+    // but only a limited amount of large ones.
     private static Task ReserveAsync(MemoryLease lease, IReadOnlyList<Command> commands, long bytes, CancellationToken cancellationToken)
     {
         const int MaxSmallBatch = 64;

@@ -3,7 +3,10 @@ using System.Reflection;
 namespace Synod.Grains;
 
 /// <summary>Reads the message of an incoming call. Orleans keeps it internal, so this uses reflection.</summary>
-/// <remarks>Only waiting calls need it. If Orleans has other names, each method returns null, and callers fall back on defaults.</remarks>
+/// <remarks>
+/// Only calls that wait in <see cref="CallAdmission"/> need it. If a later Orleans renames these members, each method returns null, and
+/// callers use defaults.
+/// </remarks>
 internal static class OrleansMessage
 {
     private const BindingFlags AnyInstance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
@@ -17,11 +20,13 @@ internal static class OrleansMessage
     /// <summary>The time until the caller's response timeout; null if the message does not expire.</summary>
     public static TimeSpan? FindTimeLeft(IIncomingGrainCallContext context) => Read(context, TimeToLive) as TimeSpan?;
 
-    /// <summary>The id by which the caller may cancel this call.</summary>
+    /// <summary>Returns the id by which the caller may cancel this call; null if it cannot be read.</summary>
     public static CallId? FindId(IIncomingGrainCallContext context) =>
         context.SourceId is { } sender && Read(context, Id) is { } number ? new CallId(sender, number) : null;
 
-    /// <summary>The call that this one cancels; null if it is no cancellation.</summary>
+    /// <summary>
+    /// If this call is Orleans' request to cancel another call, returns the id of that other call. Otherwise returns null.
+    /// </summary>
     public static CallId? FindCancelled(IIncomingGrainCallContext context) =>
         context.InterfaceMethod.DeclaringType?.FullName == Cancellation && context.Request.GetArgumentCount() >= 2
         && context.Request.GetArgument(0) is GrainId sender && context.Request.GetArgument(1) is { } number

@@ -8,13 +8,16 @@ internal sealed class SiloLoops(
     SiloFencing fencing, ClusterPorts ports, ShardOptions options, FormatGate format, SubscriptionMonitor subscriptions,
     LedgerTimeZones timeZones, ILogger<SiloLoops> log) : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
-    // Reading the shards may need a repaired record, or acceptors added since the silo started.
+    // The lifecycle stage just before the silo reads its shards. Loops start here because that read may depend on them: it may need a
+    // repaired vote, or acceptors that were added since the silo started.
     private const int BeforeShards = ServiceLifecycleStage.ApplicationServices - 1;
 
-    // The shards name the read replicas.
+    // The lifecycle stage just after the silo has read its shards. Fencing starts here, because the read replicas that it asks are
+    // registered in the shards.
     private const int AfterShards = ServiceLifecycleStage.ApplicationServices + 1;
 
-    // A ledger may wake on a silo whose disk lacks its index. The first caller then waits while the whole chain is replayed.
+    // A ledger with more blocks than this stays awake, unless its index is shared. It might otherwise wake on a silo whose disk lacks its
+    // index, and the first caller would wait while the whole chain is replayed.
     private const ulong MaxBlocksReplayed = 10_000;
 
     private readonly List<CancellationTokenSource> _stops = [];
@@ -33,7 +36,7 @@ internal sealed class SiloLoops(
         observer.Subscribe(nameof(SiloFencing), AfterShards, stop => fencing.Started.WaitAsync(stop));
     }
 
-    // A silo that failed to start is disposed of without a stop.
+    // Cancels the loops here too, because a silo that failed to start is disposed of without being stopped.
     public void Dispose() => _stops.ForEach(stop => stop.Cancel());
 
     private void Add(ISiloLifecycle observer, int stage, BackgroundWork work, Func<CancellationToken, Task> loop)
@@ -68,7 +71,7 @@ internal sealed class SiloLoops(
     private Task KeepAcceptorsAsync(CancellationToken stop) => ledgers.KeepAcceptorsAsync(
         ports.Acceptors, ports.Mending?.CopyNotes, ports.Format, options, ports.Entropy, ClusterPorts.SiloTime, log, stop);
 
-    // Only a silo that has joined knows the versions of the others.
+    // Waits for the silo to join before it manages the index's format, because only then does it know the other silos' versions.
     private async Task KeepIndexFormatAsync(CancellationToken stop)
     {
         ports.Index.Splits?.NoteFormat(ports.Format?.FormatAtOpening);

@@ -6,13 +6,14 @@ using Orleans.Runtime.GrainDirectory;
 namespace Synod.Grains;
 
 /// <summary>
-/// A grain directory that computes locations, and neither stores them nor asks other silos. A slot is on the silo of the shard that calls
-/// it, and a front on that of its caller. A shard and its standby are where <see cref="ShardLocations"/> puts them.
+/// An Orleans grain directory that computes each grain's silo, and neither stores locations nor asks other silos. A slot grain runs on the
+/// silo of the shard that calls it, and a <see cref="FrontGrain"/> on its caller's silo. A shard and its standby run where
+/// <see cref="ShardLocations"/> puts them.
 /// </summary>
 /// <remarks>
 /// <para>
-/// So a slot may have an activation on every silo, which is harmless: the ETag of its votes decides. And no entry can outlive
-/// the silo that it names.
+/// A slot may therefore have an activation on every silo. That is harmless, because the ETag of its stored row rejects conflicting writes.
+/// And since nothing is stored, no stale entry can point to a dead silo.
 /// </para>
 /// <para>
 /// Orleans uses it first through <see cref="LocationCache"/>, which needs no thread switch, and then as a directory when an activation
@@ -32,11 +33,11 @@ internal sealed class ComputedDirectory(ShardLocations places) : IGrainDirectory
     private static readonly GrainType DirectoryFronts = GrainType.Create(GrainTypes.Directory);
     private static readonly TimeSpan ListDelay = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>True for the grains of this directory.</summary>
+    /// <summary>Returns true if this directory places the grain.</summary>
     public static bool Has(GrainId grain) =>
         grain.Type == Slots || grain.Type == Shards || grain.Type == Followers || grain.Type == Silos || IsFront(grain.Type);
 
-    /// <summary>The place of a grain of this directory; null while no silo is there for it.</summary>
+    /// <summary>Returns the address of a grain that this directory places; null while no active silo can host it.</summary>
     public GrainAddress? Find(GrainId grain)
     {
         var silo = grain.Type == Slots ? places.OfSlots
@@ -47,8 +48,13 @@ internal sealed class ComputedDirectory(ShardLocations places) : IGrainDirectory
         return silo is null ? null : new GrainAddress { GrainId = grain, SiloAddress = silo };
     }
 
-    /// <summary>Claims the fronts. Orleans would ask its own directory before the first call, and wait there for a silent silo.</summary>
-    /// <remarks>They have no attribute for it, since silos without the ledger call them too, and those lack this directory.</remarks>
+    /// <summary>
+    /// Makes this the directory of the <see cref="FrontGrain"/>s. Orleans would otherwise consult its distributed directory before the
+    /// first call, and could wait there for a silo that does not respond.
+    /// </summary>
+    /// <remarks>
+    /// Those grains cannot name this directory in an attribute, because silos without Synod call them too, and lack this directory.
+    /// </remarks>
     public bool TryResolveGrainDirectory(
         GrainType grainType, GrainProperties? properties, [NotNullWhen(true)] out IGrainDirectory? grainDirectory) =>
         (grainDirectory = IsFront(grainType) ? this : null) is not null;
@@ -60,7 +66,8 @@ internal sealed class ComputedDirectory(ShardLocations places) : IGrainDirectory
         var moved = places.Moved;
         if (address.GrainId.Type == Shards && Elsewhere() is not null)
         {
-            // The caller may know of a demotion a moment earlier. A call that is forwarded to a silent silo would be lost.
+            // The shard seems to belong elsewhere, but the caller may have learned of a demotion just before this silo. Wait briefly for
+            // that news, because a call that is forwarded to a failed silo would be lost.
             await Task.WhenAny(moved, Task.Delay(ListDelay, ClusterPorts.SiloTime));
         }
 

@@ -1,6 +1,9 @@
 namespace Synod.Grains;
 
-/// <summary>The types of Synod's grains, by which <see cref="ComputedDirectory"/> places them. Silos send them to each other.</summary>
+/// <summary>
+/// The names of Synod's grain types, by which <see cref="ComputedDirectory"/> places the grains. They are part of the protocol between
+/// silos.
+/// </summary>
 internal static class GrainTypes
 {
     public const string Slot = "synod.slot";

@@ -5,12 +5,12 @@ using Orleans.Metadata;
 namespace Synod.Grains;
 
 /// <summary>
-/// The ledger of a silo as other silos see it. It stands among the properties of the shard grain in the silo's manifest, which Orleans
-/// hands to all silos of a cluster.
+/// What a silo advertises about its Synod installation: its version, store and capabilities. The values are properties of the shard grain
+/// in the silo's grain manifest, which Orleans distributes to all silos of a cluster.
 /// </summary>
 /// <param name="Version">The silo's version of Synod.</param>
-/// <param name="Store">Its <see cref="ClusterPorts.Store"/>; null for a version that does not tell.</param>
-/// <param name="Format">The newest store format that it reads.</param>
+/// <param name="Store">The silo's <see cref="ClusterPorts.Store"/>; null for an old version that does not advertise it.</param>
+/// <param name="Format">The newest store format that the silo can read.</param>
 internal sealed record LedgerMark(SiloVersion Version, string? Store, int Format)
 {
     private const string ProtocolName = "synod.protocol";
@@ -22,13 +22,15 @@ internal sealed record LedgerMark(SiloVersion Version, string? Store, int Format
     private const string LeavesOutName = "synod.leaves-out";
     private const string TimeZonesName = "synod.time-zones";
 
-    // Version 1.5 reads only this one. It gets the newest format that the silo allows, and so keeps to the silo's limit.
+    // The only format property that version 1.5 reads. It is set to the newest format that this silo's --max-format allows, so that a silo
+    // of 1.5 respects that limit too.
     private const string FormatName = "synod.format";
 
-    // A version that names no format reads at most this one.
+    // The newest store format that a silo can read if it is too old to advertise one.
     private const int UnnamedFormat = 4;
 
-    // The last protocol version without a mark. In its silos the shard grain has this class, and the type UnmarkedShards.
+    // The last protocol version whose silos advertised no LedgerMark. Such a silo is recognized by its shard grain, which has the class
+    // UnmarkedClass and the grain type UnmarkedShards.
     private const int UnmarkedProtocol = 2;
     private const string UnmarkedClass = "Synod.Grains.ShardGrain";
     private static readonly GrainType UnmarkedShards = GrainType.Create("shard");
@@ -37,16 +39,21 @@ internal sealed record LedgerMark(SiloVersion Version, string? Store, int Format
     /// <inheritdoc cref="ShardOptions.MaxFormat"/>
     public int? MaxFormat { get; init; }
 
-    /// <summary>True if the silo offers the calls that keep a silo's work independent of the number of silos, as from 1.7 on.</summary>
+    /// <summary>
+    /// True if the silo is of version 1.7 or later. It then supports the calls for large clusters, which keep a silo's work independent of
+    /// the number of silos.
+    /// </summary>
     public bool Scales { get; init; }
 
-    /// <summary>True if the silo places no shard on one that is cut off from the acceptors, as from 1.9 on.</summary>
+    /// <summary>
+    /// True if the silo is of version 1.9 or later. It then places no shard on a silo that is cut off from the acceptors.
+    /// </summary>
     public bool LeavesOut { get; init; }
 
     /// <summary>The current names of the silo's time zones, sorted and joined by spaces; null for a silo before 1.10.</summary>
     public string? TimeZones { get; init; }
 
-    /// <summary>The mark in a silo's manifest; null for a silo without the ledger.</summary>
+    /// <summary>Reads the advertised values from a silo's manifest; null for a silo that does not host Synod.</summary>
     public static LedgerMark? Of(GrainManifest manifest)
     {
         if (manifest.Grains.GetValueOrDefault(Shards)?.Properties is { } told && told.TryGetValue(ProtocolName, out var protocol))
@@ -69,7 +76,7 @@ internal sealed record LedgerMark(SiloVersion Version, string? Store, int Format
             : null;
     }
 
-    /// <summary>Why this silo cannot work beside another one, in words for an operator; null if it can.</summary>
+    /// <summary>Returns why this silo cannot share a cluster with another silo, as a message for an operator; null if it can.</summary>
     public string? ProblemBeside(LedgerMark other, SiloAddress silo) =>
         Version.ProblemBeside(other.Version, $"{silo.Endpoint}") ?? (other.Store == Store ? null
             : $"This silo has the store {Store}, and the one at {silo.Endpoint} has the store {other.Store}: the silos of a cluster share "
@@ -78,7 +85,7 @@ internal sealed record LedgerMark(SiloVersion Version, string? Store, int Format
     private static int? NumberOf(ImmutableDictionary<string, string> properties, string name) =>
         properties.TryGetValue(name, out var text) ? int.Parse(text, CultureInfo.InvariantCulture) : null;
 
-    /// <summary>Writes the mark into this silo's manifest.</summary>
+    /// <summary>Writes this silo's <see cref="LedgerMark"/> into its grain manifest.</summary>
     internal sealed class Publisher(ClusterPorts ports, ShardOptions options) : IGrainPropertiesProvider
     {
         public void Populate(Type grainClass, GrainType grainType, Dictionary<string, string> properties)

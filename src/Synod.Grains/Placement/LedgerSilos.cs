@@ -2,8 +2,12 @@ using Orleans.Metadata;
 
 namespace Synod.Grains;
 
-/// <summary>Which silos of the cluster have this ledger, by their marks (<see cref="LedgerMark"/>).</summary>
-/// <remarks>Orleans fetches the manifest of a silo after that one has become active. Until then it is unknown, and gets no shard.</remarks>
+/// <summary>
+/// Tracks which silos of the Orleans cluster host Synod on the same store, by the <see cref="LedgerMark"/> that each advertises.
+/// </summary>
+/// <remarks>
+/// Orleans fetches a silo's manifest only after that silo has become active. Until the manifest arrives, the silo gets no shard.
+/// </remarks>
 internal sealed class LedgerSilos(IClusterMembershipService members, IClusterManifestProvider manifests, ILocalSiloDetails here)
     : IFormatPeers
 {
@@ -16,7 +20,9 @@ internal sealed class LedgerSilos(IClusterMembershipService members, IClusterMan
     /// <summary>True while this silo takes part in the cluster.</summary>
     public bool IsActive => members.CurrentSnapshot.GetSiloStatus(Here) == SiloStatus.Active;
 
-    /// <summary>The active silos that have this ledger: the same instance until the cluster changes.</summary>
+    /// <summary>
+    /// The active silos that host Synod and are compatible with this silo. The same list instance is returned until the cluster changes.
+    /// </summary>
     public IReadOnlyList<SiloAddress> Active => Current.Alike;
 
     /// <summary>True if the manifests of all active silos are known.</summary>
@@ -25,22 +31,30 @@ internal sealed class LedgerSilos(IClusterMembershipService members, IClusterMan
     /// <summary>True if one of the <see cref="Active"/> silos is of a version before 1.5.</summary>
     public bool HasOlder => IsAnyKnownOlder(StoreFormats.WithSleeping);
 
-    /// <summary>True if each of the <see cref="Active"/> silos <see cref="LedgerMark.Scales"/>. It may change either way.</summary>
+    /// <summary>
+    /// True if all <see cref="Active"/> silos are of version 1.7 or later (<see cref="LedgerMark.Scales"/>). It becomes false again if an
+    /// older silo joins.
+    /// </summary>
     public bool AllScale => Current.AllScale;
 
-    /// <summary>True if each of the <see cref="Active"/> silos <see cref="LedgerMark.LeavesOut"/>. It may change either way.</summary>
+    /// <summary>
+    /// True if all <see cref="Active"/> silos are of version 1.9 or later (<see cref="LedgerMark.LeavesOut"/>). It becomes false again if
+    /// an older silo joins.
+    /// </summary>
     public bool AllLeaveOut => Current.AllLeaveOut;
 
     /// <summary>The time zones of this silo and the <see cref="Active"/> ones; null if they do not matter for the placement.</summary>
     public SiloTimeZones? TimeZones => Current.TimeZones;
 
-    /// <summary>Why this silo cannot work beside one of the active silos, in words for an operator; null if no reason is known.</summary>
+    /// <summary>
+    /// Why this silo cannot share the cluster with one of the active silos, as a message for an operator; null if no conflict is known.
+    /// </summary>
     public string? Objection => Current.Objection;
 
-    /// <summary>The silos that are not dead, without those that are known not to have this ledger.</summary>
+    /// <summary>The silos that may host Synod: all that are not dead, except those whose manifest shows that they do not.</summary>
     /// <remarks>
-    /// A silo that is leaving has no manifest, and counts only if it was seen with the ledger. Any other lacks
-    /// <see cref="ComputedDirectory"/>, and Orleans would crash its process over a call to one of our grains.
+    /// A leaving silo has no manifest any more, so it is included only if it was seen to host Synod. A silo without Synod lacks
+    /// <see cref="ComputedDirectory"/>, and Orleans would crash its process if one of our grains were called there.
     /// </remarks>
     public IEnumerable<ClusterMember> Possible
     {
@@ -53,7 +67,7 @@ internal sealed class LedgerSilos(IClusterMembershipService members, IClusterMan
         }
     }
 
-    /// <summary>True if a silo may still answer: it is active or leaving, and no later one has its address.</summary>
+    /// <summary>Returns true if a silo may still respond: it is leaving, or it is active and no newer silo has taken its address.</summary>
     public bool IsListed(SiloAddress silo) =>
         Active.Contains(silo) || members.CurrentSnapshot.GetSiloStatus(silo) is SiloStatus.ShuttingDown or SiloStatus.Stopping;
 
@@ -66,7 +80,9 @@ internal sealed class LedgerSilos(IClusterMembershipService members, IClusterMan
 
     public bool IsAnyKnownOlder(int format) => Current.LowestFormat < format;
 
-    /// <summary>The other silos that are not dead and may have a ledger, by the membership table itself.</summary>
+    /// <summary>
+    /// Rereads the membership table, and returns the store formats of the other silos that are not dead and may host Synod.
+    /// </summary>
     public async ValueTask<IReadOnlyList<FormatPeer>> ListAsync(CancellationToken cancellationToken)
     {
         try
@@ -115,7 +131,8 @@ internal sealed class LedgerSilos(IClusterMembershipService members, IClusterMan
 
     private View ViewOf(ClusterMembershipSnapshot snapshot, ClusterManifest known, SiloAddress[] seenBefore)
     {
-        // A silo that was started again may be listed together with its predecessor until that one is found to be dead.
+        // After a restart, the membership table lists both the new silo and its predecessor until that is declared dead. Keep only the
+        // newest silo at each address.
         var active = snapshot.Members.Values.Where(member => member.Status == SiloStatus.Active).Select(member => member.SiloAddress)
             .GroupBy(silo => silo.Endpoint, (_, generations) => generations.MaxBy(silo => silo.Generation)!);
         var alike = new List<SiloAddress>();
@@ -147,10 +164,12 @@ internal sealed class LedgerSilos(IClusterMembershipService members, IClusterMan
         }
 
         SiloAddress[] seen = [.. alike.Union(seenBefore.Where(silo => snapshot.GetSiloStatus(silo) != SiloStatus.Dead))];
-        return new View(snapshot, known, alike, seen, knowsAll, lowestFormat, allScale, allLeaveOut, objection, SiloTimeZones.Of(timeZones));
+        return new View(
+            snapshot, known, alike, seen, knowsAll, lowestFormat, allScale, allLeaveOut, objection, SiloTimeZones.Of(timeZones));
     }
 
-    // Seen has the silos that are not dead, and were ever among Alike.
+    // A snapshot of the cluster. Alike has the active silos that are compatible with this one. Seen has the silos that were ever in Alike
+    // and are not dead yet.
     private sealed record View(
         ClusterMembershipSnapshot Members, ClusterManifest Manifests, IReadOnlyList<SiloAddress> Alike, SiloAddress[] Seen, bool KnowsAll,
         int LowestFormat, bool AllScale, bool AllLeaveOut, string? Objection, SiloTimeZones? TimeZones);

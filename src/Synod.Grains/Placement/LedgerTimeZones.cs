@@ -3,18 +3,24 @@ using Microsoft.Extensions.Logging;
 
 namespace Synod.Grains;
 
-/// <summary>Gives the placement the time zones of ledgers, and warns of those that this silo lacks.</summary>
-/// <remarks>The silo may never open such a ledger, since the placement prefers the other silos. So no shard would warn.</remarks>
+/// <summary>
+/// Looks up each ledger's time zone for <see cref="ShardLocations"/>, and warns if that zone is not installed on this silo.
+/// </summary>
+/// <remarks>
+/// The warning cannot be left to the ledger's shards. The placement prefers silos that have the zone, so this silo may never open them.
+/// </remarks>
 internal sealed class LedgerTimeZones(SiloShards shards, ILogger<LedgerTimeZones> log)
 {
-    // By zone. Null for a zone that this silo has.
+    // The health warning for each time zone that was checked. The value is null if the zone is installed on this silo.
     private readonly ConcurrentDictionary<string, Lazy<Trouble?>> _checked = new();
 
     /// <summary>A warning for each missing zone. A silo finds a newly installed zone only after a restart.</summary>
     public IEnumerable<Trouble> Troubles => _checked.Values.Select(check => check.Value).OfType<Trouble>();
 
-    /// <summary>The time zone of a shard's ledger; null while this silo's copy of the directory lacks the ledger.</summary>
-    /// <param name="shard">The key of its grain.</param>
+    /// <summary>
+    /// Returns the time zone of a shard's ledger; null while this silo's copy of the ledger directory does not list the ledger.
+    /// </summary>
+    /// <param name="shard">The shard's grain key, "ledger/shard".</param>
     public string? Find(string shard)
     {
         if (shard == ShardKey.Directory.ToString() || !LedgerName.TryParse(shard.Split('/')[0], out var ledger))

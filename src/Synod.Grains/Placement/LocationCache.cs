@@ -7,15 +7,15 @@ using Orleans.Runtime.GrainDirectory;
 namespace Synod.Grains;
 
 /// <summary>
-/// The cache in front of a silo's grain directories, of which Orleans has one for all. The places of our grains are computed at each call.
-/// All other grains go to the cache that the silo would have without the ledger.
+/// Replaces Orleans' cache of grain locations, which all grain directories of a silo share. The locations of Synod's grains are computed at
+/// each lookup, and never cached. All other grains use the cache that the silo would have without Synod.
 /// </summary>
 internal sealed class LocationCache(ComputedDirectory ours, [FromKeyedServices(ComputedDirectory.Name)] IGrainDirectoryCache others)
     : IGrainDirectoryCache
 {
     public IEnumerable<(GrainAddress ActivationAddress, int Version)> KeyValues => others.KeyValues;
 
-    /// <summary>Registers it in front of the cache that is registered already, or of Orleans' default.</summary>
+    /// <summary>Registers this class as a wrapper around the cache that is already registered, or around Orleans' default cache.</summary>
     public static void AddTo(IServiceCollection services)
     {
         var registered = services.LastOrDefault(
@@ -56,7 +56,8 @@ internal sealed class LocationCache(ComputedDirectory ours, [FromKeyedServices(C
 
     public void Clear() => others.Clear();
 
-    // Without the silo's caching strategy: Orleans ignores it for named directories too, and "custom" would lead back here.
+    // Creates Orleans' default cache. It ignores the silo's caching strategy, as Orleans does for named directories. The strategy "custom"
+    // would resolve to this class again.
     private static IGrainDirectoryCache DefaultOf(IServiceProvider services)
     {
         var options = services.GetRequiredService<IOptions<GrainDirectoryOptions>>().Value;

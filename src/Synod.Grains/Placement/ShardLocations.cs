@@ -6,19 +6,20 @@ using System.Text;
 namespace Synod.Grains;
 
 /// <summary>
-/// Which silos a shard belongs to: rendezvous hashing (Thaler and Ravishankar 1998) over the active ones that have the ledger. The first
-/// that is not demoted leads it, and the first two hold it. When a silo goes, only its own shards move, each to its standby.
+/// Computes which silo leads each shard, and which is its standby. Rendezvous hashing (Thaler and Ravishankar 1998) ranks the active silos
+/// for each shard. The first two keep the shard's state, and the first that is not demoted leads it. When a silo leaves, only its own
+/// shards move, each to its standby.
 /// </summary>
 /// <remarks>
 /// <para>Silos that lack a ledger's time zone rank behind all that have it, since they cannot begin a new day for its debit limits.</para>
 /// <para>
-/// Every silo computes it from its own view of the cluster. Two views differ for moments; then a shard has two leaders, which slows it down
-/// but is safe.
+/// Every silo computes this from its own view of the cluster. While two views differ, a shard can have two leaders, which is slow but safe.
 /// </para>
 /// </remarks>
 internal sealed class ShardLocations(LedgerSilos silos)
 {
-    // About 25 MB. Most ranks in a full cache are those of ledgers that sleep by now.
+    // The most shard rankings that are cached, about 25 MB. A full cache is discarded, since most of its entries are for ledgers that have
+    // fallen asleep.
     private const int MaxRanks = 100_000;
 
     private readonly ConcurrentDictionary<SiloAddress, SiloCalls> _calls = new();
@@ -33,7 +34,7 @@ internal sealed class ShardLocations(LedgerSilos silos)
     public Action? Called { get; set; }
 
     /// <inheritdoc cref="LedgerTimeZones.Find"/>
-    /// <remarks>It is called only while the silos differ in their time zones.</remarks>
+    /// <remarks>It is called only while the silos do not all have the same time zones installed.</remarks>
     public Func<string, string?> FindTimeZone { get; set; } = _ => null;
 
     /// <summary>The silos that lead no shard for now.</summary>
@@ -48,11 +49,13 @@ internal sealed class ShardLocations(LedgerSilos silos)
     /// <inheritdoc cref="LedgerSilos.HasOlder"/>
     public bool HasOlder => silos.HasOlder;
 
-    /// <summary>The same instance until the holders of shards change.</summary>
+    /// <summary>
+    /// The current active and demoted silos. The same instance is returned until they change, so a caller can compare references.
+    /// </summary>
     public SiloLayout Layout => _layout is var last && last.Is(silos.Active, _demoted) ? last : _layout = new(silos.Active, _demoted);
 
-    /// <summary>The silo that leads a shard; null while the cluster has no active silo.</summary>
-    /// <param name="shard">The key of its grain.</param>
+    /// <summary>Returns the silo that leads a shard; null while the cluster has no active silo.</summary>
+    /// <param name="shard">The shard's grain key, "ledger/shard".</param>
     public SiloAddress? LeaderOf(string shard)
     {
         var ranking = RankingOf(shard);
@@ -70,43 +73,48 @@ internal sealed class ShardLocations(LedgerSilos silos)
         return silos.Active.Except(demoted).MaxBy(ScoringOf(shard, silos.TimeZones).ScoreOf) ?? ranking.First;
     }
 
-    /// <summary>The silo that follows a shard; null if there is only one.</summary>
-    /// <param name="shard">The key of its grain.</param>
+    /// <summary>Returns a shard's standby silo; null if the cluster has fewer than two active silos.</summary>
+    /// <param name="shard">The shard's grain key, "ledger/shard".</param>
     public SiloAddress? FollowerOf(string shard) =>
         RankingOf(shard) is (var first, { } second, _) ? second.Equals(LeaderOf(shard)) ? first : second : null;
 
-    /// <summary>The silos for which <see cref="IsHeldHere"/> is true.</summary>
-    /// <param name="shard">The key of its grain.</param>
+    /// <summary>Returns the silos that keep a shard's state: the two that rank first, and the leader if it is neither of them.</summary>
+    /// <param name="shard">The shard's grain key, "ledger/shard".</param>
     public IEnumerable<SiloAddress> HoldersOf(string shard)
     {
         var (first, second, _) = RankingOf(shard);
         return new[] { first, second, LeaderOf(shard) }.OfType<SiloAddress>().Distinct();
     }
 
-    /// <summary>True if this silo leads a shard or follows it, or will as soon as it is active.</summary>
-    /// <param name="shard">The key of its grain.</param>
+    /// <summary>Returns true if this silo is a shard's leader or standby, or will be as soon as it is active.</summary>
+    /// <param name="shard">The shard's grain key, "ledger/shard".</param>
     public bool IsHeldHere(string shard) => RankingOf(shard).IsHeld || Here.Equals(LeaderOf(shard));
 
-    /// <summary>True if this silo would hold a shard beside these silos, while none is demoted.</summary>
-    /// <param name="others">The silos. One at this silo's address does not count.</param>
-    /// <param name="shard">The key of its grain.</param>
+    /// <summary>
+    /// Returns true if this silo would be a shard's leader or standby in a cluster with the given silos, if none is demoted.
+    /// </summary>
+    /// <param name="others">The other silos. A silo at this silo's own address is ignored.</param>
+    /// <param name="shard">The shard's grain key, "ledger/shard".</param>
     public bool IsHeldAmong(IEnumerable<SiloAddress> others, string shard)
     {
         var scoring = ScoringOf(shard, silos.TimeZones);
         return others.Count(silo => scoring.Prefers(silo, Here)) < 2;
     }
 
-    /// <summary>The refusal of a silo that does not reach a leader.</summary>
+    /// <summary>Returns the error with which this silo refuses a call because it cannot reach the shard's leader.</summary>
     public static UnavailableException NotReached(SiloAddress leader) =>
         new(UnavailableReason.NoQuorum, $"This silo does not reach {leader.Endpoint}, which leads shards.");
 
-    /// <summary>Prepares a call to a shard's leader.</summary>
-    /// <param name="shard">The key of its grain.</param>
-    /// <param name="calls">The calls to that leader, through which the caller waits.</param>
+    /// <summary>
+    /// Checks that a call to a shard's leader may be sent, and provides the tracker through which the caller must await it.
+    /// </summary>
+    /// <param name="shard">The shard's grain key, "ledger/shard".</param>
+    /// <param name="calls">Tracks the calls to the leader's silo, and ends their waits if that silo fails.</param>
     /// <returns>Why the call is refused; null if it is not.</returns>
     public UnavailableException? BeginCall(string shard, out SiloCalls calls)
     {
-        // The calls first: a change of the lists that this call misses then abandons them.
+        // Get the tracker before reading _unreachable. If the leader becomes unreachable after that read, Avoid finds the tracker and
+        // abandons this call.
         var leader = LeaderOf(shard);
         if (!Interlocked.Exchange(ref _hasCalled, true))
         {
@@ -115,18 +123,22 @@ internal sealed class ShardLocations(LedgerSilos silos)
 
         calls = _calls.GetOrAdd(leader ?? Here, _ => new());
 
-        // No silo is active when the last one stops. Orleans would log each attempt to place the grain as an error.
+        // There is no leader while the last silo stops. Refuse the call here, or Orleans would log each attempt to place the grain as an
+        // error.
         return leader is null ? new UnavailableException(UnavailableReason.Draining, $"No active silo can lead shard {shard}.")
             : _unreachable.Contains(leader) ? NotReached(leader) : null;
     }
 
-    /// <summary>True if a call has begun since this was last asked.</summary>
+    /// <summary>Returns true if a call to a shard has begun since this method last ran, and resets that flag.</summary>
     public bool ForgetCalls() => Interlocked.Exchange(ref _hasCalled, false);
 
-    /// <summary>Counts a tick, and returns the silos with overdue or undelivered calls. Calls must not overlap.</summary>
+    /// <summary>
+    /// Counts one tick of the failure detector, and returns the silos to which calls are overdue or were not delivered. Do not call it
+    /// concurrently.
+    /// </summary>
     public SiloAddress[] TickCalls() => [.. _calls.Where(one => one.Value.Tick()).Select(one => one.Key)];
 
-    /// <summary>Makes the callers of some silos stop waiting.</summary>
+    /// <summary>Ends the waits for all calls to the silos that match the predicate, so that the callers can resend them.</summary>
     public void AbandonCalls(Func<SiloAddress, bool> isLost)
     {
         foreach (var silo in _calls.Keys.Where(isLost))
@@ -138,7 +150,10 @@ internal sealed class ShardLocations(LedgerSilos silos)
         }
     }
 
-    /// <summary>Takes the result of the <see cref="FailoverRule"/>. Calls must not overlap.</summary>
+    /// <summary>
+    /// Applies the result of the <see cref="FailoverRule"/>: demoted silos lose their shards, and calls to unreachable leaders are refused.
+    /// Do not call it concurrently.
+    /// </summary>
     public void Avoid(SiloAddress[] demoted, SiloAddress[] unreachable)
     {
         var hasMoved = !demoted.SequenceEqual(_demoted);
@@ -147,7 +162,7 @@ internal sealed class ShardLocations(LedgerSilos silos)
         AbandonCalls(silo => demoted.Contains(silo) || unreachable.Contains(silo) || !silos.IsListed(silo));
         if (hasMoved)
         {
-            // A demotion may end before anything has asked for its layout.
+            // Replace the layout now, and not at its next read. Otherwise a demotion that ends before that read would go unnoticed.
             _layout = new(silos.Active, demoted);
             Interlocked.Exchange(ref _moved, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
         }
@@ -156,17 +171,20 @@ internal sealed class ShardLocations(LedgerSilos silos)
     /// <summary>True if there are other silos that can take over this one's shards.</summary>
     public bool HasOthers => silos.Active.Any(silo => !silo.Endpoint.Equals(Here.Endpoint));
 
-    /// <summary>Like <see cref="HasOthers"/>, but also true while an active silo has not said yet whether it has the ledger.</summary>
+    /// <summary>Like <see cref="HasOthers"/>, but also true while it is unknown whether some active silo hosts Synod.</summary>
     public bool MayHaveOthers => HasOthers || !silos.KnowsAll;
 
-    /// <summary>The silo for the slots that shards ask from here; null if there is none.</summary>
-    /// <remarks>A leaving silo creates no more activations, so the last slots that its shards need are on another silo.</remarks>
+    /// <summary>The silo that hosts the slot grains which this silo's shards call; null if no silo is active.</summary>
+    /// <remarks>
+    /// That is normally this silo. But a leaving silo creates no more activations, so its shards write their last votes through another
+    /// silo.
+    /// </remarks>
     public SiloAddress? OfSlots => IsActive ? Here : silos.Active is [var other, ..] ? other : null;
 
     /// <summary>True while this silo takes part in the cluster.</summary>
     public bool IsActive => silos.IsActive;
 
-    // Cached, since it takes a hash for each silo.
+    // Returns the two silos that rank first for a shard. The result is cached, since computing it takes a hash for each silo.
     private Ranking RankingOf(string shard)
     {
         var active = silos.Active;
@@ -201,16 +219,18 @@ internal sealed class ShardLocations(LedgerSilos silos)
 
     private Scoring ScoringOf(string shard, SiloTimeZones? zones) => new(shard, zones, zones is null ? null : FindTimeZone(shard));
 
-    /// <summary>Orders the silos for one shard.</summary>
-    /// <param name="SiloZones">Null if time zones do not matter.</param>
-    /// <param name="LedgerZone">Null if they do not matter, or while this silo has not read of the ledger.</param>
+    /// <summary>Scores the silos for one shard. The silo with the highest score ranks first.</summary>
+    /// <param name="SiloZones">The time zones that each silo has installed; null if they do not affect the placement.</param>
+    /// <param name="LedgerZone">
+    /// The ledger's time zone; null if zones do not affect the placement, or this silo does not know the ledger yet.
+    /// </param>
     private sealed record Scoring(string Shard, SiloTimeZones? SiloZones, string? LedgerZone)
     {
         public bool IsFinal => SiloZones is null || LedgerZone is not null;
 
         public bool Prefers(SiloAddress one, SiloAddress other) => ScoreOf(one).CompareTo(ScoreOf(other)) > 0;
 
-        // The hash is of the endpoint, so that a restarted silo gets back the shards whose index is on its disk.
+        // Only the endpoint is hashed, without the silo's generation, so a restarted silo gets back the shards whose index is on its disk.
         public (bool HasZone, ulong Hash) ScoreOf(SiloAddress silo)
         {
             var lacksZone = LedgerZone is not null && SiloZones!.Lacks(silo, LedgerZone);
@@ -223,7 +243,8 @@ internal sealed class ShardLocations(LedgerSilos silos)
     {
         public ConcurrentDictionary<string, Ranking> Ranks { get; } = new();
 
-        // It may miss a concurrent addition. The dictionary's own count takes all its locks.
+        // Roughly the number of cached rankings: it may miss a concurrent addition. Ranks.Count is exact, but takes all the dictionary's
+        // locks.
         public int Count { get; set; }
     }
 

@@ -4,12 +4,15 @@ using System.Net;
 namespace Synod.Grains;
 
 /// <summary>The opaque names by which clients tell silos apart. All silos compute the same ones, also after a restart.</summary>
-/// <remarks>They derive from the signing key, since a plain hash of an internal address could be reversed by trying all.</remarks>
+/// <remarks>
+/// An alias is derived from the signing key, because a plain hash would reveal the silo's internal address to anyone who tries all
+/// addresses.
+/// </remarks>
 internal sealed class SiloAliases(ICheckpointSigner signer)
 {
     private const int AliasBytes = 6;
 
-    // Silos come and go at new addresses.
+    // The cache is cleared at this size. Replaced silos get new addresses, so it would otherwise grow without bound.
     private const int MaxCached = 1024;
 
     private readonly ConcurrentDictionary<IPEndPoint, (ReadOnlyMemory<byte> Key, string Alias)> _cache = new();

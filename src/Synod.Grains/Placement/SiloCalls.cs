@@ -2,7 +2,9 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Synod.Grains;
 
-/// <summary>This silo's calls to the shards of one silo.</summary>
+/// <summary>
+/// Tracks this silo's calls to the shards on one target silo. It detects overdue calls, and can end all waits if the target fails.
+/// </summary>
 [SuppressMessage("Reliability", "CA1001", Justification = "The source has no timer, and callers use its token after it is cancelled.")]
 internal sealed class SiloCalls
 {
@@ -23,7 +25,7 @@ internal sealed class SiloCalls
         }
         catch (OrleansException)
         {
-            // Over a refused connection, calls fail too fast to become overdue.
+            // Record the failure for the failure detector. Over a refused connection, calls fail at once, and so never become overdue.
             Volatile.Write(ref _hasFailed, true);
             throw;
         }
@@ -33,11 +35,14 @@ internal sealed class SiloCalls
         }
     }
 
-    /// <summary>Ends all waits, also later ones. Callers continue on other threads.</summary>
+    /// <summary>Cancels all current and future waits in <see cref="WaitAsync"/>. The waiting callers resume on other threads.</summary>
     public void Abandon() => _ = _abandoned.CancelAsync();
 
     /// <summary>Counts a tick of the <see cref="FailoverRule"/>.</summary>
-    /// <returns>True if a call was not delivered, or is overdue: fewer have ended than had begun two ticks ago.</returns>
+    /// <returns>
+    /// True if a call was not delivered since the last tick, or if one is overdue. A call is overdue if fewer calls have ended by now than
+    /// had begun two ticks ago.
+    /// </returns>
     public bool Tick()
     {
         var isOverdue = Volatile.Read(ref _ended) < _begunBefore.TwoTicksAgo;

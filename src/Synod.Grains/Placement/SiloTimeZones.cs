@@ -7,8 +7,11 @@ internal sealed class SiloTimeZones
 
     private SiloTimeZones(Dictionary<SiloAddress, HashSet<string>> bySilo) => _bySilo = bySilo;
 
-    /// <summary>Compares the silos' <see cref="LedgerMark.TimeZones"/>.</summary>
-    /// <returns>Null if all have the same zones. Also null beside an older silo, which places shards without regard to zones.</returns>
+    /// <summary>Builds the table from the <see cref="LedgerMark.TimeZones"/> that each silo advertises.</summary>
+    /// <returns>
+    /// Null if all silos have the same zones. Also null if any silo is too old to advertise its zones, since that silo ignores zones when
+    /// it places shards.
+    /// </returns>
     public static SiloTimeZones? Of(IReadOnlyDictionary<SiloAddress, string?> marks)
     {
         if (marks.Values.Contains(null) || marks.Values.Distinct().Count() <= 1)
@@ -19,7 +22,7 @@ internal sealed class SiloTimeZones
         return new(marks.ToDictionary(mark => mark.Key, mark => mark.Value!.Split(' ').ToHashSet(StringComparer.OrdinalIgnoreCase)));
     }
 
-    /// <summary>True if a silo is known to lack a zone under all its names.</summary>
+    /// <summary>Returns true if a silo is known not to have a time zone installed, under the given name or any alias.</summary>
     public bool Lacks(SiloAddress silo, string timeZone) =>
         _bySilo.TryGetValue(silo, out var zones) && !zones.Contains(TimeZoneNames.CurrentOf(timeZone));
 }

@@ -3,8 +3,8 @@ using Orleans.Storage;
 
 namespace Synod.Grains;
 
-/// <summary>The ports of the grains, which their silo provides.</summary>
-/// <param name="Index">The lookups on this silo's disk.</param>
+/// <summary>The external dependencies of Synod's grains, such as storage, signing key and clock. The silo's host provides them.</summary>
+/// <param name="Index">The shards' indexes, as this silo stores them.</param>
 /// <param name="Signer">Signs the checkpoints.</param>
 /// <param name="Entropy">Randomness.</param>
 /// <param name="Time">The ledger's clock.</param>
@@ -14,28 +14,34 @@ public sealed record ClusterPorts(
 {
     private readonly ConcurrentDictionary<int, IGrainStorage?> _lateStorages = [];
 
-    /// <summary>Names the store. Silos that share their votes have the same text, and refuse silos that have another.</summary>
+    /// <summary>Identifies the store. All silos of a cluster must have the same value, and a silo with another value is refused.</summary>
     public required string Store { get; init; }
 
-    /// <summary>The grain storages through which slot grains write their rows, by the numbers of the acceptors at the start.</summary>
+    /// <summary>
+    /// The grain storages through which slot grains write votes, by acceptor number. It has only the acceptors that existed when the silo
+    /// started.
+    /// </summary>
     public IReadOnlyDictionary<int, IGrainStorage> SlotStorages { get; init; } = new Dictionary<int, IGrainStorage>();
 
-    /// <summary>Creates the grain storage of an acceptor that came later. If it returns null, a shard writes the votes itself.</summary>
+    /// <summary>
+    /// Creates the grain storage of an acceptor that was added after the silo started. If it returns null, shards write that acceptor's
+    /// votes directly, without slot grains.
+    /// </summary>
     public Func<int, IGrainStorage?> CreateLateSlotStorage { get; init; } = _ => null;
 
-    /// <summary>Where the newest checkpoints are kept beside the votes; null for nowhere.</summary>
+    /// <summary>Stores the shards' newest checkpoints, in addition to their votes; null if the store keeps no checkpoints.</summary>
     public ICheckpointLog? Checkpoints { get; init; }
 
-    /// <summary>The note of the last backup; null for a store that has none.</summary>
+    /// <summary>The store's record of its last backup; null for a store that keeps no such record.</summary>
     public IBackupNote? BackupNote { get; init; }
 
-    /// <summary>Asks the read replicas; null for a store that has none.</summary>
+    /// <summary>Asks the read replicas whether one of them was promoted; null for a store that has no read replicas.</summary>
     public IFollowerProbe? Followers { get; init; }
 
     /// <summary>The witnesses; null for a service that has none.</summary>
     public IWitnesses? Witnesses { get; init; }
 
-    /// <summary>The keys of the cluster; null for one that has none.</summary>
+    /// <summary>The cluster's API keys and rate limits; null for a cluster without access control.</summary>
     public AccessControl? Access { get; init; }
 
     /// <summary>The store's declared format; null for a store that declares none.</summary>
@@ -44,13 +50,15 @@ public sealed record ClusterPorts(
     /// <summary>The ports for repairing the votes; null for a store that is not repaired.</summary>
     public MendingPorts? Mending { get; init; }
 
-    /// <summary>Has a listener told of the votes of this silo's own acceptor, if it has one.</summary>
+    /// <summary>
+    /// Registers a listener for the votes of the acceptor on this silo's node. Does nothing if the silo has no acceptor of its own.
+    /// </summary>
     public Action<VoteListener> ListenToVotes { get; init; } = _ => { };
 
     /// <summary>Reads the warnings about the store, for operators.</summary>
     public Func<IReadOnlyList<string>> Warnings { get; init; } = () => [];
 
-    /// <summary>A silo that answers no heartbeat for so long is demoted.</summary>
+    /// <summary>The failover timeout: a silo that responds to no heartbeat for this long is demoted.</summary>
     public TimeSpan FailoverAfter { get; init; } = FailoverLimit.Default;
 
     /// <summary>False if the silo reports no gauges.</summary>
@@ -59,17 +67,19 @@ public sealed record ClusterPorts(
     /// <summary>The cache of blocks that all shards share.</summary>
     internal BlockCache Cache { get; } = new();
 
-    /// <summary>The time of the silo, which all shards and standbys share.</summary>
+    /// <summary>The clock that all shards and standbys of this silo share.</summary>
     internal ProcessClock Clock { get; } = new(Time) { Id = Guid.NewGuid() };
 
-    /// <summary>Times the waits for other silos: they come and go in real time, also where a test has stopped the ledger's clock.</summary>
+    /// <summary>
+    /// The real clock, for timeouts between silos. Silos start and fail in real time, even when a test has stopped the ledger's clock.
+    /// </summary>
     internal static TimeProvider SiloTime => TimeProvider.System;
 
     /// <summary>The grain storage of an acceptor; null if its slots are not grains.</summary>
     internal IGrainStorage? SlotStorageOf(int acceptor) =>
         SlotStorages.GetValueOrDefault(acceptor) ?? _lateStorages.GetOrAdd(acceptor, CreateLateSlotStorage);
 
-    /// <summary>The part that <see cref="SiloShards"/> needs.</summary>
+    /// <summary>Returns the subset of these ports that <see cref="SiloShards"/> needs.</summary>
     internal SiloPorts ToSiloPorts()
     {
         var readers = new AcceptorView(

@@ -1,5 +1,7 @@
 namespace Synod.Grains;
 
-/// <summary>A silo's name for people. Without this service, the status has the name of its host.</summary>
+/// <summary>
+/// A human-readable name for a silo, which the status shows. If this service is not registered, the status shows the machine's name.
+/// </summary>
 /// <param name="Text">The name.</param>
 public sealed record SiloLabel(string Text);

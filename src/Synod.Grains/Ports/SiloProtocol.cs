@@ -6,28 +6,31 @@ namespace Synod.Grains;
 public static class SiloProtocol
 {
     /// <summary>
-    /// Silos with different numbers refuse to work beside each other (docs/internals/orleans.md, "Mixed versions"). <b>Raise it with a
+    /// Silos with different numbers refuse to share a cluster (docs/internals/orleans.md, "Mixed versions"). <b>Raise it with a
     /// change that a silo of the last release would not understand:</b>
     /// <list type="bullet">
-    /// <item>silos call a new method of each other's grains, or one with other parameters, unless the other's mark offers it;</item>
+    /// <item>silos call a new method of each other's grains, or one with other parameters, unless the called silo's
+    /// <see cref="LedgerMark"/> advertises it;</item>
     /// <item>a field of a serialized type, or of a <see cref="ShardQuestion"/>, is removed, moved, or changes its meaning;</item>
-    /// <item>a shard's silo is found in another way (<see cref="ShardLocations"/>), unless the marks of all silos offer that way.</item>
+    /// <item>a shard's silo is found in another way (<see cref="ShardLocations"/>), unless all silos advertise support for it.</item>
     /// </list>
-    /// A field that is added at the end of a surrogate, and may be missing, needs no new number. Nor does a new question, or a value with a
-    /// default at the end of one: an older silo refuses the questions and values that it does not know (<see cref="QuestionCodec"/>).
+    /// A field that is added at the end of a surrogate, and may be missing, needs no new number. Nor does a new query, or a value with a
+    /// default at the end of one: an older silo refuses the queries and values that it does not know (<see cref="QuestionCodec"/>).
     /// </summary>
     public const int Version = 4;
 }
 
 /// <summary>The version of Synod in a silo.</summary>
 /// <param name="Protocol">Its <see cref="SiloProtocol.Version"/>.</param>
-/// <param name="Program">The version of its program or packages; null if the silo does not tell.</param>
+/// <param name="Program">The version of its program or packages; null if the silo does not report one.</param>
 public sealed record SiloVersion(int Protocol, string? Program)
 {
     private string Description => string.Create(
         CultureInfo.InvariantCulture, $"{(Program is null ? "an earlier version" : $"version {Program}")} (silo protocol {Protocol})");
 
-    /// <summary>Why a silo of this version cannot work beside another one, in words for an operator; null if it can.</summary>
+    /// <summary>
+    /// Returns why a silo of this version cannot share a cluster with another silo, as a message for an operator; null if it can.
+    /// </summary>
     /// <param name="other">The other silo's version.</param>
     /// <param name="address">The other silo's address.</param>
     public string? ProblemBeside(SiloVersion other, string address)

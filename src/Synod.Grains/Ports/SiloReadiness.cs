@@ -8,7 +8,8 @@ namespace Synod.Grains;
 /// paused, until it has checked that the others have not declared it dead.
 /// </summary>
 /// <remarks>
-/// It only informs load balancers, and blocks no request: a leaving silo answers as long as it can.
+/// Only <see cref="NotJoined"/> makes the silo refuse requests. The other reasons inform load balancers, so a leaving silo responds as long
+/// as it can.
 /// </remarks>
 internal sealed partial class SiloReadiness : IDisposable
 {
@@ -22,7 +23,8 @@ internal sealed partial class SiloReadiness : IDisposable
     private volatile UnavailableException? _unavailable = new(UnavailableReason.Starting, "The silo is joining the cluster.");
     private long _lastBeat;
 
-    // The host is told to stop before any of its services is, and the API ends before the silo begins to leave.
+    // Readiness ends as soon as the host begins to stop. Waiting until the silo leaves would be too late, because the HTTP API has ended by
+    // then.
     public SiloReadiness(
         IHostApplicationLifetime host, IClusterMembershipService members, ClusterPorts ports, ILogger<SiloReadiness> log)
     {
@@ -32,8 +34,8 @@ internal sealed partial class SiloReadiness : IDisposable
         host.ApplicationStopping.Register(Leave);
     }
 
-    /// <summary>Null while the silo takes part, otherwise why it does not.</summary>
-    public UnavailableException? Unavailable => _unavailable ?? (StoodStill()
+    /// <summary>Why this silo does not take part in the cluster; null while it does.</summary>
+    public UnavailableException? Unavailable => _unavailable ?? (WasStalled()
         ? new UnavailableException(
             UnavailableReason.Starting, "The process was stalled. The silo is checking whether it is still in the cluster.")
         : null);
@@ -44,10 +46,12 @@ internal sealed partial class SiloReadiness : IDisposable
     /// <summary>Completes when the silo has joined. It is cancelled if the silo leaves before that.</summary>
     public Task Joined => _joined.Task;
 
-    /// <summary>Says what the silo is doing before it joins.</summary>
+    /// <summary>
+    /// Reports the progress of the start. Until the silo has joined, the message is given as the reason why it is unavailable.
+    /// </summary>
     public void Starting(string message) => Replace(new UnavailableException(UnavailableReason.Starting, message));
 
-    /// <summary>The silo is active, among silos that it can work with.</summary>
+    /// <summary>Marks the silo as ready. Call it once the silo is active, and has found all other active silos compatible.</summary>
     public void Join()
     {
         Volatile.Write(ref _lastBeat, _time.GetTimestamp());
@@ -56,7 +60,7 @@ internal sealed partial class SiloReadiness : IDisposable
         _ = BeatAsync();
     }
 
-    /// <summary>The silo begins to leave.</summary>
+    /// <summary>Marks the silo as draining, because it begins to leave the cluster.</summary>
     public void Leave()
     {
         _unavailable = new UnavailableException(UnavailableReason.Draining, "The silo is leaving the cluster.");
@@ -66,7 +70,7 @@ internal sealed partial class SiloReadiness : IDisposable
 
     public void Dispose() => _leaving.Dispose();
 
-    // Replaces only the reason "starting", so that a stop that has begun meanwhile is not undone.
+    // Changes the state only while it is "starting", so that a shutdown that has begun meanwhile is not undone.
     private void Replace(UnavailableException? by)
     {
         if (_unavailable is { Reason: UnavailableReason.Starting } starting)
@@ -75,13 +79,13 @@ internal sealed partial class SiloReadiness : IDisposable
         }
     }
 
-    private bool StoodStill() => _time.GetElapsedTime(Volatile.Read(ref _lastBeat)) > Timeouts.Standstill;
+    private bool WasStalled() => _time.GetElapsedTime(Volatile.Read(ref _lastBeat)) > Timeouts.Standstill;
 
     private async Task BeatAsync()
     {
         while (!_leaving.IsCancellationRequested)
         {
-            if (!StoodStill() || await TryReadMembersAsync())
+            if (!WasStalled() || await TryReadMembersAsync())
             {
                 Volatile.Write(ref _lastBeat, _time.GetTimestamp());
             }
@@ -90,7 +94,7 @@ internal sealed partial class SiloReadiness : IDisposable
         }
     }
 
-    // A silo that learns here that it is dead ends its process: that is Orleans' rule.
+    // Rereads the membership table. If the table lists this silo as dead, Orleans ends the process.
     private async Task<bool> TryReadMembersAsync()
     {
         try

@@ -1,6 +1,6 @@
 namespace Synod.Grains.Surrogates;
 
-// The register of ids between silos, and the conditions of a command. As in Grains.Abstractions: a field's id is its position.
+// The serialized forms of the id register's messages, and of a command's Validity. As in Grains.Abstractions, a field's id is its position.
 
 [GenerateSerializer, Immutable, Alias("synod.Validity")]
 internal record struct ValiditySurrogate(

@@ -4,9 +4,12 @@ namespace Synod.Grains;
 
 /// <summary>
 /// A proxy for a shard anywhere in the cluster. While the shard moves, because its silo was lost or is shutting down, calls are retried,
-/// and fail only if that takes too long. Queries change nothing; <see cref="CommandSender"/> has the rules for a command's second copy.
+/// and fail only if that takes too long. A query is always safe to retry. <see cref="CommandSender"/> has the rules for resending a
+/// command.
 /// </summary>
-/// <remarks>The grain of shard 0 also has the ledger's register of ids.</remarks>
+/// <remarks>
+/// It is also an <see cref="IIdRegister"/>, because the grain of shard 0 hosts the register that keeps a ledger's transaction ids unique.
+/// </remarks>
 internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations places, ShardKey key, ShardOptions options, ILogger log)
     : IShard, IIdRegister
 {
@@ -18,15 +21,18 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
 
     public ShardKey Key => key;
 
-    /// <summary>The times that this proxy shares with others; null if it asks its shard.</summary>
+    /// <summary>
+    /// The leaders' clock readings, which all proxies of this silo share; null if this proxy always asks its own shard for the time.
+    /// </summary>
     public SiloTimes? Times { get; init; }
 
-    /// <summary>The shards that need no message; null to send one for every call.</summary>
+    /// <summary>Calls shards on this silo without an Orleans message; null to send a message for every call.</summary>
     public LocalShards? Local { get; init; }
 
     private IShardGrain Grain => field ??= grains.GetGrain<IShardGrain>(_name);
 
-    // Queries are batched apart from commands, whose message waits for a block. A race may make a second batcher, which is harmless.
+    // Commands and queries have separate batchers, so that a query does not wait for a command's block. A race may create a second batcher,
+    // which is harmless.
     private CallBatcher<ShardCall, CallOutcome> Commands => field ??= new(CallAllAsync, Time);
 
     private CallBatcher<ShardCall, CallOutcome> Questions => field ??= new(
@@ -110,7 +116,7 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
     public ValueTask<MetadataErasure?> EraseMetadataAsync(MetadataOwner owner, CancellationToken cancellationToken) =>
         AskAsync(shard => shard.EraseMetadataAsync(owner, cancellationToken), cancellationToken);
 
-    // A silo of 1.4 can only send the whole list.
+    // Fetches all ledgers and filters them here, because a silo of version 1.4 can only return the whole list.
     private async ValueTask<T> SelectAsync<T>(ListLedgers list, CancellationToken cancellationToken) =>
         (T)list.SelectFrom(await LedgersAsync(cancellationToken));
 
@@ -146,13 +152,15 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
         }
         catch (ArgumentException) when (StoreFeature.FindLimitFeature(sent) is { } feature && AreWellFormed(sent))
         {
-            // A leader of 1.9 has joined since the format's gate was passed. It finds such a command malformed, and executes none.
+            // A leader of version 1.9 has joined since the silos' versions were checked for this feature. That leader rejects the command
+            // as malformed, and executes no command of the call.
             var older = UpgradeIncompleteException.Of(feature, NameOfLeader());
             return [.. commands.Select(_ => new CommandResult.Failed(older))];
         }
         catch (ArgumentException) when (ExtendedOptions.HaveIfRemaining(sent) && AreWellFormed(sent))
         {
-            // A leader of 1.8 finds no transfers in such a command, and so executes none of the call: see SubmitTransactionSurrogate.
+            // A leader of version 1.8 sees no transfers in a command with IfRemaining, and so executes no command of the call. See
+            // SubmitTransactionSurrogate.
             var older = UpgradeIncompleteException.OfIfRemaining(NameOfLeader());
             return [.. commands.Select(_ => new CommandResult.Failed(older))];
         }
@@ -160,7 +168,8 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
 
     private string NameOfLeader() => places.LeaderOf(_name) is { } leader ? LedgerSilos.NameOf(leader) : $"the leader of shard {key}";
 
-    // A malformed command may have no serialized form, and would fail its whole message.
+    // Only a few well-formed commands may be batched with other callers' calls. A malformed command may fail to serialize, which would fail
+    // all calls in the message.
     private static bool MayShareMessage(IReadOnlyList<Command> commands) =>
         commands.Count is > 0 and <= CallBatcher.Few && AreWellFormed(commands);
 
@@ -203,7 +212,7 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
             {
                 if (Time.GetElapsedTime(start) > options.SubmitTimeout)
                 {
-                    // Orleans' message lists activations and addresses: it is for operators.
+                    // Only the log gets Orleans' error text, because it lists internal activations and addresses.
                     LogNoAnswer(log, key, e.Message);
                     throw e is TimeoutException
                         ? new UnavailableException(UnavailableReason.Overloaded, $"Shard {key} did not answer in time.", e)
@@ -215,8 +224,8 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
         }
     }
 
-    // The shard's silo was lost, is demoted or is shutting down, or the message was lost: another activation will answer. Orleans also
-    // cancels messages that wait too long to be sent.
+    // Returns true for a failure that a retry may overcome: the shard's silo was lost, is demoted or is shutting down, or the message was
+    // lost. That includes a cancellation, since Orleans cancels messages that wait too long to be sent.
     private static bool IsMoving(Exception e) =>
         e is UnavailableException { Reason: UnavailableReason.Draining } or OrleansException or TimeoutException
             or OperationCanceledException;

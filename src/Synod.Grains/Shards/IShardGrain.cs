@@ -2,23 +2,25 @@ using Orleans.Concurrency;
 
 namespace Synod.Grains;
 
-/// <summary>A shard: <see cref="IShard"/> across the cluster. The key is "ledger/shard".</summary>
+/// <summary>The grain interface of a shard, which offers <see cref="IShard"/> to all silos. The key is "ledger/shard".</summary>
 /// <remarks>
 /// Every call may interleave with every other, and with the shard's own loop (see <see cref="ShardGrain"/>).
 /// </remarks>
 [Alias("synod.IShardGrain")]
 internal interface IShardGrain : IGrainWithStringKey
 {
-    /// <summary>Executes commands; the answer to a single one carries the transaction that it is about.</summary>
+    /// <summary>Executes commands. If there is only one command, its result includes the affected transaction.</summary>
     [Alias("submit")]
     Task<Immutable<IReadOnlyList<CommandResult>>> SubmitAsync(
         [Immutable] IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken);
 
-    /// <summary>Begins the calls of several callers in their order. Each has its own outcome.</summary>
+    /// <summary>Starts a batch of calls from several callers, in the given order. Each call succeeds or fails on its own.</summary>
     [Alias("call-all")]
     Task<Immutable<CallOutcome[]>> CallAllAsync([Immutable] ShardCall[] calls);
 
-    /// <summary>Asks the ledger's register of ids, which shard 0 has.</summary>
+    /// <summary>
+    /// Claims transaction ids in the register that keeps them unique across a ledger's shards. Only shard 0 hosts that register.
+    /// </summary>
     [Alias("claim")]
     Task<IdClaim> ClaimAsync([Immutable] IdsAndHomes ids, CancellationToken cancellationToken);
 

@@ -1,9 +1,13 @@
 namespace Synod.Grains;
 
 /// <summary>
-/// The memory for the commands and pages of the shards that a silo leads. Each silo admits its own callers, but all may send to one leader.
+/// Limits the memory that the shards led by this silo use for incoming commands and for pages of query results. Each silo limits its own
+/// callers, but that does not protect a leader to which all silos send at once.
 /// </summary>
-/// <remarks>It is apart from the callers' budget, in which a large request of this silo would wait for itself.</remarks>
+/// <remarks>
+/// It is separate from the budget for this silo's callers. With one budget, a large local request would wait for memory that it has
+/// reserved itself.
+/// </remarks>
 internal sealed class LeaderMemory
 {
     public MemoryBudget Commands { get; } = MemoryBudget.ForCommands(HeapPlan.OfProcess.LeaderCommands, ClusterPorts.SiloTime);

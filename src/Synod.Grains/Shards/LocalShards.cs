@@ -12,17 +12,23 @@ internal sealed class LocalShards(ShardLocations places, IOptions<SiloMessagingO
 
     public void Add(string shard, LocalInbox inbox) => _inboxes[shard] = inbox;
 
-    /// <summary>Removes an inbox, unless that of a newer activation has replaced it.</summary>
+    /// <summary>Removes a shard's inbox, unless the inbox of a newer activation has replaced it.</summary>
     public void Remove(string shard, LocalInbox inbox) => _inboxes.TryRemove(KeyValuePair.Create(shard, inbox));
 
-    /// <summary>Makes the calls, with the timeout of a message. Null if Orleans must find or activate the shard's grain.</summary>
+    /// <summary>
+    /// Runs the calls on the shard's local activation, with the same timeout as a message. Returns null if there is no such activation, and
+    /// the caller must then go through Orleans.
+    /// </summary>
     public Task<CallOutcome[]>? TryCallAll(string shard, ShardCall[] calls) =>
         _inboxes.TryGetValue(shard, out var inbox) && places.Here.Equals(places.LeaderOf(shard))
             ? inbox.TryCallAll(calls)?.WaitAsync(messaging.Value.ResponseTimeout, ClusterPorts.SiloTime)
             : null;
 }
 
-/// <summary>The local calls of one activation. Orleans does not know them, so the activation itself waits for them at its end.</summary>
+/// <summary>
+/// Runs and counts the calls that reach one shard activation without a message. Orleans does not know of these calls, so the activation
+/// must wait for them itself when it deactivates.
+/// </summary>
 internal sealed class LocalInbox(Func<ShardCall[], Task<CallOutcome[]>> answer, TaskScheduler scheduler)
 {
     private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -3,15 +3,18 @@ using Synod.Proofs;
 namespace Synod.Grains;
 
 /// <summary>
-/// A <see cref="Submitted"/> of new, posted transactions as one array of bytes. Orleans would serialize some sixty values for each.
+/// A compact binary form of a <see cref="Submitted"/> response whose results are all newly posted transactions. It saves CPU time: Orleans
+/// would otherwise serialize about sixty separate values for each transaction.
 /// </summary>
-/// <remarks>The layout is a part of the <see cref="SiloProtocol"/>. An answer with any further value is not packed.</remarks>
+/// <remarks>
+/// The byte layout is part of the <see cref="SiloProtocol"/>. A response with any value that the layout lacks is sent unpacked.
+/// </remarks>
 [GenerateSerializer, Immutable, Alias("synod.PackedAnswer")]
 internal sealed record PackedAnswer(byte[] Results, LeaderTime? Time)
 {
     private const int UsualBytes = 512;
 
-    /// <summary>The packed form of an answer; null if it has none.</summary>
+    /// <summary>Packs a response; returns null if it has a value that the packed layout cannot represent.</summary>
     public static PackedAnswer? TryPack(Submitted answer)
     {
         if (!answer.Results.All(Fits))
@@ -31,7 +34,8 @@ internal sealed record PackedAnswer(byte[] Results, LeaderTime? Time)
         return new Submitted(ReadList(reader, ReadResult), Time);
     }
 
-    // Each record is compared with a copy of its packed values, so a property that is added later cannot get lost.
+    // Returns true if packing loses nothing. Each record is rebuilt from only the packed values and compared with the original, so a
+    // property that is added later cannot be dropped unnoticed.
     private static bool Fits(CommandResult result) =>
         result is CommandResult.Done { Transaction: { Metadata: { } metadata, Accounts: { } accounts, Assets: { } assets } view } done
         && done == new CommandResult.Done(done.Place, IsRepeat: false) { Leaf = done.Leaf, Transaction = view, NewIn = done.NewIn }

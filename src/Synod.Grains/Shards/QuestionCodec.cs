@@ -9,11 +9,12 @@ using Orleans.Serialization.WireProtocol;
 namespace Synod.Grains;
 
 /// <summary>
-/// Sends any question to a shard: the name of its record, then the values of the constructor, each as the type that it is declared with.
-/// Only questions of the runtime can arrive.
+/// Serializes any <see cref="ShardQuestion"/>, which is a query to a shard. It writes the record's type name, and then the constructor's
+/// arguments, each as its declared type. It deserializes only query types of Synod.Runtime.
 /// </summary>
 /// <remarks>
-/// Defaults at the end are not sent. So an older silo, which knows fewer values, refuses only the questions that it would answer wrongly.
+/// Trailing arguments that have their default values are not sent. So an older silo, which knows fewer parameters, refuses a query only if
+/// it really uses a newer one.
 /// </remarks>
 [RegisterSerializer]
 internal sealed class QuestionCodec(ICodecProvider codecs) : IFieldCodec<ShardQuestion>, IDerivedTypeCodec
@@ -88,6 +89,6 @@ internal sealed class QuestionCodec(ICodecProvider codecs) : IFieldCodec<ShardQu
             Constructors[name].DeclaringType!.GetProperty(value.Name!)!, codecs.GetCodec(value.ParameterType), value.DefaultValue)),
     ], codecs);
 
-    /// <summary>A value of a question.</summary>
+    /// <summary>One constructor parameter of a query: the property that has its value, its codec, and its default value.</summary>
     private sealed record Part(PropertyInfo Property, IFieldCodec Codec, object? Default);
 }

@@ -1,8 +1,8 @@
 namespace Synod.Grains;
 
 /// <summary>
-/// Reads a silo's shards before Orleans starts, if an active silo has its address. That silo serves meanwhile: Orleans would declare it
-/// dead, and a platform would send its traffic here as soon as the silo port opens.
+/// Reads a silo's shards before Orleans starts, if an older silo is still active at the same address. The older silo serves meanwhile. Once
+/// this silo starts, Orleans declares the older one dead, and the hosting platform sends traffic here as soon as the silo port opens.
 /// </summary>
 internal sealed class ReadBeforeReplacing(IMembershipTable members, ILocalSiloDetails here, SiloShards shards, ShardLocations places)
     : ILifecycleParticipant<ISiloLifecycle>

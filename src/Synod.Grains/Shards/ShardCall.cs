@@ -3,11 +3,11 @@ using System.Runtime.ExceptionServices;
 
 namespace Synod.Grains;
 
-/// <summary>One caller's call of a shard, in a message of many (<see cref="CallBatcher"/>).</summary>
+/// <summary>One caller's call to a shard. <see cref="CallBatcher"/> sends many of them in one message.</summary>
 [GenerateSerializer, Immutable, Alias("synod.ShardCall")]
 internal abstract record ShardCall
 {
-    /// <summary>Makes the call on the shard's own silo.</summary>
+    /// <summary>Runs the call on the shard's grain, and returns its result or its exception.</summary>
     public async Task<CallOutcome> MakeAsync(ShardGrain shard)
     {
         try
@@ -38,8 +38,12 @@ internal readonly record struct CallOutcome(object? Answer, Exception? Failure)
     }
 }
 
-/// <summary>Commands, with their caller's author and trace.</summary>
-/// <param name="ReadsPacked">True if the caller reads a <see cref="PackedAnswer"/>. Version 1.7 neither sends nor heeds it.</param>
+/// <summary>
+/// A call that submits commands. It carries its caller's author and trace context, since it shares a message with other callers.
+/// </summary>
+/// <param name="ReadsPacked">
+/// True if the caller can read a <see cref="PackedAnswer"/>. Version 1.7 neither sets nor reads this flag.
+/// </param>
 [GenerateSerializer, Immutable, Alias("synod.SubmitCall")]
 internal sealed record SubmitCall(
     IReadOnlyList<Command> Commands, Validity Validity, string? Author, string? Trace, string? TraceState, bool ReadsPacked) : ShardCall
@@ -56,7 +60,10 @@ internal sealed record SubmitCall(
     }
 }
 
-/// <summary>The answer to a <see cref="SubmitCall"/>. Orleans sends any list only where it is declared as one.</summary>
+/// <summary>
+/// The response to a <see cref="SubmitCall"/>. The results need this wrapper, because Orleans serializes an arbitrary list type only in a
+/// member that is declared as a list.
+/// </summary>
 [GenerateSerializer, Immutable, Alias("synod.Submitted")]
 internal sealed record Submitted(IReadOnlyList<CommandResult> Results, LeaderTime? Time);
 

@@ -14,7 +14,7 @@ internal sealed partial class ShardGrain
     public async Task<Immutable<IReadOnlyList<CommandResult>>> SubmitAsync(
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
     {
-        // Indexing columns would allocate a command.
+        // These two batch types store their commands in columns. Avoid their indexers, which allocate a command object.
         var areColumns = commands is TransactionBatch or StepBatch;
         var isFence = !areColumns && commands is [ChangeSetting { Name: Fencing.SettingName }];
         UnavailableException? refusal = null;
@@ -32,23 +32,24 @@ internal sealed partial class ShardGrain
             refusal = await AwaitStartAsync(cancellationToken);
         }
 
-        // The service's own commands are not counted. Other shards hold money for steps, and their coordinator has counted them.
+        // Only a client's batch needs a memory reservation here. The service's own commands are not counted. Nor are the steps of
+        // cross-shard transactions: their router has counted them, and other shards have funds set aside until they run.
         var isBatch = commands is not StepBatch && commands.Count > 1 && !validity.IsGathered
             && (areColumns || commands[0] is not (CrossShardCommand or ChangeSetting));
         using var lease = refusal is null && isBatch ? Memory.Commands.Lease(_shard!.Key.Ledger) : null;
         if (lease is not null)
         {
-            // The silo may be fenced during the wait.
+            // Check the fence again after the reservation, since the silo may be fenced while it waits for memory.
             refusal = await ReserveAsync(lease, commands, validity, cancellationToken) ?? fencing.Fence;
         }
 
-        // Only this activation's thread closes the shard.
+        // Refuse if the ledger is falling asleep. This check cannot race, because only this activation's thread closes the shard.
         if (refusal is null && _shard!.Sleep is { IsClosed: true })
         {
             refusal = FallingAsleep;
         }
 
-        // A result, not an exception, which the sender would take for a lost answer.
+        // Return the refusal as results. The sender would treat an exception as a lost response, and the outcome as unknown.
         if (refusal is not null)
         {
             return new(commands.Select(CommandResult (_) => new CommandResult.Failed(refusal)).ToArray());
@@ -161,7 +162,7 @@ internal sealed partial class ShardGrain
     private Task<CallOutcome[]> MakeAllAsync(ShardCall[] calls) => Task.WhenAll(Array.ConvertAll(calls, call => call.MakeAsync(this)));
 
     private Task<T> AnswerAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken) => question.IsLong
-        ? AnswerBesideAsync(s => s.AskAsync(question, cancellationToken), question.IsUse, cancellationToken)
+        ? AnswerOnThreadPoolAsync(s => s.AskAsync(question, cancellationToken), question.IsUse, cancellationToken)
         : AnswerAsync(s => s.AskAsync(question, cancellationToken), cancellationToken, question.IsUse);
 
     private async Task<T> AnswerInTimeAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken)
@@ -173,7 +174,8 @@ internal sealed partial class ShardGrain
             var ledger = (_shard ?? throw RefuseAsDeleted()).Key.Ledger;
             using var lease = Memory.Pages.Lease(ledger);
 
-            // Replicas wait here for new blocks. Like tiles, those are read only through a gateway, which limits them.
+            // These two queries reserve no memory, because read replicas wait in them for new blocks. They arrive only through a gateway,
+            // which limits them as it limits the reads of Merkle tiles.
             if (question is not (ReadBlocks or FindEntryBundle))
             {
                 await lease.GrowToAsync(MemoryCosts.OfPage(silo.Find(ledger)?.Shards ?? 1), either.Token);
@@ -183,13 +185,14 @@ internal sealed partial class ShardGrain
         }
         catch (OperationCanceledException) when (late.IsCancellationRequested)
         {
-            // The caller would take a cancellation for a lost message, and ask again.
+            // Report the timeout as an overload. The caller would treat a cancellation as a lost message, and retry the read.
             throw new UnavailableException(
                 UnavailableReason.Overloaded, $"Shard {_shard!.Key} could not read the blocks in time. Ask again, or for a smaller page.");
         }
     }
 
-    // A sender with a borrowed time has not asked for the head, which waits for the start and reports its failure.
+    // Waits for the shard to start, and returns the failure if it does not. A sender normally learns of that when it asks for the shard's
+    // head to get the time. A sender that reuses another shard's time has skipped that call.
     private async ValueTask<UnavailableException?> AwaitStartAsync(CancellationToken cancellationToken)
     {
         try
@@ -203,7 +206,8 @@ internal sealed partial class ShardGrain
         }
     }
 
-    // Returns the refusal, or null. It waits, since the parts of one request for several shards of this silo may not fit together.
+    // Reserves memory for a batch, and returns the refusal or null. It waits for memory instead of refusing at once, because one request
+    // may have parts for several shards of this silo that do not all fit at the same time.
     private static async ValueTask<UnavailableException?> ReserveAsync(
         MemoryLease lease, IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
     {
@@ -227,11 +231,12 @@ internal sealed partial class ShardGrain
         },
         cancellationToken);
 
-    // Long computations run on the thread pool, since the loop has only this activation's single thread.
-    private Task<T> AnswerBesideAsync<T>(Func<Shard, ValueTask<T>> ask, bool isUse, CancellationToken cancellationToken) =>
+    // Runs a long query on the thread pool. On this activation's single thread it would block the shard's loop.
+    private Task<T> AnswerOnThreadPoolAsync<T>(Func<Shard, ValueTask<T>> ask, bool isUse, CancellationToken cancellationToken) =>
         AnswerAsync(s => new ValueTask<T>(Task.Run(() => ask(s).AsTask(), cancellationToken)), cancellationToken, isUse);
 
-    // Returns results only for an immediate refusal. Waiting for the block would hold up the sender's next message, which may start it.
+    // Queues riders, which are commands that wait for the shard's next block instead of starting one. Returns results only if they are
+    // refused at once. Waiting for the block would delay the sender's next message, which may be the one that starts that block.
     private static async ValueTask<IReadOnlyList<CommandResult>> QueueAsync(Shard shard, IReadOnlyList<Command> riders, Validity validity)
     {
         var results = shard.SubmitAsync(riders, validity, CancellationToken.None).AsTask();
@@ -248,11 +253,13 @@ internal sealed partial class ShardGrain
         _ => null,
     };
 
-    // The caller of a repeat reads its transaction separately, so that the others do not wait for the index.
+    // Attaches the transaction to a result only if it was just created, and so needs no lookup. The caller of an idempotent retry reads its
+    // transaction separately, so that the other callers in the batch do not wait for the index.
     private static CommandResult WithFreshTransaction(CommandResult result) =>
         result is CommandResult.Done done ? done with { Transaction = FreshTransaction.Find(done) } : result;
 
-    // The command is done even if its transaction cannot be read now. The caller then reads it separately.
+    // Attaches the transaction to a result. If that read fails, the command has still succeeded: the result is returned without the
+    // transaction, and the caller reads it separately.
     private async Task<CommandResult> WithTransactionAsync(CommandResult.Done done, TransactionId id, CancellationToken cancellationToken)
     {
         try

@@ -13,18 +13,17 @@ namespace Synod.Grains;
 /// </summary>
 /// <remarks>
 /// <para>
-/// Reentrant, so that callers can come and go while the loop waits for acceptors. If calls took turns, no command could join the next block
-/// until the previous caller was answered, and the loop itself would wait behind them.
+/// It is reentrant, so that callers can queue commands while the loop waits for acceptors. Otherwise no command could join the next block
+/// until the previous caller had its response, and the loop itself would wait behind the callers.
 /// </para>
 /// <para>
 /// While silos see the cluster differently, a shard may have a second activation, which is a second proposer. The two depose each other
 /// until one is gone. Neither acknowledges a block that is not chosen.
 /// </para>
+/// <para>Activating it normally calls no other silo: it starts from the chain that this silo has read as the shard's standby.</para>
 /// <para>
-/// Its activation calls no other silo: it needs only the chain that this silo has followed.
-/// </para>
-/// <para>
-/// It is never collected, since Orleans counts calls and not the loop's work. It ends when its shard moves or has fallen asleep.
+/// Orleans must not collect it as idle, since Orleans sees only calls and not the loop's work. It deactivates when its shard moves or has
+/// fallen asleep.
 /// </para>
 /// </remarks>
 [GrainType(GrainTypes.Shard)]
@@ -43,26 +42,26 @@ internal sealed partial class ShardGrain(
     private ShardKey? _taken;
     private Shard? _shard;
 
-    // Only shard 0 of a ledger of several has one.
+    // The register that keeps transaction ids unique across shards. Null except in shard 0 of a ledger with several shards.
     private IdRegister? _register;
     private Task _loop = Task.CompletedTask;
     private Task _keeper = Task.CompletedTask;
     private CheckpointKeeper? _checkpoints;
     private LocalInbox? _inbox;
 
-    // The caller asks again, which activates the grain again.
+    // The refusal for a call that arrives while the ledger falls asleep. The caller retries, which activates the grain again.
     private static UnavailableException FallingAsleep => new(UnavailableReason.Draining, "The ledger is falling asleep.");
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
-        // The loop must not inherit the height of the call that happens to activate it.
+        // Remove the activating call's confirmed height from the request context, so that the shard's loop does not inherit it.
         _ = ConfirmedHeight.Receive();
         var key = ParseKey(this.GetPrimaryKeyString());
         var info = key == ShardKey.Directory ? new LedgerInfo(key.Ledger, 1, default) : silo.Find(key.Ledger);
         info ??= await AskLedgerAsync(key.Ledger, cancellationToken);
         if (info.IsDeleted || silo.IsDeleted(key.Ledger))
         {
-            // Its calls are refused. Orleans would log a failed activation as an error.
+            // Activate without a shard, so that each call is refused. Throwing here would make Orleans log an error.
             return;
         }
 
@@ -78,7 +77,7 @@ internal sealed partial class ShardGrain(
         _loop = _shard.RunAsync(_end.Token);
         if (shards > 1)
         {
-            var all = ShardsBeside(_shard, shards);
+            var all = AllShardsOf(_shard, shards);
             var ledger = new LedgerShards(new LedgerInfo(key.Ledger, shards, default) { Together = together }, all, options, ports.Time);
             _keeper = background.RunAsync(
                 BackgroundWork.Holds, stop => ledger.KeepHoldsAsync(_shard, logs.CreateLogger<Shard>(), stop), _leaving.Token);
@@ -135,7 +134,7 @@ internal sealed partial class ShardGrain(
 
     public void Dispose()
     {
-        // A silo that is killed deactivates nothing, nor does an activation that ends before it is complete.
+        // Unregister here too, because OnDeactivateAsync does not run if the silo is killed or the activation fails halfway.
         Return();
         _leaving.Cancel();
         _end.Cancel();
@@ -143,7 +142,7 @@ internal sealed partial class ShardGrain(
         _end.Dispose();
     }
 
-    /// <exception cref="FormatException">It is not a shard's key.</exception>
+    /// <exception cref="FormatException">The text is not a shard's key.</exception>
     public static ShardKey ParseKey(string text) =>
         text.Split('/') is [var ledger, var number]
             ? new ShardKey(LedgerName.Parse(ledger), int.Parse(number, NumberStyles.None, CultureInfo.InvariantCulture))
@@ -186,7 +185,8 @@ internal sealed partial class ShardGrain(
         var feed = new StandbyFeed(grains, places, ServiceProvider.GetRequiredService<LedgerSilos>(), key);
         return new AcceptorView(ports.Acceptors, (number, _) => Open(number) is { } one ? new FeedingAcceptor(one, feed) : null);
 
-        // After a change of acceptors any thread may call this, and Grain.GrainFactory throws outside an activation.
+        // Uses the injected grain factory: after a change of acceptors any thread may call this, and Grain.GrainFactory throws outside an
+        // activation.
         IAcceptor? Open(int number)
         {
             if (ports.Acceptors.VotesOf(number) is not { } votes)
@@ -200,7 +200,8 @@ internal sealed partial class ShardGrain(
         }
     }
 
-    // For a ledger that was created or ended a moment ago. Leadership is confirmed first, since a deposed leader may not know of that.
+    // Asks the leader of the ledger directory about a ledger that may have been created or deleted a moment ago. Its leadership is
+    // confirmed first, since a deposed leader may have missed that change.
     private async Task<LedgerInfo> AskLedgerAsync(LedgerName ledger, CancellationToken cancellationToken)
     {
         IShard directory = new GrainShard(grains, places, ShardKey.Directory, options, _log);
@@ -208,8 +209,8 @@ internal sealed partial class ShardGrain(
         return await directory.FindListedAsync(ledger, cancellationToken) ?? throw new LedgerNotFoundException(ledger.Value);
     }
 
-    /// <summary>All shards of the ledger: this one itself, and the others as grains.</summary>
-    private IShard[] ShardsBeside(Shard shard, int shards) =>
+    /// <summary>Returns all shards of the ledger: the local object for this shard, and a proxy for each other one.</summary>
+    private IShard[] AllShardsOf(Shard shard, int shards) =>
     [
         .. Enumerable.Range(0, shards).Select(number => number == shard.Key.Number
             ? (IShard)shard
@@ -234,11 +235,14 @@ internal sealed partial class ShardGrain(
         }
         catch (UnavailableException)
         {
-            // The shard's answers name the cause.
+            // The shard did not recover. Nothing is logged here, since its responses to callers name the cause.
         }
     }
 
-    /// <summary>Asks the shard. After its last block only the directory knows whether the ledger may still be read.</summary>
+    /// <summary>
+    /// Runs a query on the shard. If the shard has written its final block, the ledger is being deleted. The ledger directory is then asked
+    /// whether the deletion is complete, and if so the query is refused.
+    /// </summary>
     private async Task<T> AnswerAsync<T>(Func<Shard, ValueTask<T>> ask, CancellationToken cancellationToken, bool isUse = true)
     {
         var answer = await CallAsync(ask, cancellationToken, isUse);
@@ -250,7 +254,7 @@ internal sealed partial class ShardGrain(
         return answer;
     }
 
-    /// <summary>Calls the shard, which does not fall asleep meanwhile.</summary>
+    /// <summary>Calls the shard, and keeps it from falling asleep during the call.</summary>
     private async Task<T> CallAsync<T>(Func<Shard, ValueTask<T>> ask, CancellationToken cancellationToken, bool isUse = true)
     {
         var shard = _shard ?? throw RefuseAsDeleted();

@@ -2,7 +2,10 @@ using Microsoft.Extensions.Hosting;
 
 namespace Synod.Grains;
 
-/// <summary>Gives <see cref="SiloShards"/> the placement and the activations of Orleans.</summary>
+/// <summary>
+/// Implements <see cref="ISiloCluster"/> with Orleans, so that <see cref="SiloShards"/> can look up the placement and activate shard
+/// grains.
+/// </summary>
 internal sealed class SiloCluster(IGrainFactory grains, ShardLocations places, SiloReadiness readiness, IHostApplicationLifetime host)
     : ISiloCluster
 {
@@ -46,10 +49,10 @@ internal sealed class ShardStages(
         ports.ListenToVotes(shards.HearAcceptor);
         ports.Access?.CountIn(shards.Memory);
 
-        // No shard is requested from a silo before it is active.
+        // Read the shards in a stage before the silo becomes active, since no calls are routed to it until then.
         observer.Subscribe(nameof(SiloShards), ServiceLifecycleStage.ApplicationServices, ReadAsync, shards.EndAsync);
 
-        // This stage stops first, so the shards drain while their slots are still on this silo.
+        // At shutdown this stage stops first, so the shards drain while this silo can still host their slot grains.
         observer.Subscribe(nameof(SiloShards), ServiceLifecycleStage.Active, WatchAsync, shards.DrainAsync);
     }
 

@@ -2,14 +2,19 @@ using System.Runtime.CompilerServices;
 
 namespace Synod.Grains;
 
-/// <summary>The newest time that the shards of each silo have sent to this one. A shard is given by the key of its grain.</summary>
-/// <remarks>A reading may be kept under the wrong silo while a shard moves. That silo's shards then refuse it.</remarks>
+/// <summary>
+/// Caches the latest clock reading from the shards of each silo, so that a command's expiry can be set without first asking its shard for
+/// the time. The methods take a shard's grain key, and use the entry of that shard's leader.
+/// </summary>
+/// <remarks>
+/// While a shard moves, its reading may be cached under the wrong silo. That is safe, because the shards of that silo refuse the reading.
+/// </remarks>
 internal sealed class SiloTimes(LedgerSilos silos, ShardLocations places)
 {
-    // Orleans interns addresses, so an entry lives as long as its silo is listed.
+    // A weak table needs no cleanup: Orleans interns silo addresses, so an entry lives as long as Orleans still lists its silo.
     private readonly ConditionalWeakTable<SiloAddress, Heard> _heard = [];
 
-    /// <summary>Keeps the time in a shard's response.</summary>
+    /// <summary>Caches the clock reading that came with a shard's response.</summary>
     public void Note(string shard, LeaderTime? time)
     {
         if (time is { } reading && places.LeaderOf(shard) is { } leader)
@@ -18,7 +23,10 @@ internal sealed class SiloTimes(LedgerSilos silos, ShardLocations places)
         }
     }
 
-    /// <summary>Drops the time of a silent silo. A lost request for the time, unlike a lost command, leaves no doubt.</summary>
+    /// <summary>
+    /// Drops the reading of a silo that did not respond, so that the next command first asks for the time. If that request is lost too, the
+    /// command is known not to have run, whereas a lost command has an unknown outcome.
+    /// </summary>
     public void Forget(string shard)
     {
         if (places.LeaderOf(shard) is { } leader)
@@ -27,7 +35,10 @@ internal sealed class SiloTimes(LedgerSilos silos, ShardLocations places)
         }
     }
 
-    /// <summary>The time of a shard's silo. Null while any silo may be of version 1.6, which would not check it.</summary>
+    /// <summary>
+    /// Returns the cached reading of a shard's leader, and when it arrived. Null if there is none, or if any silo may be of version 1.6,
+    /// which does not validate a reading from another shard.
+    /// </summary>
     public (LeaderTime Reading, long At)? Find(string shard) =>
         silos is { AllScale: true, KnowsAll: true } && places.LeaderOf(shard) is { } leader && _heard.TryGetValue(leader, out var heard)
             ? (heard.Time, heard.At)

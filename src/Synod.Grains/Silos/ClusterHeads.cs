@@ -1,17 +1,17 @@
 namespace Synod.Grains;
 
-/// <summary>Collects the heads of the awake shards from all silos.</summary>
+/// <summary>Collects the head (the newest block's height and hash) of each awake shard from all silos.</summary>
 internal sealed class ClusterHeads(
     IGrainFactory grains, LedgerSilos silos, ShardLocations places, SiloShards shards, ClusterWrites writes, ClusterPorts ports)
 {
-    // The whole lists of the last round.
+    // Each silo's complete heads as of the last request, so that the next request needs only the changes.
     private volatile Dictionary<SiloAddress, HeadChanges> _known = [];
 
-    /// <summary>This silo's heads, for the others.</summary>
+    /// <summary>This silo's own heads, versioned so that other silos can fetch only the changes.</summary>
     public HeadVersions Own { get; } = new(shards.ListRecent);
 
-    /// <summary>The awake shards of all silos, and those that are falling asleep there.</summary>
-    /// <returns>Also whether any silo lets ledgers sleep. This one need not have the option.</returns>
+    /// <summary>Lists the heads of the shards that are awake or falling asleep on any silo.</summary>
+    /// <returns>The heads, and whether any silo lets ledgers sleep, even if this silo does not.</returns>
     public async Task<(LedShard[] Heads, bool Sleeps)> ListAsync()
     {
         if (silos.HasOlder)
@@ -43,7 +43,7 @@ internal sealed class ClusterHeads(
         }
         catch (Exception)
         {
-            // Its shards count as having no leader.
+            // The silo did not respond. Omit its shards, which then count as having no leader.
             return HeadChanges.None;
         }
     }

@@ -1,7 +1,10 @@
 namespace Synod.Grains;
 
 /// <summary>Tells a rolling update whether every shard has a second silo that could lead it at once.</summary>
-/// <remarks>It looks at all silos: when one joins at a new address, the silo that must read a chain is usually another one.</remarks>
+/// <remarks>
+/// It checks all silos, and not only this one. When a silo joins at a new address, shards are reassigned, and the silo that must catch up
+/// on a chain is usually another one.
+/// </remarks>
 internal sealed class ClusterLag
 {
     private readonly ClusterReport _cluster;
@@ -22,18 +25,23 @@ internal sealed class ClusterLag
         _lag = new(ReadAsync, ClusterPorts.SiloTime);
     }
 
-    /// <summary>Why a failover would be slow now; null if it would not.</summary>
+    /// <summary>Returns why a failover would be slow now, which is that some silo lags behind a shard; null if none does.</summary>
     public async ValueTask<UnavailableException?> FindAsync(CancellationToken cancellationToken) =>
         (await _lag.Ask().Answer.WaitAsync(cancellationToken)).Any?.Problem
         ?? (_shards.Lagging.FirstOrDefault() is { } late
             ? new UnavailableException(UnavailableReason.Starting, $"This silo has not caught up with {late.Key}.")
             : null);
 
-    /// <summary>The same for a startup probe, by the rules of <see cref="StartupLag"/>.</summary>
+    /// <summary>
+    /// Like <see cref="FindAsync"/>, for a startup probe: it reports only the lags that <see cref="StartupLag"/> says to wait for.
+    /// </summary>
     public async ValueTask<UnavailableException?> FindAtStartupAsync(CancellationToken cancellationToken) =>
         _startup.HasPassed ? null : (await _lag.Ask().Answer.WaitAsync(cancellationToken)).OfStartup?.Problem;
 
-    /// <summary>The poller's answer to a silo; null if it is for another layout, such as the one before that silo joined.</summary>
+    /// <summary>
+    /// Returns the cluster's lags to a silo that asks this one as the <see cref="ClusterPoller"/>. Returns null if they were computed for
+    /// another layout than the caller's, such as the one before the caller joined.
+    /// </summary>
     public async Task<ShardLag[]?> AnswerAsync(string layoutOfSilo)
     {
         var (layout, lags) = await _forAll.Ask().Answer;

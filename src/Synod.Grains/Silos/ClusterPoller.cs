@@ -1,8 +1,8 @@
 namespace Synod.Grains;
 
 /// <summary>
-/// The calls to and from the poller. Among many silos, that is the directory's leader: it does the work that needs all alarms or all silos
-/// once, for all of them.
+/// Sends and serves the calls between the silos and the <i>poller</i>. In a cluster of more than five silos, the leader of the ledger
+/// directory is the poller. It reads all alarms and asks all silos for their status once, so that not every silo has to.
 /// </summary>
 internal sealed class ClusterPoller(IGrainFactory grains, LedgerSilos silos, ShardLocations places) : ISleepPeers
 {
@@ -12,7 +12,7 @@ internal sealed class ClusterPoller(IGrainFactory grains, LedgerSilos silos, Sha
 
     private readonly Lock _lock = new();
 
-    // The newest read of the alarms, by the silos that hold their ledgers. Guarded by _lock.
+    // Caches the latest read of the alarms, grouped by the silos that lead or stand by for each alarm's ledger. Guarded by _lock.
     private (AlarmShare All, SiloLayout Layout, Task<ILookup<SiloAddress, TimeKey>> BySilo)? _split;
 
     public bool HavePoller => silos.AllScale && silos.Active.Count > MaxSilosWithoutPoller;
@@ -30,7 +30,7 @@ internal sealed class ClusterPoller(IGrainFactory grains, LedgerSilos silos, Sha
         return CallLeaderAsync(new ShardKey(ledger, 0), silo => silo.ServeTimerAsync(ledger, timer.Time)).WaitAsync(stop);
     }
 
-    /// <summary>Asks the poller; the default if there is none, or it does not answer.</summary>
+    /// <summary>Calls the poller's silo. Returns the default value if the cluster has no poller, or if the call fails.</summary>
     public async Task<T?> TryAskAsync<T>(Func<ISiloGrain, Task<T?>> ask)
     {
         try
@@ -44,7 +44,10 @@ internal sealed class ClusterPoller(IGrainFactory grains, LedgerSilos silos, Sha
         }
     }
 
-    /// <summary>The alarms of the ledgers that a silo holds. The poller gets them all, and so does a silo with another layout.</summary>
+    /// <summary>
+    /// Selects the alarms of the ledgers that a silo leads or stands by for. Returns all alarms if that silo is the poller itself, or
+    /// disagrees with the poller about the placement.
+    /// </summary>
     public async Task<SiloAlarms> SelectAsync(AlarmShare all, SiloAddress silo, string layoutOfSilo)
     {
         var layout = places.Layout;
@@ -73,7 +76,8 @@ internal sealed class ClusterPoller(IGrainFactory grains, LedgerSilos silos, Sha
         }
     }
 
-    // These calls may take long on a sound silo. As calls to a shard's leader, they end when the failure detector gives that silo up.
+    // Calls the silo that leads a shard. These calls can take long even on a healthy silo. So they are tracked like calls to the shard
+    // itself, and end early if the failure detector gives up on that silo.
     private async Task<T> CallLeaderAsync<T>(ShardKey shard, Func<ISiloGrain, Task<T>> ask)
     {
         var key = shard.ToString();
@@ -87,7 +91,7 @@ internal sealed class ClusterPoller(IGrainFactory grains, LedgerSilos silos, Sha
     }
 }
 
-/// <summary>An <see cref="AlarmShare"/> between silos.</summary>
+/// <summary>The serializable form of an <see cref="AlarmShare"/>, which the poller sends to a silo.</summary>
 [GenerateSerializer, Immutable, Alias("synod.SiloAlarms")]
 internal sealed record SiloAlarms(LedgerName[] Ledgers, Timestamp[] Times, int Overdue)
 {

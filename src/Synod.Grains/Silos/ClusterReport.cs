@@ -5,7 +5,7 @@ internal sealed class ClusterReport(
     IGrainFactory grains, LedgerSilos silos, ShardLocations places, SiloReadiness readiness, SiloReport own,
     SiloShards shards, ClusterPorts ports, ShardOptions options)
 {
-    // A silo may itself wait for an acceptor that hangs.
+    // Longer than the acceptor timeout, because a silo may have to wait for a hanging acceptor before it can report.
     private readonly TimeSpan _timeout = options.AcceptorTimeout + TimeSpan.FromSeconds(1);
 
     public async ValueTask<ServiceStatus> ReadAsync(CancellationToken cancellationToken)
@@ -23,18 +23,19 @@ internal sealed class ClusterReport(
             return status;
         }
 
-        // A shard has no leader for up to a second after its silo was lost or started.
+        // A shard has no leader for up to a second after its silo was lost or started. Activate such shards, and then ask again.
         await Task.WhenAll(idle.Select(shard => WakeAsync(shard, cancellationToken)));
         return new ServiceStatus(await ReadReportsAsync(cancellationToken));
     }
 
-    /// <summary>Asks each silo once. The report of a silo that does not answer has no version.</summary>
+    /// <summary>Asks each silo once for its status. A silo that does not respond gets a placeholder whose version is null.</summary>
     public async Task<ProcessStatus[]> ReadReportsAsync(CancellationToken cancellationToken)
     {
         var reports = await Task.WhenAll(silos.Possible.OrderBy(member => member.SiloAddress.Endpoint.ToString(), StringComparer.Ordinal)
             .Select(member => AskAsync(member, cancellationToken)));
 
-        // The standby of a ledger that has fallen asleep remains until the next poll. That ledger lacks no leader.
+        // Omit the standbys of sleeping ledgers. Such a standby remains until the next poll of the alarms, and would make its ledger look
+        // as if it had lost its leader.
         var led = reports.SelectMany(report => report.Led, (_, shard) => shard.Key).ToHashSet();
         return Array.ConvertAll(reports, report => report with
         {

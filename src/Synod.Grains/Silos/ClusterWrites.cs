@@ -27,14 +27,14 @@ internal sealed class ClusterWrites
 
     private bool TakesWritesHere => _shards.LedStatus.Any(shard => IsOfLedger(shard) && shard.Unavailable is null);
 
-    /// <summary>Why no ledger takes writes; null if one does, or may.</summary>
+    /// <summary>Returns why no ledger accepts writes; null if some ledger does, or if that cannot be ruled out.</summary>
     public async ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) =>
         TakesWritesHere ? null : await (_poller.HavePoller ? _ofPoller : _question).Ask().Answer.WaitAsync(cancellationToken);
 
-    /// <summary>The same, as the poller's answer to another silo.</summary>
+    /// <summary>Like <see cref="CheckAsync"/>, for another silo that asks this one as the <see cref="ClusterPoller"/>.</summary>
     public async Task<UnavailableException?> AnswerAsync() => TakesWritesHere ? null : await _question.Ask().Answer;
 
-    /// <summary>The shards that the answering silos lead.</summary>
+    /// <summary>Lists the shards that this silo and all others lead. It omits other silos that are demoted or do not respond.</summary>
     public async Task<LedShard[]> ListLedAsync()
     {
         var led = await Task.WhenAll(_silos.Active.Except([_places.Here, .. _places.Demoted]).Select(LedByAsync));
@@ -43,7 +43,7 @@ internal sealed class ClusterWrites
 
     private static bool IsOfLedger(LedShard shard) => shard.Key != ShardKey.Directory;
 
-    // If it does not answer, its ledgers may take writes.
+    // Returns null if the poller does not respond, since the ledgers that its silo leads may still accept writes.
     private async Task<UnavailableException?> AskPollerAsync() =>
         (await _poller.TryAskAsync(poller => poller.WhyNoWritesAsync().WaitAsync(Timeouts.SiloReport, _time)))?.Exception;
 
@@ -51,7 +51,7 @@ internal sealed class ClusterWrites
     {
         var all = await ListLedAsync();
 
-        // A shard without a leader gets one at its next request.
+        // If some shard has no leader, report no problem: its next request gives it a leader, which may accept writes.
         return all.Count(IsOfLedger) < _shards.Known ? null : LedShard.WhyNoWrites(all);
     }
 
@@ -63,7 +63,7 @@ internal sealed class ClusterWrites
         }
         catch (Exception)
         {
-            // It may be gone: then others lead its shards soon.
+            // The silo may be gone, and other silos will then lead its shards soon. Report none for it.
             return [];
         }
     }

@@ -1,7 +1,9 @@
 namespace Synod.Grains;
 
-/// <summary>Numbers the changes of a silo's heads, so that a silo that asks each second gets only those that it lacks.</summary>
-/// <param name="list">Lists the heads, and says whether ledgers sleep. A ledger that is falling asleep may have two.</param>
+/// <summary>Versions the heads of this silo's shards, so that another silo that polls them each second receives only the changes.</summary>
+/// <param name="list">
+/// Returns the current heads, and whether ledgers sleep on this silo. A ledger that is falling asleep may be listed twice.
+/// </param>
 internal sealed class HeadVersions(Func<(LedShard[] Heads, bool Sleeps)> list)
 {
     public const int MaxGone = 1_000;
@@ -14,12 +16,12 @@ internal sealed class HeadVersions(Func<(LedShard[] Heads, bool Sleeps)> list)
     private long _version;
     private long _oldest = 1;
 
-    /// <param name="known">The version of an earlier answer; 0 for none.</param>
+    /// <param name="known">The version in the caller's previous response; 0 if it has had none.</param>
     public HeadChanges After(long known)
     {
         lock (_lock)
         {
-            // Under the lock, so that a later version never has an older list.
+            // Read the heads under the lock, so that a higher version never has older heads.
             var (heads, sleeps) = list();
             Renew(heads);
             return known < _oldest
@@ -58,14 +60,16 @@ internal sealed class HeadVersions(Func<(LedShard[] Heads, bool Sleeps)> list)
 /// <summary>The difference between two versions of a silo's heads.</summary>
 /// <param name="Version">The newer version.</param>
 /// <param name="Heads">The heads of the shards that have changed.</param>
-/// <param name="Gone">The last heads of the shards that have left the silo; null if the other list is whole.</param>
+/// <param name="Gone">
+/// The last heads of the shards that have left the silo; null if <see cref="Heads"/> has all heads, and not only the changed ones.
+/// </param>
 /// <param name="Sleeps">True if ledgers sleep on that silo.</param>
 [GenerateSerializer, Immutable, Alias("synod.HeadChanges")]
 internal sealed record HeadChanges(long Version, LedShard[] Heads, LedShard[]? Gone, bool Sleeps)
 {
     public static HeadChanges None { get; } = new(0, [], null, Sleeps: false);
 
-    /// <summary>The whole list, given the whole list of the older version.</summary>
+    /// <summary>Applies these changes to the complete heads of the older version, and returns the complete heads of this version.</summary>
     public HeadChanges AppliedTo(HeadChanges older)
     {
         if (Gone is null)

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Synod.Grains;
 
-/// <summary>Reports the calls over grains that this silo has had no time for: in the status, the log and a metric.</summary>
+/// <summary>Reports the grain calls that this silo has refused as overloaded: in the status, the log and a metric.</summary>
 internal sealed partial class RefusedCalls(ILogger<RefusedCalls> log)
 {
     private const string Text =
@@ -25,7 +25,7 @@ internal sealed partial class RefusedCalls(ILogger<RefusedCalls> log)
     private long? _refusedAt;
     private long? _loggedAt;
 
-    /// <summary>A warning for a minute after the last refusal.</summary>
+    /// <summary>One warning if a call was refused within the last minute; otherwise empty.</summary>
     public IReadOnlyList<string> Warnings
     {
         get

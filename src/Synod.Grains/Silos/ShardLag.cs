@@ -2,10 +2,12 @@ using System.Globalization;
 
 namespace Synod.Grains;
 
-/// <summary>A silo that leads a shard or would lead it next, and lacks so much of its chain that payments would wait for it.</summary>
+/// <summary>
+/// Describes a shard's leader or standby silo that is so far behind the shard's chain that payments would wait for it to catch up.
+/// </summary>
 /// <param name="Silo">The silo's address.</param>
-/// <param name="Height">Its newest block; 0 if it reports none.</param>
-/// <param name="Tip">The newest block that any silo reports.</param>
+/// <param name="Height">The height of the newest block that this silo has read; 0 if it reports none.</param>
+/// <param name="Tip">The greatest height that any silo reports for the shard.</param>
 /// <param name="Answers">False if the silo has sent no report.</param>
 internal sealed record ShardLag(ShardKey Shard, string Silo, ulong Height, ulong Tip, bool Answers)
 {
@@ -17,8 +19,8 @@ internal sealed record ShardLag(ShardKey Shard, string Silo, ulong Height, ulong
     /// <summary>Finds the lags in the reports of all silos.</summary>
     /// <param name="holdersOf">The addresses of a shard's leader and of its standby.</param>
     /// <remarks>
-    /// A shard that has just woken has none, and neither has one that needs an operator. Otherwise steady wakings, or one ledger's damage,
-    /// would hold up a rolling update for ever.
+    /// A shard that has just woken, or that needs an operator, is never reported as lagging. Otherwise a steady stream of waking ledgers,
+    /// or one damaged ledger, would hold up a rolling update forever.
     /// </remarks>
     public static ShardLag[] In(IReadOnlyList<ProcessStatus> reports, Func<ShardKey, IEnumerable<string>> holdersOf) =>
     [
@@ -38,16 +40,17 @@ internal sealed record ShardLag(ShardKey Shard, string Silo, ulong Height, ulong
         led.Key != ShardKey.Directory && led.Unavailable?.Reason == UnavailableReason.Stopped;
 }
 
-/// <summary>Decides for which lags a silo's startup probe waits. Calls of <see cref="Note"/> must not overlap.</summary>
+/// <summary>Decides which lagging silos a silo's startup probe waits for. Do not call <see cref="Note"/> concurrently.</summary>
 internal sealed class StartupLag(TimeProvider time)
 {
-    // Otherwise one damaged index would keep all restarted silos from passing.
+    // The probe stops waiting for a silo that makes no progress for this long. Otherwise one damaged index would fail the probes of all
+    // restarted silos.
     private static readonly TimeSpan MaxStall = TimeSpan.FromMinutes(2);
 
     // When each lagging silo was first seen at its present height.
     private Dictionary<(ShardKey, string, ulong), long> _since = [];
 
-    /// <summary>True once there was no lag to wait for. It stays true.</summary>
+    /// <summary>Becomes true at the first check that finds no lag to wait for, and then stays true.</summary>
     public bool HasPassed { get; private set; }
 
     /// <summary>Returns a lag to wait for; null if there is none.</summary>

@@ -1,6 +1,8 @@
 namespace Synod.Grains;
 
-/// <summary>Fails the start of a silo whose ledger cannot work beside that of an active silo, and lets any other silo serve.</summary>
+/// <summary>
+/// Fails the start of a silo whose store or protocol version conflicts with that of an active silo. Marks any other silo as ready.
+/// </summary>
 /// <remarks>
 /// It checks twice. The first check comes before the silo joins, so that a refused silo leaves no trace. But it misses a silo that joins at
 /// the same time, and cannot wait for one that has crashed. The second check is complete: silos become active one after the other, so of
@@ -8,7 +10,8 @@ namespace Synod.Grains;
 /// </remarks>
 internal sealed class SiloAdmission(LedgerSilos silos, SiloReadiness readiness) : ILifecycleParticipant<ISiloLifecycle>
 {
-    // After the list of silos was read, and before this one is on it: Orleans does not remove a silo whose start fails while it joins.
+    // The first check runs after Orleans has read the membership table, and before it adds this silo. Orleans would not remove a silo whose
+    // start fails while it joins.
     private const int FirstStage = ServiceLifecycleStage.AfterRuntimeGrainServices - 1;
 
     private static readonly TimeSpan FirstTimeout = TimeSpan.FromSeconds(2);
@@ -29,7 +32,8 @@ internal sealed class SiloAdmission(LedgerSilos silos, SiloReadiness readiness) 
         }
         catch
         {
-            // Startup tasks of the same stage may be waiting for the ledger. The silo itself stops when its host is disposed.
+            // Cancel the waits of startup tasks in the same stage, which may be waiting for Synod to be ready. The silo itself stops when
+            // its host is disposed.
             readiness.Leave();
             throw;
         }

@@ -5,8 +5,8 @@ using Microsoft.Extensions.Options;
 namespace Synod.Grains;
 
 /// <summary>
-/// Runs the <see cref="Runtime.Fencing"/> of a silo, and keeps commands from its shards until the first round is over. A fenced silo
-/// ends, unless it has other grains than the ledger's.
+/// Runs the silo's <see cref="Runtime.Fencing"/>, which asks the read replicas whether one was promoted to replace this cluster. The silo's
+/// shards take no command until the first check is over. A fenced silo stops, unless it also hosts an application's grains.
 /// </summary>
 internal sealed class SiloFencing
 {
@@ -16,7 +16,7 @@ internal sealed class SiloFencing
     private readonly ShardOptions _options;
     private readonly TaskCompletionSource _needsCluster = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // Set before the first round.
+    // Set by RunAsync, before the first check of the read replicas.
     private LedgerService? _ledgers;
 
     public SiloFencing(
@@ -42,10 +42,15 @@ internal sealed class SiloFencing
 
     public UnavailableException? Fence => Fencing?.Fence;
 
-    /// <summary>The silo joins only after this, so that no shard moves to a silo that has to wait for a silent read replica.</summary>
+    /// <summary>
+    /// Completes when the silo may join: the first check of the read replicas is over, or cannot go on without the cluster. Joining earlier
+    /// would move shards to a silo that may still have to wait for an unresponsive replica.
+    /// </summary>
     public Task Started => Task.WhenAny(Fencing?.Asked ?? Task.CompletedTask, _needsCluster.Task);
 
-    /// <summary>Why this silo's shards must not take a command; null if they may.</summary>
+    /// <summary>
+    /// Waits for the first check of the read replicas. Returns why this silo's shards must refuse commands; null if they may take them.
+    /// </summary>
     public async ValueTask<UnavailableException?> FindRefusalAsync(CancellationToken cancellationToken)
     {
         try
@@ -62,10 +67,14 @@ internal sealed class SiloFencing
     public async Task RunAsync(LedgerService ledgers, CancellationToken stop)
     {
         _ledgers = ledgers;
-        await (Fencing?.RunAsync(ClusterPorts.SiloTime, stop) ?? Task.CompletedTask);
+        if (Fencing is not null)
+        {
+            await Fencing.RunAsync(ClusterPorts.SiloTime, stop);
+        }
+
         if (Fence is not null && _isDedicated)
         {
-            // A stop during the start would look like an operator's, and hide the reason.
+            // Stop the host only once it has started. A stop during the start would look like an operator's shutdown, and hide the reason.
             _host.ApplicationStarted.Register(_host.StopApplication);
         }
     }

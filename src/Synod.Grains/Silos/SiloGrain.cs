@@ -8,28 +8,40 @@ namespace Synod.Grains;
 [Alias("synod.ISiloGrain")]
 internal interface ISiloGrain : IGrainWithStringKey
 {
-    /// <summary>The silo's report of itself.</summary>
+    /// <summary>Returns the silo's own status.</summary>
     [Alias("report")]
     Task<ProcessStatus> ReportAsync(CancellationToken cancellationToken);
 
-    /// <summary>The shards that it leads. That takes no time, since it asks no acceptor.</summary>
+    /// <summary>Returns the shards that the silo leads. It responds at once, since it asks no acceptor.</summary>
     [Alias("led")]
     Task<LedShard[]> LedAsync();
 
-    /// <summary>Its <see cref="SiloShards.ListRecent"/>, beside silos of 1.5 and 1.6. The time is 0 unless ledgers sleep there.</summary>
-    /// <remarks>A silo of 1.5 reads the stored heads for each earlier time. It takes <see cref="Timestamp.Max"/> for no answer.</remarks>
+    /// <summary>
+    /// Returns the silo's <see cref="SiloShards.ListRecent"/>, in clusters that still have silos of version 1.5 or 1.6.
+    /// <c>CompleteAfter</c> is 0 unless ledgers sleep on the silo.
+    /// </summary>
+    /// <remarks>
+    /// If ledgers sleep, <c>CompleteAfter</c> is just below <see cref="Timestamp.Max"/>. A caller of version 1.5 reads the stored heads for
+    /// any time before it, and would treat the maximum itself as a missing response.
+    /// </remarks>
     [Alias("recent")]
     Task<(LedShard[] Heads, Timestamp CompleteAfter)> RecentAsync();
 
-    /// <summary>Answers a heartbeat with the silo's own.</summary>
+    /// <summary>Receives another silo's heartbeat, and returns this silo's own.</summary>
     [Alias("beat")]
     Task<Heartbeat> BeatAsync(Heartbeat beat, CancellationToken cancellationToken);
 
-    /// <summary>The changes of its heads. This call and those below need <see cref="LedgerSilos.AllScale"/>.</summary>
+    /// <summary>
+    /// Returns the heads that have changed on the silo since a version. This method and those below were added in 1.7, so call them only if
+    /// <see cref="LedgerSilos.AllScale"/> is true.
+    /// </summary>
     [Alias("heads-after")]
     Task<HeadChanges> HeadsAfterAsync(long version);
 
-    /// <summary>A silo's share of the alarms; null if this one does not poll for it. A read of all alarms may take a minute.</summary>
+    /// <summary>
+    /// Asks the poller for the alarms of the ledgers that the calling silo leads or stands by for. Returns null if the called silo declines
+    /// to poll for it. The timeout is long because reading all alarms may take a minute.
+    /// </summary>
     [Alias("share-alarms"), ResponseTimeout("00:01:10")]
     Task<SiloAlarms?> ShareAlarmsAsync(SiloAddress silo, string layout);
 
@@ -41,12 +53,15 @@ internal interface ISiloGrain : IGrainWithStringKey
     [Alias("lags")]
     Task<ShardLag[]?> LagsAsync(string layout);
 
-    /// <summary>Why no ledger takes writes; null if one does, or may.</summary>
+    /// <summary>Returns why no ledger accepts writes; null if some ledger does, or if that cannot be ruled out.</summary>
     [Alias("why-no-writes")]
     Task<Surrogates.Trouble?> WhyNoWritesAsync();
 }
 
-/// <summary>Returns the report of its own silo. <see cref="ComputedDirectory"/> places it on the silo that its key names.</summary>
+/// <summary>
+/// Serves the calls that other silos make to this silo, such as heartbeats and status requests. <see cref="ComputedDirectory"/> places it
+/// on the silo that its key names.
+/// </summary>
 [GrainType(GrainTypes.Silo)]
 [GrainDirectory(ComputedDirectory.Name)]
 [Immovable]
@@ -55,7 +70,7 @@ internal sealed class SiloGrain(
     SiloReport report, SiloShards shards, SiloHeartbeats heartbeats, ClusterHeads heads, ClusterPoller poller, ClusterLag lag,
     ClusterWrites writes, LedgerService ledgers, ClusterPorts ports) : Grain, ISiloGrain
 {
-    // The gateway that asks adds the trouble of its own keys only.
+    // Adds this silo's warning about API keys. The gateway that asks for the report adds such a warning only for its own silo.
     public async Task<ProcessStatus> ReportAsync(CancellationToken cancellationToken)
     {
         var status = await report.ReadAsync(cancellationToken);
@@ -72,7 +87,7 @@ internal sealed class SiloGrain(
 
     public Task<Heartbeat> BeatAsync(Heartbeat beat, CancellationToken cancellationToken) => Task.FromResult(heartbeats.Answer(beat));
 
-    // The calls below leave the grain's scheduler, where they would delay heartbeats.
+    // The calls below run on the thread pool, because on the grain's scheduler they would delay heartbeats.
     public Task<HeadChanges> HeadsAfterAsync(long version) => Task.Run(() => heads.Own.After(version));
 
     public Task<SiloAlarms?> ShareAlarmsAsync(SiloAddress silo, string layout) =>

@@ -25,7 +25,7 @@ internal sealed class SiloReport(
         .. LedgerService.AdviseSleep(ports.Acceptors, options, shards.FindLed(ShardKey.Directory)?.Census),
     ];
 
-    /// <summary>The silo's work in the background that fails now.</summary>
+    /// <summary>A health warning for each background task of the silo that is failing now.</summary>
     public IReadOnlyList<Trouble> Troubles => background.Troubles;
 
     /// <summary>Why the silo does not answer requests; null if it does.</summary>
@@ -37,7 +37,9 @@ internal sealed class SiloReport(
         ?? shards.LedHere.Select(shard => shard.Unavailable).FirstOrDefault(why => why is { Reason: UnavailableReason.NoQuorum })
         ?? await _quorum.FindProblemAsync(cancellationToken);
 
-    /// <summary>Why the cluster is not whole; null if no silo is demoted, and no acceptor or vote is missing.</summary>
+    /// <summary>
+    /// Returns why the cluster lacks its full redundancy; null if no silo is demoted, and no acceptor or vote is missing.
+    /// </summary>
     /// <remarks>A demotion for lack of memory does not count.</remarks>
     public async ValueTask<UnavailableException?> FindGapAsync(CancellationToken cancellationToken) =>
         (heartbeats.Gaps.FirstOrDefault() ?? await FindSilentAcceptorAsync(cancellationToken)) is { } gap

@@ -3,15 +3,16 @@ using Orleans.Runtime.Placement;
 namespace Synod.Grains;
 
 /// <summary>
-/// Asks for the statuses of all subscriptions in the cluster, also those that only other silos have, for this silo's health warnings. A
-/// silo with subscriptions names their <see cref="IWatchGrain"/> in its manifest, so a cluster without any makes no call.
+/// Polls the status of every event subscription in the cluster, including those that only other silos host, and turns failures into health
+/// warnings of this silo. A silo with subscriptions names their <see cref="IWatchGrain"/> in its manifest, so a cluster without
+/// subscriptions makes no call.
 /// </summary>
 internal sealed class SubscriptionMonitor(
     IGrainFactory grains, IClusterManifestProvider manifests, IClusterMembershipService members, ILocalSiloDetails here)
 {
     public const string WatchType = "synod.watch";
 
-    /// <summary>The property of that grain type that has the key of the silo's grain.</summary>
+    /// <summary>The name of the manifest property in which a silo advertises the key of its <see cref="IWatchGrain"/>.</summary>
     public const string WatchKeyProperty = "synod.watch-key";
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);

@@ -15,7 +15,9 @@ internal sealed class SubscriptionWarnings(TimeProvider time)
     /// <summary>The warnings. Any thread may read them.</summary>
     public IReadOnlyList<string> Current => _current;
 
-    /// <param name="statuses">By the keys of the subscriptions. Silos whose sets of subscriptions overlap report one twice.</param>
+    /// <param name="statuses">
+    /// The statuses by subscription key. A subscription appears twice if two silos with different sets of subscriptions both host it.
+    /// </param>
     public void Update(IEnumerable<KeyValuePair<string, SubscriptionStatus>> statuses)
     {
         var now = time.GetTimestamp();

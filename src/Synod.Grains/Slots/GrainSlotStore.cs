@@ -3,7 +3,9 @@ using Synod.Consensus;
 
 namespace Synod.Grains;
 
-/// <summary>The votes of one slot grain, as the state that a grain storage keeps for it.</summary>
+/// <summary>
+/// An <see cref="ISlotStore"/> for a single slot, which keeps the slot's promise and vote as grain state in an Orleans grain storage.
+/// </summary>
 internal sealed class GrainSlotStore(IGrainStorage storage, SlotGrainKey key) : ISlotStore
 {
     private readonly GrainId _row = SlotStorage.RowOf(key);
@@ -28,7 +30,8 @@ internal sealed class GrainSlotStore(IGrainStorage storage, SlotGrainKey key) : 
             return new StoredSlot(Decode(record), new SlotVersion(state.ETag));
         }
 
-        // If a storage's table is gone, every write conflicts and every read finds nothing.
+        // A conflict showed that the row existed, so its absence is an error. This happens if the table is gone: every write then
+        // conflicts, and every read finds nothing.
         if (_hasSeenConflict)
         {
             throw new StoreException($"The votes of {key} have disappeared. Check that their table still exists.");

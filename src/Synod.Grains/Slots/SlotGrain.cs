@@ -9,7 +9,7 @@ namespace Synod.Grains;
 [Alias("synod.ISlotGrain")]
 internal interface ISlotGrain : IGrainWithStringKey
 {
-    /// <summary>Answers a proposer, once the state that the answer reports is durable.</summary>
+    /// <summary>Handles a proposer's prepare or accept request. It responds only once the state that it reports is durable.</summary>
     [Alias("ask")]
     Task<SlotAnswer> AskAsync([Immutable] SlotRequest request, CancellationToken cancellationToken);
 }
@@ -20,12 +20,12 @@ internal interface ISlotGrain : IGrainWithStringKey
 /// </summary>
 /// <remarks>
 /// <para>
-/// It does not load its state at activation: in the steady state a slot is empty, and the insert fails if it is not. Orleans may have a
-/// second activation for a while, whose conflicting writes the ETag stops.
+/// It does not load its state at activation. Under a stable leader the slot is empty, so it just inserts the vote, and reads only if that
+/// insert conflicts. Orleans may briefly have a second activation, whose conflicting writes the ETag rejects.
 /// </para>
 /// <para>
-/// Its calls take turns, as is the default: a decision and its write belong together. A slot normally gets one call from one leader, so no
-/// call waits.
+/// It is not reentrant, because no other request may come between a decision and its write. A slot normally gets one call from one leader,
+/// so no call waits.
 /// </para>
 /// <para>It is placed on its leader's silo. Durability comes from the storage, so a network hop would only cost time.</para>
 /// </remarks>
@@ -65,7 +65,8 @@ internal sealed class SlotGrain : Grain, ISlotGrain, IDisposable
         }
         finally
         {
-            // Orleans would keep an idle grain for 15 minutes. Only a promise is followed by another call, unless the shard moves first.
+            // Deactivate early, since Orleans would keep an idle grain for 15 minutes. After a promise, wait a few seconds for the accept
+            // request, which may never come if the shard moves.
             if (answer is Promise)
             {
                 _end = ClusterPorts.SiloTime.CreateTimer(_ => EndWithoutVote(), null, WaitForVote, Timeout.InfiniteTimeSpan);
@@ -87,11 +88,11 @@ internal sealed class SlotGrain : Grain, ISlotGrain, IDisposable
 /// <param name="Acceptor">The acceptor's number, from 1.</param>
 internal readonly record struct SlotGrainKey(ShardKey Shard, int Acceptor, Slot Slot)
 {
-    // 20 digits, so that stored keys sort as the chain does.
+    // The slot number is padded to 20 digits, so that stored keys sort in the order of the chain.
     public override string ToString() =>
         string.Create(CultureInfo.InvariantCulture, $"{Shard}/{Acceptor}/{Slot.Number:D20}");
 
-    /// <exception cref="FormatException">It is not a key.</exception>
+    /// <exception cref="FormatException">The text is not a slot grain's key.</exception>
     public static SlotGrainKey Parse(string text)
     {
         // The fifth range would get any excess.
@@ -110,11 +111,11 @@ internal readonly record struct SlotGrainKey(ShardKey Shard, int Acceptor, Slot 
 }
 
 /// <summary>
-/// An acceptor of a shard whose slots are grains. Every promise and every vote goes through its slot's grain. Reads go to the rows
-/// themselves, many slots at a time: a row has the acceptor's whole state.
+/// One acceptor of a shard, with a grain for each slot. Every promise and every vote goes through its slot's grain. Reads bypass the grains
+/// and fetch many rows at once, since a row has the acceptor's whole state for its slot.
 /// </summary>
-/// <param name="grains">The cluster.</param>
-/// <param name="number">Its number, from 1.</param>
+/// <param name="grains">Creates the references to the slot grains.</param>
+/// <param name="number">The acceptor's number, from 1.</param>
 internal sealed class GrainAcceptor(IGrainFactory grains, ShardKey shard, int number, ISlotStore votes) : IAcceptor
 {
     private readonly VoteReader _votes = new(shard, votes);
@@ -139,7 +140,8 @@ internal sealed class GrainAcceptor(IGrainFactory grains, ShardKey shard, int nu
     public ValueTask<IReadOnlyList<SlotState>> ReadAsync(Slot first, int limit, CancellationToken cancellationToken) =>
         _votes.ReadAsync(first, limit, cancellationToken);
 
-    // The generic GetGrain reads the interface's attributes at each call.
+    // Reuses the grain type of the first reference, because the generic GetGrain reads the interface's attributes at each call, which is
+    // slow.
     private ISlotGrain GrainOf(string key)
     {
         var first = _first ??= (GrainReference)grains.GetGrain<ISlotGrain>(key);

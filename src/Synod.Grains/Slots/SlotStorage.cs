@@ -4,15 +4,16 @@ using Synod.Consensus;
 namespace Synod.Grains;
 
 /// <summary>
-/// The grain storages of the acceptors, and the names under which they keep votes (docs/reference/formats.md,
-/// "Slot records in Azure tables"). They start and stop with the silo, and are not among its named storages.
+/// Starts and stops the acceptors' grain storages with the silo, since they are not registered among its named storages. It also defines
+/// the keys under which they store votes (docs/reference/formats.md, "Slot records in Azure tables").
 /// </summary>
 internal sealed class SlotStorage(ClusterPorts ports) : ILifecycleParticipant<ISiloLifecycle>
 {
-    /// <summary>The name of a slot's state, in tables the row key.</summary>
+    /// <summary>The name of a slot's grain state. In Azure tables it is the row key.</summary>
     public const string StateName = "vote";
 
-    // Part of every stored key. It is not the grain's type, which must not collide with one of the silo's owner.
+    // Part of every stored key. It differs from the grain's type name, which has a prefix so that it cannot collide with a grain type of
+    // the host application.
     private const string StoredType = "slot";
 
     /// <summary>The id under which a storage keeps a slot's state.</summary>
@@ -27,7 +28,7 @@ internal sealed class SlotStorage(ClusterPorts ports) : ILifecycleParticipant<IS
     }
 }
 
-/// <summary>A slot's state as grain state; the slot record is its only stored form.</summary>
+/// <summary>The grain state of a slot: an acceptor's promise and vote. It is always stored as the binary slot record.</summary>
 [GenerateSerializer, Alias("synod.SlotVotes")]
 public sealed class SlotVotes
 {
@@ -51,7 +52,9 @@ public sealed class SlotVotes
     internal static SlotVotes Of(SlotState state) => new() { _decoded = state };
 }
 
-/// <summary>Stores <see cref="SlotVotes"/> as the bare slot record, so that either runtime can open the other's store.</summary>
+/// <summary>
+/// Stores <see cref="SlotVotes"/> as the bare slot record, so that silos and a single server can open each other's tables.
+/// </summary>
 public sealed class SlotVotesSerializer : IGrainStorageSerializer
 {
     /// <inheritdoc/>

@@ -3,7 +3,10 @@ using Synod.Consensus;
 
 namespace Synod.Grains;
 
-/// <summary>The votes of an acceptor as the grain storage of its slot grains. A record's version is its ETag.</summary>
+/// <summary>
+/// Adapts an acceptor's <see cref="ISlotStore"/> to Orleans' grain storage interface, for its slot grains. A record's version serves as the
+/// ETag.
+/// </summary>
 internal sealed class VotesAsGrainStorage(ISlotStore votes) : IGrainStorage
 {
     public async Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)
