@@ -4,49 +4,52 @@ namespace Synod.Runtime;
 
 /// <summary>Warns of a process outside the cluster that adds blocks to the shards that this silo leads.</summary>
 /// <remarks>
-/// A block does not name its maker's cluster, and the cluster's own silos compete while a shard moves. So a block counts only if the
-/// placement was stable before it was found, and stays so for a while: a silo that was frozen learns of its demotion late.
+/// A block does not say which cluster made it, and the cluster's own silos also compete while a shard moves. So another leader's block
+/// counts as evidence only if the placement was stable before the block was found, and stays stable for a while after. The wait is needed
+/// because a silo that was frozen learns of its own demotion late.
 /// </remarks>
 internal sealed class RivalWatch(TimeProvider time, ILogger log)
 {
-    /// <summary>How long the placement must stay as it is after a sign.</summary>
+    /// <summary>How long the placement must stay unchanged after another leader's block is found, before the warning is raised.</summary>
     public static readonly TimeSpan Delay = TimeSpan.FromSeconds(15);
 
-    /// <summary>How long the warning outlasts the last sign.</summary>
+    /// <summary>How long the warning stays after the last block of another leader was found.</summary>
     public static readonly TimeSpan Shown = TimeSpan.FromMinutes(10);
 
     private readonly RoundFailures _failures = new(log);
 
     // Only the silo's periodic check uses these.
     private bool _wasCurrent;
-    private (ShardKey Shard, long At)? _sign;
+    private (ShardKey Shard, long At)? _evidence;
     private long? _reportedAt;
 
     public IEnumerable<Trouble> Troubles => _failures.Troubles;
 
-    /// <summary>Forgets all signs, since a move of shards may explain them.</summary>
+    /// <summary>
+    /// Clears the evidence and the warning when the placement changes, since a move of shards may explain another leader's blocks.
+    /// </summary>
     public void NoteMove()
     {
         _wasCurrent = false;
-        _sign = null;
+        _evidence = null;
         _reportedAt = null;
         _failures.Clear(this);
     }
 
-    /// <summary>Takes the result of one check.</summary>
+    /// <summary>Records the result of one periodic check, and raises or clears the warning.</summary>
     /// <param name="isCurrent">True if the leaders have read all blocks that other silos made during the last move.</param>
-    /// <param name="contested">The shards whose leaders have found another's blocks since the last check.</param>
+    /// <param name="contested">The shards whose leaders here have found blocks of another leader since the last check.</param>
     public void Check(bool isCurrent, IReadOnlyList<ShardKey> contested)
     {
         if (_wasCurrent && contested is [var first, ..])
         {
-            _sign ??= (first, time.GetTimestamp());
+            _evidence ??= (first, time.GetTimestamp());
         }
 
         _wasCurrent = isCurrent;
-        if (_sign is var (shard, at) && time.GetElapsedTime(at) >= Delay)
+        if (_evidence is var (shard, at) && time.GetElapsedTime(at) >= Delay)
         {
-            _sign = null;
+            _evidence = null;
             _reportedAt = at;
             _failures.Report(this, new Trouble(
                 BackgroundWork.Cluster,

@@ -2,15 +2,19 @@ using Microsoft.Extensions.Logging;
 
 namespace Synod.Runtime;
 
-/// <summary>A running standby.</summary>
+/// <summary>
+/// Runs a <see cref="ShardStandby"/> in the background: first an initial read of its chain, with retries, and then its loop.
+/// </summary>
 internal sealed partial class RunningStandby : IAsyncDisposable
 {
-    // A leader's push and its vote travel apart, so the push may be some blocks ahead.
+    // How many blocks a leader's push may be ahead of this silo's acceptor, while that acceptor still counts as receiving the blocks.
+    // Pushes and votes travel in separate messages, so a small gap is normal.
     private const int MaxAhead = 4;
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(0.5);
 
-    // One unreadable shard must not keep a silo from ever serving the others.
+    // The initial read gives up after this long without progress, so that one unreadable shard cannot keep the silo from serving the
+    // others.
     private static readonly TimeSpan MaxStall = TimeSpan.FromMinutes(2);
 
     private readonly CancellationTokenSource _stop = new();
@@ -35,30 +39,38 @@ internal sealed partial class RunningStandby : IAsyncDisposable
 
     public ShardStandby Standby { get; }
 
-    /// <summary>When a poll found its ledger awake; null for a standby that was not started by a poll.</summary>
+    /// <summary>
+    /// When the standby was started because a poll of the alarms found its ledger awake; null if it was started for another reason.
+    /// </summary>
     public long? WokenAt { get; init; }
 
-    /// <summary>Completes when the first read of the chain has reached its end, or a fault that waiting does not mend.</summary>
+    /// <summary>
+    /// Completes when the initial read has reached the end of the chain, has met a fault that waiting cannot fix, or has stalled for too
+    /// long.
+    /// </summary>
     public Task FirstRead { get; }
 
-    /// <summary>Why the first read had to be repeated; null if it did not.</summary>
+    /// <summary>Why the initial read is being retried; null if its last attempt needs no retry.</summary>
     public string? Stall => _stall;
 
-    /// <summary>Takes a block that this silo's acceptor has voted for.</summary>
+    /// <summary>Passes the standby a block that this silo's acceptor has voted for.</summary>
     public void HearAcceptor(ulong height, ReadOnlyMemory<byte> block)
     {
         Volatile.Write(ref _voted, height);
         Standby.Hear(height, block);
     }
 
-    /// <summary>Takes consecutive blocks that the leader has pushed; true if this silo's acceptor gets the blocks too.</summary>
+    /// <summary>
+    /// Passes the standby consecutive blocks that the leader has pushed. Returns true if this silo's acceptor receives the blocks too, so
+    /// that the pushes are unnecessary.
+    /// </summary>
     public bool HearLeader(ulong first, ReadOnlyMemory<byte>[] blocks)
     {
         Standby.HearAll(first, blocks);
         return Volatile.Read(ref _voted) is > 0 and var voted && voted + MaxAhead >= first + (ulong)blocks.Length - 1;
     }
 
-    /// <summary>Ends the reading. The standby keeps what it has read.</summary>
+    /// <summary>Stops following the chain. The standby keeps its state, so that a leader can start from it.</summary>
     public async ValueTask DisposeAsync()
     {
         _stop.Cancel();
@@ -106,7 +118,7 @@ internal sealed partial class RunningStandby : IAsyncDisposable
         }
         catch (Exception e) when (RoundFailures.IsOutage(e))
         {
-            // Damage, or a fault of this silo's disk. The standby's loop retries, and logs the cause.
+            // A damaged vote, or a fault of this silo's disk. End the initial read: the standby's loop retries, and logs the cause.
             return null;
         }
         catch (Exception e)

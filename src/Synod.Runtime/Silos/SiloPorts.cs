@@ -2,8 +2,8 @@ namespace Synod.Runtime;
 
 /// <summary>The stores and clocks of <see cref="SiloShards"/>.</summary>
 /// <param name="Acceptors">The store's acceptors.</param>
-/// <param name="Standby">The ports of every standby. Their acceptors are only read.</param>
-/// <param name="SiloTime">Times the waits for other silos. It runs even where a user's test has stopped the ledgers' clock.</param>
+/// <param name="Standby">The ports that all standbys use. A standby only reads from their acceptors.</param>
+/// <param name="SiloTime">The clock for timeouts between silos. It runs even when a user's test has stopped the ledgers' clock.</param>
 internal sealed record SiloPorts(IStoreAcceptors Acceptors, ShardPorts Standby, TimeProvider SiloTime)
 {
     /// <summary>The store's declared format; null for a store that declares none.</summary>
@@ -12,10 +12,12 @@ internal sealed record SiloPorts(IStoreAcceptors Acceptors, ShardPorts Standby, 
     /// <summary>The ports for repairing the votes; null for a store that is not repaired.</summary>
     public MendingPorts? Mending { get; init; }
 
-    /// <summary>A silo that answers no heartbeat for so long is demoted.</summary>
+    /// <summary>The failover timeout: a silo that responds to no heartbeat for this long is demoted.</summary>
     public TimeSpan FailoverAfter { get; init; } = FailoverLimit.Default;
 
-    /// <summary>How many chains are replayed at once. That is CPU-bound, so more than one for each processor would delay all.</summary>
+    /// <summary>
+    /// How many chains are replayed at once. A replay is CPU-bound, so running more than one for each processor would only delay them all.
+    /// </summary>
     public int ReplaysAtOnce { get; init; } = 1;
 
     /// <summary>True if the silo reports gauges.</summary>
@@ -34,40 +36,44 @@ internal interface ISiloCluster
     /// <summary>True if there are other silos that can take over this one's shards.</summary>
     bool HasOthers { get; }
 
-    /// <summary>The same, but also true while an active silo has not said yet whether it has the ledger.</summary>
+    /// <summary>Like <see cref="HasOthers"/>, but also true while it is unknown whether some active silo hosts Synod.</summary>
     bool MayHaveOthers { get; }
 
-    /// <summary>The same instance until the holders of shards change.</summary>
+    /// <summary>
+    /// A token for the current placement of shards. It is the same instance until the active or the demoted silos change.
+    /// </summary>
     object Layout { get; }
 
-    /// <summary>Completes when the demoted silos next change.</summary>
+    /// <summary>Completes at the next change of the list of demoted silos.</summary>
     Task Moved { get; }
 
-    /// <summary>True if this silo is to lead or to follow a shard, or will be as soon as it is active.</summary>
+    /// <summary>Returns true if the placement makes this silo a shard's leader or standby, or will as soon as the silo is active.</summary>
     bool Holds(ShardKey shard);
 
-    /// <summary>True if this silo is to lead a shard.</summary>
+    /// <summary>Returns true if the placement makes this silo a shard's leader.</summary>
     bool Leads(ShardKey shard);
 
-    /// <summary>True if this silo is active, and another one is to lead a shard.</summary>
+    /// <summary>Returns true if this silo is active, and the placement makes another silo the shard's leader.</summary>
     bool IsLedElsewhere(ShardKey shard);
 
-    /// <summary>Calls a shard. Its activation then calls <see cref="SiloShards.TakeAsync"/>.</summary>
+    /// <summary>Activates a shard by sending it a call. The new activation then calls <see cref="SiloShards.TakeAsync"/>.</summary>
     Task ActivateAsync(ShardKey shard, CancellationToken cancellationToken);
 
-    /// <summary>Runs work outside the caller's locks and activation.</summary>
+    /// <summary>Runs work in the background, outside the caller's locks and its grain's scheduler.</summary>
     Task RunAsync(Func<Task> work);
 
-    /// <summary>Says what the silo is doing before it joins.</summary>
+    /// <summary>Reports the progress of the start, which readiness checks show until the silo has joined.</summary>
     void ReportStart(string message);
 
     /// <summary>Begins to stop the silo.</summary>
     void Leave();
 }
 
-/// <summary>The host of one leader of a shard.</summary>
+/// <summary>The grain activation, or its stand-in in the simulator, that runs a shard's leader.</summary>
 internal interface IShardActivation
 {
-    /// <summary>Begins its end, at which it calls <see cref="SiloShards.Return"/>. Any thread may call it, also repeatedly.</summary>
+    /// <summary>
+    /// Starts the deactivation, which ends with a call of <see cref="SiloShards.Return"/>. Any thread may call it, and more than once.
+    /// </summary>
     void Deactivate(string why);
 }

@@ -1,14 +1,22 @@
 namespace Synod.Runtime;
 
-/// <content>The deletions of ledgers, as far as this silo has read them.</content>
+/// <content>Looks up ledgers and their deletions in this silo's copy of the ledger directory.</content>
 internal sealed partial class SiloShards
 {
-    /// <summary>The deletions after a position in this silo's copy of the directory; null while it has none.</summary>
+    /// <summary>
+    /// Returns the deletion steps after a position in this silo's copy of the ledger directory; null while the silo has no copy.
+    /// </summary>
     public DeletionSteps? DeletionsAfter(ulong position) =>
         FindFollowed(ShardKey.Directory)?.Standby.DeletionsAfter(position) ?? FindLeader(ShardKey.Directory)?.DeletionsAfter(position);
 
-    /// <summary>A ledger in this silo's copy of the directory; null also while that copy may lack more than the last seconds.</summary>
-    /// <remarks>A partly read copy may list a ledger that was deleted before a restore. No stub would keep it from starting over.</remarks>
+    /// <summary>
+    /// Looks up a ledger in this silo's copy of the ledger directory. Returns null if the ledger is not listed, or if the copy may be
+    /// more than a few seconds behind.
+    /// </summary>
+    /// <remarks>
+    /// A partly read copy may still list a ledger that was deleted before the store was restored from a backup. The restored store has
+    /// no stubs in that ledger's slots, so opening it would start a new, empty chain.
+    /// </remarks>
     public LedgerInfo? FindInCurrentCopy(LedgerName ledger)
     {
         if (FindFollowed(ShardKey.Directory)?.Standby is { HasJustCaughtUp: true } standby)

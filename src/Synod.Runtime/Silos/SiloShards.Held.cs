@@ -1,23 +1,26 @@
 namespace Synod.Runtime;
 
-/// <content>This silo's share of the shards. The check of each second passes over the ledgers of all silos only after a change.</content>
+/// <content>
+/// Works out which shards are assigned to this silo, as leader or standby. The result is cached, so the check that runs each second scans
+/// the cluster's ledgers only after something has changed.
+/// </content>
 internal sealed partial class SiloShards
 {
-    // Both used only by the checks. The height is the directory's when its ledgers were last listed.
+    // Both used only by the periodic check. _listedAt is the height of the ledger directory when its ledgers were last listed.
     private ulong? _listedAt;
     private Share? _share;
 
     private ulong? DirectoryHeight => FindFollowed(ShardKey.Directory)?.Standby.Height ?? FindLed(ShardKey.Directory)?.Status.Height;
 
-    /// <summary>The shards of ledgers to follow, unless they are led here.</summary>
+    /// <summary>Lists the shards that this silo should keep open, as a standby unless it leads them.</summary>
     private IEnumerable<ShardKey> ListHeld(Func<ShardKey, bool> isHeld)
     {
         if (!LedgersSleep)
         {
-            return ShareOf(new ShareBasis(isHeld, _cluster.Layout, _ledgers), () => _ledgers.Values, [])!.Lasting;
+            return ShareOf(new ShareBasis(isHeld, _cluster.Layout, _ledgers), () => _ledgers.Values, [])!.AlwaysAwake;
         }
 
-        // The full list is unused while ledgers sleep.
+        // While ledgers sleep, the full list of ledgers is not needed, so free it.
         _ledgers = [];
         _listedAt = null;
         var followed = CopyUnderLock(() => _standbys.Keys).Where(isHeld).ToHashSet();
@@ -27,17 +30,20 @@ internal sealed partial class SiloShards
             return followed;
         }
 
-        // A new standby of the directory has an older list at first.
-        return share.Lasting.Concat(share.Armed.Where(key => followed.Contains(key) || NeedsStandby(key)))
+        // Also keep the standbys of ledgers that are not listed: a new standby of the ledger directory has an outdated list until it
+        // catches up.
+        return share.AlwaysAwake.Concat(share.Armed.Where(key => followed.Contains(key) || NeedsStandby(key)))
             .Concat(followed.Where(key => Find(key.Ledger) is null));
     }
 
-    /// <returns>Null while the silo has no copy of the directory.</returns>
-    private Share? ShareOf(ShareBasis basis, Func<IEnumerable<LedgerInfo>?> readLasting, IEnumerable<LedgerName> armed)
+    /// <returns>
+    /// The shards assigned to this silo, cached or recomputed; null while the silo has no copy of the ledger directory.
+    /// </returns>
+    private Share? ShareOf(ShareBasis basis, Func<IEnumerable<LedgerInfo>?> readAlwaysAwake, IEnumerable<LedgerName> armed)
     {
         if (_share?.Basis != basis)
         {
-            _share = readLasting() is { } lasting
+            _share = readAlwaysAwake() is { } lasting
                 ? new Share(basis, Select(lasting.SelectMany(ShardsOf)), Select(armed.Select(ledger => new ShardKey(ledger, 0))))
                 : null;
         }
@@ -47,10 +53,13 @@ internal sealed partial class SiloShards
         ShardKey[] Select(IEnumerable<ShardKey> shards) => [.. shards.Where(basis.IsHeld)];
     }
 
-    /// <summary>All that a <see cref="Share"/> depends on. It is read before the lists, so the next check sees any change.</summary>
+    /// <summary>
+    /// The cache key of a <see cref="Share"/>: all inputs that it depends on. The key is read before the ledgers are, so a concurrent
+    /// change causes a recomputation at the next check.
+    /// </summary>
     private sealed record ShareBasis(
         Func<ShardKey, bool> IsHeld, object Layout, Dictionary<LedgerName, LedgerInfo>? Ledgers, ulong? Height = null, int Polls = 0);
 
-    /// <summary>The held shards that never sleep, and those that the last poll has found awake.</summary>
-    private sealed record Share(ShareBasis Basis, ShardKey[] Lasting, ShardKey[] Armed);
+    /// <summary>The shards assigned to this silo: those that never sleep, and those that the last poll of the alarms found awake.</summary>
+    private sealed record Share(ShareBasis Basis, ShardKey[] AlwaysAwake, ShardKey[] Armed);
 }

@@ -1,26 +1,32 @@
 namespace Synod.Runtime;
 
-/// <content>Two faults that shards do not notice while they are idle or asleep: a lost majority, and another leader.</content>
+/// <content>
+/// Detects two faults that an idle or sleeping shard would not notice: the loss of a majority of the acceptors, and another leader.
+/// </content>
 internal sealed partial class SiloShards
 {
     private const int ConfirmationsAtOnce = 16;
 
     private static readonly TimeSpan MajorityPeriod = TimeSpan.FromSeconds(5);
 
-    // A silo that has missed a change of the membership list reads it within a minute.
+    // After this long, all silos agree on the placement: a silo that has missed a change of the membership table reads it within a minute.
     private static readonly TimeSpan TimeToAgree = TimeSpan.FromSeconds(70);
 
     private readonly AcceptorCheck _majority;
     private volatile bool _lacksMajority;
     private volatile bool _hasHeardOthers;
 
-    // All used only by the periodic check. The time of the layout's last change is null once the leaders were confirmed after it.
+    // All used only by the periodic check. _movedAt is when the placement last changed. It is reset to null when the leaders are confirmed
+    // after that change.
     private (Task Done, long At)? _majorityRead;
     private object? _layout;
     private long? _movedAt;
     private Task _confirming = Task.CompletedTask;
 
-    /// <summary>Notes a heartbeat. A silo that cannot read the membership table has no other sign of a silo that has joined.</summary>
+    /// <summary>
+    /// Records that another silo has sent a heartbeat, and so exists. A silo that cannot read the membership table has no other way to
+    /// learn that a silo has joined.
+    /// </summary>
     public void NoteHeartbeat() => _hasHeardOthers = true;
 
     private static async Task<bool> TryConfirmAsync(Shard shard)
@@ -42,13 +48,15 @@ internal sealed partial class SiloShards
         var layout = _cluster.Layout;
         if (layout != _layout)
         {
-            (_layout, _movedAt) = (layout, _ports.SiloTime.GetTimestamp());
+            _movedAt = _ports.SiloTime.GetTimestamp();
+            _layout = layout;
             Alarms?.NoteMove();
             _rivals.NoteMove();
         }
     }
 
-    // While the silos disagreed, another one may have led a shard. Its blocks, and their timed work, would wait for the next call.
+    // Makes each leader here confirm its leadership once the placement has settled. While the silos disagreed, another silo may have added
+    // blocks. An idle leader would not find those blocks, or the expiries in them, until its next call.
     private void ConfirmAfterMove()
     {
         if (_movedAt is not { } at || _ports.SiloTime.GetElapsedTime(at) < TimeToAgree || !_confirming.IsCompleted)
@@ -66,7 +74,7 @@ internal sealed partial class SiloShards
     {
         var led = LedHere;
 
-        // A leader without a majority may have failed its confirmation.
+        // A leader without a majority may have failed to confirm its leadership, and so may not have read all blocks from the last move.
         var isCurrent = _movedAt is null && _confirming.IsCompleted
             && !led.Any(shard => shard.Unavailable is { Reason: UnavailableReason.NoQuorum });
         _rivals.Check(isCurrent, [.. led.Where(shard => shard.Role.TakeSignOfRival()).Select(shard => shard.Key)]);
@@ -89,7 +97,8 @@ internal sealed partial class SiloShards
         var hasOthers = _hasHeardOthers || _cluster.HasOthers;
         _hasHeardOthers = false;
 
-        // The directory's standby polls the acceptors anyway, so in a sound cluster only the directory's leader asks.
+        // A current standby of the ledger directory shows that the acceptors respond. So in a healthy cluster only the directory's leader,
+        // which has no such standby, makes an extra read.
         var mustAsk = (hasOthers || _lacksMajority) && FindFollowed(ShardKey.Directory)?.Standby.HasJustCaughtUp != true;
         _lacksMajority = mustAsk && await _majority.FindProblemAsync(CancellationToken.None) is not null;
     }

@@ -3,20 +3,24 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Runtime;
 
 /// <content>
-/// The shards that a silo holds while ledgers sleep: those that never do, and those that the last poll has found awake.
+/// Decides which shards a silo keeps open while idle ledgers may sleep: the shards that never sleep, and those that the last poll of the
+/// alarms found awake.
 /// </content>
 internal sealed partial class SiloShards
 {
     // A ledger that has just woken gets its standby from the next poll. For this long, that standby does not count as lagging.
     private static readonly TimeSpan TimeForStandby = TimeSpan.FromMinutes(2);
 
-    // True if another silo served when this one started.
+    // True if another silo was already serving when this one started.
     private volatile bool _hasStartedBesideOthers;
 
-    /// <summary>The alarms; null without the option that lets ledgers sleep.</summary>
+    /// <summary>
+    /// Polls the alarms, which are the stored rows that say when a ledger must be woken. Null unless the option that lets ledgers sleep is
+    /// set.
+    /// </summary>
     public AlarmWatch? Alarms { get; }
 
-    /// <summary>The census in this silo's copy of the directory; null while it has none.</summary>
+    /// <summary>The summary of all ledgers, from this silo's copy of the ledger directory; null while the silo has no copy.</summary>
     public LedgerCensus? Census => FindFollowed(ShardKey.Directory)?.Standby.Census ?? FindLed(ShardKey.Directory)?.Census;
 
     /// <summary>The standbys that are behind, without those of ledgers that have just woken.</summary>
@@ -24,19 +28,25 @@ internal sealed partial class SiloShards
         .Where(one => one.Standby.IsBehind && !(one.WokenAt is { } at && _ports.SiloTime.GetElapsedTime(at) < TimeForStandby))
         .Select(one => one.Standby);
 
-    // Also true before sleep is on, since opening all ledgers may take more memory than there is.
+    // True if this silo opens only the awake ledgers. That already holds while sleep is still being turned on, since opening all ledgers
+    // may take more memory than there is.
     private bool LedgersSleep => Alarms is { IsOn: true } || (Alarms is { IsRefused: false } && !IsJoiningAwakeCluster);
 
-    // No ledger of such a store has ever slept, and its leaders may write no alarms.
+    // True if this silo joins a running cluster whose store format predates sleeping. No ledger there has ever slept, and its leaders may
+    // write no alarms, so the alarms do not show which ledgers are awake.
     private bool IsJoiningAwakeCluster => _hasStartedBesideOthers && _ports.Format?.FormatAtOpening < StoreFormats.WithSleeping;
 
-    /// <summary>Notes that another silo serves while this one starts. This one then reads the awake ledgers before it joins.</summary>
+    /// <summary>
+    /// Records that another silo is serving while this one starts. This silo then reads its awake ledgers before it joins.
+    /// </summary>
     public void NoteServingSilo() => _hasStartedBesideOthers = true;
 
-    /// <summary>True for a shard that needs no leader while it is idle.</summary>
+    /// <summary>
+    /// Returns true if a shard may sleep, and so needs no leader while it is idle. Only a ledger with a single shard can sleep.
+    /// </summary>
     public bool MaySleep(ShardKey shard) => LedgersSleep && Find(shard.Ledger) is { Shards: 1 };
 
-    /// <summary>The shard, if it is led here and is neither waking nor falling asleep.</summary>
+    /// <summary>Returns a shard that this silo leads; null if it is not led here, or is waking or falling asleep.</summary>
     public Shard? FindLed(ShardKey shard)
     {
         lock (_lock)
@@ -45,19 +55,25 @@ internal sealed partial class SiloShards
         }
     }
 
-    /// <summary>The led shards, those of <see cref="AlarmWatch.ListUnstored"/>, and whether ledgers sleep here.</summary>
+    /// <summary>
+    /// Returns the heads of the shards that are led here, plus the heads that are not stored yet (<see cref="AlarmWatch.ListUnstored"/>).
+    /// Also returns whether ledgers sleep on this silo.
+    /// </summary>
     public (LedShard[] Heads, bool Sleeps) ListRecent()
     {
-        // In this order: a shard is remembered before it falls asleep.
+        // Read the led shards first. A shard joins the unstored heads before it falls asleep, so in this order it cannot be missed in both.
         var led = LedStatus;
         return Alarms is { IsOn: true } ? ([.. led, .. Alarms.ListUnstored()], true) : (led, false);
     }
 
-    /// <summary>A ledger in this silo's copy of the directory; null if the copy lacks it, or if there is none.</summary>
+    /// <summary>
+    /// Looks up a ledger in this silo's copy of the ledger directory; null if the ledger is not listed, or the silo has no copy.
+    /// </summary>
     public LedgerInfo? FindListed(LedgerName ledger) =>
         FindFollowed(ShardKey.Directory)?.Standby.FindListed(ledger) ?? FindLed(ShardKey.Directory)?.FindListed(ledger);
 
-    // Reading all ledgers instead may take more memory than there is, so the start waits for the alarms.
+    // Reads the alarms at the silo's start, to learn which ledgers are awake. It retries until it succeeds, because the alternative of
+    // opening all ledgers may take more memory than there is.
     private async Task PollFirstAsync(CancellationToken cancellationToken)
     {
         if (_cluster.MayHaveOthers)
@@ -77,12 +93,14 @@ internal sealed partial class SiloShards
             {
                 _cluster.ReportStart($"The silo cannot read the alarms of sleeping ledgers: {e.Message}");
                 LogAlarmsUnreadable(_log, e.Message);
-                await Task.Delay(LookPeriod, _ports.SiloTime, cancellationToken);
+                await Task.Delay(CheckPeriod, _ports.SiloTime, cancellationToken);
             }
         }
     }
 
-    // The silo that is to lead a ledger wakes it at a limited rate. It reads ahead only what it would take from a silo that serves.
+    // Returns true if an awake ledger needs a standby here. After joining, that is so if another silo leads it: this silo's own ledgers are
+    // instead woken at a limited rate. Before joining, it is so only if another silo is serving, from which this silo may take the ledger
+    // over.
     private bool NeedsStandby(ShardKey armed) =>
         (_cluster.HasJoined ? _cluster.IsLedElsewhere(armed) : _hasStartedBesideOthers) && Find(armed.Ledger) is not null;
 

@@ -4,12 +4,16 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Runtime;
 
 /// <summary>
-/// The shards that this silo holds: those that it leads, and those that it follows, to lead them next. It reads them before it
-/// becomes active, so that no shard moves to a silo that has to read its chain first.
+/// Manages the shards that are open on this silo: those that it leads, and those that it follows as a standby in order to lead them next.
 /// </summary>
+/// <remarks>
+/// A failover is fast only if the next leader already has the shard's state. So a starting silo reads its shards before it becomes active.
+/// After that, a check runs each second and after each demotion. It starts and ends standbys, activates the shards that this silo should
+/// lead, and deactivates those that have moved away. Orleans is behind <see cref="ISiloCluster"/>, so the simulator runs this class too.
+/// </remarks>
 internal sealed partial class SiloShards : IDisposable
 {
-    private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CheckPeriod = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ReportPeriod = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ClosingPause = TimeSpan.FromMilliseconds(20);
 
@@ -25,7 +29,7 @@ internal sealed partial class SiloShards : IDisposable
 
     private readonly Lock _lock = new();
 
-    // Guarded by _lock. A shard is in one of them at most.
+    // Guarded by _lock. A shard is never in both dictionaries.
     private readonly Dictionary<ShardKey, Led> _led = [];
     private readonly Dictionary<ShardKey, RunningStandby> _standbys = [];
 
@@ -71,10 +75,10 @@ internal sealed partial class SiloShards : IDisposable
     /// <summary>The status of the shards that are led here.</summary>
     public LedShard[] LedStatus => [.. LedHere.Select(shard => shard.Status)];
 
-    /// <summary>The shards that are followed here.</summary>
+    /// <summary>The standbys that run on this silo.</summary>
     public IReadOnlyList<ShardStandby> StandbysHere => CopyUnderLock(() => _standbys.Values.Select(followed => followed.Standby));
 
-    /// <summary>The background work of the shards and their acceptors that fails now.</summary>
+    /// <summary>A health warning for each background task of the shards and their acceptors that is failing now.</summary>
     public IReadOnlyList<Trouble> Troubles => ProcessTroubles.Of(
         _ports.Acceptors, Repair,
         [.. LedHere.SelectMany(shard => shard.Troubles), .. StandbysHere.SelectMany(one => one.Troubles), .. _rivals.Troubles]);
@@ -104,10 +108,13 @@ internal sealed partial class SiloShards : IDisposable
     /// <summary>How many shards all ledgers have, as far as this silo has read the directory.</summary>
     public int Known => Census is { } census ? census.Count + census.Spread.Sum(ledger => ledger.Shards - 1) : 0;
 
-    /// <summary>A ledger; null if this silo has not read of it yet.</summary>
+    /// <summary>Returns a ledger's entry in the ledger directory; null if this silo has not read that entry yet.</summary>
     public LedgerInfo? Find(LedgerName ledger) => LedgersSleep ? FindListed(ledger) : _ledgers.GetValueOrDefault(ledger);
 
-    /// <summary>True if this silo has read a ledger's tombstone. Its shards must not be opened, since an empty one starts over.</summary>
+    /// <summary>
+    /// Returns true if this silo knows that a ledger is deleted. Its shards must then not be opened, since a shard without votes would
+    /// start a new chain.
+    /// </summary>
     public bool IsDeleted(LedgerName ledger)
     {
         lock (_lock)
@@ -124,7 +131,8 @@ internal sealed partial class SiloShards : IDisposable
         {
             _closed.Add(ledger);
 
-            // A start closes every ledger that was ever deleted, so one that is not held here must cost no pass over the others.
+            // Return early if the ledger is not open here. A starting silo closes every ledger that was ever deleted, and must not scan all
+            // its shards for each.
             if (Find(ledger) is { } known && !ShardsOf(known).Any(key => _standbys.ContainsKey(key) || _led.ContainsKey(key)))
             {
                 return;
@@ -143,7 +151,7 @@ internal sealed partial class SiloShards : IDisposable
                 return;
             }
 
-            // An activation that is not complete is ended in a later round.
+            // Skip activations that are still starting. A later iteration ends them.
             foreach (var (_, led) in left.Where(one => one.Value.Shard is not null))
             {
                 led.End("The ledger was deleted.");
@@ -185,7 +193,7 @@ internal sealed partial class SiloShards : IDisposable
         return followed.Standby;
     }
 
-    /// <summary>Registers the running leader of a shard that was taken.</summary>
+    /// <summary>Registers a shard's running leader, after its activation has called <see cref="TakeAsync"/>.</summary>
     public void Lead(Shard shard, Task loop, CheckpointKeeper? checkpoints)
     {
         lock (_lock)
@@ -209,20 +217,23 @@ internal sealed partial class SiloShards : IDisposable
         }
     }
 
-    /// <summary>Reads the shards that this silo will hold. It calls no other silo, and may be repeated.</summary>
+    /// <summary>
+    /// Starts the standbys of the shards that will be assigned to this silo, and waits until they have read their chains. It calls no other
+    /// silo, and may be called again.
+    /// </summary>
     public async Task ReadAsync(Func<ShardKey, bool> isHeld, CancellationToken cancellationToken)
     {
         Follow(ShardKey.Directory);
         await FirstReadsAsync(cancellationToken);
         await PollFirstAsync(cancellationToken);
-        await LookAsync(isHeld);
+        await ApplyPlacementAsync(isHeld);
         await FirstReadsAsync(cancellationToken);
     }
 
-    /// <summary>Begins the periodic check, which keeps the shards in line with their placement.</summary>
+    /// <summary>Starts the periodic check, which opens and closes shards as the placement changes.</summary>
     public void Watch() => _watching = _cluster.RunAsync(() => MemoryShortage.OutlastAsync(WatchAsync, _ports.SiloTime));
 
-    /// <summary>Ends the check, and drains the shards that are led here.</summary>
+    /// <summary>Stops the periodic check, and lets the shards that are led here finish their work.</summary>
     public async Task DrainAsync(CancellationToken cancellationToken)
     {
         _stopping.Cancel();
@@ -255,7 +266,8 @@ internal sealed partial class SiloShards : IDisposable
         _replays.Dispose();
     }
 
-    // A shard that has run out of memory moves only to a silo with room. One that fits nowhere would otherwise demote each silo in turn.
+    // Returns the failure for which this silo should demote itself, or null. A lack of memory counts only if the standby's silo is not
+    // short of memory too. A shard that fits nowhere would otherwise demote each silo in turn.
     private string? FailureOf(Shard shard) =>
         shard.IsOutOfMemory && Memory.FindStandby(shard.Key) is not { IsShort: true } ? Demotion.OutOfMemory : shard.Failure;
 
@@ -308,24 +320,24 @@ internal sealed partial class SiloShards : IDisposable
         {
             var moved = _cluster.Moved;
             await _background.TryRoundAsync(BackgroundWork.Cluster, "The silo could not check its shards, and will retry.", CheckAsync);
-            await moved.WaitAsync(LookPeriod, _ports.SiloTime, _stopping.Token)
+            await moved.WaitAsync(CheckPeriod, _ports.SiloTime, _stopping.Token)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }
     }
 
     private async Task CheckAsync()
     {
-        await LookAsync(_cluster.Holds);
-        WakeOwn();
+        await ApplyPlacementAsync(_cluster.Holds);
+        ActivateOwnShards();
         NoteMoves();
         ConfirmAfterMove();
         LookForRivals();
-        LookAtDisk();
+        LeaveIfDiskFails();
         LookAtMajority();
     }
 
-    /// <summary>Activates the shards that this silo is to lead and only follows so far.</summary>
-    private void WakeOwn()
+    /// <summary>Activates the shards that this silo should lead, but for which it still runs only a standby.</summary>
+    private void ActivateOwnShards()
     {
         if (!_cluster.HasJoined)
         {
@@ -342,27 +354,28 @@ internal sealed partial class SiloShards : IDisposable
         }
     }
 
-    // After a failure the shard is still followed, and the next check tries again.
+    // Failures are ignored: the shard keeps its standby, so the next check tries again.
     private async Task WakeAsync(ShardKey key) => await _cluster.ActivateAsync(key, _stopping.Token)
         .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
 
     /// <summary>
-    /// Makes the silo leave if it cannot write the index of a shard that it leads, and is not demoted for that. Leaving is safe: no vote
-    /// depends on that disk, and other silos have their own.
+    /// Makes the silo leave the cluster if it keeps failing to write the index of a shard that it leads, and no demotion has moved that
+    /// shard away. Leaving is safe: no vote depends on the index disk, and other silos have their own.
     /// </summary>
-    private void LookAtDisk()
+    private void LeaveIfDiskFails()
     {
         Shard? failed;
         lock (_lock)
         {
-            // Only a failing store counts. A lost majority has another inner exception, and a damaged record needs an operator.
+            // Only a failure of the local store counts. Leaving would not cure a lost majority, which has another inner exception, or a
+            // damaged record, which needs an operator.
             failed = _led.Values.Select(led => led.Shard).FirstOrDefault(
                 shard => shard?.Unavailable?.InnerException is StoreException { IsOfBlobs: false } and not CorruptRecordException
                     && !_cluster.IsLedElsewhere(shard.Key));
         }
 
-        // A demotion costs less than leaving, and the time that it needs grows with the failover limit.
-        var maxFailures = Math.Max(5, (int)(4 * _ports.FailoverAfter / LookPeriod));
+        // Wait long enough for a demotion, which costs less than leaving. The time that a demotion takes grows with the failover timeout.
+        var maxFailures = Math.Max(5, (int)(4 * _ports.FailoverAfter / CheckPeriod));
         _failures = failed is null ? 0 : _failures + 1;
         if (_failures == maxFailures && _cluster.HasOthers)
         {
@@ -372,7 +385,7 @@ internal sealed partial class SiloShards : IDisposable
     }
 
     /// <summary>Starts following the shards assigned to this silo, and gives up those assigned to others.</summary>
-    private async Task LookAsync(Func<ShardKey, bool> isHeld)
+    private async Task ApplyPlacementAsync(Func<ShardKey, bool> isHeld)
     {
         if (!LedgersSleep)
         {
@@ -387,7 +400,7 @@ internal sealed partial class SiloShards : IDisposable
             Invariant.Require(!_standbys.Keys.Any(_led.ContainsKey), "A shard is never both led and followed.");
             Invariant.Require(!_standbys.Keys.Any(key => _closed.Contains(key.Ledger)), "A closed ledger has no standby.");
 
-            // An activation that is not complete is ended by a later check.
+            // Skip activations that are still starting. A later check ends them.
             moved = [.. _led.Where(led => led.Value.Shard is not null && _cluster.IsLedElsewhere(led.Key)).Select(led => led.Value)];
             var foreign = _standbys.Keys.Where(key => !held.Contains(key)).ToArray();
             left = [.. foreign.Select(key => _standbys[key])];
@@ -403,7 +416,7 @@ internal sealed partial class SiloShards : IDisposable
         await Task.WhenAll(left.Select(followed => followed.EndAsync()));
     }
 
-    // Every silo follows or leads the directory's shard, so it knows each ledger's number of shards without asking.
+    // Refreshes the cached list of ledgers. Every silo leads or stands by for the ledger directory, so this needs no call to another silo.
     private async Task ReadLedgersAsync()
     {
         ShardStandby? standby;
@@ -437,10 +450,11 @@ internal sealed partial class SiloShards : IDisposable
         }
         catch (UnavailableException)
         {
-            // The list is read again.
+            // The directory's leader is unavailable now. The next check reads the list again.
         }
 
-        // A new standby of the directory has an older list at first.
+        // Counts creations and deletion steps, which only grow. A new standby of the directory starts with an older list, which must not
+        // replace a newer one.
         static int ChangesIn(IEnumerable<LedgerInfo> ledgers) => ledgers.Sum(ledger => 1 + (ledger.Deletion?.Step ?? 0));
     }
 
@@ -479,7 +493,8 @@ internal sealed partial class SiloShards : IDisposable
 
         public void End(string why)
         {
-            // Orleans ends a grain only after its running calls. Until then the shard would compete with a new leader.
+            // Drain the shard first. Orleans deactivates a grain only after its running calls, and until then the shard would compete with
+            // the new leader.
             Shard?.Drain();
             Leader.Deactivate(why);
         }
