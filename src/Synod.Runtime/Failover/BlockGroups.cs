@@ -4,13 +4,13 @@ namespace Synod.Runtime;
 /// Gathers a shard's small blocks, so that one call pushes many to its standby. A group that never fills is never pushed: the standby reads
 /// it at its next poll. Any thread may use it.
 /// </summary>
-/// <param name="push">Starts to send consecutive blocks with the height of the first, and does not block.</param>
+/// <param name="push">Starts sending consecutive blocks, given the height of the first. It must not block.</param>
 public sealed class BlockGroups(Action<ulong, ReadOnlyMemory<byte>[]> push, TimeProvider time)
 {
-    /// <summary>A group is sent when it has so many blocks.</summary>
+    /// <summary>A group is sent when it has this many blocks.</summary>
     internal const int MaxBlocks = 16;
 
-    /// <summary>A group is sent when it has so many bytes.</summary>
+    /// <summary>A group is sent when it has this many bytes.</summary>
     internal const int MaxBytes = 64 << 10;
 
     private readonly Lock _lock = new();
@@ -19,13 +19,14 @@ public sealed class BlockGroups(Action<ulong, ReadOnlyMemory<byte>[]> push, Time
     private readonly Queue<(ReadOnlyMemory<byte> Block, long At)> _held = [];
     private ulong? _next;
 
-    /// <summary>Holds a proposed block back, or sends it with those that are held.</summary>
+    /// <summary>Adds a proposed block to the current group, and pushes the group if it is full or the block must not wait.</summary>
     public void Add(ulong height, ReadOnlyMemory<byte> block, bool mayWait)
     {
         ReadOnlyMemory<byte>[] group;
         lock (_lock)
         {
-            // After a recovery or an erasure, the held blocks may not be the stored ones. The standby has read older ones anyway.
+            // Drop the waiting blocks if this height is out of sequence, as after a recovery or an erasure: they may differ from the stored
+            // blocks. Also drop blocks that have waited so long that the standby has polled for them.
             var isOutOfOrder = _next is { } next && height != next;
             while (_held.TryPeek(out var oldest) && (isOutOfOrder || time.GetElapsedTime(oldest.At) > ShardStandby.Rest))
             {

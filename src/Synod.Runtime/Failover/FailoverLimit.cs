@@ -1,21 +1,25 @@
 namespace Synod.Runtime;
 
-/// <summary>The time of silence after which a silo is demoted, as an operator sets it.</summary>
+/// <summary>
+/// The default and the bounds of the failover timeout (<c>--failover-after</c>): how long a silo may be silent before it is demoted.
+/// </summary>
 public static class FailoverLimit
 {
-    /// <summary>The range, for messages.</summary>
+    /// <summary>The valid range in words, for error messages.</summary>
     public const string Range = "from 0.1 to 5 seconds";
 
-    /// <summary>The default.</summary>
+    /// <summary>The default timeout.</summary>
     public static TimeSpan Default { get; } = TimeSpan.FromSeconds(0.5);
 
-    /// <summary>The longest limit.</summary>
+    /// <summary>The longest valid timeout.</summary>
     public static TimeSpan Max { get; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>True if a limit is within <see cref="Range"/>.</summary>
+    /// <summary>Returns true if a timeout in seconds is within <see cref="Range"/>.</summary>
     public static bool IsValid(double seconds) => seconds >= 0.1 && seconds <= Max.TotalSeconds;
 
-    /// <summary>A timeout of probes or connections, which grows in proportion with a limit above the default.</summary>
-    /// <param name="seconds">The timeout at the default.</param>
+    /// <summary>
+    /// Scales another timeout, such as that of probes or connections, by the factor by which the failover timeout exceeds its default.
+    /// </summary>
+    /// <param name="seconds">The other timeout's value when the failover timeout has its default.</param>
     public static TimeSpan Scale(TimeSpan limit, double seconds) => TimeSpan.FromSeconds(seconds * Math.Max(1, limit / Default));
 }

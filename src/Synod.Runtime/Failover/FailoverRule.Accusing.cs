@@ -7,7 +7,10 @@ public sealed partial class FailoverRule
     private const int FailuresOfSilentPeer = 2;
 
     /// <summary>The silos whose silence makes this one report that it is not ready, so that its clients go elsewhere.</summary>
-    /// <remarks>A neighbour that is only slow counts too, after ten ticks or the timeout, unless a full list keeps it a leader.</remarks>
+    /// <remarks>
+    /// A leading neighbour that is only slow counts too, once it has not responded for ten ticks and for the timeout. The exception is a
+    /// full list of demoted silos, which forces that neighbour to stay a leader.
+    /// </remarks>
     internal string[] ToReportUnready
     {
         get
@@ -22,21 +25,25 @@ public sealed partial class FailoverRule
         }
     }
 
-    /// <summary>The silent leaders that this silo cannot demote, or has failed to demote for a long timeout.</summary>
+    /// <summary>
+    /// The silent leaders for whose shards this silo refuses calls: those that it cannot demote, or has failed to demote for four timeouts.
+    /// </summary>
     internal string[] ToRefuseCallsFor => IsDemoted ? SilentLeaders : [.. SilentLeaders.Where(silo => _peers[silo].Missed > LongTimeout)];
 
-    // A silo that reaches fewer is probably the one that is cut off. It accuses no other, as with Raft's pre-vote.
+    // True if at least half of the silos respond. A silo that reaches fewer is probably itself cut off, so it accuses no other, as with
+    // Raft's pre-vote.
     private bool ReachesHalf => 2 * _peers.Values.Count(peer => !IsResponsive(peer)) <= _others.Length + 1;
 
     private bool MayAccuseSoon => OtherLeaders.Any(one => one.Value.Failures > 0 || one.Value.Missed > BeatPeriod + 1);
 
-    // On the ring, the roll call must have begun during the silence. An earlier one does not show which of the two silos is cut off.
+    // The silent leaders to demote now. On the ring, a roll call (a heartbeat to every silo) must have begun during the silence. An earlier
+    // one does not show whether the leader or this silo is cut off.
     private string[] ToAccuse =>
         IsOnRing ? [.. SilentLeaders.Where(silo => HasRollCall && _peers[silo].MissesRollCall)] : [.. SilentLeaders.Take(1)];
 
     private string[] SilentLeaders => LeadersSilentFor(AccusationTimeout);
 
-    // A full list takes a silo only by returning another one, which has a fault too. So an accusation then waits longer.
+    // A full list can demote a silo only by letting another faulty silo lead again. So an accusation then waits longer.
     private int AccusationTimeout => IsListFull && !IsDemoted ? LongTimeout : TimeoutTicks;
 
     // The watched silos that are not demoted.
@@ -45,8 +52,11 @@ public sealed partial class FailoverRule
 
     private IEnumerable<KeyValuePair<string, Peer>> LeadingNeighbours => OtherLeaders.Where(one => one.Value.IsNeighbour);
 
-    /// <summary>Rule 1.</summary>
-    /// <param name="hasQuorum">Without one, the accuser would fill the list with a healthy silo, and take shards it cannot lead.</param>
+    /// <summary>Rule 1: demotes the leaders that have been silent for the timeout.</summary>
+    /// <param name="hasQuorum">
+    /// True if this silo reaches a majority of the acceptors. Otherwise it accuses no silo: it might demote a healthy one, and take over
+    /// shards that it cannot lead.
+    /// </param>
     /// <returns>True if the rule applies, even if the list had no room.</returns>
     private bool TryAccuse(bool hasQuorum)
     {
@@ -76,7 +86,7 @@ public sealed partial class FailoverRule
         }
     }
 
-    // True if it has responded to the latest heartbeat but one.
+    // True if the peer has responded to one of the last two heartbeats, and no heartbeat has failed since.
     private bool IsResponsive(Peer peer) => peer is { HasAnswered: true, Failures: 0 } && peer.Missed <= BeatPeriod + 1;
 
     private string[] LeadersSilentFor(int timeout) =>
@@ -86,6 +96,6 @@ public sealed partial class FailoverRule
 
     private bool IsAboutToBeSilent(Peer peer) => peer.Failures > 0 || peer.Missed >= TimeoutOf(peer, AccusationTimeout);
 
-    // A silo that has just joined, or has not offered to take over, is more likely busy than gone.
+    // A peer that has just joined, or has not offered to take over shards, gets a longer timeout: it is more likely busy than gone.
     private int TimeoutOf(Peer peer, int usual) => _ticks - peer.Since < WarmUpTicks || !peer.CanTakeOver ? LongTimeout : usual;
 }

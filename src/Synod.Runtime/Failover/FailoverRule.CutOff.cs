@@ -11,7 +11,8 @@ public sealed partial class FailoverRule
     // That is long enough to cross the ring, and keeps the heartbeats of a healthy cluster empty.
     private const int TicksToSpreadEnd = 100;
 
-    // Longer than another silo needs to notice and report the same outage, and than the cut-off silo needs to notice its end.
+    // How long a silo must lack a majority before it is left out. It is longer than another silo needs to notice and report the same
+    // outage, and longer than the cut-off silo needs to notice that the outage has ended.
     private static readonly TimeSpan CutOffAfter = TimeSpan.FromSeconds(20);
 
     // The newest outage of this silo and of each other active one, with the tick at which this silo learned of it.
@@ -20,10 +21,11 @@ public sealed partial class FailoverRule
     // The last tick in which this silo lacked a majority.
     private long _lackedAt;
 
-    // Counted only beside an older silo: the ticks in a row in which this silo has lacked a majority while a neighbour had one.
+    // For how many ticks in a row this silo has lacked a majority while a neighbour had one. Counted only while a silo before 1.9 is
+    // active.
     private int _ticksCutOff;
 
-    /// <summary>True while all active silos leave out cut-off ones. A silo before 1.9 would still place shards on them.</summary>
+    /// <summary>True while all active silos support rule 4. A silo before version 1.9 would still place shards on a cut-off silo.</summary>
     internal bool AllLeaveOut
     {
         get;
@@ -37,7 +39,10 @@ public sealed partial class FailoverRule
         }
     }
 
-    /// <summary>True if this silo is left out, even if its own list of silos is too old to name a successor.</summary>
+    /// <summary>
+    /// True if this silo is left out of the placement for lacking a majority of the acceptors. That holds even if its view of the
+    /// membership is too old to name a silo that takes over.
+    /// </summary>
     internal bool IsLeftOut => OwnOutage.Stage is OutageStage.LeftOut;
 
     private SiloOutage OwnOutage => _outages.TryGetValue(self, out var own) ? own.Outage : new(self, 0, OutageStage.Ended);
@@ -48,7 +53,10 @@ public sealed partial class FailoverRule
         .Where(one => one.Outage.Stage is not OutageStage.Ended || _ticks - one.At < TicksToSpreadEnd)
         .Select(one => one.Outage);
 
-    /// <summary>Rule 4: reports this silo's own outage, or judges those of the others if it has a majority.</summary>
+    /// <summary>
+    /// Rule 4: reports an outage if this silo lacks a majority of the acceptors. Otherwise it decides whether to leave out the silos that
+    /// have reported one.
+    /// </summary>
     private void TickOutages(bool lacksMajority)
     {
         var isCutOffBesideOlder = lacksMajority && !AllLeaveOut && Neighbours.Any(peer => peer.CanTakeOver);
@@ -74,7 +82,8 @@ public sealed partial class FailoverRule
 
     private void JudgeOutages()
     {
-        // This silo's own outage ends at once, unless it was left out. It then serves a probation first, if another silo can lead.
+        // This silo has a majority again, so its own outage ends at once. If it was already left out, it must first serve a probation,
+        // unless no other silo can lead.
         if (OwnOutage.Stage is OutageStage.Reported || LeftOut.Length > _others.Length)
         {
             EndOutage();
@@ -89,7 +98,8 @@ public sealed partial class FailoverRule
             }
         }
 
-        // Cut-off silos keep their old ring, so after a change of members they may all be each other's neighbours.
+        // Send a heartbeat to every silo. Cut-off silos cannot see changes of the membership, so on their outdated ring they may have only
+        // each other as neighbours.
         if (lasting.Length > 0 && _rollCallAt is null)
         {
             CallRoll();
@@ -100,8 +110,8 @@ public sealed partial class FailoverRule
     // leave out all others, and have to open every ledger.
     private bool HasLasted(long reportedAt) => _ticks - Math.Max(reportedAt, _lackedAt) >= CutOffAfter / tick;
 
-    // True if a cut-off silo is on the full list while a leader is silent. Rule 3 would return it in exchange for that leader.
-    // It leads nothing, so leaving it out early frees its place and moves no shard.
+    // True if a cut-off silo occupies a place on the full list of demoted silos while a leader is silent. Rule 3 would let the cut-off silo
+    // lead again in exchange for that leader. Leaving it out early frees its place instead, and moves no shard.
     private bool HoldsNeededPlace(string silo) => IsListFull && Newest.Has(silo) && LeadersSilentFor(TimeoutTicks).Length > 0;
 
     private void EndOutage()
@@ -114,8 +124,11 @@ public sealed partial class FailoverRule
         Publish(OwnOutage with { Stage = OutageStage.Ended });
     }
 
-    /// <summary>A silo before 1.9 knows only the list of rule 3. Beside one, cut-off silos go onto that list as far as they fit.</summary>
-    /// <returns>True if that applies now, even if the list had no room.</returns>
+    /// <summary>
+    /// Replaces rule 4 while a silo before version 1.9 is active. That silo knows only the list of demoted silos, so cut-off silos are put
+    /// on the list as far as they fit.
+    /// </summary>
+    /// <returns>True if there was a cut-off silo to demote, even if the list had no room.</returns>
     private bool TryDemoteCutOffBesideOlder()
     {
         // One successor suffices here, unlike in rule 2: the silos of a zone are cut off together, and can lead nothing.
@@ -125,7 +138,8 @@ public sealed partial class FailoverRule
             return true;
         }
 
-        // The older silo may have joined after they were left out. They cannot read the membership table, and may never learn of it.
+        // The older silo may have joined after some silos were left out. Those cannot read the membership table, and may never learn of the
+        // older silo, so this silo puts them on the list.
         if (!AllLeaveOut && _listed.Length < MaxDemoted && LeftOut.Where(silo => !Newest.Has(silo)).ToArray() is [_, ..] cutOff)
         {
             Demote(cutOff, Demotion.NoMajority, mayReturn: _ => false);
@@ -172,8 +186,8 @@ public sealed partial class FailoverRule
         _ownRevision = Revision;
     }
 
-    // Returns the listed silos and those that are left out, but never all silos. If no other leader would remain, the listed ones
-    // lead: a silo with a fault leads better than one without a majority.
+    // Returns all demoted silos: those on the list and those that are left out. If that would leave no leader, the silos on the list lead
+    // again, since a silo with a fault leads better than one without a majority.
     private Demotion[] AddLeftOut(string[] leftOut)
     {
         if (leftOut.Length == 0 || leftOut.Length > _others.Length)

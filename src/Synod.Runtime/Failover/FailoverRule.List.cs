@@ -7,10 +7,13 @@ public sealed partial class FailoverRule
     // of the cluster, as after the loss of other silos.
     private Demotion[] _listed = [];
 
-    /// <summary>The newest list that this silo has made or seen.</summary>
+    /// <summary>The newest list of demoted silos that this silo has made or received.</summary>
     public Demotions Newest { get; private set; } = new(0, []);
 
-    /// <summary>The active silos that lead no shard: those of that list, and those that are left out by rule 4.</summary>
+    /// <summary>
+    /// The active silos that lead no shard: those on the <see cref="Newest"/> list, and those that are left out for lacking a majority
+    /// (rule 4).
+    /// </summary>
     public Demotion[] Demoted { get; private set; } = [];
 
     /// <summary>True if this silo is demoted.</summary>
@@ -21,10 +24,10 @@ public sealed partial class FailoverRule
 
     private int MaxDemoted => (_others.Length + 1) / 2;
 
-    // A silo that has just started does not count, since it gives its place to one with a fault.
+    // A silo that is demoted only because it has just started does not count, since it gives up its place to a silo with a fault.
     private bool IsListFull => _listed.Count(one => !HasJustStarted(one)) >= MaxDemoted;
 
-    /// <summary>Takes a list if it is newer.</summary>
+    /// <summary>Replaces this silo's list of demoted silos with the given list, if that is newer.</summary>
     public void Adopt(Demotions list)
     {
         if (ReferenceEquals(list, Newest) || !list.IsNewerThan(Newest))
@@ -39,7 +42,10 @@ public sealed partial class FailoverRule
 
     private static bool HasJustStarted(Demotion demotion) => demotion.Cause is DemotionCause.JustStarted;
 
-    /// <summary>Rule 3: adds as many of the silos as fit. A full list takes the first one in exchange for another, or none.</summary>
+    /// <summary>
+    /// Rule 3: adds as many of the silos to the list as fit. If the list is full, only the first silo is added, and only if a demoted silo
+    /// can lead again in exchange.
+    /// </summary>
     /// <param name="mayReturn">Selects the demoted silos that may lead again in that exchange.</param>
     private void Demote(string[] silos, string reason, Func<Demotion, bool> mayReturn)
     {

@@ -15,10 +15,11 @@ public sealed partial class FailoverRule
     // A demotion within this many ticks after a return is a relapse.
     private const int RelapseTicks = 3 * MinProbation;
 
-    // A demoted silo seems healthy for a moment between leading a shard and following it. This many ticks outlast that moment.
+    // A demoted silo offers to take over shards only after this many healthy ticks. It seems healthy for a moment after it has stopped
+    // leading a shard and before it starts the standby, and that moment must not count.
     private const int TicksBeforeTakingOver = 4 * MinTimeout;
 
-    // Enough for one silo's new list to reach the next one that is to return.
+    // Demoted silos end their probations this many ticks apart, so that one silo's new list reaches the next silo first.
     private const int TicksBetweenReturns = 3;
 
     // A starting silo needs about this long to connect to the others.
@@ -32,7 +33,10 @@ public sealed partial class FailoverRule
     private int _healthyTicks;
     private long? _returnedAt;
 
-    /// <summary>The silos that have called <see cref="StandBy"/>, and that no tick has seen as active. They must not lead either.</summary>
+    /// <summary>
+    /// The starting silos that have demoted themselves with <see cref="StandBy"/>, but that no tick has seen as active yet. They are not in
+    /// <see cref="Demoted"/> yet, but must not lead either.
+    /// </summary>
     public IEnumerable<string> Announced => Newest.Silos.Where(HasJustStarted).Select(one => one.Silo)
         .Where(silo => silo == self ? _ticks == 0 : !_members.ContainsKey(silo));
 
@@ -57,7 +61,8 @@ public sealed partial class FailoverRule
         }
     }
 
-    // A silo that is left alone leads anyway. Its entry would count again when the next silo joins, and take that one's place.
+    // If no other silo is left, this silo leads anyway, so remove its "just started" entry. The entry would otherwise apply again when the
+    // next silo joins, and take the place on the list that the new silo needs.
     private void StopStandingByIfAlone()
     {
         if (_others.Length == 0 && Newest.Silos.Any(one => one.Silo == self && HasJustStarted(one)))
@@ -66,7 +71,7 @@ public sealed partial class FailoverRule
         }
     }
 
-    // Called before a list replaces the newest one.
+    // Starts or ends this silo's probation if a new list adds or removes this silo. Called before that list replaces the newest one.
     private void AdjustProbationTo(Demotions list)
     {
         if (list.Has(self) && !Newest.Has(self))
@@ -92,7 +97,7 @@ public sealed partial class FailoverRule
         _probation = hasRelapsed ? Math.Min(2 * _probation, MaxProbation) : MinProbation;
     }
 
-    /// <summary>Rule 5: counts one tick of the probation, and returns this silo at its end.</summary>
+    /// <summary>Rule 5: counts one tick of the probation. At the end of the probation, this silo leads again.</summary>
     private void ServeProbation()
     {
         var reachesLeaders = LeadersSilentFor(TimeoutTicks).Length == 0;
@@ -101,7 +106,8 @@ public sealed partial class FailoverRule
         var isAfterStart = _listed.Any(one => one.Silo == self && HasJustStarted(one));
         var endsStandingBy = isAfterStart && (!reachesLeaders || _ticks >= MaxProbationAfterStart / tick);
 
-        // Silos on the ring return in the order of the list. Of simultaneous lists only one would win, and the losers would relapse.
+        // On the ring, silos end their probations in the order of the list. If several published a list at once, only one list would win,
+        // and the other silos would be demoted again as if they had relapsed.
         var turn = IsOnRing ? TicksBetweenReturns * Math.Max(0, Array.FindIndex(Demoted, one => one.Silo == self)) : 0;
         var hasServed = _healthyTicks >= _probation + turn;
 

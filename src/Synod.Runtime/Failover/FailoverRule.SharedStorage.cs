@@ -7,7 +7,7 @@ namespace Synod.Runtime;
 /// </content>
 public sealed partial class FailoverRule
 {
-    // A wait is slow after this share of the storage's timeout. The rest of the timeout leaves time for a probe and two heartbeats.
+    // A wait for storage counts as slow after this fraction of the storage's timeout. The rest leaves time for a probe and two heartbeats.
     private const double SlowShareOfStorageTimeout = 0.2;
 
     // After an outage, a failed leader may need one timeout for its last request, and then its backoff, before it has recovered.
@@ -16,7 +16,7 @@ public sealed partial class FailoverRule
     private bool _sharesStorage;
     private bool _hasSlowTurn;
 
-    // The first tick at which a slow probe no longer counts.
+    // The tick from which storage counts as healthy again after a slow probe of the acceptors.
     private long _storageRecoveredAt;
 
     private bool IsStorageSlow => _hasSlowTurn || _ticks < _storageRecoveredAt;

@@ -3,7 +3,7 @@ namespace Synod.Runtime;
 /// <content>Rule 2: a silo demotes itself if it cannot lead well, and the others can.</content>
 public sealed partial class FailoverRule
 {
-    // On the ring, three of the four neighbours suffice. In a large cluster some silo is nearly always busy.
+    // On the ring, a silo may step down if three of its four neighbours can take over. In a large cluster some silo is nearly always busy.
     private const int MinSuccessorsOnRing = 3;
 
     private bool HasSuccessors
@@ -22,10 +22,12 @@ public sealed partial class FailoverRule
     // One shard that fails on every silo must not demote half of a large cluster. So only a tenth of it, or two silos, may step down.
     private bool MayStepDown => !IsOnRing || _listed.Count(HasSteppedDown) < Math.Max(2, (_others.Length + 1) / 10);
 
-    // With only one other silo, either clock may be the wrong one.
+    // True if this silo's clock is far from those of all neighbours. It takes two other silos, since with only one, either clock may be
+    // wrong.
     private bool HasWrongClock => _others.Length > 1 && Neighbours.All(peer => peer.Skew > ShardClock.Tolerance);
 
-    // Such a silo returns only once it holds its shards again. Otherwise it would take them back, and fail again.
+    // A silo that was demoted for lack of memory leads again only once its standbys fit. Otherwise it would take its shards back, and fail
+    // again.
     private bool IsDemotedForMemory => _listed.Any(one => one.Silo == self && one.Cause is DemotionCause.OutOfMemory);
 
     private static bool HasSteppedDown(Demotion demotion) => demotion.Cause is not (DemotionCause.JustStarted or DemotionCause.Silent);
@@ -62,7 +64,7 @@ public sealed partial class FailoverRule
         return HasWrongClock ? new OwnFault(Demotion.WrongClock, StopsShard: false) : null;
     }
 
-    /// <summary>Rule 2.</summary>
+    /// <summary>Rule 2: demotes this silo if it has a fault, and other silos can take over its shards.</summary>
     private void StepDownIfFaulty(OwnFault? fault)
     {
         if (fault is null || !HasSuccessors || !MayStepDown)

@@ -24,10 +24,11 @@ public sealed partial class FailoverRule
     // The ticks over which the slowdown is averaged: enough that one pause does not count.
     private const int SlowdownTicks = 10;
 
-    // From this slowdown on, a silo steps down.
+    // A silo demotes itself if its ticks take more than this multiple of their planned time.
     private const double SlowdownOfSlowSilo = 2;
 
-    // From this one on, it does not offer to take over. It is much lower, so that equally starved silos never hand over to each other.
+    // Above this slowdown, a silo does not offer to take over shards. It is well below the slowdown for a demotion, so that equally starved
+    // silos never hand shards to each other.
     private const double SlowdownOfStarvedSilo = 1.4;
 
     // The times between the latest ticks, as multiples of the planned time.
@@ -42,14 +43,15 @@ public sealed partial class FailoverRule
     /// <summary>The ticks of silence after which a silo is demoted now.</summary>
     public int TimeoutTicks => Timeouts(1);
 
-    /// <summary>True if the last ten ticks took over twice their time.</summary>
+    /// <summary>True if the last ten ticks took more than twice their planned time.</summary>
     public bool IsSlow => Slowdown > SlowdownOfSlowSilo;
 
     private bool IsStarved => TimeoutTicks >= 4 * MinTimeout || Slowdown > SlowdownOfStarvedSilo;
 
     private int LongTimeout => Timeouts(4);
 
-    // In ticks. One slow neighbour may be at fault itself, so only the fastest one shows a delay of this silo.
+    // The recent peak delay of this silo, in ticks: that of its own ticks or of its heartbeats' round trips. Only the fastest neighbour's
+    // round trip counts, since a slow neighbour may itself be the cause.
     private double PeakDelay =>
         Math.Max(_lateness, _shortestRoundTrip ??= Neighbours.Select(peer => peer.RoundTrip).DefaultIfEmpty().Min());
 
@@ -59,7 +61,7 @@ public sealed partial class FailoverRule
     // A sample counts only up to the delay that gives the longest timeout. A long pause would otherwise take minutes to decay.
     private static double RaisePeak(double peak, double sample) => Math.Max(peak, Math.Min(sample, MaxTimeout / TimeoutPerDelay));
 
-    /// <summary>Rule 6: a multiple of the current timeout in ticks, but at most <see cref="MaxTimeout"/>.</summary>
+    /// <summary>Rule 6: returns a multiple of the current timeout, in ticks, but at most <see cref="MaxTimeout"/>.</summary>
     private int Timeouts(int count) => (int)Math.Min(count * Math.Max(MinTimeout, TimeoutPerDelay * PeakDelay), MaxTimeout);
 
     /// <param name="gap">The time since the last tick, as a multiple of the planned time.</param>

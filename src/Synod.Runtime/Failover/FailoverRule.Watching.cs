@@ -6,7 +6,8 @@ namespace Synod.Runtime;
 /// </content>
 public sealed partial class FailoverRule
 {
-    // Bounds a silo's heartbeats when many of its calls are overdue, as under load.
+    // The most silos that get extra heartbeats because calls to them are overdue. It bounds the heartbeats when many calls are overdue, as
+    // under load.
     private const int MaxSuspects = 2;
 
     private readonly Dictionary<string, Member> _members = new(StringComparer.Ordinal);
@@ -14,10 +15,12 @@ public sealed partial class FailoverRule
     private string[] _neighbours = [];
     private long? _rollCallAt;
 
-    // The revision of this silo's own last change.
+    // The Revision after the last change that this silo made itself, rather than received.
     private long? _ownRevision;
 
-    /// <summary>True while a silo before 1.7 is active. That one expects all silos to watch each other.</summary>
+    /// <summary>
+    /// True while a silo before version 1.7 is active. The ring is then not used, because that silo expects all silos to watch each other.
+    /// </summary>
     public bool IsBesideOlder { get; set; }
 
     /// <summary>True if this silo has only some of the others as neighbours.</summary>
@@ -28,12 +31,15 @@ public sealed partial class FailoverRule
 
     private IEnumerable<Peer> Neighbours => _peers.Values.Where(peer => peer.IsNeighbour);
 
-    // The response of a silo that is not a neighbour counts for this many ticks. It is not asked again before.
+    // A response from a silo that is not a neighbour stays valid for this many ticks, and that silo is not asked again meanwhile.
     private int AskPeriod => 2 * TimeoutTicks;
 
     private bool HasRollCall => _ticks - _rollCallAt <= AskPeriod;
 
-    /// <summary>The silos that get a heartbeat now. A change goes from its author to all, and from the others to neighbours.</summary>
+    /// <summary>
+    /// Returns the silos to send a heartbeat to now. A silo sends its own change of the list to all silos, and forwards another silo's
+    /// change only to its neighbours.
+    /// </summary>
     /// <param name="isBeatDue">True after a tick with <see cref="IsBeatDue"/>.</param>
     /// <param name="isListNew">True if this silo has not sent its <see cref="Revision"/> yet.</param>
     public IReadOnlyList<string> Recipients(bool isBeatDue, bool isListNew)
@@ -51,7 +57,10 @@ public sealed partial class FailoverRule
         return isBeatDue || isListNew ? _neighbours : [];
     }
 
-    /// <summary>Watches up to two of the silos whose calls are overdue. They take turns, since a long poll is overdue too.</summary>
+    /// <summary>
+    /// Starts sending heartbeats to up to two of the silos to which calls are overdue. The choice rotates, since a long poll to a healthy
+    /// silo also looks overdue.
+    /// </summary>
     public void Suspect(IReadOnlyCollection<string> overdue)
     {
         if (!IsOnRing || overdue.Count == 0)

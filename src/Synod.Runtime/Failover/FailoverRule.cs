@@ -12,7 +12,9 @@ namespace Synod.Runtime;
 /// 2 <see cref="StepDownIfFaulty"/>, 3 <see cref="Demote"/>, 4 <see cref="TickOutages"/>, 5 <see cref="ServeProbation"/> and
 /// 6 <see cref="Timeouts"/>.
 /// </para>
-/// <para>Safety never depends on these rules. Two silos with different lists are merely two Paxos proposers.</para>
+/// <para>
+/// Safety never depends on these rules. If two silos disagree about the list, a shard may briefly have two leaders, which Paxos tolerates.
+/// </para>
 /// </remarks>
 /// <param name="self">This silo's address.</param>
 /// <param name="tick">The time between two ticks of a silo that is not late.</param>
@@ -34,20 +36,24 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
     /// <summary>True if heartbeats are to be sent in this tick.</summary>
     public bool IsBeatDue => _ticksSinceBeat == 0;
 
-    /// <summary>True while this silo may soon accuse another one, take over or return. All need a majority of the acceptors.</summary>
+    /// <summary>
+    /// True while the host should probe the acceptors, because this silo may soon accuse another silo, take over shards or end its
+    /// probation. Each of those needs a majority of the acceptors.
+    /// </summary>
     public bool NeedsQuorumProbe => IsOnProbation || MayLeaderLackStorage || MayAccuseSoon;
 
     /// <summary>True if an idle silo may skip its ticks until the next heartbeat, because all silos are healthy and responsive.</summary>
     public bool MaySkipTicks => !IsBeatDue && AreAllHealthy;
 
-    // Each timeout has five heartbeats. A starved silo has a longer timeout, and so spends less CPU time on them.
+    // The ticks between two heartbeats, so that five fit into the timeout. A starved silo has a longer timeout, and so sends fewer
+    // heartbeats.
     private int BeatPeriod => TimeoutTicks / MinTimeout;
 
     private bool AreAllHealthy => _isHealthy && TimeoutTicks == MinTimeout && Demoted.Length == 0
         && _peers.Values.All(peer => peer is { CanTakeOver: true, Missed: 0, Failures: 0 });
 
-    /// <summary>This silo's heartbeat.</summary>
-    /// <param name="now">Its time of day.</param>
+    /// <summary>Creates this silo's heartbeat.</summary>
+    /// <param name="now">This silo's time of day.</param>
     public Heartbeat Beat(DateTimeOffset now)
     {
         var canTakeOver = _isHealthy && !IsStarved && !IsStorageSlow && (!IsDemoted || MayTakeOverOnProbation);
@@ -82,7 +88,9 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
         Adopt(answer);
     }
 
-    /// <summary>Records that a heartbeat has failed, as it does at once on a refused connection. One failure counts in each tick.</summary>
+    /// <summary>
+    /// Records that a heartbeat has failed, as it does at once on a refused connection. At most one failure counts in each tick.
+    /// </summary>
     public void Failed(string silo)
     {
         if (_peers.TryGetValue(silo, out var peer) && peer.FailedAt != _ticks)
@@ -95,7 +103,7 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
     /// <summary>Counts the ticks that an idle silo has skipped, so that <see cref="WarmUpTicks"/> end on time.</summary>
     public void Skipped(int ticks) => _ticks += ticks;
 
-    /// <summary>Applies the rules once, which may make a new list.</summary>
+    /// <summary>Applies the rules once, which may change the list of demoted silos.</summary>
     /// <param name="others">The other active silos.</param>
     /// <param name="shards">The state of this silo's shards.</param>
     /// <param name="sinceLast">The time since the last tick.</param>
@@ -124,7 +132,9 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
         CallRollBeforeAccusing(hasQuorum);
     }
 
-    /// <summary>Takes the list and the outages of another silo's heartbeat, as far as they are newer.</summary>
+    /// <summary>
+    /// Adopts the list of demoted silos and the outages from another silo's heartbeat, where they are newer than this silo's.
+    /// </summary>
     internal void Adopt(Heartbeat beat)
     {
         Adopt(beat.List);
@@ -197,10 +207,12 @@ public sealed partial class FailoverRule(string self, TimeSpan tick)
         /// <summary>The ticks since its last response in which a heartbeat has failed.</summary>
         public int Failures { get; set; }
 
-        /// <summary>The last of those ticks.</summary>
+        /// <summary>The tick in which a heartbeat last failed.</summary>
         public long FailedAt { get; set; }
 
-        /// <summary>True if it has just offered to take over. An older offer may be from before a load that has hit all silos.</summary>
+        /// <summary>
+        /// True if the peer has just offered to take over shards. An older offer does not count, since a load may have hit all silos since.
+        /// </summary>
         public bool IsSuccessor => CanTakeOver && Missed <= MaxMissedOfSuccessor && Failures == 0;
     }
 }

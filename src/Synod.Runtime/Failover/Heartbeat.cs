@@ -1,24 +1,29 @@
 namespace Synod.Runtime;
 
-/// <summary>A message that each silo sends to those that it watches at each tick, and the answer to it.</summary>
-/// <param name="List">The newest list that the sender knows.</param>
-/// <param name="CanTakeOver">True if the sender is well, and is not starved.</param>
+/// <summary>The message that a silo regularly sends to the silos that it watches. The response is a heartbeat too.</summary>
+/// <param name="List">The newest list of demoted silos that the sender knows.</param>
+/// <param name="CanTakeOver">True if the sender offers to take over shards: it is healthy, and not short of CPU time.</param>
 /// <param name="Clock">The sender's time of day.</param>
 public sealed record Heartbeat(Demotions List, bool CanTakeOver, DateTimeOffset Clock)
 {
-    /// <summary>The sender's <see cref="ProcessClock.NewestBlock"/>. The receiver may hold only shards that have long been quiet.</summary>
+    /// <summary>
+    /// The time of the newest block that the sender knows (<see cref="ProcessClock.NewestBlock"/>). The receiver cannot tell that time from
+    /// its own shards, which may all have been idle for long.
+    /// </summary>
     public Timestamp NewestBlock { get; init; }
 
-    /// <summary>The sender's memory, which limits the shards that it stands by for; null for no limit.</summary>
+    /// <summary>The sender's memory use and limit, which decide whether it has room for a standby; null if it has no limit.</summary>
     internal MemoryReport? Memory { get; init; }
 
-    /// <summary>The outages that last, and those that have just ended, as far as the sender knows.</summary>
+    /// <summary>The ongoing and recently ended outages that the sender knows of.</summary>
     internal IReadOnlyList<SiloOutage> Outages { get; init; } = [];
 }
 
-/// <summary>A period in which a silo lacks a majority of the acceptors. Every silo keeps the newest one of each, in memory only.</summary>
+/// <summary>
+/// A period in which a silo cannot reach a majority of the acceptors. Every silo keeps the newest outage of each silo, in memory only.
+/// </summary>
 /// <param name="Silo">Its address.</param>
-/// <param name="Number">One more than that of the silo's previous outage.</param>
+/// <param name="Number">Counts the silo's outages, so that a later outage has a higher number.</param>
 internal readonly record struct SiloOutage(string Silo, int Number, OutageStage Stage)
 {
     public bool IsNewerThan(SiloOutage other) => Number != other.Number ? Number > other.Number : Stage > other.Stage;
@@ -27,22 +32,24 @@ internal readonly record struct SiloOutage(string Silo, int Number, OutageStage 
 /// <summary>The stages of a <see cref="SiloOutage"/>, in their order. The numbers travel between silos.</summary>
 internal enum OutageStage
 {
-    /// <summary>The silo has said that it lacks a majority.</summary>
+    /// <summary>The silo has reported that it lacks a majority of the acceptors.</summary>
     Reported = 0,
 
-    /// <summary>Another silo has had a majority meanwhile, and has taken this one out of the placement.</summary>
+    /// <summary>Another silo, which had a majority during the outage, has taken the cut-off silo out of the placement.</summary>
     LeftOut = 1,
 
-    /// <summary>The silo has said that it leads again.</summary>
+    /// <summary>The silo has reported that the outage is over, and that it can lead again.</summary>
     Ended = 2,
 }
 
 /// <summary>A silo that leads no shard for now.</summary>
 /// <param name="Silo">Its address.</param>
-/// <param name="Reason">Why, in sentences for an operator. Silos of all versions derive the cause from it, so the texts are fixed.</param>
+/// <param name="Reason">
+/// The reason, as a sentence for an operator. Silos of all versions parse it to find the cause, so the texts must not change.
+/// </param>
 public sealed record Demotion(string Silo, string Reason)
 {
-    /// <summary>The reason of a silo that stands by before it leads. It is no fault.</summary>
+    /// <summary>The reason for a starting silo, which is demoted for a short probation although it has no fault.</summary>
     public const string JustStarted = "It has just started.";
 
     internal const string Slow = "It was starved of CPU.";
@@ -50,7 +57,7 @@ public sealed record Demotion(string Silo, string Reason)
     internal const string NoMajority = "It did not reach a majority of the acceptors.";
     internal const string OutOfMemory = "One of its shards ran out of memory.";
 
-    /// <summary>The start of an accusation. The accuser's address follows.</summary>
+    /// <summary>The first words of the reason for a silo that another silo found silent. The address of that other silo follows.</summary>
     internal const string Silent = "It did not answer ";
 
     internal DemotionCause Cause => Reason switch
@@ -64,7 +71,9 @@ public sealed record Demotion(string Silo, string Reason)
     };
 }
 
-/// <summary>Why a silo is demoted. Only <see cref="Silent"/> is another silo's accusation.</summary>
+/// <summary>
+/// Why a silo is demoted. <see cref="Silent"/> is reported by another silo, and the other causes describe the silo's own state.
+/// </summary>
 internal enum DemotionCause
 {
     JustStarted,
@@ -86,23 +95,28 @@ public sealed record Demotions(long Version, IReadOnlyList<Demotion> Silos)
     /// <summary>True if a silo is on the list.</summary>
     public bool Has(string silo) => Silos.Any(demotion => demotion.Silo == silo);
 
-    /// <summary>True if it replaces another list. Of two lists with the same version, all silos choose the same one.</summary>
+    /// <summary>
+    /// Returns true if this list should replace another. Equal versions are ordered by their addresses, so all silos choose the same list.
+    /// </summary>
     public bool IsNewerThan(Demotions other)
     {
         return Version != other.Version ? Version > other.Version : string.CompareOrdinal(Addresses, other.Addresses) > 0;
     }
 }
 
-/// <summary>The state of the shards that a silo holds.</summary>
-/// <param name="Failure">Why a shard that it leads has failed; null if none has.</param>
-/// <param name="LongestTurn">For how long the slowest loop of those shards has been in its current turn.</param>
-/// <param name="FollowsAll">True if the shards that it follows are current.</param>
+/// <summary>The health of the shards that a silo leads or stands by for, as input to the <see cref="FailoverRule"/>.</summary>
+/// <param name="Failure">Why a shard that the silo leads has failed; null if none has.</param>
+/// <param name="LongestTurn">The longest time that any shard led by the silo has spent on its current block or confirmation.</param>
+/// <param name="FollowsAll">True if all standbys of the silo are up to date.</param>
 public readonly record struct ShardsHealth(string? Failure, TimeSpan LongestTurn, bool FollowsAll)
 {
-    /// <summary>For how long the read that <see cref="FailoverRule.NeedsQuorumProbe"/> asks for has lacked a majority.</summary>
+    /// <summary>
+    /// How long the silo's probe of the acceptors has been waiting for a majority; zero if it has one. The probe runs only while
+    /// <see cref="FailoverRule.NeedsQuorumProbe"/> is true.
+    /// </summary>
     public TimeSpan QuorumWait { get; init; }
 
-    /// <summary>True if the silo has called no shard since the last tick, and has long heard of no new block.</summary>
+    /// <summary>True if the silo has called no shard since the last tick, and has not learned of a new block for some time.</summary>
     public bool IsIdle { get; init; }
 
     /// <summary>True if the silo's last periodic read has got no majority of the acceptors.</summary>
@@ -114,10 +128,16 @@ public readonly record struct ShardsHealth(string? Failure, TimeSpan LongestTurn
     /// <summary>True if a standby has run out of memory although the silo that leads its shard has room.</summary>
     internal bool HasLessRoomThanLeader { get; init; }
 
-    /// <summary>The time that <see cref="Excuse"/> has subtracted; zero if the silos share no storage.</summary>
+    /// <summary>
+    /// The timeout of a request to the storage that all silos share, which <see cref="Excuse"/> has subtracted; zero if they share no
+    /// storage.
+    /// </summary>
     internal TimeSpan StorageTimeout { get; private init; }
 
-    /// <summary>Leaves out the time that a request to shared storage may take. It would be as slow on the next leader.</summary>
+    /// <summary>
+    /// Subtracts the time that one request to shared storage may take from the measured waits. Slow shared storage should not demote a
+    /// silo, since it would be as slow for the next leader.
+    /// </summary>
     public ShardsHealth Excuse(TimeSpan request) => this with
     {
         LongestTurn = LongestTurn - request,

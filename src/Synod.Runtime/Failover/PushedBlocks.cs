@@ -4,7 +4,7 @@ namespace Synod.Runtime;
 /// The blocks that a leader has pushed to a standby, by height. All standbys of a process share the memory for them. A block that does not
 /// fit is dropped, and the standby reads it from the acceptors.
 /// </summary>
-/// <remarks>Not thread-safe: the standby locks.</remarks>
+/// <remarks>Not thread-safe: the standby uses it under its own lock.</remarks>
 internal sealed class PushedBlocks(ByteQuota memory)
 {
     private readonly SortedDictionary<ulong, ReadOnlyMemory<byte>> _blocks = [];
@@ -15,14 +15,16 @@ internal sealed class PushedBlocks(ByteQuota memory)
     /// <summary>The size of all blocks.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Their heights, from the lowest.</summary>
+    /// <summary>The heights of the blocks, in ascending order.</summary>
     public IEnumerable<ulong> Heights => _blocks.Keys;
 
     public bool Contains(ulong height) => _blocks.ContainsKey(height);
 
     public bool TryGet(ulong height, out ReadOnlyMemory<byte> block) => _blocks.TryGetValue(height, out block);
 
-    /// <summary>Keeps a block in place of any other of its height; false if there is no memory for it.</summary>
+    /// <summary>
+    /// Stores a block, replacing any other at its height. Returns false if there is no memory for it, or after <see cref="Close"/>.
+    /// </summary>
     public bool TryAdd(ulong height, ReadOnlyMemory<byte> block)
     {
         Remove(height);
@@ -55,7 +57,7 @@ internal sealed class PushedBlocks(ByteQuota memory)
 
     public void Clear() => RemoveBelow(ulong.MaxValue);
 
-    /// <summary>Gives all memory back, and keeps no further block.</summary>
+    /// <summary>Drops all blocks and releases their memory. Later blocks are refused.</summary>
     public void Close()
     {
         _isClosed = true;

@@ -2,7 +2,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Synod.Runtime;
 
-/// <content>A standby that runs out of memory drops its chain and loads another, as a leader does.</content>
+/// <content>
+/// Recovers from a lack of memory as a leader does: the standby drops the shard's state, and reloads it once there is room.
+/// </content>
 public sealed partial class ShardStandby
 {
     // Used by the loop only. Null until the first shortage.
@@ -10,7 +12,7 @@ public sealed partial class ShardStandby
 
     private volatile bool _isOutOfMemory;
 
-    /// <summary>True from a shortage of memory until it has read the chain again.</summary>
+    /// <summary>True from the moment that the standby runs out of memory until it has read the chain again.</summary>
     internal bool IsOutOfMemory => _isOutOfMemory;
 
     /// <summary>A standby has run out of memory, and has dropped its state.</summary>
@@ -25,15 +27,15 @@ public sealed partial class ShardStandby
             IsStandby = true,
         };
 
-    /// <summary>Frees the chain after a shortage was noted. It may be repeated.</summary>
+    /// <summary>Frees the shard's state after the standby has run out of memory. It is safe to call again.</summary>
     private async Task DropAsync()
     {
         _isOutOfMemory = true;
         _hasReadOnce = false;
         _isResting = false;
-        _isPatient = false;
+        _expectsGroups = false;
         _caughtUp = null;
-        Forget();
+        DropPushed();
         var isFirstCall = Chain.TryDrop();
         _reopening ??= new ReopeningSchedule(_ports.Memory, _time, _ports.Entropy);
         if (isFirstCall)
@@ -46,7 +48,10 @@ public sealed partial class ShardStandby
         await Chain.CloseAsync();
     }
 
-    /// <summary>Waits for room, and replaces the chain with one that has loaded nothing; false if the standby is stopped first.</summary>
+    /// <summary>
+    /// Waits until memory is available, and replaces the dropped chain with a new one that is not loaded yet. Returns false if the standby
+    /// is stopped first.
+    /// </summary>
     private async Task<bool> TryReopenAsync(CancellationToken stop)
     {
         await DropAsync();

@@ -8,17 +8,18 @@ namespace Synod.Runtime;
 /// </summary>
 /// <remarks>
 /// <para>
-/// A standby is started once and stopped once. Its chain then passes to the <see cref="Shard"/> that is made from it, or is dropped. It
-/// stops between two blocks, so the chain is consistent.
+/// A standby is started once and stopped once. Its <see cref="ShardChain"/> is then handed to the <see cref="Shard"/> that takes over as
+/// leader, or is dropped. It stops only between two blocks, so that state is consistent.
 /// </para>
 /// <para>
 /// A leader may push the blocks that it proposes, which saves reading them from the acceptors. A pushed block counts as chosen once the
-/// next one names it, since no leader proposes a block before its predecessor is chosen. Small blocks are applied in batches, since
-/// waking the loop costs more than executing one.
+/// next block contains its hash, since no leader proposes a block before its predecessor is chosen. Small blocks are applied in batches,
+/// since waking the loop costs more than executing one.
 /// </para>
 /// <para>
-/// A leader may also hold blocks back (<see cref="BlockGroups"/>). Polling quickly for them would cost more than their pushes. So after a
-/// group or a whole rest the standby is <i>patient</i>: it rests until the next group, unless a poll finds more than a group's blocks.
+/// A leader may also hold blocks back, and push them in groups (<see cref="BlockGroups"/>). Polling often for those blocks would cost more
+/// than grouping saves. So after a group has arrived, or a whole <see cref="Rest"/> has passed without a push, the standby expects groups:
+/// it polls only once a minute, until a poll finds more blocks than a group would have.
 /// </para>
 /// <para>
 /// The standby may be behind. So the next leader still runs leader recovery, and first checks that the standby's newest block is among
@@ -27,21 +28,25 @@ namespace Synod.Runtime;
 /// </remarks>
 public sealed partial class ShardStandby
 {
-    // Polls often while blocks arrive, and seldom when the shard is idle: each poll is a request to every acceptor.
+    // The bounds of the pause between two polls of the acceptors. It is short while blocks arrive, and grows while the shard is idle,
+    // because each poll is a request to every acceptor.
     private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(2);
 
-    /// <summary>The pause of a standby that lacks at most the blocks that its leader holds back. A push ends it.</summary>
+    /// <summary>
+    /// The long pause between the polls of a standby that is up to date, except for blocks that its leader holds back for a group. A push
+    /// ends the pause early.
+    /// </summary>
     internal static readonly TimeSpan Rest = TimeSpan.FromMinutes(1);
 
-    /// <summary>The most blocks that wait to be executed. Missing ones are read from the acceptors.</summary>
-    private const int MaxHeard = 3 * BatchBlocks;
-    private const int MaxHeardInGroups = 3 * BlockGroups.MaxBlocks;
+    /// <summary>The most pushed blocks that wait to be executed. Further ones are dropped, and later read from the acceptors.</summary>
+    private const int MaxPushed = 3 * BatchBlocks;
+    private const int MaxPushedInGroups = 3 * BlockGroups.MaxBlocks;
 
-    // About the payments that fill a group.
+    // About as many entries as fill one group. A poll that finds more shows that the leader's pushes are not arriving.
     private const int MaxEntriesHeld = 512;
 
-    // A batch has this many blocks or bytes. That bounds the work that a failover finds left.
+    // The loop is woken once about this many pushed blocks or bytes wait. That bounds the work that is left to do at a failover.
     private const int BatchBlocks = 8;
     private const int BatchBytes = 64 << 10;
 
@@ -55,10 +60,10 @@ public sealed partial class ShardStandby
     // Guarded by _lock: the pushed blocks by height, the height that the loop waits for, and the signal that wakes it.
     private readonly PushedBlocks _heard;
     private ulong _awaited;
-    private ulong? _newestHeard;
+    private ulong? _newestPushed;
     private volatile bool _isResting;
-    private volatile bool _isPatient;
-    private TaskCompletionSource _news = new();
+    private volatile bool _expectsGroups;
+    private TaskCompletionSource _pushSignal = new();
     private volatile ShardChain _chain;
     private bool _isLoaded;
     private bool _isBroken;
@@ -83,32 +88,32 @@ public sealed partial class ShardStandby
         _chain = NewChain();
     }
 
-    /// <summary>Which shard.</summary>
+    /// <summary>The shard that this standby follows.</summary>
     public ShardKey Key { get; }
 
     /// <summary>The height of the newest block that was read.</summary>
     public ulong Height => Chain.Height;
 
-    /// <summary>The ledgers that the shard lists, if it is the directory's.</summary>
+    /// <summary>The ledgers that exist. Meaningful only for the standby of the ledger directory.</summary>
     public IReadOnlyList<LedgerInfo> Ledgers => Chain.Observe(LedgerInfo.ListedIn);
 
     /// <inheritdoc cref="Shard.Census"/>
     public LedgerCensus Census => Chain.Observe(LedgerCensus.In);
 
-    /// <summary>True while it cannot read the votes or write its index, or is far behind. One that has ended permanently is not.</summary>
-    /// <remarks>Neither is one that <see cref="AwaitsRepair"/>, or has run out of memory.</remarks>
+    /// <summary>True while the standby cannot read the votes or write its index, or is far behind the leader.</summary>
+    /// <remarks>It is false for a standby that has ended permanently, <see cref="AwaitsRepair"/>, or has run out of memory.</remarks>
     public bool IsBehind => !_hasEnded && !_isResting && !_awaitsRepair && !_isOutOfMemory && !HasJustCaughtUp;
 
     /// <summary>True if it has reached the end of the chain within the last seconds.</summary>
     public bool HasJustCaughtUp => _caughtUp is { } at && _time.GetElapsedTime(at.Value) <= 1.5 * MaxPause;
 
-    /// <summary>True while a damaged vote keeps it from reading on. No other process could read that vote either.</summary>
+    /// <summary>True while a damaged vote stops the standby from reading further. No other process could read that vote either.</summary>
     public bool AwaitsRepair => _awaitsRepair;
 
     /// <summary>True once a read of the chain has ended without a failure.</summary>
     internal bool HasReadOnce => _hasReadOnce;
 
-    /// <summary>True if a leader can continue from the chain; false if it must be loaded again.</summary>
+    /// <summary>True if a new leader can start from this standby's state; false if the leader must load the state itself.</summary>
     internal bool IsSound => _isLoaded && !_isBroken && !Chain.IsOutOfMemory;
 
     /// <summary>The state and the index.</summary>
@@ -123,17 +128,17 @@ public sealed partial class ShardStandby
     /// <summary>Receives a block that the leader proposes. The block may never be chosen, and may be dropped here.</summary>
     public void Hear(ulong height, ReadOnlyMemory<byte> block) => HearAll(height, [block]);
 
-    /// <summary>The same for consecutive blocks, given the height of the first.</summary>
+    /// <summary>Like <see cref="Hear"/>, for several consecutive blocks, given the height of the first.</summary>
     public void HearAll(ulong first, IReadOnlyList<ReadOnlyMemory<byte>> blocks)
     {
         var isGroup = blocks.Count > 1;
-        var limit = isGroup ? MaxHeardInGroups : MaxHeard;
+        var limit = isGroup ? MaxPushedInGroups : MaxPushed;
         var lacksMemory = false;
         lock (_lock)
         {
             for (var i = 0; i < blocks.Count && _heard.Count < limit; i++)
             {
-                // Repairs and erasures write the votes of old blocks.
+                // Skip blocks that were already applied. They arrive when a repair or an erasure rewrites old votes.
                 var height = first + (ulong)i;
                 if (height < _awaited)
                 {
@@ -142,7 +147,7 @@ public sealed partial class ShardStandby
 
                 if (_heard.TryAdd(height, blocks[i]))
                 {
-                    _newestHeard = height;
+                    _newestPushed = height;
                 }
                 else
                 {
@@ -150,16 +155,16 @@ public sealed partial class ShardStandby
                 }
             }
 
-            _isPatient = isGroup && _heard.Count < limit && !lacksMemory;
+            _expectsGroups = isGroup && _heard.Count < limit && !lacksMemory;
             if (HasBatch(_awaited) || (_isResting && first + (ulong)blocks.Count > _awaited))
             {
-                _news.TrySetResult();
+                _pushSignal.TrySetResult();
             }
         }
     }
 
-    /// <summary>Reads the blocks that are chosen by now, unless it is stopped.</summary>
-    /// <returns>True if there were any.</returns>
+    /// <summary>Reads and applies the blocks that have been chosen so far. It returns early if it is stopped.</summary>
+    /// <returns>True if it has applied any block.</returns>
     /// <exception cref="StoreException">The index cannot be read or written now.</exception>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
     public async Task<bool> CatchUpAsync(CancellationToken stop)
@@ -177,13 +182,13 @@ public sealed partial class ShardStandby
             }
 
             await Chain.RefillIndexAsync(stop);
-            if (!await ApplyHeardAsync(stop))
+            if (!await ApplyPushedAsync(stop))
             {
                 var entries = Chain.State.TreeSize;
-                await Chain.CatchUpAsync(_isPatient ? ReadUntil.ShortRange : ReadUntil.LastRange, stop, CancellationToken.None);
+                await Chain.CatchUpAsync(_expectsGroups ? ReadUntil.ShortRange : ReadUntil.LastRange, stop, CancellationToken.None);
                 if (Height - before > BlockGroups.MaxBlocks || Chain.State.TreeSize - entries > MaxEntriesHeld)
                 {
-                    _isPatient = false;
+                    _expectsGroups = false;
                 }
             }
         }
@@ -197,7 +202,7 @@ public sealed partial class ShardStandby
             await DropAsync();
             throw;
         }
-        catch (Exception e) when (!IsPassing(e))
+        catch (Exception e) when (!IsTransient(e))
         {
             _isBroken = true;
             throw;
@@ -211,7 +216,7 @@ public sealed partial class ShardStandby
         return Height > before;
     }
 
-    /// <summary>The standby's work that fails now.</summary>
+    /// <summary>A health warning for each task of the standby that is failing now.</summary>
     public IEnumerable<Trouble> Troubles =>
         [.. Trouble.Of(BackgroundWork.Following, _trouble), .. Trouble.Of(BackgroundWork.Snapshots, Chain.SnapshotTrouble)];
 
@@ -241,7 +246,7 @@ public sealed partial class ShardStandby
         }
     }
 
-    /// <summary>Follows with the present chain. It throws only if that runs out of memory.</summary>
+    /// <summary>Follows the shard with the current <see cref="Chain"/> object. It throws only if that runs out of memory.</summary>
     private async Task FollowAsync(CancellationToken stop)
     {
         var pause = MinPause;
@@ -249,14 +254,17 @@ public sealed partial class ShardStandby
         {
             try
             {
-                pause = !await CatchUpAsync(stop) ? Longer(pause) : HasAllHeard() ? MaxPause : MinPause;
-                if (_caughtUp is null || pause > MinPause || _isPatient)
+                pause = !await CatchUpAsync(stop) ? Longer(pause) : HasAppliedAllPushed() ? MaxPause : MinPause;
+                if (_caughtUp is null || pause > MinPause || _expectsGroups)
                 {
-                    // Appends trail: only later blocks would show that one has failed, and the standby would seem current until then.
+                    // The index is written in the background. Wait for those writes: otherwise a failed one would show only at a later
+                    // block, and the standby would seem up to date until then.
                     await Chain.Index.DrainAsync();
                 }
 
-                (_trouble, _caughtUp) = (null, new(_time.GetTimestamp()));
+                var caughtUp = new StrongBox<long>(_time.GetTimestamp());
+                _trouble = null;
+                _caughtUp = caughtUp;
                 _awaitsRepair = false;
             }
             catch (UnavailableException e) when (e.Reason == UnavailableReason.Deleted)
@@ -265,11 +273,11 @@ public sealed partial class ShardStandby
                 _trouble = null;
                 return;
             }
-            catch (Exception e) when (IsPassing(e) && !Chain.IsShortage(e))
+            catch (Exception e) when (IsTransient(e) && !Chain.IsShortage(e))
             {
                 pause = MaxPause;
                 _caughtUp = null;
-                Forget();
+                DropPushed();
                 var isDamage = VoteDamage.Find(Key, e) is not null;
                 if (_trouble is null || isDamage != _awaitsRepair)
                 {
@@ -313,8 +321,8 @@ public sealed partial class ShardStandby
     }
 
     /// <summary>Applies the blocks that the leader has pushed.</summary>
-    /// <returns>True if no other blocks are known; false if blocks must be read from the acceptors.</returns>
-    private async Task<bool> ApplyHeardAsync(CancellationToken stop)
+    /// <returns>True if any pushed block was applied; false if the caller must poll the acceptors instead.</returns>
+    private async Task<bool> ApplyPushedAsync(CancellationToken stop)
     {
         var hasApplied = false;
         while (!stop.IsCancellationRequested && TakeChosen() is var (block, next))
@@ -326,14 +334,17 @@ public sealed partial class ShardStandby
         return hasApplied;
     }
 
-    /// <summary>Takes the block after the newest one if it is chosen, and returns its successor too if that is.</summary>
+    /// <summary>
+    /// Removes and returns the next pushed block to apply, if it is known to be chosen. Also returns the block after it, if that is known
+    /// to be chosen too.
+    /// </summary>
     private (ReadOnlyMemory<byte> Block, ReadOnlyMemory<byte>? Next)? TakeChosen()
     {
         var next = Height + 1;
         lock (_lock)
         {
             _heard.RemoveBelow(next);
-            if (!HasHeard(next))
+            if (!HasPushedPair(next))
             {
                 return null;
             }
@@ -344,7 +355,7 @@ public sealed partial class ShardStandby
         }
     }
 
-    // A pushed block that its pushed successor names.
+    // Returns the pushed block at a height if it is known to be chosen, which is so if the next pushed block contains its hash.
     private ReadOnlyMemory<byte>? FindChosen(ulong height) =>
         _heard.TryGet(height, out var block) && _heard.TryGet(height + 1, out var above)
         && BlockCodec.TryReadHash(block, out var hash) && BlockCodec.TryReadPrevious(above, out var named) && named == hash
@@ -352,7 +363,7 @@ public sealed partial class ShardStandby
             : default(ReadOnlyMemory<byte>?);
 
     // Drops the pushed blocks after a failure, so that they do not wake the loop before its pause is over.
-    private void Forget()
+    private void DropPushed()
     {
         lock (_lock)
         {
@@ -361,23 +372,25 @@ public sealed partial class ShardStandby
     }
 
     // A pushed block can be applied only together with its successor.
-    private bool HasHeard(ulong height) => _heard.Contains(height) && _heard.Contains(height + 1);
+    private bool HasPushedPair(ulong height) => _heard.Contains(height) && _heard.Contains(height + 1);
 
-    // The silo's list of ledgers must not lag.
-    private bool HasBatch(ulong first) => HasHeard(first)
+    // True if enough pushed blocks wait to wake the loop. For the ledger directory one block suffices, since the silo's list of ledgers
+    // must not lag.
+    private bool HasBatch(ulong first) => HasPushedPair(first)
         && (Key == ShardKey.Directory || _heard.Count > BatchBlocks || _heard.Bytes >= BatchBytes);
 
-    // True if the chain ends with the last pushed block. Pushes arrive then, and polls before the next one would find nothing.
-    private bool HasAllHeard()
+    // True if the newest applied block is the last one that was pushed. Then pushes are arriving, and a poll before the next push would
+    // find nothing.
+    private bool HasAppliedAllPushed()
     {
         var height = Height;
         lock (_lock)
         {
-            return Key != ShardKey.Directory && _newestHeard == height;
+            return Key != ShardKey.Directory && _newestPushed == height;
         }
     }
 
-    private bool IsPassing(Exception e) =>
+    private bool IsTransient(Exception e) =>
         e is NoQuorumException or (StoreException and not CorruptRecordException) || VoteDamage.Find(Key, e) is not null;
 
     private static TimeSpan Longer(TimeSpan pause) => pause * 2 > MaxPause ? MaxPause : pause * 2;
@@ -386,7 +399,7 @@ public sealed partial class ShardStandby
     private async Task PauseAsync(TimeSpan pause, CancellationToken stop)
     {
         var next = Height + 1;
-        Task news;
+        Task pushSignal;
         lock (_lock)
         {
             _heard.RemoveBelow(next);
@@ -401,29 +414,30 @@ public sealed partial class ShardStandby
                 pause = MaxPause;
             }
 
-            // The last block of a group waits for the next group. Every silo follows the directory, and only one hears of its blocks.
-            var lacksNone = _isPatient ? _heard.Heights.All(height => height == next) : pause == MaxPause && _heard.Count == 0;
+            // Take the long pause only if no block is missing. The last block of a group does not count, since it cannot be applied before
+            // the next group. The ledger directory never takes the long pause: every silo follows it, but only one gets its pushes.
+            var lacksNone = _expectsGroups ? _heard.Heights.All(height => height == next) : pause == MaxPause && _heard.Count == 0;
             _isResting = lacksNone && _caughtUp is not null && Key != ShardKey.Directory;
             _awaited = next;
-            _news = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            news = _news.StayOnScheduler();
+            _pushSignal = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            pushSignal = _pushSignal.StayOnScheduler();
         }
 
         // Awaited directly: after a cancellation, a continuation would run on the thread pool, not on the caller's scheduler.
-        await news.WaitAsync(_isResting ? Rest : pause, _time, stop)
+        await pushSignal.WaitAsync(_isResting ? Rest : pause, _time, stop)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         if (_isResting)
         {
             _caughtUp = new(_time.GetTimestamp());
             _isResting = false;
-            if (news.IsCompleted)
+            if (pushSignal.IsCompleted)
             {
-                // The block that has ended the rest is not chosen yet, and may begin a batch.
+                // The pushed block that ended the long pause is not known to be chosen yet. Pause briefly, since more blocks may follow.
                 await PauseAsync(MinPause, stop);
             }
             else
             {
-                _isPatient = true;
+                _expectsGroups = true;
             }
         }
     }
