@@ -98,7 +98,8 @@ internal static class CsvRecords
     /// <summary>Splits CSV into its records, with their line endings. Quoted fields may have line breaks.</summary>
     public static IEnumerable<string> Split(string csv)
     {
-        var (start, isQuoted) = (0, false);
+        var start = 0;
+        var isQuoted = false;
         for (var i = 0; i < csv.Length; i++)
         {
             isQuoted ^= csv[i] == '"';

@@ -45,7 +45,8 @@ internal sealed class YearEndEntries
     /// <param name="under">The prefixes that have sums of their own.</param>
     public IEnumerable<PeriodBalance> SubtractFrom(IEnumerable<PeriodBalance> sums, int parts, IReadOnlyList<string> under)
     {
-        var (debited, credited) = (ByGroup(transfer => transfer.Debit), ByGroup(transfer => transfer.Credit));
+        var debited = ByGroup(transfer => transfer.Debit);
+        var credited = ByGroup(transfer => transfer.Credit);
         return
             from sum in sums
             let debits = debited[(sum.Group, sum.Asset)].Aggregate(sum.Debits, BigInteger.Subtract)

@@ -33,7 +33,10 @@ public sealed class HttpWitnesses : IWitnesses
 
     private HttpWitnesses(string path, Action<string> warn, TimeProvider time)
     {
-        (_path, _warn, Time, _looked) = (path, warn, time, time.GetTimestamp());
+        _path = path;
+        _warn = warn;
+        Time = time;
+        _looked = time.GetTimestamp();
         _content = Read(null);
     }
 

@@ -101,7 +101,8 @@ internal sealed class LineIds(ScratchFiles scratch)
             return;
         }
 
-        var (old, oldSlots) = (_table, _slots);
+        var old = _table;
+        var oldSlots = _slots;
         (_table, _slots) = (NewTable(_slots * Growth, scratch), _slots * Growth);
         var slots = new Slot[4_096];
         old.Position = 0;

@@ -62,8 +62,11 @@ internal sealed class DecidedMembership(
     public async Task<MembershipTableData> ReadAll()
     {
         var signs = exchangeSignsOfLife(null);
-        var (table, ages, now) = (await ReadAsync(), await signs, clock.GetUtcNow().UtcDateTime);
-        var (tag, rows) = (TagOf(table), RowsOf(table));
+        var table = await ReadAsync();
+        var ages = await signs;
+        var now = clock.GetUtcNow().UtcDateTime;
+        var tag = TagOf(table);
+        var rows = RowsOf(table);
         var entries = rows.Select(row => row.WithOneSuspicion(rows, here.ToParsableString())
             .ToEntry(ages.TryGetValue(row.Silo, out var age) ? now - age : null));
         return new MembershipTableData(

@@ -16,7 +16,8 @@ internal sealed partial class MembershipPoll(Func<CancellationToken, ValueTask> 
 
     public static void AddTo(IServiceCollection services) => services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(silo =>
     {
-        var (members, heartbeats) = (silo.GetRequiredService<IClusterMembershipService>(), silo.GetRequiredService<SiloHeartbeats>());
+        var members = silo.GetRequiredService<IClusterMembershipService>();
+        var heartbeats = silo.GetRequiredService<SiloHeartbeats>();
         return new MembershipPoll(
             stop => members.Refresh(cancellationToken: stop), () => heartbeats.IsSettledOnRing,
             silo.GetRequiredService<ILogger<MembershipPoll>>());

@@ -29,7 +29,8 @@ internal static class SilentConnections
     private static void Watch(IConnectionBuilder builder) => builder.Use(next => async connection =>
     {
         var silo = builder.ApplicationServices.GetRequiredService<SiloConnections>();
-        var (handshake, pipe) = (connection.Features[RemoteSilo.DeclaringType!.BaseType!], new CountingPipe(connection.Transport));
+        var handshake = connection.Features[RemoteSilo.DeclaringType!.BaseType!];
+        var pipe = new CountingPipe(connection.Transport);
         connection.Transport = pipe;
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed);
         var watching = WatchAsync(ended.Token);

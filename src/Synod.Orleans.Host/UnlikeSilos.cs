@@ -57,7 +57,8 @@ internal sealed class UnlikeSilos(
     // Without those that have missed so many signs of life that Orleans would join without them too.
     private async Task<(MembershipEntry Silo, string Why)[]> FindUnlikeAsync(CancellationToken cancellationToken)
     {
-        var (own, table) = (SiloName.Parse(local.Name), await members.ReadAllAsync(cancellationToken));
+        var own = SiloName.Parse(local.Name);
+        var table = await members.ReadAllAsync(cancellationToken);
         var oldest = DateTime.UtcNow - (orleans.Value.IAmAliveTablePublishTimeout * orleans.Value.NumMissedTableIAmAliveLimit);
         return
         [

@@ -70,7 +70,8 @@ internal sealed class LedgerLines(ISynodClient client, LedgerName ledger, Cancel
 
         try
         {
-            var (chart, marker) = (await client.ReadChartAsync(ledger, cancellationToken), ImportedLine.Marker);
+            var chart = await client.ReadChartAsync(ledger, cancellationToken);
+            var marker = ImportedLine.Marker;
             return Chart.Create(chart.Revision, chart.Rules)!.Allows(marker.Id, marker.Asset, marker.NormalSide);
         }
         catch (SynodProblemException problem) when (problem.Status == 404)

@@ -23,7 +23,9 @@ public static class PreviewEndpoint
     /// <summary>Adds the previews of an import and of a reconciliation to an application that has the gateway.</summary>
     public static void MapImportPreview(this WebApplication app)
     {
-        var (parts, places, turn) = (GatewayParts.From(app.Services), new SemaphoreSlim(MaxUnderWay), new SemaphoreSlim(1));
+        var parts = GatewayParts.From(app.Services);
+        var places = new SemaphoreSlim(MaxUnderWay);
+        var turn = new SemaphoreSlim(1);
         Map(PreviewWork.OfImport, "PreviewImport", "Shows what an import of a bank's file would do").Produces<ImportPreview>();
         Map(PreviewWork.OfReconciliation, "PreviewReconciliation", "Matches a bank's file with the books").Produces<Reconciliation>();
 

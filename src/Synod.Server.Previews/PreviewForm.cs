@@ -71,8 +71,10 @@ internal sealed record PreviewForm(Stream File, string? Mapping, SuggestAnswers 
     private static async Task<PreviewForm> ReadAsync(
         MultipartReader reader, IReadOnlyList<AnswerOption> own, ScratchFiles scratch, CancellationToken cancellationToken)
     {
-        var (file, mapping) = (default(Stream), default(string));
-        var (given, names) = (new List<(AnswerOption Option, string Value)>(), new List<string>());
+        var file = default(Stream);
+        var mapping = default(string);
+        var given = new List<(AnswerOption Option, string Value)>();
+        var names = new List<string>();
         AnswerOption[] options = [.. AnswerOption.All, .. own];
         while (await reader.ReadNextSectionAsync(cancellationToken) is { } section)
         {
@@ -103,7 +105,11 @@ internal sealed record PreviewForm(Stream File, string? Mapping, SuggestAnswers 
             var text = Encoding.UTF8.GetString(bytes.ToArray()).TrimStart('\uFEFF');
 
             // A browser sends the empty fields of a form too.
-            mapping = option is null && text.Length > 0 ? text : mapping;
+            if (option is null && text.Length > 0)
+            {
+                mapping = text;
+            }
+
             given.AddRange(options.Where(known => known.Name == name && text.Length > 0).Select(known => (known, Check(known, text))));
         }
 

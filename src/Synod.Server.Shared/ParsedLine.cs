@@ -59,7 +59,8 @@ public sealed record ParsedLine(ParseResult Result, string? Mistyped)
             options.AddRange(parent.Command.Options);
         }
 
-        var (messages, before) = (new List<string>(), default(Option));
+        var messages = new List<string>();
+        var before = default(Option);
         foreach (var token in result.Tokens.TakeWhile(token => token.Type != TokenType.DoubleDash))
         {
             // In --remove=--key, the value "--key" is a token but not a separate word, so it does not count as mistyped.

@@ -16,7 +16,8 @@ public static class Spelling
     private static int Distance(string typed, string name)
     {
         var word = typed.ToLowerInvariant();
-        var (older, last) = (Array.Empty<int>(), Enumerable.Range(0, name.Length + 1).ToArray());
+        var older = Array.Empty<int>();
+        var last = Enumerable.Range(0, name.Length + 1).ToArray();
         for (var i = 0; i < word.Length; i++)
         {
             var row = new int[name.Length + 1];
@@ -28,7 +29,8 @@ public static class Spelling
                 row[j + 1] = isSwapped ? Math.Min(edited, older[j - 1] + 1) : edited;
             }
 
-            (older, last) = (last, row);
+            older = last;
+            last = row;
         }
 
         return last[^1];

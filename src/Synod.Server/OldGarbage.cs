@@ -38,7 +38,8 @@ internal sealed class OldGarbage : BackgroundService
     private static async Task CollectAsync(CancellationToken stoppingToken)
     {
         using var timer = new PeriodicTimer(Interval);
-        var (collections, alive) = (0, 0L);
+        var collections = 0;
+        var alive = 0L;
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             var old = GC.GetGCMemoryInfo(GCKind.Any).GenerationInfo[GC.MaxGeneration];

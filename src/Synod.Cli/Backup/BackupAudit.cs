@@ -21,7 +21,11 @@ internal sealed class BackupAudit
         RestoreSource source, bool mayCut, IReadOnlyList<VerifierKey> trusted, ScratchFiles scratch, Action<string> note,
         ProgressBar progress)
     {
-        (_source, _trusted, _scratch, _note, _progress) = (source, trusted, scratch, note, progress);
+        _source = source;
+        _trusted = trusted;
+        _scratch = scratch;
+        _note = note;
+        _progress = progress;
         if (source is { Segments.Commit.Rescued: false, Completed: null } && !mayCut)
         {
             throw new CliException(ExitCode.VerificationFailed,
@@ -90,7 +94,8 @@ internal sealed class BackupAudit
     /// <summary>Cuts a valid backup to a time, and returns where its ledgers' shards end.</summary>
     public List<RestoredEnd> GoBackTo(Timestamp time, bool isReplacement)
     {
-        var (whole, limit) = (Run, _source.Completed ?? Run.NewestBlock);
+        var whole = Run;
+        var limit = _source.Completed ?? Run.NewestBlock;
         if (time > limit)
         {
             throw new CliException(ExitCode.Refused, $"The backup ends at {limit}. Give an earlier time, or omit --until.");
@@ -151,7 +156,8 @@ internal sealed class BackupAudit
 
     private (RestoreRun, AuditSession) Audit()
     {
-        var (run, session) = (new RestoreRun(Folder), new AuditSession(_trusted, _scratch) { Progress = _progress });
+        var run = new RestoreRun(Folder);
+        var session = new AuditSession(_trusted, _scratch) { Progress = _progress };
         run.Audit(session);
         return (run, session);
     }

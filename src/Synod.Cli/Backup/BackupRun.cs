@@ -179,7 +179,8 @@ internal sealed class BackupRun(AuditedStore store, IBackupTarget target, Cancel
             return false;
         }
 
-        var (entries, blocks) = (0L, 0.0);
+        var entries = 0L;
+        var blocks = 0.0;
         foreach (var shard in ShardsOf(ledger))
         {
             var isFaulty = false;

@@ -12,7 +12,8 @@ internal static class LedgerList
             throw new CliException(ExitCode.Refused, why);
         }
 
-        var (state, blocks) = (new ShardState(ShardKey.Directory), new List<byte[]>());
+        var state = new ShardState(ShardKey.Directory);
+        var blocks = new List<byte[]>();
 
         // Entries of one block stay together. A further block would get a later time, and cursors name a ledger's time of creation.
         var commandsByTime = from entry in folder.EntriesOf(ShardKey.Directory)

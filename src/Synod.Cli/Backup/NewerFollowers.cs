@@ -58,7 +58,8 @@ internal sealed class NewerFollowers(RestoreRun backup, ICheckpointSigner signer
 
         try
         {
-            var (own, signed) = (VerifierKey.For(signers.Newest!.Origin, signers.Newest.Key), SignedNote.Parse(note));
+            var own = VerifierKey.For(signers.Newest!.Origin, signers.Newest.Key);
+            var signed = SignedNote.Parse(note);
             var height = new CheckpointProof(0, [], signed).Verify(TrustedKeys.Follow([own], changes)).Height;
             if (height <= backup.Heights[shard])
             {

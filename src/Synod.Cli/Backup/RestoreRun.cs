@@ -155,7 +155,8 @@ internal sealed class RestoreRun(BackupFolder folder)
     public async Task<long> WriteAsync(
         IReadOnlyList<ISlotStore> acceptors, int requests, IProgress<double> progress, CancellationToken cancellationToken)
     {
-        var (written, writing) = (0L, Task.CompletedTask);
+        var written = 0L;
+        var writing = Task.CompletedTask;
         foreach (var (shard, positions) in _unrecorded)
         {
             await Task.WhenAll(acceptors.Select(acceptor => InsertAsync(acceptor, [UnrecordedErasures.ToSlot(shard, positions)])));
@@ -220,7 +221,8 @@ internal sealed class RestoreRun(BackupFolder folder)
         IEnumerable<(FoundBlock Found, AppliedBlock? Applied)> Apply()
         {
             var hashed = ChainAuditor.CreateHasher(shard).Hash(folder.Read(shard), found => found.Bytes);
-            var (auditor, isSound) = (default(ChainAuditor), true);
+            var auditor = default(ChainAuditor);
+            var isSound = true;
             foreach (var (found, block) in ReadAhead.Of(hashed, one => one.Item.Bytes.Length))
             {
                 if (auditor is null)
@@ -239,7 +241,8 @@ internal sealed class RestoreRun(BackupFolder folder)
     // A shard may have no block: it was about to be created, and the next server creates it.
     private void Audit(ShardKey shard, AuditSession session, LedgerDeletion? deletion)
     {
-        var (height, signers) = (0UL, 1);
+        var height = 0UL;
+        var signers = 1;
         var last = default(BlockHeader);
         foreach (var ((block, isInDoubt), applied) in AppliedBlocksOf(shard, session))
         {
@@ -260,7 +263,11 @@ internal sealed class RestoreRun(BackupFolder folder)
             var header = applied.Block.Header;
             last = header;
             Format = Math.Max(Format, applied.StoreFormat);
-            NewestBlock = header.Timestamp > NewestBlock ? header.Timestamp : NewestBlock;
+            if (header.Timestamp > NewestBlock)
+            {
+                NewestBlock = header.Timestamp;
+            }
+
             if (!applied.Stage.IsCoveredBy(deletion))
             {
                 _aheadOfList.TryAdd(shard, height - 1);
@@ -309,7 +316,11 @@ internal sealed class OriginalKey : IDisposable
 {
     private readonly bool _isScratch;
 
-    private OriginalKey(string path, bool isScratch) => (Path, _isScratch) = (path, isScratch);
+    private OriginalKey(string path, bool isScratch)
+    {
+        Path = path;
+        _isScratch = isScratch;
+    }
 
     public string Path { get; }
 

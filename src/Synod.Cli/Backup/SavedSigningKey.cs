@@ -41,7 +41,8 @@ internal sealed class SavedSigningKey(IObjectStore place, (string File, string P
         var found = place.Read(SigningKeyFile.Name);
         var saved = found is var (bytes, _) ? Encoding.UTF8.GetString(bytes) : null;
         var signs = saved is null ? null : EncryptedSigningKey.SignersOf(saved)?.Contains(signer);
-        (Failure, Warning) = (null, null);
+        Failure = null;
+        Warning = null;
         if (source is not var (file, passphrase))
         {
             Failure = signs == false ? $"Its {SigningKeyFile.Name} is damaged or lacks the key {signer}. Renew it with --with-key." : null;

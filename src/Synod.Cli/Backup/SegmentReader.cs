@@ -16,7 +16,8 @@ internal sealed class SegmentReader
     /// <param name="salvage">Gets a warning for damage, and a chain then ends before it; null to throw instead.</param>
     public SegmentReader(IObjectStore place, Action<string>? salvage = null)
     {
-        (_place, _salvage) = (place, salvage);
+        _place = place;
+        _salvage = salvage;
         try
         {
             _newest = Manifest.Read(place)?.Manifest ?? Manifest.Empty;
@@ -24,7 +25,8 @@ internal sealed class SegmentReader
         catch (CliException e) when (e.Code == ExitCode.VerificationFailed && salvage is not null)
         {
             salvage("The manifest is missing or damaged, so the segments are ordered by their names.");
-            (_newest, _isRebuilt) = (Rebuild(place), true);
+            _newest = Rebuild(place);
+            _isRebuilt = true;
         }
 
         // Blocks in doubt are fetched at once: a later commit may have other blocks at their heights.
@@ -96,7 +98,8 @@ internal sealed class SegmentReader
         var chains = new List<ListedChain>();
         foreach (var shard in found.GroupBy(one => one.Parts.Shard))
         {
-            var (segments, next) = (new List<ListedObject>(), 1UL);
+            var segments = new List<ListedObject>();
+            var next = 1UL;
             while (shard.FirstOrDefault(one => one.Parts.First <= next && next <= one.Parts.Last) is ({ } name, var parts))
             {
                 segments.Add(new ListedObject(name, parts.First, parts.Last, 0, 0, ""));
@@ -122,7 +125,11 @@ internal sealed class SegmentReader
     private bool TryReload()
     {
         var before = _newest.Generation;
-        _newest = _isRebuilt ? _newest : Manifest.Read(_place)?.Manifest ?? _newest;
+        if (!_isRebuilt)
+        {
+            _newest = Manifest.Read(_place)?.Manifest ?? _newest;
+        }
+
         return _newest.Generation != before;
     }
 

@@ -36,7 +36,9 @@ internal sealed partial class SegmentWriter : IBackupTarget
     /// <summary>Checks a place, and reads or creates its manifest.</summary>
     public SegmentWriter(IObjectStore place, TimeProvider clock)
     {
-        (Place, _clock, _committedAt) = (place, clock, clock.GetTimestamp());
+        Place = place;
+        _clock = clock;
+        _committedAt = clock.GetTimestamp();
         RequireMarker();
         var found = Manifest.Read(place);
         PlaceProbe.Check(place, MarkerName, Marker, isNew: found?.Manifest.Generation is null or 0);
@@ -259,7 +261,8 @@ internal sealed partial class SegmentWriter : IBackupTarget
             Partial = completed is null && (_manifest.Partial || _uncommittedBytes > 0),
         });
         var result = Sweep();
-        (_committedAt, _uncommittedBytes) = (_clock.GetTimestamp(), 0);
+        _committedAt = _clock.GetTimestamp();
+        _uncommittedBytes = 0;
         return result;
     }
 

@@ -14,7 +14,8 @@ internal sealed class SegmentedShard : ShardCopy
     public SegmentedShard(SegmentWriter writer, ShardKey key, ProgressBar progress)
         : base(key)
     {
-        (_writer, _progress) = (writer, progress);
+        _writer = writer;
+        _progress = progress;
         progress.Expect(-(double)Listed.Height);
         foreach (var segment in Listed.Segments)
         {

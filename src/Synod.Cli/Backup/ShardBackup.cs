@@ -23,13 +23,15 @@ internal sealed class ShardBackup : ShardCopy, IDisposable
     public ShardBackup(BackupFolder folder, ShardKey key, ProgressBar progress)
         : base(key)
     {
-        (_folder, _progress) = (folder, progress);
+        _folder = folder;
+        _progress = progress;
         _file = BlockFile.Open(folder.BlocksOf(key), FileAccess.ReadWrite);
         if (StoredState.Read(folder.StateOf(key)) is { } kept && _file.ReadAt(kept.Offset) is { } head
             && BlockCodec.FindHeader(head.Span)?.Hash() == kept.State.HeadHash)
         {
             Resume(kept.State, head);
-            (_headPosition, _keptHeight) = (kept.Offset, kept.State.Height);
+            _headPosition = kept.Offset;
+            _keptHeight = kept.State.Height;
         }
         else
         {

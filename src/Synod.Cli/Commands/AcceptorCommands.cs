@@ -70,11 +70,13 @@ internal sealed class AcceptorCommands
 
     private Command BuildReplace(CommonOptions options)
     {
-        var (numbers, at) = (Numbers("The numbers of the acceptors to replace."), At("The location of each new acceptor, if it changes"));
+        var numbers = Numbers("The numbers of the acceptors to replace.");
+        var at = At("The location of each new acceptor, if it changes");
         var command = new Command("replace", "Replace acceptors with new ones, which get new numbers.") { numbers, at, _noWait };
         return WithLocation(command).Does(options, async session =>
         {
-            var (removed, places) = (session.Get(numbers), session.Get(at) ?? []);
+            var removed = session.Get(numbers);
+            var places = session.Get(at) ?? [];
             if (removed.Distinct().Count() < removed.Length || (places.Length > 0 && places.Length != removed.Length))
             {
                 throw CliException.Usage("Name each acceptor once, and give --at once for each, or not at all.");
@@ -114,7 +116,8 @@ internal sealed class AcceptorCommands
         var command = new Command("rename", "Give acceptors new addresses, which must answer and have all their votes.") { numbers, at };
         return WithLocation(command).Does(options, async session =>
         {
-            var (renamed, names) = (session.Get(numbers), session.Get(at) ?? []);
+            var renamed = session.Get(numbers);
+            var names = session.Get(at) ?? [];
             if (renamed.Distinct().Count() < renamed.Length || names.Length != renamed.Length)
             {
                 throw CliException.Usage("Name each acceptor once, and give --at once for each.");
@@ -200,8 +203,10 @@ internal sealed class AcceptorCommands
     /// <returns>False if no service has begun the change.</returns>
     private static async Task<bool> WaitAsync(CommandSession session, StoreAcceptors store, AcceptorPlan requested)
     {
-        var (clock, timeout) = (TimeProvider.System, Timeouts.Acceptor + (2 * store.PollInterval));
-        var (start, check) = (clock.GetTimestamp(), new QuorumCheck(store, requested.Incoming, Timeouts.Acceptor, clock));
+        var clock = TimeProvider.System;
+        var timeout = Timeouts.Acceptor + (2 * store.PollInterval);
+        var start = clock.GetTimestamp();
+        var check = new QuorumCheck(store, requested.Incoming, Timeouts.Acceptor, clock);
         while (store.Plan is var plan && plan.Set == requested.Set)
         {
             if (!plan.Next.SequenceEqual(requested.Next))

@@ -112,7 +112,8 @@ internal static class AccountCommands
         var command = new Command("show", "Show account totals, now or at a point in the past.") { ids, options.Ledger, at, before, known };
         return options.Online(command).Does(options, async session =>
         {
-            var (accounts, date) = (session.Get(ids), await TypedDate.InAsync(session, session.Get(before)));
+            var accounts = session.Get(ids);
+            var date = await TypedDate.InAsync(session, session.Get(before));
             if (session.Get(at) is not null && (accounts.Length > 1 || date is not null))
             {
                 throw CliException.Usage("--at takes only one account, and cannot be combined with --effective-before.");
@@ -143,7 +144,8 @@ internal static class AccountCommands
 
     private static Command BuildList(CommonOptions options)
     {
-        var (prefix, match) = (PrefixArgument.Create(), ListOptions.CreateMatch());
+        var prefix = PrefixArgument.Create();
+        var match = ListOptions.CreateMatch();
         var search = Parsed.Option("--search", "TEXT", "Only accounts whose id contains this text, ignoring case.", text => text, () => "");
         var asset = Parsed.Option<Asset?>("--asset", "CODE/SCALE", "Only accounts of this asset.", text => TypedAsset.Parse(text));
         var lines = new ListOptions("accounts");

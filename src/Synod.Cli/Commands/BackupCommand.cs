@@ -151,7 +151,8 @@ internal sealed class BackupCommand
     {
         var location = Locate(session);
         await using var reader = await location.ReadAsync(session.Cancel);
-        var (store, format) = (reader.Store, reader.Format);
+        var store = reader.Store;
+        var format = reader.Format;
         var began = Timestamp.From(session.Host.Clock.GetUtcNow());
         var key = new SavedSigningKey(place, session.Get(_withKey) is { } passphrase
             ? (session.Get(_key) ?? location.SigningKeyPath!, OriginalKey.ReadPassphrase(passphrase))

@@ -11,13 +11,15 @@ internal static class BalancesCommand
 {
     public static Command Build(CommonOptions options)
     {
-        var (prefix, match) = (PrefixArgument.Create(), ListOptions.CreateMatch());
+        var prefix = PrefixArgument.Create();
+        var match = ListOptions.CreateMatch();
         var group = Parsed.Option(
             "--group", "N|account",
             "Group by this many leading segments of the account id: with 2, sellers:eu:17 counts in sellers:eu. "
             + "Pass 'account' for a trial balance.",
             ParseGroup);
-        var (at, dates) = (TypedDate.AtOption(), new PeriodOptions());
+        var at = TypedDate.AtOption();
+        var dates = new PeriodOptions();
         var csv = new CsvOptions("Print CSV for a spreadsheet.");
         var command = new Command("balances", "Sum account balances by asset, across all shards at one point in time.")
         {
@@ -76,7 +78,8 @@ internal static class BalancesCommand
         var rows = new List<string[]>();
         foreach (var accounts in balances.GroupBy(b => b.Asset).OrderBy(same => same.Key.Value, StringComparer.Ordinal))
         {
-            var (asset, totals) = (accounts.Key, new BigInteger[6]);
+            var asset = accounts.Key;
+            var totals = new BigInteger[6];
             foreach (var b in accounts)
             {
                 BigInteger[] amounts = [Side(-b.Opening), Side(b.Opening), b.Debits, b.Credits, Side(-b.Closing), Side(b.Closing)];

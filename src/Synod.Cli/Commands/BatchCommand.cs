@@ -12,7 +12,8 @@ internal static class BatchCommand
     public static Command Build(CommonOptions options)
     {
         var file = Parsed.Argument("FILE", "A JSON file with the batch: {\"items\": [{\"submit\": {…}}, …]}.", Parsed.FileName);
-        var (atomic, preview) = (new Option<bool>("--atomic") { Description = "Apply all items or none." }, PreviewOption());
+        var atomic = new Option<bool>("--atomic") { Description = "Apply all items or none." };
+        var preview = PreviewOption();
         var pastLimits = new Option<bool>("--past-limits")
         {
             Description = "Let every 'submit' and 'reverse' item pass debit limits without counting, as for a correction.",

@@ -20,7 +20,8 @@ internal static class CheckpointCommand
         };
         return options.Online(command).Does(options, async session =>
         {
-            var (trusted, path) = (KeyOption.Read(session.Get(keys)), session.Get(after));
+            var trusted = KeyOption.Read(session.Get(keys));
+            var path = session.Get(after);
             var earlier = path is null ? null : Verified(path, () => CheckpointProof.Parse(InputFile.ReadAllBytes(path)).Verify(trusted));
             var proof = await ReadAsync(session, session.Get(shard), earlier);
             var newest = Verified("The service's response", () => proof.Verify(trusted, earlier));

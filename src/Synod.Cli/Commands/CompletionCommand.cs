@@ -52,7 +52,8 @@ internal static class CompletionCommand
     /// <summary>The words that may follow some others. No value is parsed, so no file is read and no service is asked.</summary>
     public static IEnumerable<string> WordsAfter(RootCommand root, string[] typed)
     {
-        var (command, open) = ((Command)root, default(Option));
+        var command = (Command)root;
+        var open = default(Option);
         foreach (var word in typed)
         {
             (command, open) = open is not null ? (command, null) : (

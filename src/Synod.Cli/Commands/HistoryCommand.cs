@@ -11,14 +11,16 @@ internal static class HistoryCommand
         var by = Parsed.OneOf(
             "--by",
             "The interval between balances. Default: day.", [("day", HistoryStep.Day), ("month", HistoryStep.Month)], "day");
-        var (dates, lines) = (new PeriodOptions(), new ListOptions("days or months"));
+        var dates = new PeriodOptions();
+        var lines = new ListOptions("days or months");
         var command = new Command("history", "Show an account's balance after each day or month with postings, newest first.")
         {
             id, options.Ledger, by, dates.Period, dates.From, dates.Before, lines.Limit, lines.Csv.Flag, lines.Csv.Output,
         };
         return options.Online(command).Does(options, async session =>
         {
-            var (account, period) = (session.Get(id), await dates.ReadAsync(session));
+            var account = session.Get(id);
+            var period = await dates.ReadAsync(session);
             await lines.PrintAsync(
                 session,
                 size => session.Client.ReadBalanceHistoryAsync(session.Ledger, account, session.Get(by), period, size, session.Cancel),

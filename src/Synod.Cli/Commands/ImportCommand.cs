@@ -188,7 +188,8 @@ internal sealed class ImportCommand
             return null;
         }
 
-        var (figures, run) = (new Choices(given), new DryRun());
+        var figures = new Choices(given);
+        var run = new DryRun();
         var found = figures.Of(ControlTotals.ClosingBalance) is not null && session.OptionalLedger is { } name
             ? await session.Client.FindLedgerAsync(name, session.Cancel)
             : null;

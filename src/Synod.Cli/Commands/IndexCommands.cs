@@ -37,7 +37,8 @@ internal sealed class IndexCommands
     private async Task RebuildAsync(CommandSession session)
     {
         var tables = _tables.Require(session);
-        var (name, index) = (session.Get(_ledger), new BlobIndexOpening(tables.Backend, session.Get(_blobs)));
+        var name = session.Get(_ledger);
+        var index = new BlobIndexOpening(tables.Backend, session.Get(_blobs));
         var store = await tables.OpenAsync(session.Cancel);
         using var signer = SigningKeyFile.Open(session.Get(_key), storeIsNew: false, tables.Backend.ConnectVault);
         var readers = new AcceptorView(

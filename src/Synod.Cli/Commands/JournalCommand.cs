@@ -7,7 +7,8 @@ internal static class JournalCommand
 {
     public static Command Build(CommonOptions options)
     {
-        var (dates, csv) = (new PeriodOptions(), new CsvOptions("Print CSV. This is the default."));
+        var dates = new PeriodOptions();
+        var csv = new CsvOptions("Print CSV. This is the default.");
         var command = new Command("journal", "Print the postings of a period as CSV, oldest first, with two lines for each transfer.")
         {
             options.Ledger, dates.Period, dates.From, dates.Before, csv.Flag, csv.Output,

@@ -60,7 +60,9 @@ internal sealed class KeyCommands
                 throw CliException.Usage("--start-over needs --data or --store, and takes no --rate or --expires.");
             }
 
-            var (named, limit, end) = (session.Get(name), session.Get(rate), session.Get(expires)?.Invoke(session.Host.Clock.GetUtcNow()));
+            var named = session.Get(name);
+            var limit = session.Get(rate);
+            var end = session.Get(expires)?.Invoke(session.Host.Clock.GetUtcNow());
             var key = store is null
                 ? await session.Client.CreateKeyAsync(new NewKey(named, session.Get(may)) { Rate = limit, ExpiresAt = end }, session.Cancel)
                 : await CreateAsync(session, store, named, permissions, limit, end, session.Get(startOver));

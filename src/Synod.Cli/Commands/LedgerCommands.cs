@@ -152,7 +152,8 @@ internal static class LedgerCommands
         return options.Online(new Command("close", "Permanently close a ledger's books for a period.") { name, before })
             .Does(options, async session =>
             {
-                var (ledger, date) = (session.Get(name), session.Get(before));
+                var ledger = session.Get(name);
+                var date = session.Get(before);
                 Show(session, await session.Client.CloseBooksAsync(ledger, await date.InAsync(session, ledger), session.Cancel));
             });
     }

@@ -159,7 +159,8 @@ internal sealed class MendCommand
             if (_open?.Shard != shard)
             {
                 Dispose();
-                (_open, _height) = ((shard, _read(shard).GetEnumerator()), 0);
+                _open = (shard, _read(shard).GetEnumerator());
+                _height = 0;
             }
 
             var blocks = _open!.Value.Blocks;

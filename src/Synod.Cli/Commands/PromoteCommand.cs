@@ -35,7 +35,9 @@ internal static class PromoteCommand
         setback.AddTo(command);
         return command.Does(options, async session =>
         {
-            var (path, isLost, original) = (session.Get(data), session.Get(lost), session.Get(key));
+            var path = session.Get(data);
+            var isLost = session.Get(lost);
+            var original = session.Get(key);
             _ = setback.Given(session);
             if (!FollowerDirectory.IsAt(path) && File.Exists(Path.Combine(path, "synod.json")))
             {

@@ -24,11 +24,13 @@ internal static class ReceiptCommands
             "--of", "The entry to prove: the latest one, the creation, or all versions of the metadata. Default: latest.",
             [("latest", ReceiptSubject.Latest), ("creation", ReceiptSubject.Creation), ("metadata", ReceiptSubject.Metadata)], "latest");
         var keys = KeyOption.Create(false, "Verify the receipt against these keys before it is written.");
-        var (witnessed, witnesses) = (WitnessOptions.Witnessed(), WitnessOptions.Policy());
+        var witnessed = WitnessOptions.Witnessed();
+        var witnesses = WitnessOptions.Policy();
         var command = new Command("get", "Get a transaction's receipt.") { id, options.Ledger, output, of, keys, witnessed, witnesses };
         return options.Online(command).Does(options, async session =>
         {
-            var (reads, policy) = (session.Get(keys) ?? [], session.Get(witnesses));
+            var reads = session.Get(keys) ?? [];
+            var policy = session.Get(witnesses);
             if (policy is not null && reads.Length == 0)
             {
                 throw CliException.Usage(
@@ -39,7 +41,8 @@ internal static class ReceiptCommands
             var client = session.ClientForProofs(witnessed, WitnessOptions.Read(policy));
             var (file, receipt) = await ProofFiles.SaveAsync(session, output, policy is null ? reads : [.. reads, policy], async () =>
             {
-                var (transaction, subject) = (session.Get(id), session.Get(of));
+                var transaction = session.Get(id);
+                var subject = session.Get(of);
                 return KeyOption.Read(session.Get(keys)) is { Count: > 0 } trusted
                     ? (await client.VerifiedReceiptAsync(session.Ledger, transaction, subject, trusted, session.Cancel)).File
                     : await client.ReadReceiptAsync(session.Ledger, transaction, subject, session.Cancel);
@@ -56,14 +59,16 @@ internal static class ReceiptCommands
             DateOnly.TryParseExact(text, "yyyy-MM", CultureInfo.InvariantCulture, DateTimeStyles.None, out var first)
                 ? first
                 : throw new FormatException("Use a month such as 2026-01."));
-        var (output, witnessed) = (ProofFiles.OutputOption(), WitnessOptions.Witnessed());
+        var output = ProofFiles.OutputOption();
+        var witnessed = WitnessOptions.Witnessed();
         var command = new Command("balance", "Get a receipt for an account's balance at the end of a closed month.")
         {
             id, options.Ledger, month, output, witnessed,
         };
         return options.Online(command).Does(options, async session =>
         {
-            var (client, account) = (session.ClientForProofs(witnessed), session.Get(id));
+            var client = session.ClientForProofs(witnessed);
+            var account = session.Get(id);
             var (file, receipt) = await ProofFiles.SaveAsync(session, output, [], async () =>
                 await client.ProveClosedBalanceAsync(session.Ledger, account, session.Get(month), session.Cancel));
             session.Output.Result(new BalanceReceiptFile(account.Value, file, receipt), CliJson.Default.BalanceReceiptFile, _ =>

@@ -75,7 +75,10 @@ internal sealed class ReconcileCommand
     // A refused mark does not stop the others: in a consortium, a member marks only its own transactions.
     private async Task<int> SaveAsync(CommandSession session, IEnumerable<Ledger.Command> writes)
     {
-        var (client, ledger, count, refused) = (session.Client, session.Ledger, 0, new ConcurrentQueue<string>());
+        var client = session.Client;
+        var ledger = session.Ledger;
+        var count = 0;
+        var refused = new ConcurrentQueue<string>();
         var sender = new StatementSender(client, ledger, session.Get(_countLimits), session.Cancel);
         try
         {

@@ -10,9 +10,12 @@ internal static class ReportCommand
 {
     public static Command Build(CommonOptions options)
     {
-        var (income, expenses) = (Prefixes("--income", "income"), Prefixes("--expenses", "expenses"));
-        var (assets, liabilities) = (Prefixes("--assets", "assets"), Prefixes("--liabilities", "liabilities"));
-        var (equity, dates) = (Prefixes("--equity", "equity"), new PeriodOptions());
+        var income = Prefixes("--income", "income");
+        var expenses = Prefixes("--expenses", "expenses");
+        var assets = Prefixes("--assets", "assets");
+        var liabilities = Prefixes("--liabilities", "liabilities");
+        var equity = Prefixes("--equity", "equity");
+        var dates = new PeriodOptions();
         var command = new Command("report", "Show a period's profit and loss, and its closing balance sheet. Default: all dates.")
         {
             options.Ledger, income, expenses, assets, liabilities, equity, dates.Period, dates.From, dates.Before,

@@ -52,8 +52,11 @@ internal static class RestoreCommand
         setback.AddTo(command);
         return command.Does(options, async session =>
         {
-            var (path, keyFile, passphrase) = (session.Get(data), session.Get(key), session.Get(withKey));
-            var (count, max) = (session.Get(acceptors), session.Get(maxFormat));
+            var path = session.Get(data);
+            var keyFile = session.Get(key);
+            var passphrase = session.Get(withKey);
+            var count = session.Get(acceptors);
+            var max = session.Get(maxFormat);
             if (tables.Find(session) is null == path is null)
             {
                 throw CliException.Usage("Give the store to restore to: either --data for a new directory, or --store for a database.");
@@ -121,7 +124,8 @@ internal static class RestoreCommand
     private static async Task<Timeline?> DecideAsync(
         CommandSession session, SetbackOptions setback, BackupAudit audit, OriginalKey original)
     {
-        var (run, dangers) = (audit.Run, new List<(string, string)>());
+        var run = audit.Run;
+        var dangers = new List<(string, string)>();
         if (run.Followers.Count > 0)
         {
             using var keys = PemCheckpointSigner.Load(original.Path, KeyVaultKeys.Connect);
@@ -202,7 +206,8 @@ internal static class RestoreCommand
     private static async Task<long> ToMachineAsync(RestoreRun run, NodeLocation machine, Timeline? begun, CommandSession session)
     {
         new SigningKeyEditor(machine.Key).Know(run.Keys);
-        var (written, said) = (0L, default(NodeWait));
+        var written = 0L;
+        var said = default(NodeWait);
         var backup = new RestoredVotes(
             run.Hash(), run.Heights, async (votes, token) => written = await WriteAsync(session, run, [votes], requests: 1, token));
 

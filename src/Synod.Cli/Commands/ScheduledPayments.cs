@@ -17,7 +17,8 @@ internal sealed class ScheduledPayments(CommandSession session, AccountDetails a
         var where = session.LedgerArgument + session.ServerArgument;
         if (_found.Count > 0)
         {
-            var (calendar, total) = (await session.ShownCalendarAsync(), _found.Aggregate(BigInteger.Zero, (sum, one) => sum + one.Amount));
+            var calendar = await session.ShownCalendarAsync();
+            var total = _found.Aggregate(BigInteger.Zero, (sum, one) => sum + one.Amount);
             session.Output.Note(
                 $"Warning: scheduled payments still post from the frozen account '{account.Id}'. "
                 + $"Open: {Texts.Number(_found.Count)}, of {Texts.Money(total, account.Asset)}.");
@@ -84,7 +85,8 @@ internal sealed class ScheduledPayments(CommandSession session, AccountDetails a
     /// <returns>The amount that the transaction reserves on the account.</returns>
     private BigInteger Take(TransactionDetails pending)
     {
-        var (debits, credits) = (BigInteger.Zero, BigInteger.Zero);
+        var debits = BigInteger.Zero;
+        var credits = BigInteger.Zero;
         foreach (var (number, transfer) in pending.Transfers.Index())
         {
             BigInteger rest = (pending.Remaining?[number] ?? transfer.Amount).Value;

@@ -18,7 +18,8 @@ internal static class ServeCommand
 
     public static Command Build(CommonOptions options)
     {
-        var (command, settings) = (new ServerCommand(), new SiloSettings());
+        var command = new ServerCommand();
+        var settings = new SiloSettings();
         return Serving(
             new Command(Name, "Serve ledgers over HTTP until stopped."), [.. command.Options, .. settings.BeyondServer],
             options, (parsed, log, stop) => ServeAsync(command, settings, parsed, options.Host, log, stop));
@@ -58,7 +59,8 @@ internal static class ServeCommand
                 async () =>
                 {
                     var log = output.IsJson ? options.Host.Error : options.Host.Out;
-                    var (isOut, isError) = (ReferenceEquals(log, Console.Out), ReferenceEquals(log, Console.Error));
+                    var isOut = ReferenceEquals(log, Console.Out);
+                    var isError = ReferenceEquals(log, Console.Error);
 
                     // An unread console must not block the server.
                     using var console = isOut || isError ? BackgroundConsole.Begin() : null;

@@ -23,7 +23,8 @@ internal static class StatementCommands
     private static Command BuildShow(CommonOptions options)
     {
         var id = Parsed.Argument("ID", "The account id.", AccountId.Parse);
-        var (dates, lines) = (new PeriodOptions(), new ListOptions("lines"));
+        var dates = new PeriodOptions();
+        var lines = new ListOptions("lines");
         dates.Period.Aliases.Add("--month");
         var command = new Command(
             "show", "Show an account statement: a period's opening and closing balances, and its postings, newest first.")
@@ -37,7 +38,9 @@ internal static class StatementCommands
                 throw CliException.Usage("A statement needs a period, such as --period 2026-11.");
             }
 
-            var (client, account, period) = (session.Client, session.Get(id), await dates.ReadAsync(session));
+            var client = session.Client;
+            var account = session.Get(id);
+            var period = await dates.ReadAsync(session);
             await lines.PrintAsync(
                 session,
                 size => client.ReadStatementAsync(session.Ledger, account, period.From, period.Before, size, session.Cancel),
@@ -57,14 +60,17 @@ internal static class StatementCommands
             "--after", "FILE", "Start where this earlier balance proof ended. Default: the account's opening.", Parsed.FileName);
         var index = Parsed.Option("--from", "INDEX", "Start at the balance with this index in 'statement list'.", Parsed.Whole<ulong>);
         var isBalanceOnly = new Option<bool>("--balance-only") { Description = "Prove only the balance, without its history." };
-        var (output, witnessed) = (ProofFiles.OutputOption(), WitnessOptions.Witnessed());
+        var output = ProofFiles.OutputOption();
+        var witnessed = WitnessOptions.Witnessed();
         var command = new Command("get", "Get a proof of an account's current balance, with a history that provably omits nothing.")
         {
             id, options.Ledger, after, index, isBalanceOnly, output, witnessed,
         };
         return options.Online(command).Does(options, async session =>
         {
-            var (client, account, earlier) = (session.ClientForProofs(witnessed), session.Get(id), session.Get(after));
+            var client = session.ClientForProofs(witnessed);
+            var account = session.Get(id);
+            var earlier = session.Get(after);
             if (new[] { earlier is not null, session.Has(index), session.Get(isBalanceOnly) }.Count(isNamed => isNamed) > 1)
             {
                 throw CliException.Usage("Give only one of --after, --from and --balance-only.");
@@ -90,7 +96,8 @@ internal static class StatementCommands
         };
         return options.Online(command).Does(options, async session =>
         {
-            var (client, most) = (session.Client, session.Get(limit));
+            var client = session.Client;
+            var most = session.Get(limit);
             var account = await client.ReadAccountAsync(session.Ledger, session.Get(id), cancellationToken: session.Cancel);
             var calendar = await session.ShownCalendarAsync();
             var balances = await ListOptions.TakeAsync(
@@ -155,7 +162,8 @@ internal static class StatementCommands
 
     private static void Write(IAnsiConsole console, LedgerStatement statement)
     {
-        var (report, asset) = (Describe(statement), statement.End.Entry.Asset);
+        var report = Describe(statement);
+        var asset = statement.End.Entry.Asset;
         console.WriteFields(
         [
             ("verified", "yes"),

@@ -25,7 +25,8 @@ internal static class TransactionCommands
         CommandSession session, AccountAssets assets, TransactionDetails transaction, bool isNew = true, string? captures = null)
     {
         var moved = session.Output.IsJson ? null : await assets.TryOfAsync(transaction.Transfers);
-        var (calendar, posted) = (await session.ShownCalendarAsync(), transaction.Resolution?.Transfers ?? []);
+        var calendar = await session.ShownCalendarAsync();
+        var posted = transaction.Resolution?.Transfers ?? [];
         session.Output.Result(transaction, SynodJson.Default.TransactionDetails, console => console.WriteFields(
         [
             ("transaction", transaction.Id + (isNew ? "" : " (already exists)")),
@@ -148,7 +149,8 @@ internal static class TransactionCommands
             .Does(options, async session =>
             {
                 var assets = new AccountAssets(session);
-                var (reservation, date) = (session.Get(id), await TypedDate.InAsync(session, session.Get(effective)));
+                var reservation = session.Get(id);
+                var date = await TypedDate.InAsync(session, session.Get(effective));
                 var posted = await PartAsync(session, assets, reservation, amounts);
                 Amount? sum = session.Get(total) is not [var typed] ? null
                     : posted is not null ? throw CliException.Usage("Give either --amounts or --total, not both.")

@@ -21,8 +21,10 @@ internal static class TransferCommand
         var pastOverdraft = TransactionCommands.PastOverdraftOption();
         var pastFreeze = TransactionCommands.PastFreezeOption();
         var pastLimits = TransactionCommands.PastLimitsOption();
-        var (replaces, ifRemaining) = (ReplacesOption(), IfRemainingOption());
-        var (terms, preview) = (new TransferTerms(), BatchCommand.PreviewOption());
+        var replaces = ReplacesOption();
+        var ifRemaining = IfRemainingOption();
+        var terms = new TransferTerms();
+        var preview = BatchCommand.PreviewOption();
         var command = new Command("transfer", "Transfer an amount between two accounts, at once or as a pending transaction.")
         {
             options.Ledger, debit, credit, id, pending, replaces, ifRemaining, effective, pastOverdraft, pastFreeze, pastLimits,
@@ -142,7 +144,8 @@ internal sealed class TransferAmount
     public async Task<(Amount Amount, ValueList<Formula>? Formulas)> ReadAsync(
         CommandSession session, AccountId debit, AccountAssets assets)
     {
-        var (amount, most) = (One(_amount), One(_atMost));
+        var amount = One(_amount);
+        var most = One(_atMost);
         var isComputed = most is not null || session.Get(_share) is not null || session.Get(_of) is not null;
         if (isComputed == amount is not null)
         {

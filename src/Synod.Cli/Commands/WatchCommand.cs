@@ -8,7 +8,8 @@ internal static class WatchCommand
     public static Command Build(CommonOptions options)
     {
         var prefix = PrefixArgument.Create();
-        var (kinds, balances) = (EventKindOption.Create(), new BalanceOptions());
+        var kinds = EventKindOption.Create();
+        var balances = new BalanceOptions();
         var after = Parsed.Option(
             "--after", "CURSOR|start|now",
             "Resume after this event cursor, as printed by --json, or start at the first event. Default: now.",
@@ -19,7 +20,8 @@ internal static class WatchCommand
         };
         return options.Online(command).Does(options, async session =>
         {
-            var (assets, calendar) = (new AccountAssets(session), await session.ShownCalendarAsync());
+            var assets = new AccountAssets(session);
+            var calendar = await session.ShownCalendarAsync();
             var query = new EventQuery
             {
                 Prefix = session.Get(prefix),

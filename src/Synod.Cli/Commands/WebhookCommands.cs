@@ -26,7 +26,8 @@ internal static class WebhookCommands
         var url = Parsed.Required("--url", "URL", "The HTTPS URL that receives the events.", text => text);
         var prefix = Parsed.Option(
             "--prefix", "PREFIX", "Only events about accounts whose ids begin with this prefix.", text => text, () => "");
-        var (kinds, balances) = (EventKindOption.Create(), new BalanceOptions());
+        var kinds = EventKindOption.Create();
+        var balances = new BalanceOptions();
         var receipts = new Option<bool>("--receipts") { Description = "Include transaction receipts in events." };
         var command = new Command("create", "Create a webhook for future events. Its secret is shown only once.")
         {
@@ -83,7 +84,8 @@ internal static class WebhookCommands
         return options.Online(command).Does(options, async session =>
         {
             // The secret comes last, so that no failure can keep it from being shown.
-            var (client, id) = (session.Client, session.Get(name));
+            var client = session.Client;
+            var id = session.Get(name);
             var moved = session.Get(url) is { } to ? await client.ChangeWebhookUrlAsync(session.Ledger, id, to, session.Cancel) : null;
             Print(session, session.Get(secret) ? await client.ChangeWebhookSecretAsync(session.Ledger, id, session.Cancel) : moved!);
         });
@@ -127,7 +129,8 @@ internal static class WebhookCommands
 
     private static Command BuildRetry(CommonOptions options)
     {
-        var (name, id) = (Name(), Event(ArgumentArity.ZeroOrOne));
+        var name = Name();
+        var id = Event(ArgumentArity.ZeroOrOne);
         var command = new Command("retry", "Retry one failed event, or all of them.") { name, id, options.Ledger };
         return options.Online(command).Does(options, async session =>
         {
@@ -139,7 +142,8 @@ internal static class WebhookCommands
 
     private static Command BuildForget(CommonOptions options)
     {
-        var (name, id) = (Name(), Event(ArgumentArity.ExactlyOne));
+        var name = Name();
+        var id = Event(ArgumentArity.ExactlyOne);
         var command = new Command("forget", "Discard a failed event, so that it is no longer retried.") { name, id, options.Ledger };
         return options.Online(command).Does(options, async session =>
         {

@@ -60,7 +60,9 @@ internal static class CommandWords
     /// <exception cref="CliException">A word names no command.</exception>
     public static string[] Expand(RootCommand root, string[] line)
     {
-        var (command, path, isHelp) = ((Command)root, new List<string>(), false);
+        var command = (Command)root;
+        var path = new List<string>();
+        var isHelp = false;
         var flags = line.TakeWhile(word => word == "--json").ToArray();
         var rest = line.AsSpan(flags.Length);
         for (; command.Action is null && rest is [[not ('-' or '@'), ..] word, ..]; rest = rest[1..])

@@ -14,10 +14,19 @@ internal sealed class OutputFile : IDisposable
     private readonly FileStatus? _old;
     private readonly FileStream? _unfinished;
 
-    private OutputFile(Stream stream) => (Stream, _target) = (stream, "");
+    private OutputFile(Stream stream)
+    {
+        Stream = stream;
+        _target = "";
+    }
 
-    private OutputFile(FileStream unfinished, string target, FileStatus? old) =>
-        (Stream, _unfinished, _target, _old) = (unfinished, unfinished, target, old);
+    private OutputFile(FileStream unfinished, string target, FileStatus? old)
+    {
+        Stream = unfinished;
+        _unfinished = unfinished;
+        _target = target;
+        _old = old;
+    }
 
     /// <summary>Where the content goes.</summary>
     public Stream Stream { get; }

@@ -27,7 +27,8 @@ internal sealed class ProgressBar(ProgressTask? task = null) : IProgress<double>
         _total += more;
         if (task is not null)
         {
-            (task.MaxValue, task.IsIndeterminate) = (Math.Max(_total, 1), _total <= 0);
+            task.MaxValue = Math.Max(_total, 1);
+            task.IsIndeterminate = _total <= 0;
         }
     }
 

@@ -16,8 +16,13 @@ internal sealed record TypedAmount
     private readonly string _fraction;
     private readonly string _currency;
 
-    private TypedAmount(string text, string whole, string fraction, string currency) =>
-        (_text, _whole, _fraction, _currency) = (text, whole, fraction, currency);
+    private TypedAmount(string text, string whole, string fraction, string currency)
+    {
+        _text = text;
+        _whole = whole;
+        _fraction = fraction;
+        _currency = currency;
+    }
 
     /// <summary>The amount if it was typed in minor units; null if an asset is needed to know it.</summary>
     public Amount? Minor { get; private init; }
@@ -30,7 +35,8 @@ internal sealed record TypedAmount
     public static TypedAmount Parse(string text)
     {
         var end = text.Length - text.AsSpan().TrimStart("0123456789.,'_ +-").Length;
-        var (number, currency) = (text[..end].TrimEnd(' '), text[end..]);
+        var number = text[..end].TrimEnd(' ');
+        var currency = text[end..];
         if (number is ['+' or '-', ..])
         {
             throw new FormatException("An amount cannot have a sign. To move money the other way, swap the debited and credited accounts.");

@@ -11,8 +11,13 @@ internal sealed class ImportFile : IDisposable
     private readonly string _path;
     private readonly Stream _input;
 
-    private ImportFile(string path, Stream input, ScratchFiles scratch, StatementFile content) =>
-        (_path, _input, Scratch, Content) = (path, input, scratch, content);
+    private ImportFile(string path, Stream input, ScratchFiles scratch, StatementFile content)
+    {
+        _path = path;
+        _input = input;
+        Scratch = scratch;
+        Content = content;
+    }
 
     /// <summary>The file's bytes.</summary>
     public StatementFile Content { get; }

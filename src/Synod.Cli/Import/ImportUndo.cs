@@ -85,7 +85,8 @@ internal sealed class ImportUndo(SynodClient client, ImportLedger ledger, Import
     // Returns the lines last to first. Equal lines keep the numbers of the import, which counted from the first line.
     private async IAsyncEnumerable<MappedRow> LinesAsync(ImportMap map)
     {
-        var (all, read) = (new LineIds(input.Scratch), new LineIds(input.Scratch));
+        var all = new LineIds(input.Scratch);
+        var read = new LineIds(input.Scratch);
         await using var file = await input.ReadAsync(map, isBackwards: true);
         file.Calendar = ledger.Calendar;
         await using var forwards = file.Again();

@@ -90,7 +90,10 @@ internal sealed class LedgerTarget(
             var again = taken.Select(i => sent[i] with { Metadata = sent[i].Metadata.With(ImportedLine.FileKey, _earlierFile) });
             foreach (var (i, result) in taken.Zip(await client.SubmitBulkAsync(ledger.Name, [.. again], cancellationToken)))
             {
-                results[i] = result.Status == 200 ? result : results[i];
+                if (result.Status == 200)
+                {
+                    results[i] = result;
+                }
             }
         }
     }
@@ -109,8 +112,15 @@ internal sealed class LedgerTarget(
             if (await client.FindTransactionAsync(ledger.Name, sent[i].Id, local: true, cancellationToken) is { } known)
             {
                 isUndone[i] = known.IsUndone();
-                _earlierFile = IsConflict(results[i]) ? ImportedLine.FileOf(known.Metadata) : _earlierFile;
-                results[i] = ledger.IsLine(LedgerLines.Of(known), rows[i].Transaction!) ? new ItemResult(results[i].Id, 200) : results[i];
+                if (IsConflict(results[i]))
+                {
+                    _earlierFile = ImportedLine.FileOf(known.Metadata);
+                }
+
+                if (ledger.IsLine(LedgerLines.Of(known), rows[i].Transaction!))
+                {
+                    results[i] = new ItemResult(results[i].Id, 200);
+                }
             }
         });
         return isUndone;

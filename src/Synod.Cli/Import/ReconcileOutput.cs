@@ -14,7 +14,8 @@ internal sealed class ReconcileOutput(IAnsiConsole console, TextWriter output, A
 
     public static async Task WriteAsync(CommandSession session, Reconciliation result, int saved, ScratchFiles scratch)
     {
-        var (type, output) = (PreviewJson.Default.Reconciliation, session.Host.Out);
+        var type = PreviewJson.Default.Reconciliation;
+        var output = session.Host.Out;
         if (!session.Output.IsJson)
         {
             var asset = Asset.Parse(result.Statement!.Asset);

@@ -12,7 +12,11 @@ internal sealed class PostgresMirror : MirrorDatabase
     private string _timeZone = LedgerCalendar.Utc;
 
     public PostgresMirror(NpgsqlConnection connection, LedgerName ledger)
-        : base(connection) => (_connection, _schema) = (connection, $"\"{ledger}\"");
+        : base(connection)
+    {
+        _connection = connection;
+        _schema = $"\"{ledger}\"";
+    }
 
     protected override string EffectiveDay => $"(effective_at at time zone '{_timeZone}')::date";
 

@@ -68,7 +68,8 @@ internal sealed class EventProgress(string name, LedgerName ledger, EventQuery q
         {
             if (_failure is var (cause, cursor))
             {
-                (_failure, _reportedAt) = (null, cursor);
+                _failure = null;
+                _reportedAt = cursor;
                 return (_cursor, cause);
             }
 

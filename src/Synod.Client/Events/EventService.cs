@@ -37,7 +37,8 @@ internal sealed partial class EventService(EventSubscription subscription, IServ
 
         var time = services.GetService<TimeProvider>() ?? TimeProvider.System;
         await StartedAsync(stoppingToken);
-        var (failures, failedAfter) = (0, default(string));
+        var failures = 0;
+        var failedAfter = default(string);
         while (!stoppingToken.IsCancellationRequested)
         {
             var handled = failedAfter;
@@ -56,7 +57,8 @@ internal sealed partial class EventService(EventSubscription subscription, IServ
             }
 
             // The delay grows while no event is handled between failures.
-            (failures, failedAfter) = (handled == failedAfter ? failures + 1 : 1, handled);
+            failures = handled == failedAfter ? failures + 1 : 1;
+            failedAfter = handled;
             var delay = _waits.DelayAfter(failures, TimeSpan.Zero, Random.Shared.NextDouble());
             await subscription.Progress.PauseAsync(delay, time, stoppingToken);
         }
@@ -75,7 +77,8 @@ internal sealed partial class EventService(EventSubscription subscription, IServ
 
     private async Task FollowAsync(bool isRetry, Action<string> handled, CancellationToken stop)
     {
-        var (ledger, options) = (subscription.Ledger, subscription.Options);
+        var ledger = subscription.Ledger;
+        var options = subscription.Options;
         _step = Step.ReadingPosition;
         var position = await ReadPositionAsync(stop);
 
@@ -100,7 +103,9 @@ internal sealed partial class EventService(EventSubscription subscription, IServ
             stop.ThrowIfCancellationRequested();
             (_step, _unfinished) = (Step.Handling, happened with { PreviousCursor = previous });
             var isOvertaken = !await TryHandleAsync(_unfinished, position, stop);
-            (_step, _unfinished, previous) = (Step.Watching, null, happened.Cursor);
+            _step = Step.Watching;
+            _unfinished = null;
+            previous = happened.Cursor;
             handled(happened.Id);
             subscription.Progress.Reach(happened.Cursor);
             subscription.ReportHealthy();
@@ -146,7 +151,8 @@ internal sealed partial class EventService(EventSubscription subscription, IServ
 
     private void Report(Exception e)
     {
-        var (handler, ledger) = (subscription.Handler.Name, subscription.Ledger);
+        var handler = subscription.Handler.Name;
+        var ledger = subscription.Ledger;
         _isLost = e is SynodProblemException { Status: 410 };
         var (status, problem) = (_step, e) switch
         {

@@ -36,7 +36,9 @@ public static class SynodWebhook
     {
         ArgumentNullException.ThrowIfNull(headers);
         var keys = KeysOf(secrets);
-        var (id, sent, signatures) = (Find(headers, IdHeader), Find(headers, TimeHeader), Find(headers, SignatureHeader));
+        var id = Find(headers, IdHeader);
+        var sent = Find(headers, TimeHeader);
+        var signatures = Find(headers, SignatureHeader);
         if ((id.Length == 0 ? IdHeader : sent.Length == 0 ? TimeHeader : signatures.Length == 0 ? SignatureHeader : null) is { } missing)
         {
             return new(WebhookFault.Malformed, $"The header {missing} is missing.");
@@ -128,7 +130,11 @@ public sealed class WebhookVerification
 {
     internal WebhookVerification(LedgerEvent happened) => Event = happened;
 
-    internal WebhookVerification(WebhookFault fault, string problem) => (Fault, Problem) = (fault, problem);
+    internal WebhookVerification(WebhookFault fault, string problem)
+    {
+        Fault = fault;
+        Problem = problem;
+    }
 
     /// <summary>True if the request has a valid signature, a recent time and a readable event.</summary>
     [MemberNotNullWhen(true, nameof(Event))]

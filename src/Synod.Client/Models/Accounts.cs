@@ -327,7 +327,11 @@ internal sealed record StatedBalancePage(AccountId Account, Asset Asset, IReadOn
 /// </summary>
 public sealed record ReadPoint
 {
-    private ReadPoint(ulong? height, Timestamp? time) => (Height, Time) = (height, time);
+    private ReadPoint(ulong? height, Timestamp? time)
+    {
+        Height = height;
+        Time = time;
+    }
 
     internal ulong? Height { get; }
 

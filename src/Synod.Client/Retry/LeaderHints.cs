@@ -63,7 +63,8 @@ internal sealed class LeaderHints(IEnumerable<Uri> addresses)
         {
             if (NodeAt(address) is { IsAsked: true } node)
             {
-                (node.Alias, node.IsAsked) = (alias, false);
+                node.Alias = alias;
+                node.IsAsked = false;
             }
         }
     }

@@ -24,7 +24,10 @@ public sealed class CertificateFile
 
     private CertificateFile(string path, string? keyPath, Action<string> warn, TimeProvider clock)
     {
-        (_path, _keyPath, _warn, _clock) = (path, keyPath ?? path, warn, clock);
+        _path = path;
+        _keyPath = keyPath ?? path;
+        _warn = warn;
+        _clock = clock;
         _seen = Versions();
         _current = Load();
         if (DescribeTime(_current) is { } wrongTime)
@@ -49,7 +52,8 @@ public sealed class CertificateFile
 
                 if (_next is not null && DescribeTime(_next) is null)
                 {
-                    (_current, _next) = (_next, null);
+                    _current = _next;
+                    _next = null;
                 }
 
                 return _current;
@@ -111,8 +115,10 @@ public sealed class CertificateFile
     /// <summary>Why a certificate is not valid now, a sentence; null if it is.</summary>
     private string? DescribeTime(SslStreamCertificateContext context)
     {
-        var (now, certificate) = (_clock.GetUtcNow().UtcDateTime, context.TargetCertificate);
-        var (from, until) = (certificate.NotBefore.ToUniversalTime(), certificate.NotAfter.ToUniversalTime());
+        var now = _clock.GetUtcNow().UtcDateTime;
+        var certificate = context.TargetCertificate;
+        var from = certificate.NotBefore.ToUniversalTime();
+        var until = certificate.NotAfter.ToUniversalTime();
         return now > until ? string.Create(CultureInfo.InvariantCulture, $"it expired at {until:u}.")
             : now < from ? string.Create(CultureInfo.InvariantCulture, $"it is not valid before {from:u}.")
             : null;

@@ -26,7 +26,8 @@ public static class EncryptedSigningKey
     /// <returns>None if the text is damaged; null if it names no ids, as up to version 1.4.</returns>
     public static IReadOnlyList<string>? SignersOf(string encrypted)
     {
-        var (ids, end) = (encrypted.IndexOf(Signers, StringComparison.Ordinal), encrypted.IndexOf(Checksum, StringComparison.Ordinal));
+        var ids = encrypted.IndexOf(Signers, StringComparison.Ordinal);
+        var end = encrypted.IndexOf(Checksum, StringComparison.Ordinal);
         return ids < 0 && end < 0 ? null
             : ids >= 0 && end > ids && WithChecksum(encrypted[..end]) == encrypted ? encrypted[(ids + Signers.Length)..(end - 1)].Split(' ')
             : [];

@@ -121,7 +121,10 @@ public sealed class PemCheckpointSigner : ICheckpointSigner, IDisposable
         {
             // The old keys are not disposed of: other threads may still sign with them.
             var content = Read();
-            _content = content.Keys.Find(_content.Keys.Current.PublicKey) is null ? _content : content;
+            if (content.Keys.Find(_content.Keys.Current.PublicKey) is not null)
+            {
+                _content = content;
+            }
         }
         catch (KeyFileException)
         {

@@ -154,7 +154,8 @@ internal sealed class PemKey : ICheckpointSigner, IDisposable
     {
         if (_place is not null)
         {
-            (_remote, _local) = (connect(_place), local);
+            _remote = connect(_place);
+            _local = local;
         }
     }
 

@@ -21,11 +21,13 @@ public static partial class ArgumentFile
     {
         try
         {
-            (arguments, problem) = (Read(path, split), null);
+            arguments = Read(path, split);
+            problem = null;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            (arguments, problem) = (null, $"Arguments cannot be read from the file '{path}': {exception.Message}");
+            arguments = null;
+            problem = $"Arguments cannot be read from the file '{path}': {exception.Message}";
         }
 
         return arguments is not null;

@@ -54,7 +54,10 @@ internal sealed class BalanceCheck(bool isStrict)
         else if (row.IsIgnored)
         {
             _opening ??= row.Stated?.Kind == Summary.Opening ? row : null;
-            _closing = row.Stated?.Kind == Summary.Closing ? (row, _sum, _lines) : _closing;
+            if (row.Stated?.Kind == Summary.Closing)
+            {
+                _closing = (row, _sum, _lines);
+            }
         }
         else
         {
@@ -97,7 +100,8 @@ internal sealed class BalanceCheck(bool isStrict)
 
     private void Compare(MappedRow row)
     {
-        var (account, change) = (row.Account, row.Change);
+        var account = row.Account;
+        var change = row.Change;
         var isFirst = !_last.TryGetValue(account, out var last);
         if (row.Balance is not { } balance)
         {

@@ -27,7 +27,8 @@ internal sealed partial class DateText
     /// <summary>Dates as <see cref="DateTime.ParseExact(string, string, IFormatProvider)"/> reads them, or <see cref="Serial"/>.</summary>
     public DateText(string format, int twoDigitYearsFrom)
     {
-        (Format, TwoDigitYearsFrom) = (format, twoDigitYearsFrom);
+        Format = format;
+        TwoDigitYearsFrom = twoDigitYearsFrom;
         _format = Parting().Replace(format, " ");
         _hasZone = format.AsSpan().ContainsAny('z', 'K') || format.TrimEnd('\'') is [.., 'Z'];
         _isRfc3339 = _hasZone && _format.StartsWith("yyyy-MM-dd H", StringComparison.Ordinal);
@@ -106,7 +107,11 @@ internal sealed partial class DateText
         if (Format != Serial)
         {
             var parting = HasTime ? text.IndexOf('T', StringComparison.Ordinal) : -1;
-            text = parting > 0 && char.IsAsciiDigit(text[parting - 1]) ? $"{text[..parting]} {text[(parting + 1)..]}" : text;
+            if (parting > 0 && char.IsAsciiDigit(text[parting - 1]))
+            {
+                text = $"{text[..parting]} {text[(parting + 1)..]}";
+            }
+
             return DateTimeOffset.TryParseExact(text, format, _culture, DateTimeStyles.AssumeUniversal, out date)
                 || (_isRfc3339 && Rfc3339.TryParse(text, out date));
         }

@@ -156,7 +156,8 @@ internal sealed class JournalEntries(IReadOnlyList<string> by, ImportMap map, Ro
         {
             var sums = entry.GroupBy(l => l.Move!.Account).Select(g => (Account: g.Key, Debit: SumOf(g))).Where(s => !s.Debit.IsZero)
                 .ToArray();
-            var (transfers, own) = (TransfersOf(sums), sums.FirstOrDefault());
+            var transfers = TransfersOf(sums);
+            var own = sums.FirstOrDefault();
             problem = transfers.Count > Transfer.MaxPerTransaction
                 ? $"{lines} needs over {Transfer.MaxPerTransaction.Grouped()} transfers"
                 : "";

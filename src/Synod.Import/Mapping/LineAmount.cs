@@ -29,7 +29,11 @@ internal sealed class SignedAmount(string column, bool isPositiveOut, NumberText
     public override bool TryRead(LineValues line, Asset asset, out BigInteger change, out string problem)
     {
         var isRead = numbers.TryRead(line, column, asset, out change, out problem);
-        change = isPositiveOut && WrittenNumber.Of(line[column])?.HasSide != true ? -change : change;
+        if (isPositiveOut && WrittenNumber.Of(line[column])?.HasSide != true)
+        {
+            change = -change;
+        }
+
         return isRead;
     }
 }
@@ -63,7 +67,11 @@ internal sealed class FlaggedAmount(
                 ? $"{directionColumn}: '{word}' is not listed in the mapping as a word for incoming or outgoing money"
             : change.Sign < 0 ? $"{column}: '{line[column]}' has a sign, but {directionColumn} already gives the direction"
             : "";
-        change = isIn ? change : -change;
+        if (!isIn)
+        {
+            change = -change;
+        }
+
         return problem.Length == 0;
     }
 }
@@ -99,7 +107,8 @@ internal sealed class TwoAmounts(string inColumn, string outColumn, string? posi
 
     private bool TryOne(LineValues line, string column, Asset asset, out BigInteger amount, out string problem)
     {
-        (amount, problem) = (BigInteger.Zero, "");
+        amount = BigInteger.Zero;
+        problem = "";
         return WrittenNumber.IsEmpty(line[column]) || numbers.TryRead(line, column, asset, out amount, out problem);
     }
 }

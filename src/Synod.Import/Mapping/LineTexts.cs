@@ -30,7 +30,8 @@ internal static class LineTexts
     /// <summary>True if one text contains the words of the other, in sequence.</summary>
     public static bool AreAlike(string one, string other)
     {
-        var (shorter, longer) = (Phrases.WordsOf(one.ToUpperInvariant()), Phrases.WordsOf(other.ToUpperInvariant()));
+        var shorter = Phrases.WordsOf(one.ToUpperInvariant());
+        var longer = Phrases.WordsOf(other.ToUpperInvariant());
         (shorter, longer) = shorter.Length <= longer.Length ? (shorter, longer) : (longer, shorter);
         return shorter.Length == 0
             ? one == other

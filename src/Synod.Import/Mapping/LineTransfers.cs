@@ -206,10 +206,12 @@ internal sealed class StatementTransfers(
 
     private bool TryFee(LineFee fee, LineValues line, Asset asset, BigInteger gross, out BigInteger taken, out string problem)
     {
-        (taken, problem) = (BigInteger.Zero, "");
+        taken = BigInteger.Zero;
+        problem = "";
         for (var i = 0; i < fee.Columns.Count; i++)
         {
-            var (column, part) = (fee.Columns[i], BigInteger.Zero);
+            var column = fee.Columns[i];
+            var part = BigInteger.Zero;
             if (WrittenNumber.IsEmpty(line[column]))
             {
                 continue;

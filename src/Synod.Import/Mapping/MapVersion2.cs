@@ -23,7 +23,8 @@ internal static class MapVersion2
     /// <exception cref="FormatException">The mapping is invalid, or leaves a question open.</exception>
     public static ImportMap Read(MapDocument2 document)
     {
-        var (file, transaction) = (document.File ?? new FileDocument(), document.Transaction);
+        var file = document.File ?? new FileDocument();
+        var transaction = document.Transaction;
         MapRules.CheckNulls(
             [
                 .. document.Assets, .. document.Accounts, .. document.Rules ?? [], .. file.Columns ?? [], .. transaction.Same ?? [],
@@ -68,7 +69,8 @@ internal static class MapVersion2
     private static void CheckAnswered(MapDocument2 document)
     {
         const string again = "run --suggest again with the option from the question at the top of the mapping";
-        var (transaction, amount) = (document.Transaction, document.Transaction.Amount);
+        var transaction = document.Transaction;
+        var amount = document.Transaction.Amount;
         Answered("transaction.account", transaction.Account, $"which account do the lines belong to? Enter the account, or {again}");
         Answered("transaction.amount.column", amount.Column, $"which column is the amount? Enter it, or {again}");
         Answered("transaction.amount.in", amount.In, $"which column is incoming money? Enter 'in' and 'out', or {again}");
@@ -84,7 +86,11 @@ internal static class MapVersion2
     private static FileStyle StyleOf(FileDocument file)
     {
         MapRules.CheckMarks(file.Delimiter.Length == 0 ? "\t" : file.Delimiter, file.Quote);
-        file = file.Format is "camt.052" or "camt.054" ? file with { Format = FileKind.Camt.Format! } : file;
+        if (file.Format is "camt.052" or "camt.054")
+        {
+            file = file with { Format = FileKind.Camt.Format! };
+        }
+
         var formats = FileKind.Readable.Select(k => k.Format!).ToArray();
         if (!formats.Contains(file.Format))
         {
@@ -129,7 +135,8 @@ internal static class MapVersion2
     private static LineId IdOf(TransactionDocument2 transaction)
     {
         var id = MapRules.IdOf(transaction.Id, IdText.Encode);
-        var (same, hasDigest) = (transaction.Same ?? [], id.Columns.Contains(LineId.Digest));
+        var same = transaction.Same ?? [];
+        var hasDigest = id.Columns.Contains(LineId.Digest);
         var date = hasDigest && same.Count == 0 && transaction.Texts is not null ? transaction.EffectiveAt : null;
         return hasDigest == (same.Count > 0 || date is not null)
             ? new LineId(id, same, transaction.Texts ?? [], date)
@@ -174,7 +181,8 @@ internal static class MapVersion2
 
     private static JournalTransfers JournalOf(MapDocument2 document, NumberText numbers, AccountPatterns accounts)
     {
-        var (journal, transaction) = (document.Journal!, document.Transaction);
+        var journal = document.Journal!;
+        var transaction = document.Transaction;
         if (journal.By is null == journal.Against is null || transaction is not { EffectiveAt: not null, Fee: null, Balance: null }
             || transaction.Extras is not null || document.Rules is not null || document.File?.Order == FileDocument.NewestFirst)
         {

@@ -55,7 +55,8 @@ internal static class MapWarnings
     private static async Task<string[]> TwoAccountsAsync(
         ImportMap map, IReadOnlyList<string> header, IAsyncEnumerable<TableRow> lines, int at)
     {
-        var (positions, first) = (TableColumns.Find(header, map.Columns, out _), new Dictionary<string, string>());
+        var positions = TableColumns.Find(header, map.Columns, out _);
+        var first = new Dictionary<string, string>();
         try
         {
             await foreach (var line in lines.Where(line => line.Fields.ElementAtOrDefault(at) is [_, ..]))

@@ -16,7 +16,9 @@ internal sealed class MappedFile : IAsyncDisposable
 
     private MappedFile(ImportMap map, RowMapper mapper, Func<IAsyncEnumerable<TableRow>> lines, Ordering? order)
     {
-        (_map, _mapper, _lines) = (map, mapper, lines);
+        _map = map;
+        _mapper = mapper;
+        _lines = lines;
         _rows = (order?.Invoke(Rows()) ?? Rows()).GetAsyncEnumerator();
         _entries = map.Journal?.By is { } by ? new JournalEntries(by, map, mapper) : null;
     }
@@ -230,7 +232,10 @@ internal sealed class MappedFile : IAsyncDisposable
                     };
                 }
 
-                nearest = nearest is null || missing.Count < nearest.Value.Missing.Count ? (missing, row) : nearest;
+                if (nearest is null || missing.Count < nearest.Value.Missing.Count)
+                {
+                    nearest = (missing, row);
+                }
             }
         }
 

@@ -52,7 +52,11 @@ internal sealed class NumberText(char? decimalMark, int decimals, bool isMinor =
         }
 
         minor = BigInteger.Parse("0" + whole + fraction, NumberStyles.None, CultureInfo.InvariantCulture) * BigInteger.Pow(10, shift);
-        minor = number.IsNegative ? -minor : minor;
+        if (number.IsNegative)
+        {
+            minor = -minor;
+        }
+
         problem = BigInteger.Abs(minor) > Max ? $"'{text}' is over 2^128 - 1 minor units" : "";
         return problem.Length == 0;
     }

@@ -53,7 +53,11 @@ internal sealed class Reversals
 
         var from = Math.Max(waiting.Count - MaxCompared, 0);
         var at = waiting.FindIndex(from, other => other.Texts.Any(text => line.Texts.Any(own => LineTexts.AreAlike(own, text))));
-        at = at < 0 && (isReversed || line.Row.Fields.Any(StatusWords.MentionsReversal)) ? waiting.Count - 1 : at;
+        if (at < 0 && (isReversed || line.Row.Fields.Any(StatusWords.MentionsReversal)))
+        {
+            at = waiting.Count - 1;
+        }
+
         if (at < 0)
         {
             return false;

@@ -143,7 +143,8 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
     /// <summary>Maps a statement's closing balance; null if it is malformed, or the mapping has no account for it.</summary>
     public ClosingBalance? ClosingOf(StatementLine balance)
     {
-        var (values, asset) = (ValuesOf(balance.ToRow(0)), map.Assets[0]);
+        var values = ValuesOf(balance.ToRow(0));
+        var asset = map.Assets[0];
         return map.Transfers is StatementTransfers transfers && TryAsset(values, isContinued: false, ref asset, out _)
             && transfers.TryOwnSide(values, asset, out var account, out var amount, out _)
             && DayOf(balance.Date) is { } date
@@ -259,7 +260,10 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
             }
 
             values[i] = _lastDates[d].Iso;
-            effective = isEffective ? _lastDates[d].Moment : effective;
+            if (isEffective)
+            {
+                effective = _lastDates[d].Moment;
+            }
         }
 
         return problem;
@@ -315,7 +319,11 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
     {
         var line = map.Id.NumbersEqualLines ? read.Values.With(map.Id.DigestOf(read)) : read.Values;
         var text = map.Id.Template.Expand(line, out var empty);
-        text = map.IsExact ? text : IdText.Shorten(text);
+        if (!map.IsExact)
+        {
+            text = IdText.Shorten(text);
+        }
+
         var isId = TransactionId.TryParse(text, out id) && empty is null;
         problem = isId ? ""
             : empty is not null ? $"the column {empty} is empty"
@@ -325,7 +333,8 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
 
     private bool TryBalance(LineValues values, Asset asset, out BigInteger? balance, out string problem)
     {
-        (balance, problem) = (null, "");
+        balance = null;
+        problem = "";
         if (map.Balance is not { } column || WrittenNumber.IsEmpty(values[column]))
         {
             return true;

@@ -50,7 +50,8 @@ internal sealed class StatementSums
             return null;
         }
 
-        var (fraction, scale) = (string.Concat(rest), AssetOf(line).Scale);
+        var fraction = string.Concat(rest);
+        var scale = AssetOf(line).Scale;
         return fraction.Length <= scale
             && BigInteger.TryParse(whole + fraction.PadRight(scale, '0'), CultureInfo.InvariantCulture, out var minor) ? minor : null;
     }
@@ -58,7 +59,8 @@ internal sealed class StatementSums
     // The mapping's asset may have more decimals than the currency, and a card's account may be credit-normal.
     private static bool HasAmountOf(StatementLine line, LineMove move, Asset asset)
     {
-        var (stated, unit) = (AmountOf(line) * BigInteger.Pow(10, asset.Scale), BigInteger.Pow(10, AssetOf(line).Scale));
+        var stated = AmountOf(line) * BigInteger.Pow(10, asset.Scale);
+        var unit = BigInteger.Pow(10, AssetOf(line).Scale);
         return stated == move.Change * unit || stated == move.Transfers.DebitOf(move.Account) * unit;
     }
 
@@ -90,7 +92,8 @@ internal sealed class StatementSums
 
     private void Close(StatementLine closing)
     {
-        var (key, asset) = ((closing.Account, closing.Currency), AssetOf(closing));
+        var key = (closing.Account, closing.Currency);
+        var asset = AssetOf(closing);
         var place = $"the statement of {closing.Account} up to {closing.Date} ({Lines})";
 
         // Statements may stand newest first, and the reports of one day repeat its opening balance.
@@ -98,7 +101,8 @@ internal sealed class StatementSums
             ? string.CompareOrdinal(previous.Closing.Date, closing.Date) < 0
             : string.CompareOrdinal(previous.Closing.Date, _opening.Date) <= 0
                 && (previous.Opening?.Date, previous.Opening?.Amount) != (_opening.Date, _opening.Amount));
-        var (before, opening) = (follows ? AmountOf(previous.Closing) : null, AmountOf(_opening));
+        var before = follows ? AmountOf(previous.Closing) : null;
+        var opening = AmountOf(_opening);
         if (before is { } closed && opening is { } opened && closed != opened)
         {
             _gaps.Add(
@@ -148,7 +152,8 @@ internal sealed class StatementSums
 
     private void Reset()
     {
-        (_opening, _firstLine) = (null, _lastLine + 1);
+        _opening = null;
+        _firstLine = _lastLine + 1;
         _sums.Clear();
         _booked.Clear();
     }

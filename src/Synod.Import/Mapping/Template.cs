@@ -8,7 +8,11 @@ internal sealed class Template
     private readonly Part[] _parts;
     private readonly Func<string, string> _encode;
 
-    private Template(Part[] parts, Func<string, string> encode) => (_parts, _encode) = (parts, encode);
+    private Template(Part[] parts, Func<string, string> encode)
+    {
+        _parts = parts;
+        _encode = encode;
+    }
 
     /// <summary>The columns that it takes its text from.</summary>
     public IEnumerable<string> Columns => _parts.Where(p => p.IsColumn).Select(p => p.Text);

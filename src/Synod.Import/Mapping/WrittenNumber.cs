@@ -47,7 +47,9 @@ internal sealed record WrittenNumber(bool IsNegative, bool HasSign, string Word,
     /// <param name="places">How many digits follow the mark.</param>
     public static bool IsPlain(string text, out long digits, out char? mark, out int places)
     {
-        (digits, mark, places) = (0, null, 0);
+        digits = 0;
+        mark = null;
+        places = 0;
         var from = text is ['-', ..] ? 1 : 0;
         for (var i = from; i < text.Length && text.Length <= 18; i++)
         {
@@ -57,7 +59,8 @@ internal sealed record WrittenNumber(bool IsNegative, bool HasSign, string Word,
             }
             else if (text[i] is '.' or ',' && mark is null && i > from && text.Length - i is 2 or 3)
             {
-                (mark, places) = (text[i], text.Length - i - 1);
+                mark = text[i];
+                places = text.Length - i - 1;
             }
             else
             {
@@ -65,7 +68,11 @@ internal sealed record WrittenNumber(bool IsNegative, bool HasSign, string Word,
             }
         }
 
-        digits = from == 1 ? -digits : digits;
+        if (from == 1)
+        {
+            digits = -digits;
+        }
+
         return text.Length > from && text.Length <= 18;
     }
 
@@ -77,7 +84,8 @@ internal sealed record WrittenNumber(bool IsNegative, bool HasSign, string Word,
     public static WrittenNumber? Of(string text)
     {
         var rest = Plain(text);
-        var (isNegative, signs) = (false, 0);
+        var isNegative = false;
+        var signs = 0;
         if (rest is ['(', .., ')'])
         {
             (isNegative, signs, rest) = (true, 1, rest[1..^1].Trim());
@@ -88,7 +96,8 @@ internal sealed record WrittenNumber(bool IsNegative, bool HasSign, string Word,
         var hasSide = word.ToUpperInvariant() is "CR" or "DR";
         if (hasSide)
         {
-            (isNegative, signs) = (word[0] is 'D' or 'd', signs + 1);
+            isNegative = word[0] is 'D' or 'd';
+            signs = signs + 1;
             word = TakeWord(ref rest);
         }
 

@@ -76,7 +76,8 @@ internal sealed class ControlTotals(Choices choices, ImportLedger ledger, ILedge
         }
 
         var telling = figures.Where(one => !one.Figure.IsZero).Select(one => one.Option).ToArray();
-        var (hasIn, hasOut) = (telling.Contains(MoneyIn), telling.Contains(MoneyOut));
+        var hasIn = telling.Contains(MoneyIn);
+        var hasOut = telling.Contains(MoneyOut);
         if (total.Change.IsZero)
         {
             return new(null, hasIn || hasOut

@@ -122,7 +122,8 @@ internal sealed class PreviewWriter(
 
         public JsonList(Stream file, JsonTypeInfo<T> type)
         {
-            (_file, _type) = (file, type);
+            _file = file;
+            _type = type;
             _writer = new Utf8JsonWriter(_bytes, new JsonWriterOptions { Encoder = JavaScriptEncoder.Create(UnicodeRanges.All) });
             _writer.WriteStartArray();
         }

@@ -18,8 +18,10 @@ internal static class CamtStatement
     public static IEnumerable<StatementLine> Read(Stream file, UnreadRecords? unread)
     {
         using var reader = XmlReader.Create(file, new XmlReaderSettings { DtdProcessing = DtdProcessing.Prohibit, XmlResolver = null });
-        var (account, firstDay) = ("", "");
-        var (opening, closing) = (default(StatementLine), default(StatementLine));
+        var account = "";
+        var firstDay = "";
+        var opening = default(StatementLine);
+        var closing = default(StatementLine);
         var others = unread is null ? null : new OtherRecords(unread);
         while (Guard(() => !reader.EOF && (reader.NodeType != XmlNodeType.None || reader.Read())))
         {
@@ -33,7 +35,9 @@ internal static class CamtStatement
 
                 closing ??= (opening ?? new StatementLine()) with { Amount = "" };
                 yield return closing with { Summary = Summary.Closing, Period = (opening?.Date ?? firstDay, "") };
-                (opening, closing, firstDay) = (null, null, "");
+                opening = null;
+                closing = null;
+                firstDay = "";
             }
 
             if (reader.NodeType != XmlNodeType.Element || reader.LocalName is not ("Acct" or "Bal" or "Ntry" or "FrToDt"))
@@ -77,7 +81,8 @@ internal static class CamtStatement
     private static XElement ReadElement(XmlReader reader)
     {
         var top = new XElement("top");
-        var (open, elements) = (top, 0);
+        var open = top;
+        var elements = 0;
         do
         {
             if (reader.NodeType == XmlNodeType.Element)
@@ -89,7 +94,10 @@ internal static class CamtStatement
 
                 var element = new XElement(reader.LocalName, reader.GetAttribute("Ccy") is { } code ? new XAttribute("Ccy", code) : null);
                 open.Add(element);
-                open = reader.IsEmptyElement ? open : element;
+                if (!reader.IsEmptyElement)
+                {
+                    open = element;
+                }
             }
             else if (reader.NodeType is XmlNodeType.Text or XmlNodeType.CDATA)
             {

@@ -66,7 +66,8 @@ internal static class CodePages
     // The mean score of the characters that are not ASCII, from 0 to 1.
     private static double ScoreOf(string name, string text)
     {
-        var (sum, count) = (0.0, 0);
+        var sum = 0.0;
+        var count = 0;
         var marks = Array.Find(Latin, page => page.Name == name).Marks;
         text = $"  {text.ToLowerInvariant()}  ";
         for (var i = 2; i < text.Length - 2; i++)

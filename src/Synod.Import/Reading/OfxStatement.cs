@@ -20,8 +20,13 @@ internal static class OfxStatement
     public static IEnumerable<StatementLine> Read(TextReader file, UnreadRecords? unread)
     {
         var others = unread is null ? null : new OtherRecords(unread);
-        var (account, currency, firstDay, lastDay, lastLine) = ("", "", "", "", "");
-        var (opening, closing) = (default(StatementLine), new StatementLine());
+        var account = "";
+        var currency = "";
+        var firstDay = "";
+        var lastDay = "";
+        var lastLine = "";
+        var opening = default(StatementLine);
+        var closing = new StatementLine();
         foreach (var (name, values) in Parts(file))
         {
             string Of(string tag) => values.GetValueOrDefault(tag, "");
@@ -30,7 +35,8 @@ internal static class OfxStatement
             {
                 case "STMTTRN":
                     // OFX has no opening balance. Some banks write one as a transaction, others in the list of balances.
-                    var (line, stated) = (LineOf(values, currency), SummaryWords.Of([Of("NAME"), Of("MEMO")]));
+                    var line = LineOf(values, currency);
+                    var stated = SummaryWords.Of([Of("NAME"), Of("MEMO")]);
                     opening ??= stated == Summary.Opening ? line : null;
                     lastLine = string.CompareOrdinal(line.Date, lastLine) > 0 ? line.Date : lastLine;
                     yield return line with { Account = account, IsOutsideSums = stated != Summary.None };
@@ -74,17 +80,23 @@ internal static class OfxStatement
     // Each transaction and balance with its values, and each other tag by itself. Some banks omit the end tag of a transaction.
     private static IEnumerable<(string Name, Dictionary<string, string> Values)> Parts(TextReader file)
     {
-        var (open, values) = (default(string), new Dictionary<string, string>());
+        var open = default(string);
+        var values = new Dictionary<string, string>();
         foreach (var (tag, value) in Tags(file))
         {
             var begins = tag is "STMTTRN" or "LEDGERBAL" or "BAL";
             if (open is not null && (begins || tag is "/STMTTRN" or "/LEDGERBAL" or "/BAL" or "/BANKTRANLIST" or "/STMTRS" or "/CCSTMTRS"))
             {
                 yield return (open, values);
-                (open, values) = (null, []);
+                open = null;
+                values = [];
             }
 
-            open = begins ? tag : open;
+            if (begins)
+            {
+                open = tag;
+            }
+
             values.TryAdd(tag, value);
             if (open is null)
             {
@@ -129,8 +141,10 @@ internal static class OfxStatement
 
     private static IEnumerable<(string Tag, string Value)> Tags(TextReader file)
     {
-        var (text, value) = (new StringBuilder(), new StringBuilder());
-        var (tag, isInTag) = (default(string), false);
+        var text = new StringBuilder();
+        var value = new StringBuilder();
+        var tag = default(string);
+        var isInTag = false;
         for (int next; (next = file.Read()) >= 0;)
         {
             if (next == '<')
@@ -146,7 +160,8 @@ internal static class OfxStatement
                     yield return (tag, value.ToString().Trim());
                 }
 
-                (tag, isInTag) = (text.ToString().Trim().ToUpperInvariant(), false);
+                tag = text.ToString().Trim().ToUpperInvariant();
+                isInTag = false;
                 text.Clear();
                 value.Clear();
             }
@@ -204,7 +219,10 @@ internal static class OfxStatement
             }
             else if (tag.StartsWith('/'))
             {
-                _record = tag[1..] == _record ? null : _record;
+                if (tag[1..] == _record)
+                {
+                    _record = null;
+                }
             }
             else if (value.Length == 0 && tag != "STMTTRN" && (_record is null || !_isInList))
             {

@@ -58,8 +58,11 @@ internal static class ReversedRows
         var rows = new List<TableRow>(BlockRows);
         while (reader.BaseStream.Position < bytes.Length)
         {
-            var (number, text, problem) = (reader.ReadInt64(), reader.ReadString(), reader.ReadString());
-            var (leftOut, isWithdrawn) = (reader.ReadString(), reader.ReadBoolean());
+            var number = reader.ReadInt64();
+            var text = reader.ReadString();
+            var problem = reader.ReadString();
+            var leftOut = reader.ReadString();
+            var isWithdrawn = reader.ReadBoolean();
             rows.Add(new TableRow(number, text, ReadTexts(reader), problem)
             {
                 LeftOut = leftOut,

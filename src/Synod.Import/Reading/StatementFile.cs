@@ -47,7 +47,8 @@ internal sealed class StatementFile
     /// <param name="cancellationToken">Stops all reading.</param>
     public StatementFile(Stream content, CancellationToken cancellationToken)
     {
-        (_content, Cancel) = (content, cancellationToken);
+        _content = content;
+        Cancel = cancellationToken;
         _head = ReadAt(0);
         _mark = TextEncodings.OfMark(_head);
         Kind = FileKind.Of(_head, Open());
@@ -74,7 +75,8 @@ internal sealed class StatementFile
         }
 
         // The first letter that is not ASCII may come late.
-        var (part, at) = (_head, 0L);
+        var part = _head;
+        var at = 0L;
         while (part.Length == HeadBytes && Ascii.IsValid(part) && !part.Contains((byte)0))
         {
             part = ReadAt(at += HeadBytes);

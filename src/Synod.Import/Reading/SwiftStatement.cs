@@ -15,8 +15,11 @@ internal static partial class SwiftStatement
     /// <exception cref="FormatException">A statement line lacks its date, its direction or its amount.</exception>
     public static IEnumerable<StatementLine> Read(TextReader file, UnreadRecords? unread)
     {
-        var (account, currency, firstDay) = ("", "", "");
-        var (line, texts) = (default(StatementLine), new List<string>());
+        var account = "";
+        var currency = "";
+        var firstDay = "";
+        var line = default(StatementLine);
+        var texts = new List<string>();
         foreach (var (tag, value) in Fields(file))
         {
             if (tag == "86" && line is not null)
@@ -28,7 +31,8 @@ internal static partial class SwiftStatement
             if (line is not null)
             {
                 yield return WithTexts(line, texts);
-                (line, texts) = (null, []);
+                line = null;
+                texts = [];
             }
 
             switch (tag)
@@ -117,7 +121,11 @@ internal static partial class SwiftStatement
         var isEndOfFebruary = text[2..] is "0229" or "0230";
         var isRead = DateOnly.TryParseExact(
             "20" + (isEndOfFebruary ? text[..2] + "0301" : text), "yyyyMMdd", CultureInfo.InvariantCulture, DateTimeStyles.None, out date);
-        date = isRead && isEndOfFebruary ? date.AddDays(-1) : date;
+        if (isRead && isEndOfFebruary)
+        {
+            date = date.AddDays(-1);
+        }
+
         return isRead;
     }
 
@@ -125,11 +133,16 @@ internal static partial class SwiftStatement
     // Ids depend on the columns, so only the first field makes them, and how it is joined must not change.
     private static StatementLine WithTexts(StatementLine line, List<string> fields)
     {
-        var (first, all) = (fields.FirstOrDefault(""), string.Join('\n', fields));
+        var first = fields.FirstOrDefault("");
+        var all = string.Join('\n', fields);
         var parts = PartsOf(first);
         if (parts.Length == 0)
         {
-            all = OtherMark().IsMatch(all) ? OtherMark().Replace(all.Replace("\n", "", StringComparison.Ordinal), "\n") : all;
+            if (OtherMark().IsMatch(all))
+            {
+                all = OtherMark().Replace(all.Replace("\n", "", StringComparison.Ordinal), "\n");
+            }
+
             return line with { Text = first.Replace('\n', ' '), Details = [.. line.Details, all] };
         }
 
@@ -170,7 +183,11 @@ internal static partial class SwiftStatement
                 // A text that is broken within a time such as 16:25:37 names no account, and one broken before a dash ends no message.
                 var isTime = tag == "86" && text is [':', '2', '5', ':', _, _] or [':', '2', '5', ':', _, _, ' ' or '?', ..];
                 var continuesText = isTime || (tag == "86" && text is ['-', not '}', ..]);
-                tag = continuesText ? tag : field.Groups[1].Value;
+                if (!continuesText)
+                {
+                    tag = field.Groups[1].Value;
+                }
+
                 value.Clear().Append(continuesText ? text : field.Groups[2].Value);
             }
             else if (tag.Length > 0)

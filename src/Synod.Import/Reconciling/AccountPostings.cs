@@ -114,7 +114,8 @@ internal sealed class AccountPostings(ILedgerLines source, ImportLedger ledger, 
 
     private async IAsyncEnumerable<BookedLine> UpTo(DateOnly first, DateOnly last, DateOnly? since, int maxOlder)
     {
-        (RecentFrom, _older) = (since < first.AddDays(-DaysBefore) ? since.Value : first.AddDays(-DaysBefore), 0);
+        RecentFrom = since < first.AddDays(-DaysBefore) ? since.Value : first.AddDays(-DaysBefore);
+        _older = 0;
         var from = ledger.Calendar.BeginOf(RecentFrom);
         Timestamp? before = last.Year <= LedgerDays.LastYear ? ledger.Calendar.BeginOf(last.AddDays(DaysAfter + 1)) : null;
         await foreach (var line in source.ReadAsync(account, default, before))
@@ -135,7 +136,8 @@ internal sealed class AccountPostings(ILedgerLines source, ImportLedger ledger, 
     // Only its id tells whose statement an import came from. If that names neither account, a category of this mapping decides.
     private bool IsTransfer(BookedTransaction import)
     {
-        var (own, prefix) = (ImportedLine.FitOf(import.Id, account), map.Id.Template.Beginning);
+        var own = ImportedLine.FitOf(import.Id, account);
+        var prefix = map.Id.Template.Beginning;
         var isByPrefix = own == 0 && prefix.Length > 0;
         return !(isByPrefix && import.Id.Value.StartsWith(prefix, StringComparison.Ordinal))
             && OtherSideOf(import).Any(other => ImportedLine.FitOf(import.Id, other) > own
@@ -152,7 +154,8 @@ internal sealed class AccountPostings(ILedgerLines source, ImportLedger ledger, 
 
     private void Add(BookedTransaction known, Timestamp date, BigInteger debit)
     {
-        var (day, metadata) = (ledger.Calendar.DayOf(date), known.Metadata);
+        var day = ledger.Calendar.DayOf(date);
+        var metadata = known.Metadata;
         if (known.IsUndo)
         {
             _undos[known.Id] = day;

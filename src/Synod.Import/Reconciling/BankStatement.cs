@@ -62,10 +62,12 @@ internal sealed class BankStatement(AccountId account, Asset asset, DateOnly? ch
     public static async Task<BankStatement[]> ReadAsync(
         ImportMap map, MappedFile file, ScratchFiles scratch, ImportTally tally, Choices choices, int most)
     {
-        var (statements, count) = (new Dictionary<AccountId, BankStatement>(), 0);
+        var statements = new Dictionary<AccountId, BankStatement>();
+        var count = 0;
         var chosen = choices.AccountOf(ReconcileOption.Account);
         var booked = choices.ListOf(ReconcileOption.Book).Select(Choices.NumberOf).ToHashSet();
-        var (reader, tables) = (new LineReader(map, file), new Dictionary<AccountId, TableBalances>());
+        var reader = new LineReader(map, file);
+        var tables = new Dictionary<AccountId, TableBalances>();
         var summaries = file.Titles.Where(IsSummary).ToList();
         var importer = new Importer(map, new DryRun(Take), tally, new LineIds(scratch), Batch)
         {

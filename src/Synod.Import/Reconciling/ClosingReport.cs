@@ -21,7 +21,12 @@ internal sealed class ClosingReport
     public ClosingReport(
         Worksheet sheet, BankStatement statement, AccountPostings books, Choices choices, BigInteger ledger, BigInteger? bank)
     {
-        (_sheet, _statement, _books, _date, _days, _bank) = (sheet, statement, books, statement.ClosingDate, choices.Days, bank);
+        _sheet = sheet;
+        _statement = statement;
+        _books = books;
+        _date = statement.ClosingDate;
+        _days = choices.Days;
+        _bank = bank;
         _linesEnd = statement.End;
         var unsettled = sheet.Matches.Where(match => match.State == MatchState.Proposed || !match.Items.All(IsDue)).ToArray();
         _balance = ledger + SumOf(sheet.Bookings.Select(booking => booking.Change));
@@ -49,7 +54,8 @@ internal sealed class ClosingReport
 
     public IEnumerable<ReconciledPosting> OpenPostings()
     {
-        var (counted, cancelled) = (_open.Postings.ToHashSet(), Posting.CancelledAmong(_open.Postings));
+        var counted = _open.Postings.ToHashSet();
+        var cancelled = Posting.CancelledAmong(_open.Postings);
         var postings = _sheet.OpenPostings.Where(posting => !cancelled.Contains(posting)).ToArray();
         var imported = _sheet.Matches.Where(match => match.Rule is MatchRule.Imported or MatchRule.Booked).Select(match => match.Lines[0]);
         var twins = Matcher.Match(imported.Where(line => line.Number > 0), postings, _books.All, _days)

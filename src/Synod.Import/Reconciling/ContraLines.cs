@@ -22,20 +22,23 @@ internal sealed class ContraLines(ImportMap map, ILedgerLines source, LedgerCale
     /// <summary>Takes the file's next line, and claims its other half; null for none. Only a new line makes it read the ledger.</summary>
     public async ValueTask<TransactionId?> ClaimAsync(MappedRow row, bool isNew)
     {
-        var (isSent, isOwn) = (_categories.Contains(row.Contra), _categories.Contains(row.Account));
+        var isSent = _categories.Contains(row.Contra);
+        var isOwn = _categories.Contains(row.Account);
         if (!isSent && !isOwn)
         {
             return null;
         }
 
-        var (line, day) = (row.Transaction!, calendar.DayOf(row.Transaction!.EffectiveAt!.Value).DayNumber);
+        var line = row.Transaction!;
+        var day = calendar.DayOf(row.Transaction!.EffectiveAt!.Value).DayNumber;
         if (isSent && isNew)
         {
             await ReadAsync(row, (day - TransferRule.MaxDays) / DaysPerRead);
             await ReadAsync(row, (day + TransferRule.MaxDays) / DaysPerRead);
         }
 
-        var (sent, own) = (line.Transfers.DebitOf(row.Contra), line.Transfers.DebitOf(row.Account));
+        var sent = line.Transfers.DebitOf(row.Contra);
+        var own = line.Transfers.DebitOf(row.Account);
         foreach (var near in _halves.Count == 0 ? [] : TransferRule.Delays.Select(delay => day - (delay * row.Change.Sign)))
         {
             if ((Claim((row.Contra, true, sent, near)) ?? Claim((row.Account, false, own, near))) is { } half)

@@ -115,7 +115,8 @@ internal sealed class ImportGuard(
 
     private async Task JudgeAsync()
     {
-        var (ids, accounts) = (new LineIds(scratch), new Dictionary<AccountId, (Asset Asset, DateOnly First, DateOnly Last)>());
+        var ids = new LineIds(scratch);
+        var accounts = new Dictionary<AccountId, (Asset Asset, DateOnly First, DateOnly Last)>();
         var amounts = new BitArray(AmountHashes);
         await foreach (var row in Overlap.ReadAgainAsync(map, file, ids).Where(row => !_opened.Contains(row.Account)))
         {
@@ -144,7 +145,8 @@ internal sealed class ImportGuard(
         var rows = Overlap.ReadAgainAsync(map, file, new LineIds(scratch)).Where(row => shared.ContainsKey(row.Account));
         await foreach (var account in rows.GroupBy(row => row.Account, new LineReader(map, file).LineOf))
         {
-            var (books, lines) = (shared[account.Key], account.DistinctBy(line => line.Id).ToArray());
+            var books = shared[account.Key];
+            var lines = account.DistinctBy(line => line.Id).ToArray();
             await books.ReadAsync(lines, accounts[account.Key].First, accounts[account.Key].Last, null, int.MaxValue, MaxOlderPostings);
             _unread ??= books.Warning;
             Judge(lines, books);

@@ -23,7 +23,9 @@ internal sealed class LineReader
 
     public LineReader(ImportMap map, MappedFile file)
     {
-        (_map, _calendar, _postingDay) = (map, file.Calendar, map.FindPostingDay());
+        _map = map;
+        _calendar = file.Calendar;
+        _postingDay = map.FindPostingDay();
         _positions = TableColumns.Find(file.Header, map.Columns, out _);
         var others = file.Header.Select(name => new ColumnName(name)).Index()
             .ExceptBy(PlacesOf(map.Transfers.AmountColumns.Concat(map.Dates.Keys)), column => column.Index).ToArray();
@@ -39,7 +41,8 @@ internal sealed class LineReader
 
     public BankLine LineOf(MappedRow row)
     {
-        var (line, fields) = (row.Transaction!, row.Line.Fields);
+        var line = row.Transaction!;
+        var fields = row.Line.Fields;
         var day = _calendar.DayOf(line.EffectiveAt!.Value);
         string[] texts = [.. row.Texts, line.Reference.Value, .. Marks.TextsOf(line.Metadata), .. row.Line.References];
         var details = _ids.Select(at => fields[at]).Where(id => !StatementLine.IsCounter(id))

@@ -31,7 +31,9 @@ internal sealed class Matcher
 
     private Matcher(List<BankLine> lines, List<Posting> postings, IEnumerable<Posting> books, int days)
     {
-        (_lines, _postings, _days) = (lines, postings, days);
+        _lines = lines;
+        _postings = postings;
+        _days = days;
         _repeated = new(() =>
             [.. books.Where(p => p.Reference.Length > 0).CountBy(p => (p.Reference, p.Amount)).Where(n => n.Value > 1).Select(n => n.Key)]);
     }
@@ -61,7 +63,11 @@ internal sealed class Matcher
 
         // A mistake and its reversal are not rivals of the corrected posting. They get only the lines that are left in the end.
         var cancelled = Posting.CancelledAmong(_postings);
-        round = _postings.RemoveAll(cancelled.Contains) > 0 ? TakeSure(matches, TakeAgain(round)) : round;
+        if (_postings.RemoveAll(cancelled.Contains) > 0)
+        {
+            round = TakeSure(matches, TakeAgain(round));
+        }
+
         matches.AddRange(round[MatchState.Proposed]);
         Propose(matches);
         if (cancelled.Count > 0)
@@ -138,7 +144,8 @@ internal sealed class Matcher
     // Candidates that share an item are all dropped.
     private List<Pairing> Take(MatchRule rule, IEnumerable<Candidate> found)
     {
-        var (candidates, uses) = (found.ToList(), new Dictionary<Item, int>());
+        var candidates = found.ToList();
+        var uses = new Dictionary<Item, int>();
         candidates.ForEach(candidate => CollectionsMarshal.GetValueRefOrAddDefault(uses, candidate.One, out _)++);
         foreach (var (others, count) in candidates.CountBy(candidate => candidate.Others))
         {
@@ -166,7 +173,8 @@ internal sealed class Matcher
     // A line and a posting of one amount and key, each the other's only candidate.
     private IEnumerable<Candidate> Pairs(Func<Item, string[]> keysOf, int days)
     {
-        var (lines, postings) = (IndexOf(_lines), IndexOf(_postings));
+        var lines = IndexOf(_lines);
+        var postings = IndexOf(_postings);
         return _lines.Select(line => (One: (Item)line, Others: Only(postings, line)))
             .Where(pair => pair.Others is [var posting] && Only(lines, posting).Count == 1);
 
@@ -184,7 +192,10 @@ internal sealed class Matcher
                     return ArraySegment<Item>.Empty;
                 }
 
-                only = near.Count == 1 ? near : only;
+                if (near.Count == 1)
+                {
+                    only = near;
+                }
             }
 
             return only;
@@ -195,7 +206,8 @@ internal sealed class Matcher
     private IEnumerable<Candidate> Sets(
         IEnumerable<Item> ones, IEnumerable<Item> others, Func<Item, string[]> keysOf, Func<BigInteger, BigInteger, bool> fits)
     {
-        var (byKey, byName) = (new DayIndex<string>(others, keysOf), new DayIndex<string>(others, item => item.Names));
+        var byKey = new DayIndex<string>(others, keysOf);
+        var byName = new DayIndex<string>(others, item => item.Names);
         foreach (var one in ones.Where(one => one.Keys.Length > 0))
         {
             var sets = keysOf(one).Select(key => byKey.Near(key, one.Day, _days))

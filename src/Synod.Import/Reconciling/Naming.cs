@@ -23,7 +23,9 @@ internal sealed partial class Naming
     /// <summary>Sets the <see cref="Item.Names"/> and <see cref="Item.Keys"/> of all items.</summary>
     public static void Link(IReadOnlyList<BankLine> lines, IReadOnlyList<Posting> postings)
     {
-        var (naming, known, named) = (new Naming(), new HashSet<string>(), new HashSet<string>());
+        var naming = new Naming();
+        var known = new HashSet<string>();
+        var named = new HashSet<string>();
         foreach (var posting in postings)
         {
             posting.Names = naming.KeysOf([], [posting.Reference, posting.Id.Value]);
@@ -62,12 +64,14 @@ internal sealed partial class Naming
     {
         var text = line.Details.Length == 0 ? line.Text : line.Text + LineReader.Separator + line.Details;
         Read(text);
-        var (lookup, found) = (known.GetAlternateLookup<ReadOnlySpan<char>>(), new HashSet<string>());
+        var lookup = known.GetAlternateLookup<ReadOnlySpan<char>>();
+        var found = new HashSet<string>();
         for (var first = 0; first < _words.Count; first++)
         {
             for (var last = first; last < Math.Min(first + MaxWords, _words.Count); last++)
             {
-                var (start, end) = (_words[first].Start, _words[last].End);
+                var start = _words[first].Start;
+                var end = _words[last].End;
                 if (end.Digits > start.Digits && lookup.TryGetValue(KeyOf(start, end), out var key)
                     && (key.Any(char.IsLetter) || !IsOtherNumber(text, start.InText, end.InText, line.Day.Year)))
                 {

@@ -41,7 +41,8 @@ internal sealed class Reconciler(ILedgerLines source, ImportLedger ledger, Choic
         }
 
         var books = new AccountPostings(source, ledger, map, statement.Account, statement.Asset);
-        var (date, sideWarning) = (statement.ClosingDate, await CheckAccountAsync(books));
+        var date = statement.ClosingDate;
+        var sideWarning = await CheckAccountAsync(books);
         var bank = choices.Of(ReconcileOption.ClosingBalance) is not { } typed
             ? statement.BalanceOn(date)
             : TypedFigure.Read(ReconcileOption.ClosingBalance, typed, books.Asset);

@@ -71,7 +71,10 @@ internal static class SavedMatches
         {
             for (var i = 0; i < lines.Length; i++)
             {
-                lines[i] = lines[i].Number == 0 ? find(lines[i]) ?? lines[i] : lines[i];
+                if (lines[i].Number == 0)
+                {
+                    lines[i] = find(lines[i]) ?? lines[i];
+                }
             }
         }
     }

@@ -17,7 +17,9 @@ internal static class TransferRule
     /// <summary>The matches. Lines whose contra account is the transfer's other side come first, and may differ by a fee.</summary>
     public static List<Pairing> Match(List<BankLine> lines, List<Posting> postings)
     {
-        var (transfers, matches, taken) = (postings.FindAll(posting => posting.IsTransfer), new List<Pairing>(), new HashSet<Item>());
+        var transfers = postings.FindAll(posting => posting.IsTransfer);
+        var matches = new List<Pairing>();
+        var taken = new HashSet<Item>();
         if (transfers.Count > 0)
         {
             Take((item, contra) => (item.Amount, contra), (_, _) => true);

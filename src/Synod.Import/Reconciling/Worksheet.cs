@@ -26,7 +26,8 @@ internal sealed class Worksheet(BankStatement statement, AccountPostings books, 
     public void Fill()
     {
         // An import of the file's days that the file lacks came from a journal, or from another account's statement.
-        var (first, last) = (statement.First, statement.Last);
+        var first = statement.First;
+        var last = statement.Last;
         SavedMatches.Find(statement.Lines, books.All, books)
             .FindAll(m => !(m is { Rule: MatchRule.Imported, Lines: [{ Number: 0, PostedOn: var day }] } && day > first && day <= last))
             .ForEach(Add);
@@ -115,8 +116,10 @@ internal sealed class Worksheet(BankStatement statement, AccountPostings books, 
 
     private Posting FeeFor(AnswerOption option, Pairing match)
     {
-        var (line, difference) = (match.Lines.MinBy(line => line.Number)!, match.Difference);
-        var (id, size) = (books.CurrentId(line.FeeId), BigInteger.Abs(difference));
+        var line = match.Lines.MinBy(line => line.Number)!;
+        var difference = match.Difference;
+        var id = books.CurrentId(line.FeeId);
+        var size = BigInteger.Abs(difference);
         if (books.Find(id) is { } booked)
         {
             return booked.Amount == difference && !_matchOf.ContainsKey(booked) && !match.Postings.Contains(booked)

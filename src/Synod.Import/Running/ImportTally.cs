@@ -71,7 +71,8 @@ internal sealed class ImportTally(Action<RefusedLine, string>? report = null)
 
     public void Ignore(MappedRow row)
     {
-        var (reason, lines) = (row.Problem, 1 + row.OtherLines.Count);
+        var reason = row.Problem;
+        var lines = 1 + row.OtherLines.Count;
         Ignored += lines;
         reason = _ignored.ContainsKey(reason) || _ignored.Count < MaxShown ? reason : OtherReasons;
         _ignored[reason] = _ignored.GetValueOrDefault(reason) + lines;

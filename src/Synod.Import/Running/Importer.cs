@@ -75,7 +75,8 @@ internal sealed class Importer(ImportMap map, IImportTarget target, ImportTally 
     // Numbers or refuses a repeated id. Otherwise the ledger would treat an equal line as a repeat, and silently drop a payment.
     private MappedRow? Identify(MappedRow row)
     {
-        var (id, line) = (row.Transaction!.Id, row.Line.Number);
+        var id = row.Transaction!.Id;
+        var line = row.Line.Number;
         if (map.Id.NumbersEqualLines)
         {
             return ids.Count(id) is > 1 and var number ? row.Under(LineId.Numbered(id, number)) : row;

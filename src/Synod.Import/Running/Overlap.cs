@@ -164,7 +164,8 @@ internal sealed class Overlap(ImportMap map, MappedFile file, ILedgerLines ledge
         }
 
         // The keys of the metadata are the names of the columns.
-        var (keys, ownKeys) = (KeysOf(metadata), KeysOf(own.Metadata));
+        var keys = KeysOf(metadata);
+        var ownKeys = KeysOf(own.Metadata);
         var isSameLayout = keys.IsSubsetOf(map.Metadata.Keys) ? keys.Count > 0 || ownKeys.Count == 0 || !map.Id.IsByTexts
             : ownKeys.Count > 0 && ownKeys.IsSubsetOf(keys);
         if (!map.Id.IsByTexts || HasOtherTime(own.EffectiveAt!.Value, line.EffectiveAt))
@@ -186,7 +187,8 @@ internal sealed class Overlap(ImportMap map, MappedFile file, ILedgerLines ledge
     // Spreadsheets drop the seconds, and some layouts the whole time.
     private bool HasOtherTime(Timestamp one, Timestamp other)
     {
-        var (first, second) = (file.Calendar.ToLocal(one).TimeOfDay, file.Calendar.ToLocal(other).TimeOfDay);
+        var first = file.Calendar.ToLocal(one).TimeOfDay;
+        var second = file.Calendar.ToLocal(other).TimeOfDay;
         return first != TimeSpan.Zero && second != TimeSpan.Zero && (int)first.TotalMinutes != (int)second.TotalMinutes;
     }
 

@@ -43,8 +43,15 @@ internal sealed class AmountDoubts(StatementColumns columns, AmountSource source
         if (Direction is not null && IsLoneMark(Direction) && Direction.Filled < columns.Table.Lines)
         {
             var isCredit = received.Any(Direction.Words!.Contains);
-            received = isCredit ? received : [.. received, ""];
-            left = isCredit ? [.. left, ""] : left;
+            if (!isCredit)
+            {
+                received = [.. received, ""];
+            }
+
+            if (isCredit)
+            {
+                left = [.. left, ""];
+            }
         }
 
         return written with { Column = Column.Name, Direction = Direction is null ? null : new(Direction.Name, received, left) };

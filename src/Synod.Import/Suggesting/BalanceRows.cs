@@ -40,10 +40,13 @@ internal static partial class BalanceRows
     private static IEnumerable<(MappedRow Row, bool IsSure)> Suspects(MappedRow[] rows, MappedRow[] lines)
     {
         BigInteger? Stated(Summary kind) => rows.FirstOrDefault(row => row.Stated?.Kind == kind)?.Stated!.Balance;
-        var (opening, sum, isClosed) = (Stated(Summary.Opening), lines[0].Change, false);
+        var opening = Stated(Summary.Opening);
+        var sum = lines[0].Change;
+        var isClosed = false;
         for (var i = 1; i < lines.Length; i++)
         {
-            var (line, isLast) = (lines[i], i == lines.Length - 1);
+            var line = lines[i];
+            var isLast = i == lines.Length - 1;
             var isSum = line.Change == sum + (opening ?? 0) && (line.Balance ?? line.Change) == line.Change;
             var isRepeated = line.Balance == line.Change && lines[i - 1].Balance == line.Change;
             var isUnlikely = isLast && i >= MinSummed && lines.Count(other => other.Texts.SequenceEqual(line.Texts)) == 1;
@@ -62,7 +65,8 @@ internal static partial class BalanceRows
         }
 
         // If the lines alone lead to the closing balance, the account was empty before them, or the first one is the opening balance.
-        var (first, isIncluded) = (lines[0], isClosed || Stated(Summary.Closing) == sum);
+        var first = lines[0];
+        var isIncluded = isClosed || Stated(Summary.Closing) == sum;
         if (opening is null && SummaryWords.Of(first.Line.Fields) == Summary.None && (first.Balance ?? first.Change) == first.Change
             && (isIncluded || IsNamed(first)))
         {

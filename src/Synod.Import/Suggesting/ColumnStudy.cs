@@ -27,7 +27,9 @@ internal sealed class ColumnStudy
     /// </param>
     public ColumnStudy(int index, string name, IReadOnlyList<DateText> dates)
     {
-        (Index, Name, Says) = (index, name, new ColumnName(name));
+        Index = index;
+        Name = name;
+        Says = new ColumnName(name);
         _isNamedAsDate = Says.Is(ColumnRole.Date) || Says.Is(ColumnRole.ValueDate);
         var isText = Says.IsWholly(ColumnRole.Id) || Says.IsWholly(ColumnRole.Reference) || Says.IsWholly(ColumnRole.Text);
         Dates = new DateStudy(_isNamedAsDate ? dates : isText ? [] : [.. dates.Where(format => !DateStudy.IsDigits(format))]);

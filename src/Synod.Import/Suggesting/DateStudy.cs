@@ -75,7 +75,11 @@ internal sealed class DateStudy(IReadOnlyList<DateText> formats)
             _formats = formats;
         }
 
-        _first = Count++ == 0 ? value : _first;
+        if (Count++ == 0)
+        {
+            _first = value;
+        }
+
         _last = value;
         return true;
     }

@@ -99,7 +99,8 @@ internal sealed class Inquiry(SuggestAnswers answers, MapTrial trial)
 
     private async Task<Suggestion> ConcludeAsync(TriedDraft tried)
     {
-        var (draft, fitting) = (tried.Draft, tried.Fitting);
+        var draft = tried.Draft;
+        var fitting = tried.Fitting;
         var open = new List<int>();
         foreach (var (i, doubt) in draft.Doubts.Index())
         {
@@ -110,11 +111,16 @@ internal sealed class Inquiry(SuggestAnswers answers, MapTrial trial)
                 Asking.Never => true,
                 _ => possible.Count == 1,
             };
-            fitting = isSettled ? [.. fitting.Where(f => f[i] == possible[0])] : fitting;
+            if (isSettled)
+            {
+                fitting = [.. fitting.Where(f => f[i] == possible[0])];
+            }
+
             open.AddRange(isSettled ? [] : [i]);
         }
 
-        var (chosen, questions) = (fitting[0], new List<OpenQuestion>());
+        var chosen = fitting[0];
+        var questions = new List<OpenQuestion>();
         foreach (var i in open)
         {
             var doubt = draft.Doubts[i];

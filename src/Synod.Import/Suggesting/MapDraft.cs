@@ -74,7 +74,8 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
     /// <exception cref="FormatException">Several assets are given, and no column chooses between them.</exception>
     public Suggestion Finish(Suggestion suggestion)
     {
-        var (document, questions) = (suggestion.Document, new List<OpenQuestion>());
+        var document = suggestion.Document;
+        var questions = new List<OpenQuestion>();
         if (document.Currency is null && answers.Assets.Count > 1)
         {
             throw columns.Lacks("currency", ". Give only one --asset");
@@ -110,7 +111,11 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
             Questions = [.. questions, .. suggestion.Questions],
         };
 
-        suggestion = RemarkOnNumbers(document) is { } remark ? suggestion.With("transaction.amount", remark) : suggestion;
+        if (RemarkOnNumbers(document) is { } remark)
+        {
+            suggestion = suggestion.With("transaction.amount", remark);
+        }
+
         if (columns.All.FirstOrDefault(c => c.Name == document.Currency && !CurrencyColumns.IsCurrency(c)) is { Name: var codes })
         {
             suggestion = suggestion.With("currency", $"'{codes}' is read as each line's currency: give --asset for each of its codes. "
@@ -178,7 +183,8 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
 
     private Draft Statement(AmountSource source)
     {
-        var (amounts, lines) = (new AmountDoubts(columns, source, answers), new LineDoubts(columns, _account));
+        var amounts = new AmountDoubts(columns, source, answers);
+        var lines = new LineDoubts(columns, _account);
         var id = columns.IdOf(file.Format);
         var document = Common(source, amounts.Document(Written(source)), id, [amounts.Direction, id], out var perCurrency);
         var (first, last) = columns.Date.Dates.SpanOf(_order);
@@ -208,7 +214,8 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
     // The parts that statements and journals have in common.
     private MapDocument2 Common(AmountSource source, AmountDocument2 amount, ColumnStudy? id, ColumnStudy?[] used, out string perCurrency)
     {
-        var (date, currency) = (columns.Date, columns.Currency.Of(source));
+        var date = columns.Date;
+        var currency = columns.Currency.Of(source);
         var assets = AssetsOf(source, currency);
         perCurrency = assets.Length > 1 ? $":{{{currency!.Name}}}" : "";
 

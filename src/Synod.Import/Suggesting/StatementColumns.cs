@@ -11,7 +11,8 @@ internal sealed class StatementColumns
     /// <exception cref="FormatException">No column is the date.</exception>
     public StatementColumns(StudiedTable table, SuggestAnswers answers, bool isOfStatementFormat)
     {
-        (Table, IsOfStatementFormat) = (table, isOfStatementFormat);
+        Table = table;
+        IsOfStatementFormat = isOfStatementFormat;
         Date = Named(ColumnRole.Date).Where(c => c.IsDate).OrderBy(IsOtherDay).FirstOrDefault()
             ?? All.FirstOrDefault(c => c.IsDate)
             ?? throw Lacks("date", UnknownDate());

@@ -52,7 +52,8 @@ internal sealed class StudiedTable
     public static async Task<StudiedTable> ReadAsync(TableGuess guess, IReadOnlyList<DateText> dates, LineIds ids)
     {
         var table = new StudiedTable(guess, dates);
-        var (header, above) = (guess.Header.ToArray(), guess.RowsAbove);
+        var header = guess.Header.ToArray();
+        var above = guess.RowsAbove;
         await foreach (var row in guess.Reading.Read())
         {
             var isAbove = above > 0;
@@ -104,7 +105,8 @@ internal sealed class StudiedTable
             _sample.Add(row);
         }
 
-        var (fields, isDated) = (row.Fields, false);
+        var fields = row.Fields;
+        var isDated = false;
         var width = Math.Min(fields.Length, _columns.Length);
         for (var i = 0; i < width; i++)
         {
@@ -125,7 +127,8 @@ internal sealed class StudiedTable
         // A dated opening balance counts as a line, since it may have the only amount in its column.
         if (row.LeftOut.Length == 0 && (!isSummary || (isDated && SummaryWords.Of(fields) == Summary.Opening)))
         {
-            (Lines, Last) = (Lines + 1, row);
+            Lines = Lines + 1;
+            Last = row;
             var hasNumber = !isSummary && fields.Any(cell => cell.AsSpan().ContainsAnyInRange('1', '9'));
             for (var i = 0; i < width; i++)
             {

@@ -29,7 +29,10 @@ internal sealed record TableGuess(TableReading Reading, IReadOnlyList<string> He
             var rows = await reading.Read().Take(MaxRows)
                 .Select(row => row.Fields.Length > MaxColumns ? row with { Fields = [] } : row).ToArrayAsync(cancellationToken);
             var guess = Of(reading, rows, value => IsDay(value, days, cancellationToken));
-            best = guess is not null && (best is null || guess.Header.Count > best.Header.Count) ? guess : best;
+            if (guess is not null && (best is null || guess.Header.Count > best.Header.Count))
+            {
+                best = guess;
+            }
         }
 
         return best;
@@ -69,7 +72,8 @@ internal sealed record TableGuess(TableReading Reading, IReadOnlyList<string> He
     // A table without a header, in which one column has a day such as 20260302 in every row. Its made-up name marks it as the date.
     private static TableGuess? OfBareDays(TableReading reading, TableRow[] rows)
     {
-        var (lines, format) = (rows.Where(row => !row.IsBlank).ToArray(), new DateText("yyyyMMdd", 2000));
+        var lines = rows.Where(row => !row.IsBlank).ToArray();
+        var format = new DateText("yyyyMMdd", 2000);
         var places = Enumerable.Range(0, lines.FirstOrDefault()?.Fields.Length ?? 0).ToArray();
         var date = Array.FindIndex(places, i => lines.All(
             row => format.TryParseExact(row.Fields.ElementAtOrDefault(i) ?? "", out var day) && day.Year is >= 1970 and < 2100));

@@ -59,7 +59,8 @@ internal static class DirectionWords
     /// </summary>
     public static (IReadOnlyList<string> In, IReadOnlyList<string> Out) Of(IReadOnlyCollection<string> words)
     {
-        var (received, spent) = (new List<string>(), new List<string>());
+        var received = new List<string>();
+        var spent = new List<string>();
         string? Written(string known) => words.FirstOrDefault(word => word.Equals(known, StringComparison.OrdinalIgnoreCase));
         bool IsNew(string word) => !received.Concat(spent).Contains(word, StringComparer.OrdinalIgnoreCase);
         foreach (var pair in Pairs.OrderBy(pair => Written(pair.In) is not null && Written(pair.Out) is not null ? 0 : 1))

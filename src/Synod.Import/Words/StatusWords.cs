@@ -60,7 +60,9 @@ internal static class StatusWords
     public static LineStatus Of(string status)
     {
         var words = Phrases.WordsOf(status);
-        var (booked, notBooked, reversed) = (Booked.LongestIn(words), NotBooked.LongestIn(words), Reversed.LongestIn(words));
+        var booked = Booked.LongestIn(words);
+        var notBooked = NotBooked.LongestIn(words);
+        var reversed = Reversed.LongestIn(words);
         var isNegated = words.Split(' ').Any(Negations.Contains) || words.AsSpan().ContainsAny("未不미");
         return words.Length == 0 || (Booked.Has(words) && !isNegated) ? LineStatus.Booked
             : Partly.LongestIn(words) > 0 ? LineStatus.Unknown

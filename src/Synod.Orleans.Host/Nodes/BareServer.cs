@@ -11,7 +11,11 @@ internal sealed class BareServer : IAsyncDisposable
     private readonly WebApplication _services;
     private readonly IServer _server;
 
-    private BareServer(WebApplication services) => (_services, _server) = (services, services.Services.GetRequiredService<IServer>());
+    private BareServer(WebApplication services)
+    {
+        _services = services;
+        _server = services.Services.GetRequiredService<IServer>();
+    }
 
     /// <summary>Listens, and answers every request by one function.</summary>
     /// <param name="configure">Says where to listen, by Kestrel's options.</param>

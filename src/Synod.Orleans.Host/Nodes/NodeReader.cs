@@ -23,7 +23,9 @@ internal sealed class NodeReader : IAsyncDisposable
 
     private NodeReader(string path, NodeDescription description, PemCheckpointSigner signer)
     {
-        (_path, _description, _signer) = (path, description, signer);
+        _path = path;
+        _description = description;
+        _signer = signer;
         _links = new NodeLinks(signer);
         Acceptors = new NodeAcceptors(description, _links, new CryptographicEntropy(), TimeProvider.System);
     }
@@ -85,7 +87,9 @@ internal sealed class NodeReader : IAsyncDisposable
 
     private async Task<NodeAcceptor> OpenAcceptorAsync(AcceptorPlace place, CancellationToken cancellationToken)
     {
-        var (link, address, number) = (_links[place.At], place.At, place.Number);
+        var link = _links[place.At];
+        var address = place.At;
+        var number = place.Number;
         try
         {
             if (number == _description.Place && _description.HasAcceptor && !await AnswersAsync(link, cancellationToken))

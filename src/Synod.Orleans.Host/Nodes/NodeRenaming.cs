@@ -44,7 +44,8 @@ internal sealed class NodeRenaming(string store, NodeAcceptors acceptors, NodeLi
     // A starting node votes only after it has found a majority.
     private async Task WaitForVotersAsync(CancellationToken cancellationToken)
     {
-        var (time, check) = (TimeProvider.System, new AcceptorCheck(acceptors, Patience, TimeProvider.System));
+        var time = TimeProvider.System;
+        var check = new AcceptorCheck(acceptors, Patience, TimeProvider.System);
         var start = time.GetTimestamp();
         while (await check.FindProblemAsync(cancellationToken) is not null && time.GetElapsedTime(start) < Patience)
         {

@@ -54,7 +54,8 @@ internal sealed class NodeStore : IStoreFormat, IAsyncDisposable
 
     private NodeStore(PemCheckpointSigner signer, NodeDirectory directory, NodeLocation location)
     {
-        (_signer, _directory) = (signer, directory);
+        _signer = signer;
+        _directory = directory;
         _links = new NodeLinks(signer, FailoverLimit.Scale(location.FailoverAfter, seconds: 3), location);
         _dangers = [.. new[] { SigningKeyFile.Warning(directory.Opened.Key), NetworkShare.Warning(Root) }.OfType<string>()];
         _node = new ClusterNode(directory.Opened, directory, _links, new CryptographicEntropy(), TimeProvider.System)

@@ -24,7 +24,8 @@ internal sealed class SharedPort : IConnectionListener
 
     private SharedPort(Socket listening, VoteStreamServer streams)
     {
-        (_listening, _streams) = (listening, streams);
+        _listening = listening;
+        _streams = streams;
         EndPoint = listening.LocalEndPoint!;
         _accepting = Task.Run(AcceptAllAsync);
     }

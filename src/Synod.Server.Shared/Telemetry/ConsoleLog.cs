@@ -62,8 +62,11 @@ public static class ConsoleLog
     public static TextWriter LinesOf(TextWriter output, LogFormat format, string host) =>
         format == LogFormat.Json ? TextWriter.Synchronized(new JsonLines(output, host, TimeProvider.System)) : output;
 
-    private static void Stamp(ConsoleFormatterOptions console, string format) =>
-        (console.UseUtcTimestamp, console.TimestampFormat) = (true, format);
+    private static void Stamp(ConsoleFormatterOptions console, string format)
+    {
+        console.UseUtcTimestamp = true;
+        console.TimestampFormat = format;
+    }
 }
 
 /// <summary>Writes a host's messages to its operator as JSON: each line becomes an object like those of the logger.</summary>

@@ -53,7 +53,8 @@ internal sealed class SampledLog(ILoggerProvider console, TimeProvider clock) : 
         {
             lock (_lock)
             {
-                var (kind, now) = ((eventId.Id, eventId.Name), clock.GetTimestamp());
+                var kind = (eventId.Id, eventId.Name);
+                var now = clock.GetTimestamp();
                 (var tokens, var at, omitted) = _kinds.GetValueOrDefault(kind, (Burst, now, 0));
                 tokens = Math.Min(Burst, tokens + clock.GetElapsedTime(at, now).TotalMinutes);
                 _kinds[kind] = tokens >= 1 ? (tokens - 1, now, 0) : (tokens, now, omitted + 1);

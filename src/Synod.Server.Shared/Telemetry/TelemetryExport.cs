@@ -96,7 +96,8 @@ internal sealed class RequestSampler(TimeProvider time) : Sampler
         {
             if (second != _second)
             {
-                (_second, _taken) = (second, 0);
+                _second = second;
+                _taken = 0;
             }
 
             return _taken++ < MaxPerSecond;

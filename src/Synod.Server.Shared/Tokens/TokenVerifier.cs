@@ -30,7 +30,9 @@ internal sealed partial class TokenVerifier : BackgroundService, ITokenVerifier
 
     public TokenVerifier(ProviderOptions options, TimeProvider time, ILogger<TokenVerifier> log)
     {
-        (_options, _time, _log) = (options, time, log);
+        _options = options;
+        _time = time;
+        _log = log;
         _gauge = new TroubleGauge(BackgroundWork.Tokens, () => _trouble);
 
         // Only the options of ASP.NET Core's handler are used. The handler itself would run for every request, even those with keys.
@@ -85,7 +87,8 @@ internal sealed partial class TokenVerifier : BackgroundService, ITokenVerifier
             try
             {
                 await _parameters.ConfigurationManager.GetBaseConfigurationAsync(stoppingToken);
-                (_isKnown, _trouble) = (true, null);
+                _isKnown = true;
+                _trouble = null;
             }
             catch (InvalidOperationException e)
             {

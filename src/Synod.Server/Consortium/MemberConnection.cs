@@ -36,7 +36,9 @@ internal sealed class MemberConnection : IAsyncDisposable
     public MemberConnection(Socket socket, X509Certificate2 certificate, CancellationToken stop)
     {
         socket.NoDelay = true;
-        (_socket, _certificate, _tls) = (socket, certificate, new SslStream(new NetworkStream(socket, ownsSocket: true)));
+        _socket = socket;
+        _certificate = certificate;
+        _tls = new SslStream(new NetworkStream(socket, ownsSocket: true));
         _alive = CancellationTokenSource.CreateLinkedTokenSource(stop);
         _alive.CancelAfter(Silence);
     }
@@ -108,7 +110,8 @@ internal sealed class MemberConnection : IAsyncDisposable
             _alive.Token);
         var hello = new byte[HelloSize];
         await _tls.ReadExactlyAsync(hello, _alive.Token);
-        var (sender, receiver) = (hello[Hash256.Size], hello[Hash256.Size + 1]);
+        var sender = hello[Hash256.Size];
+        var receiver = hello[Hash256.Size + 1];
         if (find(new Hash256(hello.AsSpan(0, Hash256.Size))) is not { } member || receiver != member.Self || sender == receiver
             || sender >= member.List.Members.Count
             || !member.List.Members[sender].HasSigned(TextOf(member, "dials", receiver, isOwn: false), hello.AsSpan(^Member.SignatureSize)))
@@ -171,7 +174,8 @@ internal sealed class MemberConnection : IAsyncDisposable
     /// <summary>The text that one side signs: the list, its role, the other side's number, its certificate and the other side's.</summary>
     private byte[] TextOf(MemberPorts member, string role, int other, bool isOwn)
     {
-        var (own, remote) = (Hash256.Of(_certificate.RawData).ToBase64(), Hash256.Of(_tls.RemoteCertificate!.GetRawCertData()).ToBase64());
+        var own = Hash256.Of(_certificate.RawData).ToBase64();
+        var remote = Hash256.Of(_tls.RemoteCertificate!.GetRawCertData()).ToBase64();
         return Encoding.UTF8.GetBytes(
             $"synod link 1\n{member.List.Hash.ToBase64()}\n{role} {other}\n{(isOwn ? own : remote)}\n{(isOwn ? remote : own)}\n");
     }

@@ -151,7 +151,9 @@ public sealed partial class MemberNetwork : IMemberNetwork, IAsyncDisposable
 
         public Links(MemberNetwork network, MemberPorts member, Action<int, byte[]> receive)
         {
-            (_network, Member, _receive) = (network, member, receive);
+            _network = network;
+            Member = member;
+            _receive = receive;
             _closed = CancellationTokenSource.CreateLinkedTokenSource(network._stop.Token);
             _stop = _closed.Token;
             _outboxes = [.. member.List.Members.Select(_ => new Outbox())];
@@ -184,7 +186,8 @@ public sealed partial class MemberNetwork : IMemberNetwork, IAsyncDisposable
         private async Task DialAlwaysAsync(int other)
         {
             const int FailuresBeforeLog = 8;
-            var (peer, failures) = (Member.List.Members[other], 0);
+            var peer = Member.List.Members[other];
+            var failures = 0;
             string? logged = null;
             while (!_stop.IsCancellationRequested)
             {

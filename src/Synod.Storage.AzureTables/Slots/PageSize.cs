@@ -18,7 +18,8 @@ internal sealed class PageSize(TimeProvider time)
     {
         while (true)
         {
-            var (rows, start) = (Math.Min(limit, _rows), time.GetTimestamp());
+            var rows = Math.Min(limit, _rows);
+            var start = time.GetTimestamp();
 
             // A single row cannot be halved, so it gets the client's retries.
             using var timeout = new CancellationTokenSource(rows > 1 ? TableServices.TryTimeout : Timeout.InfiniteTimeSpan, time);

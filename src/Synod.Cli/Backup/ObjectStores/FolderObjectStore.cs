@@ -53,7 +53,8 @@ internal sealed class FolderObjectStore(string root, CancellationToken cancellat
         }
 
         // All writes share one temporary name, so each removes the bytes that a crash has left.
-        var (path, unfinished) = (Path.Combine(root, name), Path.Combine(root, "object.new"));
+        var path = Path.Combine(root, name);
+        var unfinished = Path.Combine(root, "object.new");
         File.Delete(unfinished);
         using (var file = DurableFile.CreateNew(unfinished, path, secret: name == SigningKeyFile.Name))
         {

@@ -48,7 +48,8 @@ internal sealed class ObjectStoreOptions
 
     private S3Connection ConnectionOf(CommandSession session)
     {
-        var (endpoint, addressing) = (EndpointOf(session.Get(S3Endpoint)), session.Get(Addressing));
+        var endpoint = EndpointOf(session.Get(S3Endpoint));
+        var addressing = session.Get(Addressing);
         return addressing == S3Addressing.Host && endpoint is { HostNameType: not UriHostNameType.Dns }
             ? throw CliException.Usage("--s3-addressing host needs a host name in --s3-endpoint, not an IP address.")
             : new S3Connection(endpoint, addressing, session.Host.Environment);

@@ -109,7 +109,8 @@ internal sealed class S3ObjectStore(BucketAddress address, S3Connection connecti
                 return found;
             }
 
-            (request.KeyMarker, request.VersionIdMarker) = (RequireMarker(page.NextKeyMarker), page.NextVersionIdMarker);
+            request.KeyMarker = RequireMarker(page.NextKeyMarker);
+            request.VersionIdMarker = page.NextVersionIdMarker;
         }
 
         return null;
