@@ -43,7 +43,8 @@ public static class SynodClientServices
             .AddHttpClient(nameof(SynodClient), http =>
             {
                 // The client has its own timeouts. HttpClient's would silently cut a long answer off.
-                (http.BaseAddress, http.Timeout) = (servers[0], Timeout.InfiniteTimeSpan);
+                http.BaseAddress = servers[0];
+                http.Timeout = Timeout.InfiniteTimeSpan;
             })
             .ConfigureAdditionalHttpMessageHandlers((handlers, _) => RemoveResilience(handlers))
             .AddTypedClient((http, provider) =>

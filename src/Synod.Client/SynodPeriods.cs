@@ -61,7 +61,8 @@ public static class SynodPeriods
             List<PeriodBalance> sums;
             do
             {
-                (before, sums) = (entries, await SumAsync(group));
+                before = entries;
+                sums = await SumAsync(group);
                 entries = await YearEndEntries.ReadAsync(client, ledger, period, cancellationToken);
             }
             while (!entries.AreSameAs(before));

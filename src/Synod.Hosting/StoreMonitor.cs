@@ -34,7 +34,9 @@ public sealed partial class StoreMonitor : IDisposable
         Func<IReadOnlyList<DiskUsage>> measure, IBackupNote? note, WarningThresholds thresholds, TimeProvider time, ILogger log,
         Func<IReadOnlyList<string>>? checkIndex = null)
     {
-        (_thresholds, _time, _timer) = (thresholds, time, new PeriodicTimer(Period, time));
+        _thresholds = thresholds;
+        _time = time;
+        _timer = new PeriodicTimer(Period, time);
         AddDiskGauge("synod.disk.free", "The free space on a directory's disk.", disk => disk.FreeBytes);
         AddDiskGauge("synod.disk.size", "The used and the free space on a directory's disk.", disk => disk.SizeBytes);
         _meter.CreateObservableGauge<double>("synod.backup.age", MeasureBackupAge, "s", "The time since the last complete backup began.");
@@ -82,7 +84,10 @@ public sealed partial class StoreMonitor : IDisposable
         {
             await _background.TryRoundAsync(BackgroundWork.Monitor, "The disks, index and backup are not monitored now.", async () =>
             {
-                (_disks, _ofIndex) = (measure(), checkIndex?.Invoke() ?? []);
+                var disks = measure();
+                var ofIndex = checkIndex?.Invoke() ?? [];
+                _disks = disks;
+                _ofIndex = ofIndex;
                 _backup = note is null ? null : await ReadAsync(note).ConfigureAwait(false);
             }).ConfigureAwait(false);
             var warnings = Findings;

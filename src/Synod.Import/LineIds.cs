@@ -103,7 +103,8 @@ internal sealed class LineIds(ScratchFiles scratch)
 
         var old = _table;
         var oldSlots = _slots;
-        (_table, _slots) = (NewTable(_slots * Growth, scratch), _slots * Growth);
+        _table = NewTable(_slots * Growth, scratch);
+        _slots *= Growth;
         var slots = new Slot[4_096];
         old.Position = 0;
         for (long read = 0; read < oldSlots; read += slots.Length)

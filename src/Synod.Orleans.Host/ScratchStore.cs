@@ -90,7 +90,11 @@ internal sealed class ScratchStore(string parent) : SiloStore
     {
         try
         {
-            await (_owned?.DisposeAsync() ?? default);
+            if (_owned is not null)
+            {
+                await _owned.DisposeAsync();
+            }
+
             foreach (var node in _nodes.Where(node => node.IsCompletedSuccessfully))
             {
                 await (await node).DisposeAsync();

@@ -49,9 +49,17 @@ internal static class SilentConnections
         // Checks are counted, so that a pause of this process is not taken for silence of the other one.
         async Task WatchAsync(CancellationToken end)
         {
-            for (var (reads, silence) = (0L, TimeSpan.Zero); !end.IsCancellationRequested;)
+            var reads = 0L;
+            var silence = TimeSpan.Zero;
+            while (!end.IsCancellationRequested)
             {
-                (reads, silence) = (pipe.Reads, pipe.Reads == reads ? silence : TimeSpan.Zero);
+                var readsNow = pipe.Reads;
+                if (readsNow != reads)
+                {
+                    reads = readsNow;
+                    silence = TimeSpan.Zero;
+                }
+
                 if (silence >= silo.MaxSilence)
                 {
                     connection.Abort(new ConnectionAbortedException("The other silo does not respond."));

@@ -29,7 +29,10 @@ internal sealed class StoreWait(GatewayHost host, TextWriter output) : IAsyncDis
         {
             // The real gateway reports an address that cannot be bound.
             await ((Task)listening).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await (listening.IsCompletedSuccessfully ? (await listening).DisposeAsync() : default);
+            if (listening.IsCompletedSuccessfully)
+            {
+                await (await listening).DisposeAsync();
+            }
         }
     }
 }

@@ -38,7 +38,11 @@ internal static class SynodCluster
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(
             services => ActivatorUtilities.CreateInstance<UnlikeSilos>(services, kind.Store));
         WatchdogLog.AddTo(silo.Services);
-        silo.Configure<SynodSiloOptions>(ledger => (ledger.Witnesses, ledger.WarnAt) = (options.Witnesses, options.WarnAt));
+        silo.Configure<SynodSiloOptions>(ledger =>
+        {
+            ledger.Witnesses = options.Witnesses;
+            ledger.WarnAt = options.WarnAt;
+        });
 
         // After a step back of the wall clock, Orleans' collector of idle grains would refuse every new activation.
         silo.Services.AddKeyedSingleton<TimeProvider>(TimeProviderNames.ActivationManagement, clock);

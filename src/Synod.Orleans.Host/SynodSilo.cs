@@ -99,7 +99,15 @@ internal sealed class SynodSilo : IAsyncDisposable
         }
         catch (Exception e)
         {
-            await (silo?.DisposeAsync() ?? store?.DisposeAsync() ?? ValueTask.CompletedTask);
+            if (silo is not null)
+            {
+                await silo.DisposeAsync();
+            }
+            else if (store is not null)
+            {
+                await store.DisposeAsync();
+            }
+
             indexLock?.Dispose();
             throw e is OperationCanceledException ? e : new SiloStartException(e.Message, e);
         }
@@ -165,7 +173,11 @@ internal sealed class SynodSilo : IAsyncDisposable
         var store = kind.Store;
         try
         {
-            await (store.IsNew ? output.WriteLineAsync(Store.CreationNotice) : Task.CompletedTask);
+            if (store.IsNew)
+            {
+                await output.WriteLineAsync(Store.CreationNotice);
+            }
+
             host.Access.OnKeys = store.RememberKeys;
             await store.RunStartStepAsync(() => host.OpenAccessAsync(store.Keys!, store.Signer, cancellationToken), cancellationToken);
             return kind;

@@ -62,7 +62,11 @@ internal sealed class FollowerHost : IAsyncDisposable
         {
             await directory.NoteFirstStartAsync();
             await directory.KeepSourcesAsync(host._sources.Select(source => source.Name));
-            await (options.KeepsDeleted || options.Cosign is not null ? directory.KeepDeletedAsync() : default);
+            if (options.KeepsDeleted || options.Cosign is not null)
+            {
+                await directory.KeepDeletedAsync();
+            }
+
             await host.Follower.LoadAsync();
             return host;
         }

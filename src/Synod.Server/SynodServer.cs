@@ -156,9 +156,21 @@ public sealed class SynodServer : IAsyncDisposable
         _gauges.Dispose();
         _troubles.Dispose();
         await _standby.DisposeAsync();
-        await ((_backend as IAsyncDisposable)?.DisposeAsync() ?? default);
-        await (Interlocked.Exchange(ref _follower, null)?.DisposeAsync() ?? default);
-        await (_network?.DisposeAsync() ?? default);
+        if (_backend is IAsyncDisposable backend)
+        {
+            await backend.DisposeAsync();
+        }
+
+        if (Interlocked.Exchange(ref _follower, null) is { } follower)
+        {
+            await follower.DisposeAsync();
+        }
+
+        if (_network is not null)
+        {
+            await _network.DisposeAsync();
+        }
+
         _memberships?.Dispose();
     }
 

@@ -42,7 +42,8 @@ internal static class KeyAudit
     private static async Task ScanAsync(AuditedAcceptor[] acceptors, ulong first, AuditSession session, CancellationToken cancellationToken)
     {
         var scans = Array.ConvertAll(acceptors, one => new AcceptorScan(one, ReplicatedValue.KeyLog, session.Find, cancellationToken));
-        for (var (slot, isThere) = (first, true); isThere; slot++)
+        var isThere = true;
+        for (var slot = first; isThere; slot++)
         {
             isThere = false;
             foreach (var scan in scans)

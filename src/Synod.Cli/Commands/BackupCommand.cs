@@ -89,7 +89,11 @@ internal sealed class BackupCommand
     {
         try
         {
-            await (completed is { } began ? note.WriteAsync(began, session.Cancel) : default);
+            if (completed is { } began)
+            {
+                await note.WriteAsync(began, session.Cancel);
+            }
+
             await note.WriteWarningAsync(warning, session.Cancel);
         }
         catch (StoreException e)

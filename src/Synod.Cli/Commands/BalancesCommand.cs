@@ -27,7 +27,8 @@ internal static class BalancesCommand
         };
         return options.Online(command).Does(options, async session =>
         {
-            var (time, (from, before)) = (await TypedDate.InAsync(session, session.Get(at)), await dates.EndsAsync(session));
+            var time = await TypedDate.InAsync(session, session.Get(at));
+            var (from, before) = await dates.EndsAsync(session);
             if (time is not null && (from ?? before) is not null)
             {
                 throw CliException.Usage("--at cannot be combined with --period, --effective-from or --effective-before.");

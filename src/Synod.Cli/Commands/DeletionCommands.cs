@@ -82,7 +82,10 @@ internal static class DeletionCommands
         if (deletion is { State: LedgerState.Sealed, At: { } sealedAt })
         {
             await books.WarnOfScheduledAsync();
-            await (export is null ? books.WarnOfChangesAsync(sealedAt) : Task.CompletedTask);
+            if (export is null)
+            {
+                await books.WarnOfChangesAsync(sealedAt);
+            }
         }
 
         if (answers is not null)

@@ -128,9 +128,10 @@ internal static class LedgerCommands
                 {
                     var details = await session.Client.ReadLedgerAsync(ledger, session.Cancel);
                     Show(session, details, details.State is null ? null : await DeletionCommands.TryReadAsync(session, ledger));
-                    await (details.State == LedgerState.Sealed
-                        ? new SealedBooks(session, ledger).WarnOfScheduledAsync()
-                        : Task.CompletedTask);
+                    if (details.State == LedgerState.Sealed)
+                    {
+                        await new SealedBooks(session, ledger).WarnOfScheduledAsync();
+                    }
                 }
                 catch (SynodProblemException e) when (e.Problem.Code == ProblemCodes.LedgerDeleted)
                 {

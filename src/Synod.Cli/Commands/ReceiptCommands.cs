@@ -129,7 +129,8 @@ internal static class ReceiptText
     /// <param name="proven">Versions of metadata that it proves; null if none were given.</param>
     public static ReceiptReport Describe(LedgerReceipt receipt, IReadOnlyList<MetadataVersionDetails>? proven)
     {
-        var ((entry, proof), part) = (receipt.Subject, Part(receipt.Subject));
+        var (entry, proof) = receipt.Subject;
+        var part = Part(receipt.Subject);
         return new ReceiptReport(
             true,
             ShardOrigin.TryParse(proof.Checkpoint.Origin, out var origin) ? origin.Shard.Ledger.Value : proof.Checkpoint.Origin,

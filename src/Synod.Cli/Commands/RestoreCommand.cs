@@ -57,16 +57,7 @@ internal static class RestoreCommand
             var passphrase = session.Get(withKey);
             var count = session.Get(acceptors);
             var max = session.Get(maxFormat);
-            if (tables.Find(session) is null == path is null)
-            {
-                throw CliException.Usage("Give the store to restore to: either --data for a new directory, or --store for a database.");
-            }
-
-            if (path is null && TablesStore.FormatProblem(tables.Require(session).Backend, max) is { } problem)
-            {
-                throw CliException.Usage(problem);
-            }
-
+            RequireOneTarget(session, tables, path, max);
             if (setback.Given(session) is { } given && !session.Get(replace))
             {
                 throw CliException.Usage(
@@ -95,6 +86,19 @@ internal static class RestoreCommand
             WriteNotes(session, begun, store, hasKeys: source.Segments?.Commit.Access is not null, audit.Session.Damage);
             new BackupReport(audit.Session.Verdicts.Count, audit.Entries, written, run.InDoubt) { Ends = ends }.Print(session);
         });
+    }
+
+    private static void RequireOneTarget(CommandSession session, TablesOption tables, string? path, int? maxFormat)
+    {
+        if (tables.Find(session) is null == path is null)
+        {
+            throw CliException.Usage("Give the store to restore to: either --data for a new directory, or --store for a database.");
+        }
+
+        if (path is null && TablesStore.FormatProblem(tables.Require(session).Backend, maxFormat) is { } problem)
+        {
+            throw CliException.Usage(problem);
+        }
     }
 
     private static void WriteNotes(CommandSession session, Timeline? begun, string store, bool hasKeys, IEnumerable<string> damage)
@@ -245,7 +249,11 @@ internal static class RestoreCommand
                     ? SigningKeyFile.Open(key, storeIsNew: true, KeyVaultKeys.Connect)
                     : throw CliException.Usage("These tables already have a store. Restore to new ones."));
             await store.Format.RaiseAsync(format, session.Cancel);
-            await (original is null ? default : store.EnterAsync(begun ?? run.Origin.Timeline, session.Cancel));
+            if (original is not null)
+            {
+                await store.EnterAsync(begun ?? run.Origin.Timeline, session.Cancel);
+            }
+
             new SigningKeyEditor(key).Know(run.Keys);
 
             // On Azure each slot is a partition of its own, so there is no transaction for several.

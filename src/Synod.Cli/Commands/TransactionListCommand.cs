@@ -40,7 +40,8 @@ internal static class TransactionListCommand
         };
         return options.Online(command).Does(options, async session =>
         {
-            var (counts, (begin, end)) = (session.Get(asset), await dates.EndsAsync(session));
+            var counts = session.Get(asset);
+            var (begin, end) = await dates.EndsAsync(session);
             var hasDates = (begin ?? end) is not null;
             if (session.Get(order) == StatementOrder.NewestFirst && hasDates)
             {

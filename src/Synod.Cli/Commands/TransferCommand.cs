@@ -199,7 +199,8 @@ internal sealed class TransferTerms
     /// <summary>Adds the terms to a transaction of one transfer.</summary>
     public async Task<SubmitTransaction> AddToAsync(SubmitTransaction plain, CommandSession session, AccountAssets assets)
     {
-        var (transaction, (debit, credit, amount)) = (plain, plain.Transfers[0]);
+        var transaction = plain;
+        var (debit, credit, amount) = plain.Transfers[0];
         if (session.Get(_first) is [_, ..] first)
         {
             transaction = transaction with

@@ -43,7 +43,10 @@ internal static class WatchCommand
                     await session.Host.Out.FlushAsync(session.Cancel);
                 }
 
-                await (progress?.ReportAsync(page.Next) ?? Task.CompletedTask);
+                if (progress is not null)
+                {
+                    await progress.ReportAsync(page.Next);
+                }
             }
 
             async Task<string> FindEndAsync() => (await session.Client

@@ -81,7 +81,8 @@ internal static class CommandWords
                 return line.Contains("--help") ? line : throw CliException.Usage(Describe(root, command, path, word));
             }
 
-            (command, path) = (found, [.. names]);
+            command = found;
+            path = [.. names];
         }
 
         return isHelp ? [.. flags, .. path, .. rest, "--help"] : [.. flags, .. path, .. rest];

@@ -18,7 +18,8 @@ internal sealed class CommonOptions
         Server = Parsed.Option(
             "--server", "URL", $"One or more service URLs, separated by commas. Default: ${ServerVariable}, or {DefaultServer}.",
             ParseServers, () => host.Environment(ServerVariable) ?? DefaultServer);
-        (Ledger, OptionalLedger) = (LedgerOption(), LedgerOption());
+        Ledger = LedgerOption();
+        OptionalLedger = LedgerOption();
         Ledger.Required = host.Environment(LedgerVariable) is null;
         NamedLedger = Parsed.Option("--ledger", "NAME", "The ledger name.", LedgerName.Parse);
         ApiKey = Parsed.Option(

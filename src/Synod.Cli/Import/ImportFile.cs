@@ -41,7 +41,11 @@ internal sealed class ImportFile : IDisposable
             var content = input.CanSeek ? input : scratch.Create();
 
             // The system cannot cancel a read that waits for a pipe or a terminal.
-            await (input.CanSeek ? Task.CompletedTask : input.CopyToAsync(content, cancel).WaitAsync(cancel));
+            if (!input.CanSeek)
+            {
+                await input.CopyToAsync(content, cancel).WaitAsync(cancel);
+            }
+
             return new ImportFile(path, input, scratch, new StatementFile(content, cancel));
         }
         catch

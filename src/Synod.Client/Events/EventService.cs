@@ -94,14 +94,19 @@ internal sealed partial class EventService(EventSubscription subscription, IServ
         }
 
         // Progress needs a cursor: "now" moves on, and no event is ever after it.
-        var (previous, start) = (position, position == SynodClient.Now && client is IEventPages pages
-            ? (await pages.ReadEventsAsync(ledger, position, subscription.Progress.Query, stop)).Next
-            : position);
+        var previous = position;
+        var start = position;
+        if (position == SynodClient.Now && client is IEventPages pages)
+        {
+            start = (await pages.ReadEventsAsync(ledger, position, subscription.Progress.Query, stop)).Next;
+        }
+
         subscription.Progress.Reach(start ?? SynodClient.Start);
         await foreach (var happened in client.WatchAsync(ledger, start, options.Prefix, options.Types, stop))
         {
             stop.ThrowIfCancellationRequested();
-            (_step, _unfinished) = (Step.Handling, happened with { PreviousCursor = previous });
+            _unfinished = happened with { PreviousCursor = previous };
+            _step = Step.Handling;
             var isOvertaken = !await TryHandleAsync(_unfinished, position, stop);
             _step = Step.Watching;
             _unfinished = null;

@@ -79,7 +79,11 @@ public sealed record FinancialReport(
         var groups = sums.ToDictionary(sum => sum.Group);
         var unnamed = sums.ExceptBy(chart.Prefixes, sum => sum.Group).Where(sum => !sum.Closing.IsZero)
             .Select(sum => new ReportLine(sum.Group, sum.Accounts, sum.Closing)).ToArray();
-        unnamed = unnamed.Length <= MaxUnnamed ? unnamed : [new("", unnamed.Sum(line => line.Accounts), new ReportSection(unnamed).Total)];
+        if (unnamed.Length > MaxUnnamed)
+        {
+            unnamed = [new("", unnamed.Sum(line => line.Accounts), new ReportSection(unnamed).Total)];
+        }
+
         return new FinancialReport(
             sums.Key,
             Section(chart.Income, sum => sum.Balance),

@@ -75,7 +75,9 @@ internal sealed class LeaderHints(IEnumerable<Uri> addresses)
         lock (_leaders)
         {
             var node = NodeAt(address);
-            (node.Alias, node.IsAsked, node.PausedAt) = (null, false, clock.GetTimestamp());
+            node.Alias = null;
+            node.IsAsked = false;
+            node.PausedAt = clock.GetTimestamp();
         }
     }
 
@@ -85,7 +87,8 @@ internal sealed class LeaderHints(IEnumerable<Uri> addresses)
         var due = Array.FindAll(_nodes, node => node.PausedAt is not { } at || clock.GetElapsedTime(at) >= Pause);
         foreach (var node in due)
         {
-            (node.IsAsked, node.PausedAt) = (true, clock.GetTimestamp());
+            node.IsAsked = true;
+            node.PausedAt = clock.GetTimestamp();
         }
 
         return Array.ConvertAll(due, node => node.Address);

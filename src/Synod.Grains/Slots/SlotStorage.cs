@@ -43,7 +43,11 @@ public sealed class SlotVotes
     public byte[]? Record
     {
         get => _encoded ??= Decoded is null ? null : SlotRecord.Encode(Decoded);
-        set => (_encoded, _decoded) = (value, null);
+        set
+        {
+            _encoded = value;
+            _decoded = null;
+        }
     }
 
     /// <summary>The state that is to be written. It is encoded only for a storage that asks for the <see cref="Record"/>.</summary>

@@ -14,7 +14,8 @@ internal sealed class VotesAsGrainStorage(ISlotStore votes) : IGrainStorage
         var key = SlotGrainKey.Parse(grainId.Key.ToString());
         var stored = await votes.ReadAsync(key.Shard, key.Slot, CancellationToken.None);
         grainState.State = (T)(object)new SlotVotes { Record = stored is null ? null : SlotRecord.Encode(stored.State) };
-        (grainState.RecordExists, grainState.ETag) = (stored is not null, stored?.Version.Value);
+        grainState.RecordExists = stored is not null;
+        grainState.ETag = stored?.Version.Value;
     }
 
     public async Task WriteStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)

@@ -120,7 +120,8 @@ internal sealed class JournalEntries(IReadOnlyList<string> by, ImportMap map, Ro
             {
                 var moved = BigInteger.Min(BigInteger.Min(rest, -credits[next].Debit), UInt128.MaxValue);
                 transfers.Add(new Transfer(account, credits[next].Account, new Amount((UInt128)moved)));
-                (rest, credits[next].Debit) = (rest - moved, credits[next].Debit + moved);
+                rest -= moved;
+                credits[next].Debit += moved;
             }
         }
 

@@ -32,7 +32,11 @@ internal static class LineTexts
     {
         var shorter = Phrases.WordsOf(one.ToUpperInvariant());
         var longer = Phrases.WordsOf(other.ToUpperInvariant());
-        (shorter, longer) = shorter.Length <= longer.Length ? (shorter, longer) : (longer, shorter);
+        if (shorter.Length > longer.Length)
+        {
+            (shorter, longer) = (longer, shorter);
+        }
+
         return shorter.Length == 0
             ? one == other
             : $" {longer} ".Contains(shorter.Length < MinCut ? $" {shorter} " : $" {shorter}", StringComparison.Ordinal);

@@ -184,7 +184,8 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
         {
             if (map.Status[i].Of(values[map.Status[i].Column]) is not LineStatus.Booked and var status)
             {
-                (worst, column) = (status, map.Status[i].Column);
+                worst = status;
+                column = map.Status[i].Column;
             }
         }
 
@@ -255,7 +256,11 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
             // Most lines have the date of the line before.
             if (values[i] != _lastDates[d].Text && ReadDate(d, values[i], isEffective) is { } wrong)
             {
-                problem = problem.Length > 0 ? problem : wrong;
+                if (problem.Length == 0)
+                {
+                    problem = wrong;
+                }
+
                 continue;
             }
 

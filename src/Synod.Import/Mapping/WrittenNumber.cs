@@ -88,7 +88,9 @@ internal sealed record WrittenNumber(bool IsNegative, bool HasSign, string Word,
         var signs = 0;
         if (rest is ['(', .., ')'])
         {
-            (isNegative, signs, rest) = (true, 1, rest[1..^1].Trim());
+            isNegative = true;
+            signs = 1;
+            rest = rest[1..^1].Trim();
         }
 
         TakeSign();
@@ -97,7 +99,7 @@ internal sealed record WrittenNumber(bool IsNegative, bool HasSign, string Word,
         if (hasSide)
         {
             isNegative = word[0] is 'D' or 'd';
-            signs = signs + 1;
+            signs++;
             word = TakeWord(ref rest);
         }
 
@@ -106,7 +108,8 @@ internal sealed record WrittenNumber(bool IsNegative, bool HasSign, string Word,
         if (rest.IndexOfAny(['e', 'E']) is > 0 and var e
             && int.TryParse(rest.AsSpan(e + 1), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var power))
         {
-            (exponent, rest) = (power, rest[..e]);
+            exponent = power;
+            rest = rest[..e];
         }
 
         var isNumber = signs <= 1 && rest.AsSpan().ContainsAnyInRange('0', '9') && !rest.AsSpan().ContainsAnyExcept(OfNumbers);
@@ -116,11 +119,15 @@ internal sealed record WrittenNumber(bool IsNegative, bool HasSign, string Word,
         {
             if (rest is ['-' or '+', ..])
             {
-                (isNegative, signs, rest) = (isNegative || rest[0] == '-', signs + 1, rest[1..].TrimStart());
+                isNegative |= rest[0] == '-';
+                signs++;
+                rest = rest[1..].TrimStart();
             }
             else if (rest is [.., '-' or '+'])
             {
-                (isNegative, signs, rest) = (isNegative || rest[^1] == '-', signs + 1, rest[..^1].TrimEnd());
+                isNegative |= rest[^1] == '-';
+                signs++;
+                rest = rest[..^1].TrimEnd();
             }
         }
     }

@@ -29,7 +29,11 @@ internal sealed record Rehearsal(ImportTally Tally, DryRun Target, string? Warni
         var compared = compare?.Invoke(lines);
         var importer = new Importer(map, compared ?? (IImportTarget)target, tally, new LineIds(scratch), Batch);
         var totals = await importer.RunAsync(lines, () => { });
-        await (control?.CheckAsync(map, lines, totals, target, tally, scratch) ?? Task.CompletedTask);
+        if (control is not null)
+        {
+            await control.CheckAsync(map, lines, totals, target, tally, scratch);
+        }
+
         return new Rehearsal(tally, target, Warnings.Join(lines.Warning, compared?.Guard.Warning))
         {
             Proposed = compared?.Guard.Proposed,

@@ -38,7 +38,11 @@ internal static class OfxStatement
                     var line = LineOf(values, currency);
                     var stated = SummaryWords.Of([Of("NAME"), Of("MEMO")]);
                     opening ??= stated == Summary.Opening ? line : null;
-                    lastLine = string.CompareOrdinal(line.Date, lastLine) > 0 ? line.Date : lastLine;
+                    if (string.CompareOrdinal(line.Date, lastLine) > 0)
+                    {
+                        lastLine = line.Date;
+                    }
+
                     yield return line with { Account = account, IsOutsideSums = stated != Summary.None };
                     break;
                 case "BAL" when SummaryWords.Of([Of("NAME"), Of("DESC")]) == Summary.Opening:
@@ -55,11 +59,19 @@ internal static class OfxStatement
 
                     // Without DTEND, a balance of a later month than the last line is taken as that of the download.
                     var isOfLaterMonth = string.CompareOrdinal(closing.Date, 0, lastLine, 0, "yyyy-MM".Length) > 0;
-                    lastDay = lastDay.Length == 0 && opening is null && isOfLaterMonth ? lastLine : lastDay;
+                    if (lastDay.Length == 0 && opening is null && isOfLaterMonth)
+                    {
+                        lastDay = lastLine;
+                    }
+
                     var isLater = lastDay.Length > 0 && string.CompareOrdinal(closing.Date, lastDay) > 0;
                     closing = closing with { IsOutsideSums = isLater, Period = (firstDay, lastDay) };
                     yield return closing with { Summary = Summary.Closing, Account = account, Currency = currency };
-                    (opening, closing, firstDay, lastDay, lastLine) = (null, new StatementLine(), "", "", "");
+                    opening = null;
+                    closing = new StatementLine();
+                    firstDay = "";
+                    lastDay = "";
+                    lastLine = "";
                     break;
                 case "CURDEF":
                     currency = Of(name);

@@ -45,7 +45,11 @@ internal static partial class SwiftStatement
                     break;
                 case "60" or "60F" or "60M" or "62" or "62F" or "62M":
                     var balance = BalanceOf(value, tag[1] == '0' ? Summary.Opening : Summary.Closing);
-                    currency = balance is { Summary: Summary.Opening, Currency.Length: > 0 } ? balance.Currency : currency;
+                    if (balance is { Summary: Summary.Opening, Currency.Length: > 0 })
+                    {
+                        currency = balance.Currency;
+                    }
+
                     yield return balance with { Account = account, Currency = currency, Period = (firstDay, "") };
                     firstDay = balance.Summary == Summary.Opening ? balance.Date : "";
                     break;

@@ -109,7 +109,8 @@ internal sealed class AccountPostings(ILedgerLines source, ImportLedger ledger, 
     public void PlanUndo(Posting posting, DateOnly day)
     {
         _standing.Remove(posting.Id);
-        (_undone[posting.Id], _undos[ImportedLine.UndoOf(posting.Id)]) = (posting, day);
+        _undone[posting.Id] = posting;
+        _undos[ImportedLine.UndoOf(posting.Id)] = day;
     }
 
     private async IAsyncEnumerable<BookedLine> UpTo(DateOnly first, DateOnly last, DateOnly? since, int maxOlder)

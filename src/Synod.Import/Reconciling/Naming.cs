@@ -41,7 +41,8 @@ internal sealed partial class Naming
         Predicate<string> isNamed = named.Contains;
         foreach (var posting in postings)
         {
-            (posting.Names, posting.Keys) = (Array.FindAll(posting.Names, isNamed), Array.FindAll(posting.Keys, isNamed));
+            posting.Names = Array.FindAll(posting.Names, isNamed);
+            posting.Keys = Array.FindAll(posting.Keys, isNamed);
         }
     }
 
@@ -105,9 +106,11 @@ internal sealed partial class Naming
     {
         ReadOnlySpan<char> key = CollectionsMarshal.AsSpan(_joined)[start.InJoined..end.InJoined];
         var digits = end.Digits - start.Digits;
-        key = digits >= MinGrouped || key is ['R', 'F', >= '0' and <= '9', ..]
-            ? key
-            : CollectionsMarshal.AsSpan(_letters)[start.InLetters..end.InLetters];
+        if (digits < MinGrouped && key is not ['R', 'F', >= '0' and <= '9', ..])
+        {
+            key = CollectionsMarshal.AsSpan(_letters)[start.InLetters..end.InLetters];
+        }
+
         return key.Length == digits && digits > MinName ? key[^Math.Max(MinName, key.TrimStart('0').Length)..] : key;
     }
 

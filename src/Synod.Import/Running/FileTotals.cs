@@ -49,7 +49,8 @@ internal sealed class AccountTotal(AccountId account, Asset asset, NormalSide si
         Lines++;
         if (debit.Sign == Sign)
         {
-            (In, LinesIn) = (In + BigInteger.Abs(debit), LinesIn + 1);
+            In += BigInteger.Abs(debit);
+            LinesIn++;
         }
         else
         {
@@ -86,7 +87,11 @@ internal sealed class FileTotals(ImportMap map, Coverage coverage)
     public void Add(MappedRow row)
     {
         var line = row.Transaction!;
-        LastDate = LastDate > line.EffectiveAt ? LastDate : line.EffectiveAt;
+        if (LastDate is null || line.EffectiveAt is null || line.EffectiveAt > LastDate)
+        {
+            LastDate = line.EffectiveAt;
+        }
+
         if (map.Transfers is StatementTransfers)
         {
             Of(row.Account, row.Asset).Add(line.Transfers.DebitOf(row.Account));

@@ -74,7 +74,11 @@ internal sealed class ImportTally(Action<RefusedLine, string>? report = null)
         var reason = row.Problem;
         var lines = 1 + row.OtherLines.Count;
         Ignored += lines;
-        reason = _ignored.ContainsKey(reason) || _ignored.Count < MaxShown ? reason : OtherReasons;
+        if (!_ignored.ContainsKey(reason) && _ignored.Count >= MaxShown)
+        {
+            reason = OtherReasons;
+        }
+
         _ignored[reason] = _ignored.GetValueOrDefault(reason) + lines;
     }
 

@@ -198,7 +198,11 @@ internal sealed class ColumnStudy
     private void Take(string value, WrittenNumber number)
     {
         Count(isZero: !number.Digits.AsSpan().ContainsAnyInRange('1', '9'), number.IsNegative);
-        Sides = !number.HasSide ? Sides : number.IsNegative ? (Sides.Credits, Sides.Debits + 1) : (Sides.Credits + 1, Sides.Debits);
+        if (number.HasSide)
+        {
+            Sides = number.IsNegative ? (Sides.Credits, Sides.Debits + 1) : (Sides.Credits + 1, Sides.Debits);
+        }
+
         _codes += value.All(char.IsAsciiDigit) ? 1 : 0;
         HasDecimals |= number.DecimalMark is not null;
         HasThreeDecimals |= number is { DecimalMark: { } mark, Exponent: null }

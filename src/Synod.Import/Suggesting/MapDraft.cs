@@ -123,10 +123,12 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
         }
 
         var fees = columns.Named(ColumnRole.Fee).Count(c => c.IsMoney && !c.Says.Is(ColumnRole.Net) && c.Name != transaction.Amount.Column);
-        suggestion = fees > 1 && transaction.Fee is { Column: { } total, More: null }
-            ? suggestion.With("transaction.fee",
-                $"'{total}' is treated as the total of the other fees. List any additional fees in \"more\".")
-            : suggestion;
+        if (fees > 1 && transaction.Fee is { Column: { } total, More: null })
+        {
+            suggestion = suggestion.With(
+                "transaction.fee", $"'{total}' is treated as the total of the other fees. List any additional fees in \"more\".");
+        }
+
         return !transaction.Id.EndsWith($"{{{LineId.Digest}}}", StringComparison.Ordinal) ? suggestion : suggestion.With(
             "transaction.id",
             "The lines have no id, so equal lines are numbered: "

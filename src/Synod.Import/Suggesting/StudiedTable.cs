@@ -127,7 +127,7 @@ internal sealed class StudiedTable
         // A dated opening balance counts as a line, since it may have the only amount in its column.
         if (row.LeftOut.Length == 0 && (!isSummary || (isDated && SummaryWords.Of(fields) == Summary.Opening)))
         {
-            Lines = Lines + 1;
+            Lines++;
             Last = row;
             var hasNumber = !isSummary && fields.Any(cell => cell.AsSpan().ContainsAnyInRange('1', '9'));
             for (var i = 0; i < width; i++)

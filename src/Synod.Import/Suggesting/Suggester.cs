@@ -35,8 +35,12 @@ internal static class Suggester
             suggestion = suggestion with { Document = Category.Parse(category).AddTo(suggestion.Document, columns) };
         }
 
-        suggestion = isSure ? suggestion : suggestion.With(
-            "file", $"The encoding {encoding} is a guess. Check the accented letters, and set --encoding if they are wrong.");
+        if (!isSure)
+        {
+            suggestion = suggestion.With(
+                "file", $"The encoding {encoding} is a guess. Check the accented letters, and set --encoding if they are wrong.");
+        }
+
         return answers.Unused.ToArray() is { Length: > 0 } unused
             ? suggestion.With("version", $"This file does not need {string.Join(" or ", unused)}.")
             : suggestion;

@@ -230,7 +230,14 @@ internal sealed class ColumnName
 
         // "Amount at daily rate" and "VAT 19%" are money, and "Fee %" is not.
         var isShare = name.Contains('%', StringComparison.Ordinal) && !name.Any(char.IsDigit);
-        _ranks[ColumnRole.Measure] = Words.Contains("amount") ? null : isShare ? 0 : _ranks[ColumnRole.Measure];
+        if (Words.Contains("amount"))
+        {
+            _ranks[ColumnRole.Measure] = null;
+        }
+        else if (isShare)
+        {
+            _ranks[ColumnRole.Measure] = 0;
+        }
     }
 
     /// <summary>The words of the name.</summary>

@@ -56,7 +56,8 @@ internal static class NodePort
         kestrel.AddServerHeader = false;
         kestrel.Limits.MaxRequestBodySize = NodeRoutes.MaxBodyBytes;
         var http2 = kestrel.Limits.Http2;
-        (http2.InitialStreamWindowSize, http2.InitialConnectionWindowSize) = (NodeWire.WindowBytes, 4 * NodeWire.WindowBytes);
+        http2.InitialStreamWindowSize = NodeWire.WindowBytes;
+        http2.InitialConnectionWindowSize = 4 * NodeWire.WindowBytes;
         http2.MaxStreamsPerConnection = MaxStreams;
         kestrel.Listen(NodeList.ListeningAddress(own.Address), own.Port, listen =>
         {

@@ -25,7 +25,8 @@ internal sealed class NodeRoutes(ClusterNode node, SignsOfLife signs)
         }
         catch (Exception e) when (StatusOf(e) is { } status)
         {
-            (body, http.Response.StatusCode) = (Encoding.UTF8.GetBytes(e.Message), (int)status);
+            body = Encoding.UTF8.GetBytes(e.Message);
+            http.Response.StatusCode = (int)status;
         }
 
         http.Response.ContentLength = body.Length;

@@ -209,7 +209,11 @@ internal sealed class NodeStore : IStoreFormat, IAsyncDisposable
     /// <summary>Closes the port, writes the notes, and closes the files.</summary>
     public async ValueTask DisposeAsync()
     {
-        await (_port?.DisposeAsync() ?? default);
+        if (_port is not null)
+        {
+            await _port.DisposeAsync();
+        }
+
         await _stop.CancelAsync();
         await _rounds;
         _links.Dispose();

@@ -84,7 +84,11 @@ internal sealed class MemberConnection : IAsyncDisposable
         }
         catch
         {
-            await (connection?.DisposeAsync() ?? default);
+            if (connection is not null)
+            {
+                await connection.DisposeAsync();
+            }
+
             socket.Dispose();
             throw;
         }

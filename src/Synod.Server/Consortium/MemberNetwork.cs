@@ -29,7 +29,9 @@ public sealed partial class MemberNetwork : IMemberNetwork, IAsyncDisposable
 
     private MemberNetwork(Socket listener, ILogger log)
     {
-        (_listener, _log, Address) = (listener, log, (IPEndPoint)listener.LocalEndPoint!);
+        _listener = listener;
+        _log = log;
+        Address = (IPEndPoint)listener.LocalEndPoint!;
         _accepting = AcceptAsync();
     }
 

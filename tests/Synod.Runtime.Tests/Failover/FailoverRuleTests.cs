@@ -44,7 +44,7 @@ public class FailoverRuleTests
     }
 
     [Fact]
-    public void An_idle_silo_dozes_only_between_heartbeats_that_all_have_answered()
+    public void An_idle_silo_skips_ticks_only_between_heartbeats_that_all_have_answered()
     {
         Pass(1, "bc");
         Assert.False(_rule.MaySkipTicks);
@@ -58,7 +58,7 @@ public class FailoverRuleTests
     }
 
     [Fact]
-    public void Dozing_ends_the_grace_of_a_silo_that_has_just_joined_on_time()
+    public void Skipped_ticks_end_the_grace_of_a_silo_that_has_just_joined_on_time()
     {
         _rule.Tick(["b"], Sound, Tick);
         Pass(1, "bc");

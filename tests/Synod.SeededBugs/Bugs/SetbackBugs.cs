@@ -12,7 +12,7 @@ internal static class SetbackBugs
             [new("Synod.Runtime.PaxosRole", "while (IsTimelineDue || IsSignerDue)", "while (IsSignerDue)")]),
         OfSetbacks(
             "service-writes-before-it-asks", Fences, "A service takes commands before its first round of asking.",
-            [new("Synod.Runtime.LocalLedgers", "_fencing?.AskAsync(cancellationToken) ?? ", "")]),
+            [new("Synod.Runtime.LocalLedgers", "await _fencing.AskAsync(cancellationToken);", "await Task.CompletedTask;")]),
         OfSetbacks(
             "cursor-compares-only-sizes", OneHistory, "A cursor of a lost history is taken once the chain is long enough.",
             [new(

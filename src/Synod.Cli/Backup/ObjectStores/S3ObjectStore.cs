@@ -177,7 +177,8 @@ internal sealed class S3ObjectStore(BucketAddress address, S3Connection connecti
         catch (AmazonServiceException e) when (IsWrongRegion(e) && _connection.UsesProfileRegion)
         {
             _client?.Dispose();
-            (_client, _connection) = (null, _connection with { UsesProfileRegion = false });
+            _client = null;
+            _connection = _connection with { UsesProfileRegion = false };
             return Send(request);
         }
         catch (AmazonServiceException e)
