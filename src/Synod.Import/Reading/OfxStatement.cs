@@ -57,15 +57,7 @@ internal static class OfxStatement
                         yield return opening with { Summary = Summary.Opening, Account = account, Currency = currency };
                     }
 
-                    // Without DTEND, a balance of a later month than the last line is taken as that of the download.
-                    var isOfLaterMonth = string.CompareOrdinal(closing.Date, 0, lastLine, 0, "yyyy-MM".Length) > 0;
-                    if (lastDay.Length == 0 && opening is null && isOfLaterMonth)
-                    {
-                        lastDay = lastLine;
-                    }
-
-                    var isLater = lastDay.Length > 0 && string.CompareOrdinal(closing.Date, lastDay) > 0;
-                    closing = closing with { IsOutsideSums = isLater, Period = (firstDay, lastDay) };
+                    closing = WithPeriod(closing, firstDay, lastDay, lastLine, hasOpening: opening is not null);
                     yield return closing with { Summary = Summary.Closing, Account = account, Currency = currency };
                     opening = null;
                     closing = new StatementLine();
@@ -87,6 +79,19 @@ internal static class OfxStatement
                     break;
             }
         }
+    }
+
+    private static StatementLine WithPeriod(StatementLine closing, string firstDay, string lastDay, string lastLine, bool hasOpening)
+    {
+        // Without DTEND, a balance of a later month than the last line is taken as that of the download.
+        var isOfLaterMonth = string.CompareOrdinal(closing.Date, 0, lastLine, 0, "yyyy-MM".Length) > 0;
+        if (lastDay.Length == 0 && !hasOpening && isOfLaterMonth)
+        {
+            lastDay = lastLine;
+        }
+
+        var isLater = lastDay.Length > 0 && string.CompareOrdinal(closing.Date, lastDay) > 0;
+        return closing with { IsOutsideSums = isLater, Period = (firstDay, lastDay) };
     }
 
     // Each transaction and balance with its values, and each other tag by itself. Some banks omit the end tag of a transaction.
