@@ -174,7 +174,11 @@ public sealed partial class LeaderStandby(
         try
         {
             // Only the first round of a process is waited for.
-            await (_hasAskedFollowers ? Task.CompletedTask : _open!.Ledgers.AskFollowersAsync(cancellationToken));
+            if (!_hasAskedFollowers)
+            {
+                await _open!.Ledgers.AskFollowersAsync(cancellationToken);
+            }
+
             _hasAskedFollowers = true;
             _open!.Ledgers.WatchFollowers(time, why => _replaced.TrySetResult(why));
         }

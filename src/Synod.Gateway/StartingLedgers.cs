@@ -69,13 +69,23 @@ public sealed partial class StartingLedgers : ILedgerService
     private ILedgerService Ledgers => _opened ?? throw Closed;
 
     /// <summary>Reports the progress of ledgers that are being opened.</summary>
-    public void Watch(ILedgerService ledgers) => (_watched, _why) = (ledgers, Starting);
+    public void Watch(ILedgerService ledgers)
+    {
+        var why = Starting;
+        _watched = ledgers;
+        _why = why;
+    }
 
     /// <summary>Hands all further calls to the ledgers.</summary>
     public void Open(ILedgerService ledgers) => _opened = ledgers;
 
     /// <summary>Refuses all further calls, until ledgers are opened again.</summary>
-    public void Close(UnavailableException why) => (_why, _watched, _opened) = (why, null, null);
+    public void Close(UnavailableException why)
+    {
+        _why = why;
+        _watched = null;
+        _opened = null;
+    }
 
     /// <inheritdoc/>
     public ValueTask RaiseFormatAsync(CancellationToken cancellationToken) => Ledgers.RaiseFormatAsync(cancellationToken);

@@ -40,7 +40,11 @@ public static class SynodMachines
 
         client.Services.AddSingleton<IGatewayListProvider>(_ => new ReadyGateways(machines, transport));
         client.Services.Configure<GatewayOptions>(gateways => gateways.GatewayListRefreshPeriod = ReadyGateways.Period);
-        client.Services.Configure<ClusterOptions>(cluster => (cluster.ClusterId, cluster.ServiceId) = ("synod", "synod"));
+        client.Services.Configure<ClusterOptions>(cluster =>
+        {
+            cluster.ClusterId = "synod";
+            cluster.ServiceId = "synod";
+        });
         return client;
     }
 }

@@ -82,7 +82,8 @@ public readonly record struct Amount(UInt128 Value) : ITextValue<Amount>, ICompa
     /// <summary>The amount of at most 16 bytes, big-endian.</summary>
     internal static Amount Of(ReadOnlySpan<byte> digits)
     {
-        var (high, low) = (0ul, 0ul);
+        var high = 0ul;
+        var low = 0ul;
         foreach (var digit in digits)
         {
             high = (high << 8) | (low >> 56);

@@ -65,7 +65,8 @@ public readonly record struct Asset : ITextValue<Asset>
     /// <summary>Why a text is not an asset, with the asset that was probably meant; null if it is one.</summary>
     public static string? ProblemOf(string? text)
     {
-        var (quoted, upper) = (InvalidText.Quote(text), text?.ToUpperInvariant());
+        var quoted = InvalidText.Quote(text);
+        var upper = text?.ToUpperInvariant();
         return TryParse(text, out _) ? null
             : TryParse(upper, out var meant) ? $"{quoted} is not in upper case. Did you mean {meant}?"
             : TryParse(upper + "/2", out meant) ? $"{quoted} has no number of decimal places. Did you mean {meant}, for two of them?"

@@ -6,7 +6,8 @@ public static class Batches
     /// <summary>Consecutive items in lists. A list ends at a number of items, or with the item that reaches a number of bytes.</summary>
     public static IEnumerable<List<T>> Of<T>(IEnumerable<T> items, Func<T, int> bytesOf, int maxItems, int enoughBytes)
     {
-        var (batch, bytes) = (new List<T>(), 0L);
+        var batch = new List<T>();
+        var bytes = 0L;
         foreach (var item in items)
         {
             batch.Add(item);
@@ -14,7 +15,8 @@ public static class Batches
             if (batch.Count == maxItems || bytes >= enoughBytes)
             {
                 yield return batch;
-                (batch, bytes) = ([], 0);
+                batch = [];
+                bytes = 0;
             }
         }
 

@@ -131,7 +131,12 @@ internal readonly struct IdBytes : IEquatable<IdBytes>
     private readonly int _length;
 
     /// <summary>A part of an array, which must not change.</summary>
-    public IdBytes(byte[] array, int start, int length) => (_array, _start, _length) = (array, start, length);
+    public IdBytes(byte[] array, int start, int length)
+    {
+        _array = array;
+        _start = start;
+        _length = length;
+    }
 
     /// <summary>A copy.</summary>
     public IdBytes(ReadOnlySpan<byte> bytes)

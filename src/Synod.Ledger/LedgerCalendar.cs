@@ -13,7 +13,11 @@ public sealed class LedgerCalendar
 
     private readonly TimeZoneInfo _zone;
 
-    private LedgerCalendar(string name, TimeZoneInfo zone) => (TimeZone, _zone) = (name, zone);
+    private LedgerCalendar(string name, TimeZoneInfo zone)
+    {
+        TimeZone = name;
+        _zone = zone;
+    }
 
     /// <summary>The calendar of ledgers for which no time zone was chosen.</summary>
     public static LedgerCalendar OfUtc { get; } = new(Utc, TimeZoneInfo.Utc);
@@ -54,7 +58,8 @@ public sealed class LedgerCalendar
     /// <param name="end">The first moment after it.</param>
     public bool TryParsePeriod(string? text, out Timestamp begin, out Timestamp end)
     {
-        (begin, end) = (default, default);
+        begin = default;
+        end = default;
         return Read(text) is var (first, months) && TryFind(first, out begin) && begin < Timestamp.Max
             && TryFind(months == 0 ? first.AddDays(1) : first.AddMonths(months), out end);
     }

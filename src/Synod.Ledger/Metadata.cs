@@ -31,7 +31,11 @@ public sealed class Metadata : IEquatable<Metadata>
     // Boxed, since nearly all metadata has none.
     private readonly StrongBox<(Hash256 Commitment, int Size)>? _seal;
 
-    private Metadata(byte[] bytes, StrongBox<(Hash256, int)>? seal = null) => (_bytes, _seal) = (bytes, seal);
+    private Metadata(byte[] bytes, StrongBox<(Hash256, int)>? seal = null)
+    {
+        _bytes = bytes;
+        _seal = seal;
+    }
 
     /// <summary>Metadata without pairs.</summary>
     public static Metadata None { get; } = new([0, 0]);

@@ -48,7 +48,11 @@ public static class Rfc3339
     {
         offset = default;
         var isRead = text is ['Z' or 'z'] || (text is ['+' or '-', _, _, ':', _, _] && TryReadClock(text[1..], out offset));
-        offset = text is ['-', ..] ? -offset : offset;
+        if (text is ['-', ..])
+        {
+            offset = -offset;
+        }
+
         return isRead;
     }
 

@@ -18,7 +18,8 @@ internal static class WindowsZones
     /// <summary>The names that Windows has rules for; none if it lacks the library.</summary>
     public static List<string> Names()
     {
-        var (names, status) = (new List<string>(), 0);
+        var names = new List<string>();
+        var status = 0;
         if (!NativeLibrary.TryLoad(Icu, typeof(WindowsZones).Assembly, DllImportSearchPath.System32, out _))
         {
             return names;
@@ -41,7 +42,8 @@ internal static class WindowsZones
     /// <summary>The id that Windows has for an exact name; empty for none.</summary>
     public static string IdOf(string name)
     {
-        var (id, status) = (new char[128], 0);
+        var id = new char[128];
+        var status = 0;
         var length = GetWindowsId(name, name.Length, id, id.Length, ref status);
         return status > 0 ? "" : new string(id, 0, length);
     }

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Synod.Tidy;
@@ -49,13 +50,41 @@ public partial class StyleTests
             from file in CodeFiles
             from function in Repository.Parse(file).GetRoot().DescendantNodes(MayHoldLongFunction)
             where function is BaseMethodDeclarationSyntax or AccessorDeclarationSyntax or LocalFunctionStatementSyntax
-            where !IsPlainSwitch(function)
+            where !IsPlainSwitch(function) && !IsRouteTable(function)
             let lines = LinesOf(function)
             where lines.Last - lines.First >= MaxLines
             select $"{file}:{lines.First}-{lines.Last}";
 
         Assert.Empty(long_);
     }
+
+    [Fact]
+    public void The_source_has_one_statement_for_each_line()
+    {
+        var packed =
+            from file in CodeFiles
+            where file.StartsWith("src/", StringComparison.Ordinal)
+            from node in Repository.Parse(file).GetRoot().DescendantNodes()
+            let form = PackedForms.Of(node)
+            where form is not null
+            select $"{file}:{LinesOf(node).First} has {form}";
+
+        Assert.Empty(packed);
+    }
+
+    [Theory]
+    [InlineData("var (a, b) = (1, 2);", true)]
+    [InlineData("(_a, _b) = (a, b);", true)]
+    [InlineData("a = b > 0 ? b : a;", true)]
+    [InlineData("a = b ? c ? a : 1 : 2;", true)]
+    [InlineData("await (a ? WorkAsync() : Task.CompletedTask);", true)]
+    [InlineData("await (a?.DisposeAsync() ?? default);", true)]
+    [InlineData("var (a, b) = pair;", false)]
+    [InlineData("(a, b) = (b, a);", false)]
+    [InlineData("a = b > 0 ? b : c;", false)]
+    [InlineData("await (a ? ReadAsync() : WriteAsync());", false)]
+    public void Packed_statements_are_recognized(string statement, bool isPacked) => Assert.Equal(
+        isPacked, CSharpSyntaxTree.ParseText(statement).GetRoot().DescendantNodes().Any(node => PackedForms.Of(node) is not null));
 
     [Fact]
     public void Lines_can_be_read_side_by_side()
@@ -109,6 +138,12 @@ public partial class StyleTests
     // A function that is only a switch reads as a table, at any length.
     private static bool IsPlainSwitch(SyntaxNode function) => function.ChildNodes().Any(body =>
         body is BlockSyntax { Statements: [SwitchStatementSyntax] } or ArrowExpressionClauseSyntax { Expression: SwitchExpressionSyntax });
+
+    // So does a function that maps routes, and has no variable, branch or loop.
+    private static bool IsRouteTable(SyntaxNode function) =>
+        function is MethodDeclarationSyntax { Body: { } body, ParameterList.Parameters: [{ Type: IdentifierNameSyntax type }] }
+        && type.Identifier.Text == "IEndpointRouteBuilder"
+        && body.Statements.All(statement => statement is ExpressionStatementSyntax);
 
     // From its first line after the attributes, such as a test's data, to its last.
     private static (int First, int Last) LinesOf(SyntaxNode function)

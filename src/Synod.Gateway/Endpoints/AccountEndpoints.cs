@@ -67,11 +67,6 @@ internal static class AccountEndpoints
             ],
             Problems = [ProblemType.LedgerNotFound, ProblemType.EffectiveInFuture],
         });
-        MapOne(routes);
-    }
-
-    private static void MapOne(IEndpointRouteBuilder routes)
-    {
         routes.MapGet("/v1/ledgers/{ledger}/accounts/{id}", FindAsync).Produces<AccountDetails>().Document(new()
         {
             Id = "GetAccount",
@@ -136,7 +131,8 @@ internal static class AccountEndpoints
     private static async Task<IResult> ListAsync(string ledger, GatewayCall call)
     {
         var name = call.Path.Ledger(ledger);
-        var (filter, match) = (call.Query.ListedAccounts(), call.Query.Match());
+        var filter = call.Query.ListedAccounts();
+        var match = call.Query.Match();
         call.Caller.RequireFor([IdPattern.Narrow(filter.Prefix, match) + "*"], Right.Read, name);
         var cursors = call.Query.CursorsOf(name, "accounts");
         var start = call.Query.After(cursors, CursorContent.AccountPageStartOf);
@@ -151,7 +147,9 @@ internal static class AccountEndpoints
 
     private static async Task<IResult> SumAsync(string ledger, GatewayCall call)
     {
-        var (name, filter, match) = (call.Path.Ledger(ledger), call.Query.Sums(call.Dates), call.Query.Match());
+        var name = call.Path.Ledger(ledger);
+        var filter = call.Query.Sums(call.Dates);
+        var match = call.Query.Match();
         call.Caller.RequireFor([IdPattern.Narrow(filter.Prefix, match) + "*"], Right.Read, name);
         var question = new SumAccounts(await call.LearnCalendarAsync() ? call.Query.Sums(call.Dates) : filter, match);
         var sums = await (ScanTurns.AreFor(question) ? call.AskInTurnAsync(name, question) : call.AskAsync(name, question));
@@ -170,10 +168,15 @@ internal static class AccountEndpoints
 
     private static async Task<IResult> ReadByIdAsync(string ledger, GatewayCall call)
     {
-        var (name, ids) = (call.Path.Ledger(ledger), call.Query.Accounts());
+        var name = call.Path.Ledger(ledger);
+        var ids = call.Query.Accounts();
         call.Caller.RequireFor(ids.Select(id => id.Value), Right.Read, name);
         var past = call.Query.Past(name, call.Dates);
-        past = await call.LearnCalendarAsync() ? call.Query.Past(name, call.Dates) : past;
+        if (await call.LearnCalendarAsync())
+        {
+            past = call.Query.Past(name, call.Dates);
+        }
+
         var (views, list) = await call.ReadAccountsAsync(name, ids, past);
         var listed = views.Select(view => new ListedAccount(view.Seen.Shard, view.Account, view.Holds));
         return Answers.PrefersCsv(call.Http) ? Answers.Csv(call.Http, CsvTables.Accounts, listed) : Answers.Json(list);
@@ -181,7 +184,8 @@ internal static class AccountEndpoints
 
     private static async Task<IResult> FindAsync(string ledger, string id, GatewayCall call)
     {
-        var (name, account) = (call.Path.Ledger(ledger), call.Path.Account(id));
+        var name = call.Path.Ledger(ledger);
+        var account = call.Path.Account(id);
         call.Caller.RequireFor([account.Value], Right.Read, name);
         var question = new FindAccount(account, call.Query.At(), call.Query.Consistency());
         if (await call.AskAsync(name, question) is { } view)
@@ -196,7 +200,8 @@ internal static class AccountEndpoints
 
     private static async Task<IResult> ChangeAsync(string ledger, string id, GatewayCall call)
     {
-        var (name, account) = (call.Path.Ledger(ledger), call.Path.Account(id));
+        var name = call.Path.Ledger(ledger);
+        var account = call.Path.Account(id);
         var command = await call.ReadObjectAsync((ref json, errors) => AccountInput.ReadChange(ref json, errors, account));
         var result = await call.SendAsync(new SubmitOne("change-account", name, command));
         return result is CommandResult.Refused { Why.Code: RefusalCode.AccountNotFound }
@@ -206,10 +211,15 @@ internal static class AccountEndpoints
 
     private static async Task<IResult> StatementAsync(string ledger, string id, GatewayCall call)
     {
-        var (name, account, query) = (call.Path.Ledger(ledger), call.Path.Account(id), call.Query);
+        var name = call.Path.Ledger(ledger);
+        var account = call.Path.Account(id);
+        var query = call.Query;
         call.Caller.RequireFor([account.Value], Right.Read, name);
         var dates = query.EffectiveDates(call.Dates);
-        dates = await call.LearnCalendarAsync() ? query.EffectiveDates(call.Dates) : dates;
+        if (await call.LearnCalendarAsync())
+        {
+            dates = query.EffectiveDates(call.Dates);
+        }
 
         var order = query.Order(ListOrders.OfStatements, dates != default);
         var cursors = query.CursorsOf(name, account, order);

@@ -87,6 +87,7 @@ internal sealed class AnswerWriter(HttpContext httpContext) : IBufferWriter<byte
             _output.Advance(_filled);
         }
 
-        (_room, _filled) = (default, 0);
+        _room = default;
+        _filled = 0;
     }
 }

@@ -81,7 +81,9 @@ internal static class BalanceProofEndpoints
 
     private static async Task<IResult> ProveMonthAsync(string ledger, string id, string month, GatewayCall call)
     {
-        var (name, account, request) = (call.Path.Ledger(ledger), call.Path.Account(id), call.Http.Request);
+        var name = call.Path.Ledger(ledger);
+        var account = call.Path.Account(id);
+        var request = call.Http.Request;
         call.Caller.RequireFor([account.Value], Right.Read, name);
         var isWitnessed = call.Query.IsWitnessed();
         var proof = await call.SendAsync(new ProveMonth(name, account, call.Path.Month(month), HttpMethods.IsPut(request.Method)));
@@ -96,7 +98,9 @@ internal static class BalanceProofEndpoints
 
     private static async Task<IResult> ReceiptAsync(string ledger, string id, GatewayCall call)
     {
-        var (name, account, isWitnessed) = (call.Path.Ledger(ledger), call.Path.Account(id), call.Query.IsWitnessed());
+        var name = call.Path.Ledger(ledger);
+        var account = call.Path.Account(id);
+        var isWitnessed = call.Query.IsWitnessed();
         call.Caller.RequireFor([account.Value], Right.Read, name);
         return await call.AskAsync(name, new FindOpeningReceipt(account)) is { } receipt
             ? WitnessedAnswer.If(isWitnessed, call, name, receipt)
@@ -110,7 +114,9 @@ internal static class BalanceProofEndpoints
 
     private static async Task<IResult> ProveFromAsync(string ledger, string id, ulong? from, GatewayCall call)
     {
-        var (name, account, isWitnessed) = (call.Path.Ledger(ledger), call.Path.Account(id), call.Query.IsWitnessed());
+        var name = call.Path.Ledger(ledger);
+        var account = call.Path.Account(id);
+        var isWitnessed = call.Query.IsWitnessed();
         call.Caller.RequireFor([account.Value], Right.Read, name);
         var proof = await call.AskAboutAsync<BalanceProof>(name, account, new ProveBalance(account, from));
         return proof.File is { } file
@@ -120,7 +126,8 @@ internal static class BalanceProofEndpoints
 
     private static async Task<IResult> ListAsync(string ledger, string id, GatewayCall call)
     {
-        var (name, account) = (call.Path.Ledger(ledger), call.Path.Account(id));
+        var name = call.Path.Ledger(ledger);
+        var account = call.Path.Account(id);
         call.Caller.RequireFor([account.Value], Right.Read, name);
         var cursors = call.Query.CursorsOf(name, account, ListOrders.NewestFirst);
         var question = new ListStatedBalances(account, call.Query.Place(cursors)?.Position, call.Query.Limit());

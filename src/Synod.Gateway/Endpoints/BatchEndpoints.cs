@@ -38,7 +38,11 @@ internal static class BatchEndpoints
 
         var batch = new SubmitBatch(name, items, isAtomic, isPreview);
         var results = await call.SendAsync(batch);
-        results = items is TransactionBatch transactions ? call.Caller.WithoutTerms(name, transactions, results) : results;
+        if (items is TransactionBatch transactions)
+        {
+            results = call.Caller.WithoutTerms(name, transactions, results);
+        }
+
         if ((isAtomic || isPreview) && Outcomes.OfWhole(results) is { } whole)
         {
             return new ProblemAnswer(Outcomes.ProblemOf(whole)!);

@@ -57,7 +57,9 @@ internal static class BlockEndpoints
 
     private static async Task<IResult> CheckpointAsync(string ledger, string shard, GatewayCall call)
     {
-        var (name, number, old) = (call.Path.Ledger(ledger), call.Path.Shard(shard), call.Query.Whole("old"));
+        var name = call.Path.Ledger(ledger);
+        var number = call.Path.Shard(shard);
+        var old = call.Query.Whole("old");
         var height = call.Query.Whole("height");
         if (height is not null && (old is null || height == 0))
         {
@@ -79,7 +81,8 @@ internal static class BlockEndpoints
 
     private static async Task<IResult> BlockAsync(string ledger, string shard, string height, GatewayCall call)
     {
-        var (name, question) = (call.Path.Ledger(ledger), new FindBlock(call.Path.Shard(shard), call.Path.Height(height)));
+        var name = call.Path.Ledger(ledger);
+        var question = new FindBlock(call.Path.Shard(shard), call.Path.Height(height));
         if (await call.AskInTurnAsync(name, question) is not { } block)
         {
             return await NotFoundAsync(call, name, question.Shard, Missing.Block(name, question.Shard, question.Height));
@@ -97,7 +100,9 @@ internal static class BlockEndpoints
 
     private static async Task<IResult> VotesAsync(string ledger, string shard, string height, GatewayCall call)
     {
-        var (name, number, slot) = (call.Path.Ledger(ledger), call.Path.Shard(shard), call.Path.Height(height));
+        var name = call.Path.Ledger(ledger);
+        var number = call.Path.Shard(shard);
+        var slot = call.Path.Height(height);
         call.Errors.ThrowIfAny();
 
         // The answer is small, but each acceptor's record has the whole block.

@@ -106,12 +106,17 @@ public static class ConsoleFiles
     private static Task SendAsync(HttpContext http, ConsoleFile file, string policy)
     {
         var packed = http.Request.GetTypedHeaders().AcceptEncoding.Any(one => one.Value == "br" && one.Quality != 0) ? file.Brotli : null;
-        var (headers, tag) = (http.Response.Headers, $"\"{file.Hash}{(packed is null ? "" : "-br")}\"");
+        var headers = http.Response.Headers;
+        var tag = $"\"{file.Hash}{(packed is null ? "" : "-br")}\"";
 
         // During an upgrade a page may name another build. It gets this build's file, which must not stay under that name.
         var caching = http.GetRouteValue("build") as string == Build ? "private, max-age=31536000, immutable" : "no-cache";
-        (headers.ETag, headers.CacheControl, headers.Vary) = (tag, caching, "Accept-Encoding");
-        (headers.ContentSecurityPolicy, headers.XContentTypeOptions, headers["Referrer-Policy"]) = (policy, "nosniff", "no-referrer");
+        headers.ETag = tag;
+        headers.CacheControl = caching;
+        headers.Vary = "Accept-Encoding";
+        headers.ContentSecurityPolicy = policy;
+        headers.XContentTypeOptions = "nosniff";
+        headers["Referrer-Policy"] = "no-referrer";
 
         // The 401 of an application's login must reach the browser, even if that has the page already.
         if (http.Response.StatusCode == StatusCodes.Status200OK && HeaderInput.IsKnown(http.Request, tag))

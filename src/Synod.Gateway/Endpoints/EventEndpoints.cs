@@ -34,9 +34,13 @@ internal static class EventEndpoints
 
     private static async Task<IResult> ReadAsync(string ledger, GatewayCall call)
     {
-        var (name, query) = (call.Path.Ledger(ledger), call.Query);
-        var (cursors, filter) = (new ListCursor(name, "events"), query.Events());
-        var (from, limit, wait) = (query.FirstEvent(cursors, call.Http.Request), query.Limit(), query.Wait());
+        var name = call.Path.Ledger(ledger);
+        var query = call.Query;
+        var cursors = new ListCursor(name, "events");
+        var filter = query.Events();
+        var from = query.FirstEvent(cursors, call.Http.Request);
+        var limit = query.Limit();
+        var wait = query.Wait();
         call.Caller.RequireFor([filter.Prefix + "*"], Right.Read, name);
         if (filter.Kinds.HasFlag(EventKinds.MetadataChanged))
         {
@@ -105,14 +109,16 @@ internal sealed class EventStream(
 
         // Otherwise nginx holds back the events, and even the headers, until its buffer is full.
         httpContext.Response.Headers["X-Accel-Buffering"] = "no";
-        var (timeout, isWaiting) = (TimeSpan.Zero, false);
+        var timeout = TimeSpan.Zero;
+        var isWaiting = false;
         while (!isWaiting || await call.WaitAsync(RetryPeriod))
         {
             var text = new ArrayBufferWriter<byte>();
             try
             {
                 await ReadPageAsync(text, timeout);
-                (timeout, isWaiting) = (MaxSilence, false);
+                timeout = MaxSilence;
+                isWaiting = false;
             }
             catch (UnavailableException) when (call.IsStopping)
             {

@@ -80,7 +80,8 @@ internal sealed class FastPath(
             return null;
         }
 
-        var (errors, dates) = (new InputErrors(), new LedgerDates());
+        var errors = new InputErrors();
+        var dates = new LedgerDates();
         var reader = new TransactionReader(HeaderInput.ReadKey(httpContext, errors), dates);
         StrictJson.Read(body, errors, reader.Read);
         return errors.Any || dates.NeedsCalendar ? null : reader.End();
@@ -106,7 +107,8 @@ internal sealed class FastPath(
     // A subset of the callers that AccessMiddleware admits: no tokens, and no rights for single accounts.
     private bool IsWriter(HttpRequest request, LedgerName ledger, out Caller caller, out AuthorId author)
     {
-        (caller, author) = (Caller.Anyone, AuthorId.None);
+        caller = Caller.Anyone;
+        author = AuthorId.None;
         if (access.IsWaiting || access.IsClosed)
         {
             return false;
@@ -123,13 +125,15 @@ internal sealed class FastPath(
             return false;
         }
 
-        (caller, author) = (Caller.Of(key), key.Author);
+        caller = Caller.Of(key);
+        author = key.Author;
         return caller.May(Right.Write, ledger) && caller.May(Right.Read, ledger);
     }
 
     private async Task SubmitAsync(HttpContext httpContext, SubmitMany submission, Caller caller, AuthorId author, RateLimitLease permit)
     {
-        var (ledger, transactions) = (submission.Name, (TransactionBatch)submission.Commands);
+        var ledger = submission.Name;
+        var transactions = (TransactionBatch)submission.Commands;
         httpContext.SetEndpoint(_endpoint);
         ProblemMiddleware.ForbidSniffing(httpContext);
         if (author != AuthorId.None)

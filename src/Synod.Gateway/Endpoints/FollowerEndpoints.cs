@@ -65,8 +65,11 @@ public static class FollowerEndpoints
 
     private static async Task<IResult> BlocksAsync(string ledger, string shard, GatewayCall call)
     {
-        var (name, number, from) = (call.Path.Ledger(ledger), call.Path.Shard(shard), call.Query.Whole("from") ?? 1);
-        var (wait, follower) = (call.Query.Wait(), AddressOf(call));
+        var name = call.Path.Ledger(ledger);
+        var number = call.Path.Shard(shard);
+        var from = call.Query.Whole("from") ?? 1;
+        var wait = call.Query.Wait();
+        var follower = AddressOf(call);
         if (from == 0)
         {
             call.Errors.AddAt("query.from", "The height must be 1 or more.");

@@ -40,9 +40,14 @@ internal static class GrantEndpoints
 
     private static async Task<IResult> ListAsync(string ledger, GatewayCall call)
     {
-        var (name, filter) = (call.Path.Ledger(ledger), call.Query.Grants(call.Dates));
+        var name = call.Path.Ledger(ledger);
+        var filter = call.Query.Grants(call.Dates);
         call.Caller.RequireFor([filter.Prefix + "*"], Right.Read, name);
-        filter = await call.LearnCalendarAsync() ? call.Query.Grants(call.Dates) : filter;
+        if (await call.LearnCalendarAsync())
+        {
+            filter = call.Query.Grants(call.Dates);
+        }
+
         var cursors = call.Query.CursorsOf(name, "grants");
         var after = call.Query.After(cursors, CursorContent.GrantPlaceOf);
         var list = await call.AskInTurnAsync(name, new ListGrants(filter, after, call.Query.Limit()));
@@ -54,7 +59,8 @@ internal static class GrantEndpoints
 
     private static async Task<IResult> ChangeAsync(string ledger, string id, GatewayCall call)
     {
-        var (name, transaction) = (call.Path.Ledger(ledger), call.Path.Transaction(id));
+        var name = call.Path.Ledger(ledger);
+        var transaction = call.Path.Transaction(id);
         var change = await call.ReadObjectAsync(
             (ref json, errors) => GrantInput.Change.Read(ref json, errors, new ChangeGrant(transaction, default), new(call.Dates)));
         return Answers.Json(await call.ChangeGrantAsync(name, change));

@@ -35,7 +35,8 @@ internal static class HeadEndpoints
 
     private static async Task<IResult> ReadAsync(CachedCall<ShardHeads> recent, CachedCall<ShardHeads> whole, GatewayCall call)
     {
-        var (since, changedSince) = (call.Query.Time("since"), call.Query.Time("changedSince"));
+        var since = call.Query.Time("since");
+        var changedSince = call.Query.Time("changedSince");
         var ledger = call.Query.NameOfLedger("ledger");
         var (after, limit) = call.Query.LedgerPage();
         if (new object?[] { since, changedSince, ledger }.Count(filter => filter is not null) > 1)

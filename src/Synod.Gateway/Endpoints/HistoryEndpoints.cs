@@ -22,7 +22,9 @@ internal static class HistoryEndpoints
 
     private static async Task<IResult> ReadAsync(string ledger, string id, GatewayCall call)
     {
-        var (name, account, query) = (call.Path.Ledger(ledger), call.Path.Account(id), call.Query);
+        var name = call.Path.Ledger(ledger);
+        var account = call.Path.Account(id);
+        var query = call.Query;
         call.Caller.RequireFor([account.Value], Right.Read, name);
         var calendar = await call.ReadCalendarAsync(name);
         call.Dates.Know(calendar);

@@ -23,7 +23,8 @@ internal static class JournalEndpoints
 
     private static async Task<IResult> ReadAsync(string ledger, GatewayCall call)
     {
-        var (name, query) = (call.Path.Ledger(ledger), call.Query);
+        var name = call.Path.Ledger(ledger);
+        var query = call.Query;
         var cursors = query.CursorsOf(name, "journal");
         var question = new ReadJournal(query.EffectiveDates(call.Dates), After: null, query.Limit());
         if (query.After(cursors, CursorContent.ChainPageStartOf) is { } start)

@@ -92,14 +92,17 @@ internal static partial class KeyEndpoints
 
     private static IResult List(GatewayCall call)
     {
-        var ((ledger, search), after, limit) = (call.Query.Keys(), call.Query.KeyName("after"), call.Query.Limit(Array.MaxLength));
+        var (ledger, search) = call.Query.Keys();
+        var after = call.Query.KeyName("after");
+        var limit = call.Query.Limit(Array.MaxLength);
         call.Errors.ThrowIfAny();
         return Page(call, KeysOf(call).Matching(ledger, search, after), limit);
     }
 
     private static IResult Page(GatewayCall call, IEnumerable<AccessKey> matching, int limit, IReadOnlyList<int>? missing = null)
     {
-        var (keys, found) = (KeysOf(call), matching.Take(limit + 1).ToArray());
+        var keys = KeysOf(call);
+        var found = matching.Take(limit + 1).ToArray();
         return Answers.Json(new KeyList([.. found.Take(limit).Select(key => Details.Of(key, keys))])
         {
             Next = found.Length > limit ? found[limit - 1].Name : null,
@@ -111,7 +114,9 @@ internal static partial class KeyEndpoints
 
     private static IResult ListChanges(GatewayCall call)
     {
-        var (keys, name, limit) = (KeysOf(call), call.Query.KeyName("name"), call.Query.Limit());
+        var keys = KeysOf(call);
+        var name = call.Query.KeyName("name");
+        var limit = call.Query.Limit();
         var after = int.CreateSaturating(call.Query.Whole("after") ?? 0);
         call.Errors.ThrowIfAny();
         var found = keys.History(after).Index().Where(one => name is null || one.Item.Name == name).Take(limit + 1).ToArray();

@@ -25,7 +25,8 @@ internal static class LibraryAnswers
         // These answers belong to no ledger of a user, so they use the directory's share of the turns.
         await httpContext.RequestServices.GetRequiredService<AnswerTurns>().For(httpContext).TakeAsync(LedgerName.Directory);
         using var bytes = new MemoryStream();
-        var (wire, buffer) = (httpContext.Features.Get<IHttpResponseBodyFeature>(), new StreamResponseBodyFeature(bytes));
+        var wire = httpContext.Features.Get<IHttpResponseBodyFeature>();
+        var buffer = new StreamResponseBodyFeature(bytes);
         httpContext.Features.Set<IHttpResponseBodyFeature>(buffer);
         try
         {

@@ -38,7 +38,8 @@ internal static class MetadataEndpoints
 
     private static async Task<IResult> ChangeAsync(string ledger, string id, GatewayCall call)
     {
-        var (name, transaction) = (call.Path.Ledger(ledger), call.Path.Transaction(id));
+        var name = call.Path.Ledger(ledger);
+        var transaction = call.Path.Transaction(id);
         var command = await call.ReadObjectAsync((ref json, errors) => ObjectInput.ReadMark(ref json, errors, transaction));
         var result = await call.SendAsync(new SubmitOne("change-metadata", name, command));
         return Answers.Json(Details.Of(await call.ReadBackAsync(name, transaction, result)));
@@ -46,7 +47,8 @@ internal static class MetadataEndpoints
 
     private static async Task<IResult> VersionsAsync(string ledger, string id, GatewayCall call)
     {
-        var (name, transaction) = (call.Path.Ledger(ledger), call.Path.Transaction(id));
+        var name = call.Path.Ledger(ledger);
+        var transaction = call.Path.Transaction(id);
         var keys = call.Http.RequestServices.GetRequiredService<AccessControl>().Keys;
         return Answers.Json(await call.ReadMetadataHistoryAsync(name, transaction, keys));
     }

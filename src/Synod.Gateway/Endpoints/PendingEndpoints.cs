@@ -65,7 +65,8 @@ internal static class PendingEndpoints
 
     private static async Task<IResult> PostAsync(string ledger, string id, GatewayCall call)
     {
-        var (name, transaction) = (call.Path.Ledger(ledger), call.Path.Transaction(id));
+        var name = call.Path.Ledger(ledger);
+        var transaction = call.Path.Transaction(id);
         var command = await call.ReadObjectAsync((ref json, errors) => ObjectInput.ReadPost(ref json, errors, call.Dates, transaction));
         var capture = (command as CapturePending)?.Id;
 
@@ -77,7 +78,8 @@ internal static class PendingEndpoints
 
     private static async Task<IResult> VoidAsync(string ledger, string id, GatewayCall call)
     {
-        var (name, transaction) = (call.Path.Ledger(ledger), call.Path.Transaction(id));
+        var name = call.Path.Ledger(ledger);
+        var transaction = call.Path.Transaction(id);
         var command = await call.ReadObjectAsync((ref json, errors) => ObjectInput.ReadVoid(ref json, errors, transaction));
         var result = await call.SendAsync(new SubmitOne("void-pending", name, command));
         return await TransactionEndpoints.AnswerAsync(call, name, transaction, result);
@@ -85,7 +87,8 @@ internal static class PendingEndpoints
 
     private static async Task<IResult> ReverseAsync(string ledger, string id, GatewayCall call)
     {
-        var (name, transaction) = (call.Path.Ledger(ledger), call.Path.Transaction(id));
+        var name = call.Path.Ledger(ledger);
+        var transaction = call.Path.Transaction(id);
         var key = HeaderInput.ReadKey(call.Http, call.Errors);
         var command = await call.ReadObjectAsync(
             (ref json, errors) => ObjectInput.ReadReverse(ref json, errors, call.Dates, transaction, key));

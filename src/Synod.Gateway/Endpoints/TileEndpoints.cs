@@ -45,7 +45,8 @@ internal static class TileEndpoints
 
     private static async Task<IResult> CheckpointAsync(string ledger, string shard, string? timeline, GatewayCall call)
     {
-        var (name, number) = (call.Path.Ledger(ledger), call.Path.Shard(shard));
+        var name = call.Path.Ledger(ledger);
+        var number = call.Path.Shard(shard);
         call.Http.Response.Headers.CacheControl = "no-cache";
         return await call.AskAsync(name, new FindCheckpoint(number, call.Path.Timeline(timeline))) is { } checkpoint
             ? Answers.Text(checkpoint)
@@ -54,7 +55,9 @@ internal static class TileEndpoints
 
     private static async Task<IResult> TileAsync(string ledger, string shard, string? timeline, string? tile, GatewayCall call)
     {
-        var (name, number, path) = (call.Path.Ledger(ledger), call.Path.Shard(shard), call.Path.Tile(tile));
+        var name = call.Path.Ledger(ledger);
+        var number = call.Path.Shard(shard);
+        var path = call.Path.Tile(tile);
         ILedgerQuestion<ReadOnlyMemory<byte>?> question = path.Level is { } level
             ? new FindTile(number, level, path.Number, path.Width, call.Path.Timeline(timeline))
             : new FindEntryBundle(number, path.Number, path.Width, call.Path.Timeline(timeline));

@@ -61,11 +61,6 @@ internal static class TransactionEndpoints
             ],
             Problems = [ProblemType.LedgerNotFound],
         });
-        MapOne(routes);
-    }
-
-    private static void MapOne(IEndpointRouteBuilder routes)
-    {
         routes.MapGet("/v1/ledgers/{ledger}/transactions/{id}", FindAsync).Produces<TransactionDetails>().Document(new()
         {
             Id = "GetTransaction",
@@ -160,7 +155,10 @@ internal static class TransactionEndpoints
             body = body with { Assets = null, Balances = null, GrantChanges = null, Resolution = resolution };
 
             // Only the first version of the metadata is the caller's own.
-            body = body.Revision == 0 ? body : body with { Metadata = null, MetadataSalt = null };
+            if (body.Revision != 0)
+            {
+                body = body with { Metadata = null, MetadataSalt = null };
+            }
         }
 
         return Answers.Written(httpContext, done, body, $"/v1/ledgers/{ledger}/transactions/{Answers.Segment(body.Id.Value)}");
@@ -168,9 +166,15 @@ internal static class TransactionEndpoints
 
     private static async Task<IResult> ListAsync(string ledger, GatewayCall call)
     {
-        var (name, query) = (call.Path.Ledger(ledger), call.Query);
-        var (cursors, filter) = (query.CursorsOf(name, "transactions"), query.Transactions(call.Dates));
-        filter = await call.LearnCalendarAsync() ? query.Transactions(call.Dates) : filter;
+        var name = call.Path.Ledger(ledger);
+        var query = call.Query;
+        var cursors = query.CursorsOf(name, "transactions");
+        var filter = query.Transactions(call.Dates);
+        if (await call.LearnCalendarAsync())
+        {
+            filter = query.Transactions(call.Dates);
+        }
+
         var start = query.After(cursors, CursorContent.ChainPageStartOf);
         filter = filter with { Heights = start?.Heights };
         var list = await call.AskInTurnAsync(
@@ -184,7 +188,8 @@ internal static class TransactionEndpoints
 
     private static async Task<IResult> FindAsync(string ledger, string id, GatewayCall call)
     {
-        var (name, transaction) = (call.Path.Ledger(ledger), call.Path.Transaction(id));
+        var name = call.Path.Ledger(ledger);
+        var transaction = call.Path.Transaction(id);
         if (await call.AskAsync(name, new FindTransaction(transaction, call.Query.Consistency())) is { } view)
         {
             return Answers.IfKnown(call.Http, view.Seen) ?? Answers.Json(Details.Of(view));
@@ -195,7 +200,8 @@ internal static class TransactionEndpoints
 
     private static async Task<IResult> AuthorAsync(string ledger, string id, GatewayCall call)
     {
-        var (name, transaction) = (call.Path.Ledger(ledger), call.Path.Transaction(id));
+        var name = call.Path.Ledger(ledger);
+        var transaction = call.Path.Transaction(id);
         if (await call.AskAsync(name, new FindTransaction(transaction)) is not { } view)
         {
             return new ProblemAnswer(Missing.Transaction(name, transaction));
@@ -211,7 +217,9 @@ internal static class TransactionEndpoints
 
     private static async Task<IResult> ReceiptAsync(string ledger, string id, GatewayCall call)
     {
-        var (name, transaction, isWitnessed) = (call.Path.Ledger(ledger), call.Path.Transaction(id), call.Query.IsWitnessed());
+        var name = call.Path.Ledger(ledger);
+        var transaction = call.Path.Transaction(id);
+        var isWitnessed = call.Query.IsWitnessed();
         return WitnessedAnswer.If(isWitnessed, call, name, await call.ReadReceiptAsync(name, transaction, call.Query.ReceiptOf()));
     }
 

@@ -121,13 +121,15 @@ internal static class WebhookEndpoints
 
     private static async Task<IResult> FindAsync(string ledger, string id, GatewayCall call)
     {
-        var (name, webhook) = (call.Path.Ledger(ledger), call.Path.Webhook(id));
+        var name = call.Path.Ledger(ledger);
+        var webhook = call.Path.Webhook(id);
         return Answers.Json(Details.Of(await call.ReadWebhookAsync(name, webhook), name));
     }
 
     private static async Task<IResult> CreateAsync(string ledger, string id, GatewayCall call)
     {
-        var (name, webhook) = (call.Path.Ledger(ledger), call.Path.Webhook(id));
+        var name = call.Path.Ledger(ledger);
+        var webhook = call.Path.Webhook(id);
         var (isNew, created) = await call.CreateWebhookAsync(name, await call.ReadObjectAsync(
             (ref json, errors) => WebhookInput.Read(ref json, errors, webhook, call.Options.AllowsPrivateWebhooks)));
         if (isNew)
@@ -141,7 +143,8 @@ internal static class WebhookEndpoints
 
     private static async Task<IResult> ChangeUrlAsync(string ledger, string id, GatewayCall call)
     {
-        var (name, webhook) = (call.Path.Ledger(ledger), call.Path.Webhook(id));
+        var name = call.Path.Ledger(ledger);
+        var webhook = call.Path.Webhook(id);
         var url = await call.ReadObjectAsync(
             (ref json, errors) => WebhookInput.ReadChange(ref json, errors, call.Options.AllowsPrivateWebhooks));
         return Answers.Json(await call.ChangeWebhookUrlAsync(name, webhook, url));
@@ -159,7 +162,8 @@ internal static class WebhookEndpoints
 
     private static async Task<IResult> ReplayAsync(string ledger, string id, GatewayCall call)
     {
-        var (name, webhook) = (call.Path.Ledger(ledger), call.Path.Webhook(id));
+        var name = call.Path.Ledger(ledger);
+        var webhook = call.Path.Webhook(id);
         var cursors = new ListCursor(name, "events");
         var from = await call.ReadObjectAsync((ref json, errors) => WebhookInput.ReadReplay(ref json, errors, cursors));
         return Answers.Json(await call.ReplayWebhookAsync(name, webhook, cursors, from));

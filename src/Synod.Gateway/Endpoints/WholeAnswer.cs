@@ -17,7 +17,8 @@ internal sealed class WholeAnswer(ReadOnlyMemory<byte> bytes, string type, int s
     /// <exception cref="ProblemException">It is large and may be refused, and there is no memory left for it.</exception>
     public static async ValueTask SendAsync(HttpContext httpContext, ReadOnlyMemory<byte> bytes, string? type, int status)
     {
-        var (isLarge, response) = (bytes.Length > BodyLimits.SmallBody, httpContext.Response);
+        var isLarge = bytes.Length > BodyLimits.SmallBody;
+        var response = httpContext.Response;
         if (isLarge)
         {
             CountMemory(httpContext, bytes);

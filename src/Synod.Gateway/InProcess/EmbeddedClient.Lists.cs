@@ -39,7 +39,8 @@ internal sealed partial class EmbeddedClient
         LedgerName ledger, AccountQuery query, int pageSize, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(query);
-        var (search, text) = (query.Search ?? "", query.Text ?? "");
+        var search = query.Search ?? "";
+        var text = query.Text ?? "";
         Failures.ThrowIfMalformed(text.Length > TransactionFilter.MaxSearch ? FieldRules.Text + "." : null);
         Failures.ThrowIfMalformed(search.Length == 0 || AccountId.TryParse(search, out _) ? null : FieldRules.Search + ".");
         CheckPrefix(query.Prefix);
@@ -175,7 +176,8 @@ internal sealed partial class EmbeddedClient
     private static EventFilter FilterOf(EventQuery query)
     {
         CheckPrefix(query.Prefix);
-        var (kinds, limit) = (KindsOf(query.Types), query.Crosses?.ToString(CultureInfo.InvariantCulture));
+        var kinds = KindsOf(query.Types);
+        var limit = query.Crosses?.ToString(CultureInfo.InvariantCulture);
         Failures.ThrowIfMalformed(kinds.HasFlag(EventKinds.Committed) ? "To get committed events, ask for balances." : null);
         Failures.ThrowIfMalformed(limit is null || FieldRules.TryParseCrosses(limit, out _) ? null : FieldRules.Crosses + ".");
         return new EventFilter(query.Prefix, kinds).WithBalances(query.Balances, query.Crosses);

@@ -46,7 +46,8 @@ internal sealed class BatchReader(LedgerDates dates, GatewayOptions options)
         }
 
         Submission.CheckCount(items.Count, options, areTogether: isAtomic || isPreview);
-        var (columns, next) = (_transactions.End(), 0);
+        var columns = _transactions.End();
+        var next = 0;
         return (columns.Count == items.Count ? columns : items.Select(item => item ?? columns[next++]).ToArray(), isAtomic, isPreview);
     }
 

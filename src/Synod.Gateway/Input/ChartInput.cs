@@ -33,7 +33,8 @@ internal static class ChartInput
 
     private static ChartRule ReadRule(ref Utf8JsonReader json, InputErrors errors)
     {
-        var (rule, before) = (new ChartRule(""), errors.Count);
+        var rule = new ChartRule("");
+        var before = errors.Count;
         if (Rule.TryRead(ref json, errors, ref rule, out _) && errors.Count == before && rule.Problem() is { } problem)
         {
             errors.Add(problem);

@@ -81,7 +81,8 @@ internal static class ObjectInput
     /// <summary>Reads the body of a change of a transaction's metadata.</summary>
     public static ChangeMetadata ReadMark(ref Utf8JsonReader json, InputErrors errors, TransactionId transaction)
     {
-        var (change, before) = (new ChangeMetadata(transaction, Metadata.None), errors.Count);
+        var change = new ChangeMetadata(transaction, Metadata.None);
+        var before = errors.Count;
         if (Mark.TryRead(ref json, errors, ref change, out var fields)
             && errors.Count == before && CommandSyntax.Problem(change) is { } problem)
         {
@@ -94,7 +95,8 @@ internal static class ObjectInput
     /// <summary>Reads the body of <c>post</c>: with an id it makes a transaction of its own. The reservation is null in a batch.</summary>
     public static Command ReadPost(ref Utf8JsonReader json, InputErrors errors, LedgerDates dates, TransactionId? reservation)
     {
-        var (table, post) = (reservation is null ? PostItem : Post, new CapturePending(default, reservation ?? default, null));
+        var table = reservation is null ? PostItem : Post;
+        var post = new CapturePending(default, reservation ?? default, null);
         if (!table.TryReadPresent(ref json, errors, ref post, out var fields, new(dates)))
         {
             return post;

@@ -127,7 +127,8 @@ internal sealed class QueryInput
     /// <summary>The past point as of which accounts are read; null for now.</summary>
     public Past? Past(LedgerName ledger, LedgerDates dates)
     {
-        var (before, known) = (EffectiveBefore(dates), Known(ledger));
+        var before = EffectiveBefore(dates);
+        var known = Known(ledger);
         if (before is null && known.Count > 0)
         {
             _errors.AddAt("query.known", "'known' also needs effectiveBefore.");

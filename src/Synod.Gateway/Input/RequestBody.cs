@@ -21,7 +21,12 @@ internal sealed class RequestBody : IDisposable
     private MemoryLease? _lease;
     private int _length;
 
-    private RequestBody(BodyFormat format, BodyLimits limits, byte[] array) => (Format, _limits, _array) = (format, limits, array);
+    private RequestBody(BodyFormat format, BodyLimits limits, byte[] array)
+    {
+        Format = format;
+        _limits = limits;
+        _array = array;
+    }
 
     public BodyFormat Format { get; }
 

@@ -64,7 +64,10 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
         }
 
         var id = default(ReadOnlySpan<byte>);
-        var (pending, metadata, reference, effectiveAt) = (default(PendingTerms?), Metadata.None, default(Reference), default(Timestamp?));
+        var pending = default(PendingTerms?);
+        var metadata = Metadata.None;
+        var reference = default(Reference);
+        var effectiveAt = default(Timestamp?);
         var isPastOverdraft = false;
         TransactionOptions? extended = null;
         while (fields.TryNext(ref json, out var field))
@@ -103,13 +106,7 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
         var isExtended = (extended is not null && extended != NoOptions) || _expiries is not null;
         if (isExtended)
         {
-            options = (extended ?? NoOptions) with
-            {
-                Pending = pending,
-                PastOverdraft = isPastOverdraft,
-                Formulas = options?.Formulas,
-                Expiries = _expiries is null ? null : new ValueList<TransferExpiry>(_expiries),
-            };
+            options = Combine(extended ?? NoOptions, options);
         }
         else if (key is null && !errors.Any && _transactions.TryAdd(id, reference, options, effectiveAt, metadata))
         {
@@ -165,12 +162,21 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
             _ => throw new UnreachableException(),
         };
 
+    private TransactionOptions Combine(TransactionOptions extended, TransactionOptions? usual) => extended with
+    {
+        Pending = usual?.Pending,
+        PastOverdraft = usual?.PastOverdraft ?? false,
+        Formulas = usual?.Formulas,
+        Expiries = _expiries is null ? null : new ValueList<TransferExpiry>(_expiries),
+    };
+
     // Drops the remains of a transaction that was abandoned halfway.
     private void Reset()
     {
         _transactions.Drop();
         _formulas.Clear();
-        (_withoutAmount, _expiries) = (null, null);
+        _withoutAmount = null;
+        _expiries = null;
     }
 
     // The rules between the fields of a transaction.
@@ -379,7 +385,8 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
         const int Account = 0;
         const int AtLeast = 1;
         const int AtMost = 2;
-        var (fields, bound) = (new JsonFields(BoundNames, errors), default(Bound));
+        var fields = new JsonFields(BoundNames, errors);
+        var bound = default(Bound);
         if (fields.Enter(ref json))
         {
             while (fields.TryNext(ref json, out var field))

@@ -14,7 +14,8 @@ internal sealed class ConcurrencyMiddleware(RequestDelegate next, RequestLimits 
             return next(httpContext);
         }
 
-        var (request, doc) = (httpContext.Request, httpContext.GetEndpoint()!.Metadata.GetMetadata<OperationDoc>());
+        var request = httpContext.Request;
+        var doc = httpContext.GetEndpoint()!.Metadata.GetMetadata<OperationDoc>();
         if (Waits(request, doc))
         {
             return WaitAsync(httpContext);

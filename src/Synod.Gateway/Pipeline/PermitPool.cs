@@ -30,7 +30,8 @@ internal sealed class PermitPool(int pool, int reserve)
                 return false;
             }
 
-            (_held[caller], _taken) = (held + 1, _taken + 1);
+            _held[caller] = held + 1;
+            _taken++;
             return true;
         }
     }

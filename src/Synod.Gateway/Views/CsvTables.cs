@@ -73,7 +73,8 @@ internal static class CsvTables
     /// <summary>The lines of an account's statement. Those of a period each end with its totals.</summary>
     public static CsvTable<StatementEntry?> Entries(StatementPage page, LedgerCalendar calendar)
     {
-        var (asset, side) = (page.Account.Asset, page.Account.NormalSide);
+        var asset = page.Account.Asset;
+        var side = page.Account.NormalSide;
         var table = new CsvTable<StatementEntry?>(
             ("timestamp", (cells, line) => cells.Text(line?.Place.Timestamp.ToString())),
             ("kind", (cells, line) => cells.Text(line is null ? "no-postings" : WireNames.StatementKind(line.Entry).Kind)),

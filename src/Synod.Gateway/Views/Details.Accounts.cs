@@ -8,7 +8,8 @@ internal static partial class Details
 {
     public static AccountDetails Of(AccountView view)
     {
-        var (account, totals) = (view.Account, view.Account.Totals);
+        var account = view.Account;
+        var totals = view.Account.Totals;
         return new AccountDetails(
             account.Id, account.Asset, account.NormalSide, account.Overdraft, view.Metadata, SaltOf(view.MetadataSalt), view.OpenedAt,
             totals.DebitsPosted, totals.CreditsPosted, totals.DebitsPending, totals.CreditsPending, totals.Balance(account.NormalSide),
@@ -23,7 +24,8 @@ internal static partial class Details
 
     public static AccountSummary Of(ListedAccount listed)
     {
-        var (account, totals) = (listed.Account, listed.Account.Totals);
+        var account = listed.Account;
+        var totals = listed.Account.Totals;
         return new AccountSummary(
             account.Id, account.Asset, account.NormalSide, account.Overdraft, totals.DebitsPosted, totals.CreditsPosted,
             totals.DebitsPending, totals.CreditsPending, totals.Balance(account.NormalSide), HeldOf(account.Id, listed.Holds))
@@ -69,7 +71,8 @@ internal static partial class Details
 
     private static StatementItem Of(StatementEntry line, NormalSide side)
     {
-        var (before, after) = (line.Before, line.After);
+        var before = line.Before;
+        var after = line.After;
         var (kind, transaction) = line.Entry switch
         {
             TransactionPosted posted => (StatementKind.Posted, posted.Id),

@@ -59,7 +59,8 @@ internal static partial class Details
 
     public static WebhookDetails Of(WebhookState state, LedgerName ledger)
     {
-        var (webhook, progress) = (state.Webhook, state.Progress);
+        var webhook = state.Webhook;
+        var progress = state.Progress;
         var kinds = WireNames.EventNames.Where(word => webhook.Filter.Kinds != EventKinds.All && webhook.Filter.Kinds.HasFlag(word.Kind));
         return new WebhookDetails(
             webhook.Name, webhook.Url, webhook.Filter.Prefix, [.. kinds.Select(known => known.Name)], webhook.HasReceipts,

@@ -10,10 +10,12 @@ internal static partial class Details
     /// <param name="here">Why the process that was asked does not answer requests; null if it does.</param>
     public static ServiceDetails Of(ServiceStatus status, UnavailableException? here, IReadOnlyList<string> warnings)
     {
-        var (unavailable, reason) = (here, here?.Message);
+        var unavailable = here;
+        var reason = here?.Message;
         if (here is null && status.Shards.FirstOrDefault(shard => shard.Unavailable is not null) is { Unavailable: { } why } shard)
         {
-            (unavailable, reason) = (why, $"{shard.Key}: {why.Message}");
+            unavailable = why;
+            reason = $"{shard.Key}: {why.Message}";
         }
 
         return new ServiceDetails(StateOf(unavailable), reason, warnings, [.. status.Processes.Select(Of)], [.. status.Shards.Select(Of)])

@@ -8,7 +8,8 @@ internal static partial class Details
 {
     public static TransactionDetails Of(TransactionView view)
     {
-        var (creation, place) = (view.Creation, view.CreatedIn);
+        var creation = view.Creation;
+        var place = view.CreatedIn;
         var reserved = creation as TransactionReserved;
         var resolution = view is { Resolution: { } entry, ResolvedIn: { } end } ? Of(entry, end, view.DroppedAccounts) : null;
         return new TransactionDetails(

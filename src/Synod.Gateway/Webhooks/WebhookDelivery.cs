@@ -114,15 +114,23 @@ internal sealed class WebhookDelivery(
         if (now.Noted != _state.Noted)
         {
             _waiting.Clear();
-            (_read, _failingSince, _unnoted) = (now.Progress.Next, now.Progress.FailingSince, 0);
+            _read = now.Progress.Next;
+            _failingSince = now.Progress.FailingSince;
+            _unnoted = 0;
             _isAway = _failingSince is not null;
             sender.Reset();
         }
         else if (now.Moves != _state.Moves)
         {
             // Answers of the earlier address no longer count, including those that are still to come.
-            _waiting.ForEach(one => (one.Attempt, one.Failure) = (null, null));
-            (_failingSince, _isAway) = (null, false);
+            foreach (var waiting in _waiting)
+            {
+                waiting.Attempt = null;
+                waiting.Failure = null;
+            }
+
+            _failingSince = null;
+            _isAway = false;
             sender.Reset();
         }
 
@@ -144,7 +152,8 @@ internal sealed class WebhookDelivery(
             var wait = _waiting.Count == 0 && _idleReads < IdleReads ? ReadWait : TimeSpan.Zero;
             var question = new ReadEvents(_state.Webhook.Filter, _read, room, wait) { MayMoveBack = true };
             var page = await ledgers.AskAsync(ledger, question, stop);
-            var (before, read) = (new ValueList<ulong>(page.From), new List<Outgoing>());
+            var before = new ValueList<ulong>(page.From);
+            var read = new List<Outgoing>();
             foreach (var happened in page.Events)
             {
                 var next = new ValueList<ulong>(ShardPositions.After(before, happened));
@@ -212,7 +221,8 @@ internal sealed class WebhookDelivery(
         var secrets = webhooks.SecretsAt(ledger, _state, time.GetUtcNow());
         foreach (var one in next.Take(Pace.AtOnce - inFlight))
         {
-            (one.Attempt, one.WasSent) = (sender.SendAsync(_state.Webhook.Url, secrets, one.Message, stop), true);
+            one.Attempt = sender.SendAsync(_state.Webhook.Url, secrets, one.Message, stop);
+            one.WasSent = true;
         }
     }
 
@@ -225,7 +235,8 @@ internal sealed class WebhookDelivery(
         Array.ForEach(postponed, one => one.Attempt = null);
         foreach (var one in answered.Except(postponed))
         {
-            (one.Failure, one.Attempt) = (await one.Attempt!, null);
+            one.Failure = await one.Attempt!;
+            one.Attempt = null;
         }
 
         if (taken.Length > 0)
@@ -295,8 +306,13 @@ internal sealed class WebhookDelivery(
     private async Task SucceedAsync(CancellationToken stop)
     {
         var isWell = !_isAway && !_waiting.Exists(one => one.Failure is not null);
-        _failingSince = isWell ? null : _failingSince;
-        var (next, noted) = (Next, _state.Progress);
+        if (isWell)
+        {
+            _failingSince = null;
+        }
+
+        var next = Next;
+        var noted = _state.Progress;
         var isDue = (_unnoted > 0 && Minute != _unnotedMinute)
             || (_unnoted >= ManyEvents && time.GetElapsedTime(_noted) > BusyNotePeriod)
             || Sum(next) - Sum(noted.Next) > MaxUnnoted;
@@ -309,12 +325,14 @@ internal sealed class WebhookDelivery(
     /// <summary>Saves the progress, unless the webhook has changed. The next reload finds such a change.</summary>
     private async Task NoteAsync(WebhookProgress progress, CancellationToken stop)
     {
-        (_noted, _unnotedMinute) = (time.GetTimestamp(), Minute);
+        _noted = time.GetTimestamp();
+        _unnotedMinute = Minute;
         try
         {
             if (await webhooks.NoteAsync(ledger, _state, progress, stop) is { } noted)
             {
-                (_state, _unnoted) = (noted, 0);
+                _state = noted;
+                _unnoted = 0;
             }
         }
         catch (Exception e) when (e is UnavailableException or OutcomeUnknownException)
@@ -325,7 +343,11 @@ internal sealed class WebhookDelivery(
 
     private void CountUnnoted(int events)
     {
-        _unnotedMinute = _unnoted == 0 ? Minute : _unnotedMinute;
+        if (_unnoted == 0)
+        {
+            _unnotedMinute = Minute;
+        }
+
         _unnoted += events;
     }
 

@@ -42,7 +42,10 @@ internal sealed class WebhookPace(TimeProvider time)
             {
                 _atOnce = Math.Max(_atOnce / 2, 1);
                 var until = failure.IsFinal ? DateTimeOffset.MaxValue : time.GetUtcNow() + failure.Pause;
-                _pause = _pause?.Until > until ? _pause : (failure, until);
+                if (_pause is null || _pause.Value.Until <= until)
+                {
+                    _pause = (failure, until);
+                }
             }
         }
     }

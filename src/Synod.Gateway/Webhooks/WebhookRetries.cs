@@ -36,7 +36,8 @@ internal sealed class WebhookRetries(
             }
 
             await Task.Delay(LookPeriod, time, stop);
-            var (wasAway, moves) = (now.Progress.FailingSince is not null, now.Moves);
+            var wasAway = now.Progress.FailingSince is not null;
+            var moves = now.Moves;
             now = await webhooks.LookAsync(ledger, now, stop);
             if ((wasAway && now?.Progress.FailingSince is null) || now?.Moves != moves)
             {

@@ -68,7 +68,8 @@ internal sealed class WebhookSender(HttpMessageInvoker http, TimeProvider time)
 
     private WebhookFailure FailureOf(HttpResponseMessage response)
     {
-        var (status, retryAfter) = (response.StatusCode, response.Headers.RetryAfter);
+        var status = response.StatusCode;
+        var retryAfter = response.Headers.RetryAfter;
         var problem = $"It answered with status {(int)status}.";
         if (status == HttpStatusCode.Gone)
         {

@@ -50,7 +50,8 @@ internal sealed class ApiConnection : IClusterConnectionStatusObserver
 
     private async Task<ApiReply> SendAsync(IGrainFactory grains, ApiCall call, CancellationToken cancellationToken)
     {
-        var (grain, lost) = (_grain ??= Find(grains), Volatile.Read(ref _gatewayLost).Task);
+        var grain = _grain ??= Find(grains);
+        var lost = Volatile.Read(ref _gatewayLost).Task;
         ApiReply? reply = null;
         try
         {

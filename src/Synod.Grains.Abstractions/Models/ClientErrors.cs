@@ -31,7 +31,8 @@ internal sealed class ClientErrorConverter<T> : IConverter<T, ClientErrorSurroga
 
     public ClientErrorSurrogate ConvertToSurrogate(in T value)
     {
-        var (refusal, proof) = (value as SynodProblemException, value as ProofException);
+        var refusal = value as SynodProblemException;
+        var proof = value as ProofException;
 
         // The constructor puts the place before the message again.
         var place = proof is null ? "" : new ProofException(proof.Fault, proof.Part, proof.Line, "").Message;

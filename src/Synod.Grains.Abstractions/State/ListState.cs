@@ -32,7 +32,9 @@ internal static class ListState
                 return serializer.Deserialize<List<T>>(reader) is { } items ? AsList(items, objectType, existingValue) : null;
             }
 
-            var (path, id, list) = (reader.Path, (string?)null, (object?)null);
+            var path = reader.Path;
+            string? id = null;
+            object? list = null;
             while (reader.Read() && reader.Value is string name && reader.Read())
             {
                 switch (name)

@@ -22,7 +22,8 @@ internal abstract class ObjectState : JsonConverter
         }
 
         // The reader would rewrite a string that looks like a date.
-        var (path, dates) = (reader.Path, reader.DateParseHandling);
+        var path = reader.Path;
+        var dates = reader.DateParseHandling;
         reader.DateParseHandling = DateParseHandling.None;
         var json = JObject.Load(reader);
         reader.DateParseHandling = dates;

@@ -23,7 +23,8 @@ internal sealed class StateContracts : DefaultContractResolver
 
     public StateContracts(IContractResolver? theirs, IList<JsonConverter> theirConverters)
     {
-        (_theirs, _theirConverters) = (theirs, theirConverters);
+        _theirs = theirs;
+        _theirConverters = theirConverters;
         NamingStrategy = (theirs as DefaultContractResolver)?.NamingStrategy;
     }
 
@@ -71,7 +72,8 @@ internal sealed class StateContracts : DefaultContractResolver
     protected override JsonProperty CreateProperty(MemberInfo member, MemberSerialization memberSerialization)
     {
         var property = base.CreateProperty(member, memberSerialization);
-        var (owner, type) = (member.DeclaringType!, WithoutNullable(property.PropertyType!));
+        var owner = member.DeclaringType!;
+        var type = WithoutNullable(property.PropertyType!);
         if (Own.Contains(owner.Assembly) && !IsConvertedByThem(type))
         {
             property.Converter = type == typeof(Hash256) && WithIncidentalHash.Contains(owner) ? new HashState(isIncidental: true)

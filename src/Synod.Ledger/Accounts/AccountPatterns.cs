@@ -65,7 +65,9 @@ internal sealed class AccountPatterns
 
     private AccountPatterns? Literal(ReadOnlySpan<byte> part)
     {
-        for (var (low, high) = (0, _literals.Length); low < high;)
+        var low = 0;
+        var high = _literals.Length;
+        while (low < high)
         {
             var middle = (low + high) / 2;
             var order = part.SequenceCompareTo(_literals[middle].Part);
@@ -74,7 +76,14 @@ internal sealed class AccountPatterns
                 return _literals[middle].Next;
             }
 
-            (low, high) = order < 0 ? (low, middle) : (middle + 1, high);
+            if (order < 0)
+            {
+                high = middle;
+            }
+            else
+            {
+                low = middle + 1;
+            }
         }
 
         return null;

@@ -15,7 +15,9 @@ public sealed class Chart : IEquatable<Chart>
 
     private Chart(int revision, ValueList<ChartRule> rules, string text)
     {
-        (Revision, Rules, Text) = (revision, rules, text);
+        Revision = revision;
+        Rules = rules;
+        Text = text;
         _accounts = AccountPatterns.Of(rules.Select(rule => rule.Accounts));
         _with = [.. rules.Select(rule => rule.With is null ? null : AccountPatterns.Of(rule.With))];
         RestrictsTransfers = rules.Any(rule => rule.With is not null);

@@ -30,7 +30,12 @@ public readonly record struct AccountTotals
     {
     }
 
-    internal AccountTotals(AccountId id, int place, in PackedTotals totals) => (Id, Place, _totals) = (id, place, totals);
+    internal AccountTotals(AccountId id, int place, in PackedTotals totals)
+    {
+        Id = id;
+        Place = place;
+        _totals = totals;
+    }
 
     /// <summary>The account.</summary>
     public AccountId Id { get; }

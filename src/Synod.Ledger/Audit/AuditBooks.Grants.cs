@@ -100,7 +100,8 @@ internal sealed partial class AuditBooks
 
     private string? Pay(TransactionEntry entry, ValueList<GrantChange> stated)
     {
-        var (expected, expiries) = (new List<GrantChange>(), stated.Where(c => c.Kind == GrantChangeKind.Given).ToLookup(c => c.Transfer));
+        var expected = new List<GrantChange>();
+        var expiries = stated.Where(c => c.Kind == GrantChangeKind.Given).ToLookup(c => c.Transfer);
         for (var i = 0; i < entry.Transfers.Count; i++)
         {
             var (debit, credit, amount) = entry.Transfers[i];
@@ -112,7 +113,11 @@ internal sealed partial class AuditBooks
                 expected.Add(new GrantChange(i, GrantChangeKind.Drawn, transaction, original, giver, new Amount(part)));
                 _drawnFrom.Add(debit);
                 Move(debit, expected[^1], left: -1, reserved: entry is TransactionReserved ? 1 : 0);
-                first.LastReturn = first.Left > 0 ? first.LastReturn : default;
+                if (first.Left.IsZero)
+                {
+                    first.LastReturn = default;
+                }
+
                 rest -= part;
             }
 
@@ -205,7 +210,8 @@ internal sealed partial class AuditBooks
             return Differ([], stated);
         }
 
-        var (spent, kept) = (new List<GrantChange>(), new List<GrantChange>());
+        var spent = new List<GrantChange>();
+        var kept = new List<GrantChange>();
         foreach (var ofTransfer in draws.GroupBy(draw => draw.Transfer))
         {
             var rest = posted?.ElementAtOrDefault(ofTransfer.Key).Amount.Value ?? 0;

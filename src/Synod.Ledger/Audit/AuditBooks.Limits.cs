@@ -58,8 +58,10 @@ internal sealed partial class AuditBooks
 
     private string? BeginDay(DayBegun next)
     {
-        var (last, now) = (_day, next.Timestamp.ToDateTimeOffset());
-        var (day, month) = (next.DayEndsAt.ToDateTimeOffset() - now, next.MonthEndsAt.ToDateTimeOffset() - now);
+        var last = _day;
+        var now = next.Timestamp.ToDateTimeOffset();
+        var day = next.DayEndsAt.ToDateTimeOffset() - now;
+        var month = next.MonthEndsAt.ToDateTimeOffset() - now;
         _day = next;
         if (next.Timestamp < last.DayEndsAt)
         {

@@ -13,7 +13,8 @@ internal sealed partial class AuditBooks
     public HistoryFault? RecountClosedBalances()
     {
         var numbers = Enumerable.Range(0, _closedBalances.Count).ToLookup(number => _closedBalances[number].Entry.Id);
-        var (debits, credits) = (new BigInteger[_closedBalances.Count], new BigInteger[_closedBalances.Count]);
+        var debits = new BigInteger[_closedBalances.Count];
+        var credits = new BigInteger[_closedBalances.Count];
         foreach (var entry in numbers.Count == 0 ? [] : history.Entries)
         {
             IEnumerable<Transfer>? posted =

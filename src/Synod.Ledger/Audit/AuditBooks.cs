@@ -87,7 +87,8 @@ internal sealed partial class AuditBooks(ITransactionHistory history)
 
     private string? Begin(ShardOpened opened)
     {
-        (_number, _layout) = (opened.Shard.Number, opened.Layout);
+        _number = opened.Shard.Number;
+        _layout = opened.Layout;
         return null;
     }
 

@@ -38,7 +38,8 @@ internal sealed class AuditedAccount(AccountOpened opened)
         get
         {
             var credit = Sums.CreditsPosted - Sums.DebitsPosted;
-            var (low, high) = (credit - Sums.DebitsPending - _worstDebits, credit + Sums.CreditsPending + _worstCredits);
+            var low = credit - Sums.DebitsPending - _worstDebits;
+            var high = credit + Sums.CreditsPending + _worstCredits;
             return NormalSide == NormalSide.Credit ? (low, high) : (-high, -low);
         }
     }
@@ -67,7 +68,8 @@ internal sealed class AuditedAccount(AccountOpened opened)
             return $"It is no change after revision {_revision - 1} of the account '{entry.Id}'.";
         }
 
-        (_overdraft, _status) = (entry.Overdraft, entry.Status);
+        _overdraft = entry.Overdraft;
+        _status = entry.Status;
         _closedWith = _status == AccountStatus.Closed ? Sums : null;
         var isEmpty = Sums is { DebitsPending.IsZero: true, CreditsPending.IsZero: true } && Sums.DebitsPosted == Sums.CreditsPosted
             && _heldDebits.IsZero && _heldCredits.IsZero;
@@ -79,7 +81,8 @@ internal sealed class AuditedAccount(AccountOpened opened)
     /// <param name="mayFall">True for a lapse or a covered successor, which also ignore freezes.</param>
     public string? Problem(bool isPastOverdraft, bool mayFall)
     {
-        var (debits, credits) = (Sums.DebitsPosted + Sums.DebitsPending, Sums.CreditsPosted + Sums.CreditsPending);
+        var debits = Sums.DebitsPosted + Sums.DebitsPending;
+        var credits = Sums.CreditsPosted + Sums.CreditsPending;
         var isInRange = debits + _heldDebits <= MaxTotal && credits + _heldCredits <= MaxTotal
             && Sums.DebitsPending.Sign >= 0 && Sums.CreditsPending.Sign >= 0;
         if (!isInRange)

@@ -21,7 +21,13 @@ internal sealed class AuditedGrant(GrantName name)
     /// <summary>The latest date of a refund or release that left it an amount, since it last lapsed or was drawn whole.</summary>
     public Timestamp LastReturn { get; set; }
 
-    public void Returned(Timestamp date) => LastReturn = Net > 0 && date > LastReturn ? date : LastReturn;
+    public void Returned(Timestamp date)
+    {
+        if (Net > 0 && date > LastReturn)
+        {
+            LastReturn = date;
+        }
+    }
 
     private static int Compare(AuditedGrant one, AuditedGrant other)
     {

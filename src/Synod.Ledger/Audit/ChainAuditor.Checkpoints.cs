@@ -39,7 +39,8 @@ public sealed partial class ChainAuditor
         }
 
         var checkpoint = Open(text);
-        var (height, hash) = (_state.Height, _state.HeadHash);
+        var height = _state.Height;
+        var hash = _state.HeadHash;
         foreach (var header in later)
         {
             height++;

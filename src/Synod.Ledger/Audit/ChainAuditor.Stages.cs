@@ -49,7 +49,9 @@ public sealed class AppliedBlock
 {
     internal AppliedBlock(BlockDraft draft, ShardState state)
     {
-        (Draft, Stage, Signers) = (draft, state.Stage, state.Signers);
+        Draft = draft;
+        Stage = state.Stage;
+        Signers = state.Signers;
         Limits = draft.Overlay.TouchedLimits is { } limits ? LimitsOf(state, limits.Keys) : null;
         for (var i = 0; i < draft.Effects.Count; i++)
         {

@@ -269,7 +269,9 @@ public sealed partial class ChainAuditor
     // It must not read the state, which may be further on.
     private void CheckBooks(AppliedBlock applied)
     {
-        var (draft, block, height) = (applied.Draft, applied.Block, applied.Block.Header.Height);
+        var draft = applied.Draft;
+        var block = applied.Block;
+        var height = applied.Block.Header.Height;
         var commitments = 0;
         for (var i = 0; i < block.Entries.Count; i++)
         {
@@ -287,7 +289,11 @@ public sealed partial class ChainAuditor
         }
 
         CheckTouched(applied, height);
-        _first = height == 1 ? block.Header.Timestamp : _first;
+        if (height == 1)
+        {
+            _first = block.Header.Timestamp;
+        }
+
         _erased += (ulong)(commitments - block.Attachments.Count);
         _blocks.Add(new AuditedBlock(block.Header.TreeSize, block.Header.TreeRoot, draft.BlockHash));
     }

@@ -79,7 +79,8 @@ public sealed class LedgerAuditor
                 throw new AuditException(block.Shard, block.Height, entry, $"It names an entry of shard {shard} that no chain can have.");
             }
 
-            var (other, kind) = (Array.Find(_chains, chain => chain.Shard.Number == shard), (shard, named is null));
+            var other = Array.Find(_chains, chain => chain.Shard.Number == shard);
+            var kind = (shard, named is null);
             if (other?.Progress.Covers(needed) != true && missing.GetValueOrDefault(kind)?.Needed.Covers(needed) != true)
             {
                 missing[kind] = new MissingEntries(block.Shard with { Number = shard }, needed.TreeSize, block.Shard, block.Height, entry)

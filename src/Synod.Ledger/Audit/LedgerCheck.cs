@@ -46,7 +46,8 @@ internal sealed class LedgerCheck(ChainAuditor?[] chains, ShardLayout layout)
         }
 
         // The balance is checked only if no named entry is missing, since its amounts would be missing too.
-        var (one, hasAllAmounts) = (there[0], missing.All(entries => entries.ClosedBefore is not null));
+        var one = there[0];
+        var hasAllAmounts = missing.All(entries => entries.ClosedBefore is not null);
         if (hasAllAmounts && _balance.Imbalance() is { } imbalance)
         {
             throw one.Fault(imbalance);

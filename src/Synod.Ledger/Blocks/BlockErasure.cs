@@ -43,7 +43,8 @@ public static class BlockErasure
 
         try
         {
-            var (known, other) = (Parts.Of(block), Parts.Of(copy));
+            var known = Parts.Of(block);
+            var other = Parts.Of(copy);
             return copy.Span[..other.Length].SequenceEqual(block.Span[..known.Length]) && other.Attachments.All(
                 attachment => MetadataCommitment.Of(attachment.Content.Metadata, attachment.Content.Salt)
                     == MetadataCommitment.In(EntryCodec.Decode(other.Entries[attachment.Content.Position])));
@@ -67,7 +68,8 @@ public static class BlockErasure
             var attachments = new List<(Attachment Content, ReadOnlyMemory<byte> Bytes)>();
             for (var left = BlockFrame.ReadAttachmentCount(entries.Length, ref reader); left > 0; left--)
             {
-                var (start, before) = (reader.Position, attachments is [.., var last] ? last.Content.Position : -1);
+                var start = reader.Position;
+                var before = attachments is [.., var last] ? last.Content.Position : -1;
                 attachments.Add((BlockFrame.ReadAttachment(ref reader, before, entries.Length), block[start..reader.Position]));
             }
 

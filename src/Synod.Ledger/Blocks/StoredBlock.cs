@@ -32,7 +32,9 @@ public sealed class StoredBlock
     private StoredBlock(ReadOnlyMemory<byte> bytes, in BlockPart part)
     {
         var reader = new ByteReader(bytes.Span, "a part of a block");
-        (_bytes, _first, _entries) = (bytes, part.First, new ReadOnlyMemory<byte>[part.Count]);
+        _bytes = bytes;
+        _first = part.First;
+        _entries = new ReadOnlyMemory<byte>[part.Count];
         BlockFrame.ReadEntries(bytes, _entries, ref reader);
         while (reader.Left > 0)
         {
@@ -57,10 +59,12 @@ public sealed class StoredBlock
     public BlockPart[] Divide(int entries)
     {
         var parts = new BlockPart[(_entries.Length + entries - 1) / entries];
-        var (attached, end) = (0, _bytes.Length);
+        var attached = 0;
+        var end = _bytes.Length;
         for (var i = 0; i < parts.Length; i++)
         {
-            var (first, after) = (i * entries, Math.Min((i + 1) * entries, _entries.Length));
+            var first = i * entries;
+            var after = Math.Min((i + 1) * entries, _entries.Length);
             var from = attached;
             while (attached < _attached.Count && _attached[attached] < after)
             {

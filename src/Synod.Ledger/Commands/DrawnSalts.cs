@@ -24,7 +24,8 @@ public sealed class DrawnSalts(RandomSource random)
     {
         if (transactions != _transactions || number < _first || number >= _first + _commitments.Length)
         {
-            (_transactions, _first) = (transactions, number);
+            _transactions = transactions;
+            _first = number;
             Draw(transactions, Math.Min(AtOnce, transactions.Count - number));
         }
 

@@ -20,7 +20,12 @@ public sealed class StepBatch : IReadOnlyList<Command>
         StepKind kind, TransactionBatch transactions, StepTerms[] terms, EntryReference[] votes, StepDecision[] decisions,
         LegVote[][]? furtherVotes = null)
     {
-        (Kind, Transactions, _terms, _votes, _decisions, _furtherVotes) = (kind, transactions, terms, votes, decisions, furtherVotes);
+        Kind = kind;
+        Transactions = transactions;
+        _terms = terms;
+        _votes = votes;
+        _decisions = decisions;
+        _furtherVotes = furtherVotes;
         if (terms.Length != Count || votes.Length != (kind == StepKind.Prepare ? 0 : Count)
             || decisions.Length != (kind == StepKind.Commit ? Count : 0) || (furtherVotes?.Length ?? Count) != Count)
         {
@@ -51,7 +56,8 @@ public sealed class StepBatch : IReadOnlyList<Command>
     {
         get
         {
-            var (submit, (other, attempt, asset)) = (Transactions[index], _terms[index]);
+            var submit = Transactions[index];
+            var (other, attempt, asset) = _terms[index];
             var transfers = submit.Transfers as TransferList ?? new TransferList(submit.Transfers);
             var assets = new ValueList<Asset>([.. Enumerable.Repeat(asset, transfers.Count)]);
             return Kind switch

@@ -29,8 +29,15 @@ public sealed class TransactionBatch : IReadOnlyList<SubmitTransaction>
 
     internal TransactionBatch(
         byte[] bytes, BytesAt[] places, int count, TransactionOptions?[]? options = null, Timestamp?[]? dates = null,
-        Metadata?[]? metadata = null) =>
-        (_bytes, _places, Count, _options, _dates, _metadata) = (bytes, places, count, options, dates, metadata);
+        Metadata?[]? metadata = null)
+    {
+        _bytes = bytes;
+        _places = places;
+        Count = count;
+        _options = options;
+        _dates = dates;
+        _metadata = metadata;
+    }
 
     /// <inheritdoc/>
     public int Count { get; }

@@ -84,7 +84,11 @@ public sealed class TransactionBatchBuilder(int capacity)
     }
 
     /// <summary>Forgets the transfers of the current transaction.</summary>
-    public void Drop() => (_transfersLength, _transferCount) = (0, 0);
+    public void Drop()
+    {
+        _transfersLength = 0;
+        _transferCount = 0;
+    }
 
     /// <summary>Removes all transactions after a given number.</summary>
     /// <param name="count">How many stay.</param>
@@ -92,7 +96,8 @@ public sealed class TransactionBatchBuilder(int capacity)
     {
         if (count < Count)
         {
-            (_length, Count) = (_places[count].Start, count);
+            _length = _places[count].Start;
+            Count = count;
         }
     }
 
@@ -103,7 +108,8 @@ public sealed class TransactionBatchBuilder(int capacity)
     internal void AddTransfer(ReadOnlySpan<byte> transfer)
     {
         transfer.CopyTo(Room(ref _transfers, _transfersLength, transfer.Length));
-        (_transfersLength, _transferCount) = (_transfersLength + transfer.Length, _transferCount + 1);
+        _transfersLength += transfer.Length;
+        _transferCount++;
     }
 
     /// <summary>Adds a transaction whose bytes are well-formed.</summary>
@@ -123,10 +129,15 @@ public sealed class TransactionBatchBuilder(int capacity)
 
     private void Add(int size, TransactionOptions? options, Timestamp? effectiveAt, Metadata? metadata)
     {
-        metadata = metadata is { IsEmpty: false } ? metadata : null;
+        if (metadata is { IsEmpty: true })
+        {
+            metadata = null;
+        }
+
         if (options is not null && metadata is not null)
         {
-            (options, metadata) = (options with { Metadata = metadata }, null);
+            options = options with { Metadata = metadata };
+            metadata = null;
         }
 
         if (Count == _places.Length)

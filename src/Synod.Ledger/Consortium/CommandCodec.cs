@@ -95,7 +95,8 @@ internal static class CommandCodec
             var middle = reader.Position;
             reader.PassReference();
             var end = reader.Position;
-            var (date, options) = (ReadDate(ref reader), ReadOptions(ref reader));
+            var date = ReadDate(ref reader);
+            var options = ReadOptions(ref reader);
             builder.Add(order[start..middle], order[middle..end], options, date);
             if (options is not null || !hasAmounts)
             {
@@ -203,7 +204,8 @@ internal static class CommandCodec
             return null;
         }
 
-        var (pending, metadata) = (ReadPending(ref reader), ReadMetadata(ref reader));
+        var pending = ReadPending(ref reader);
+        var metadata = ReadMetadata(ref reader);
         var additions = EntryCodec.ReadAdditions(ref reader, AdditionBits.PastOverdraft | AdditionBits.Formulas);
         return TransactionOptions.Of(pending, metadata, additions?.IsPastOverdraft ?? false, additions?.Formulas);
     }

@@ -77,7 +77,8 @@ public static class MemberBlocks
     /// <param name="history">The facts of earlier blocks about all their commands.</param>
     public static ExecutedOrders Execute(ShardState state, int maker, Timestamp time, IReadOnlyList<Order> orders, History history)
     {
-        var (draft, count) = (state.Draft(time, (uint)maker + 1), orders.Sum(order => order.Count));
+        var draft = state.Draft(time, (uint)maker + 1);
+        var count = orders.Sum(order => order.Count);
         var outcomes = new Dictionary<Hash256, IReadOnlyList<(ulong, Outcome?)>>();
         draft.EnsureCapacity(count + orders.Count);
         draft.ExpireDue(Math.Clamp(count, MinExpiries, MaxExpiries));

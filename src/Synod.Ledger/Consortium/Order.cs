@@ -13,8 +13,13 @@ public sealed class Order
 
     internal const byte Version = 1;
 
-    private Order(ReadOnlyMemory<byte> bytes, OrderTaken entry, IReadOnlyList<OrderPart> parts) =>
-        (Bytes, Entry, Parts, Count) = (bytes, entry, parts, parts.Sum(part => part.Commands.Count));
+    private Order(ReadOnlyMemory<byte> bytes, OrderTaken entry, IReadOnlyList<OrderPart> parts)
+    {
+        Bytes = bytes;
+        Entry = entry;
+        Parts = parts;
+        Count = parts.Sum(part => part.Commands.Count);
+    }
 
     /// <summary>Its bytes, with the signature at their end.</summary>
     public ReadOnlyMemory<byte> Bytes { get; }
@@ -52,7 +57,9 @@ public sealed class Order
 
     private static List<OrderPart> ReadParts(ref ByteReader reader, ReadOnlySpan<byte> body)
     {
-        var (parts, author, count) = (new List<OrderPart>(), AuthorId.None, 0);
+        var parts = new List<OrderPart>();
+        var author = AuthorId.None;
+        var count = 0;
         while (reader.Left > 0)
         {
             if (body[reader.Position] == (byte)OrderTag.Author)

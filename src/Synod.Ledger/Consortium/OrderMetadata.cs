@@ -39,12 +39,17 @@ public sealed class OrderMetadata
     /// <summary>Puts the metadata beside the entries of its order in a sealed block.</summary>
     public void AttachTo(BlockDraft draft, Order order)
     {
-        var (attachments, isOurs) = (new List<Attachment>(), false);
+        var attachments = new List<Attachment>();
+        var isOurs = false;
         for (var i = 0; i < draft.EntryCount && !IsEmpty; i++)
         {
             // Matches the order as well as the commitment: a faulty member may copy the commitment into an order of its own.
             var entry = draft.Block.IsPosting(i) ? null : draft.Block.Entries[i];
-            isOurs = entry is OrderTaken taken ? taken.Order == order.Hash : isOurs;
+            if (entry is OrderTaken taken)
+            {
+                isOurs = taken.Order == order.Hash;
+            }
+
             if (isOurs && entry is not null && MetadataCommitment.In(entry) is { } commitment
                 && _items.TryGetValue(commitment, out var item))
             {

@@ -97,7 +97,8 @@ public sealed class OrderWriter
         }
 
         _bytes.Write(command);
-        (_author, Count) = (author, Count + 1);
+        _author = author;
+        Count++;
         return true;
     }
 }

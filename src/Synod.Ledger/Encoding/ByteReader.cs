@@ -306,7 +306,8 @@ internal sealed class SnapshotInput(Stream stream) : IDisposable
         var needed = Math.Max(count, PieceBytes) + SHA256.HashSizeInBytes;
         var buffer = _buffer.Length < needed ? new byte[needed] : _buffer;
         old.CopyTo(buffer);
-        (_buffer, _read) = (buffer, old.Length);
+        _buffer = buffer;
+        _read = old.Length;
         _read += stream.ReadAtLeast(_buffer.AsSpan(_read), _buffer.Length - _read, throwOnEndOfStream: false);
         _given = Math.Max(left, _read - SHA256.HashSizeInBytes);
         _hash.AppendData(_buffer, left, _given - left);

@@ -118,7 +118,8 @@ public static partial class EntryCodec
 
     private static void Write(ref ByteWriter writer, AdditionBits bits)
     {
-        var (first, second) = ((byte)bits, (byte)((int)bits >> 8));
+        var first = (byte)bits;
+        var second = (byte)((int)bits >> 8);
         writer.U8(second == 0 ? first : (byte)(first | SecondByteFollows));
         if (second != 0)
         {
@@ -235,10 +236,12 @@ public static partial class EntryCodec
     private static Refund ReadRefund(ref ByteReader reader)
     {
         var original = reader.Transfers();
-        var (before, now) = (new Amount[original.Count], new Amount[original.Count]);
+        var before = new Amount[original.Count];
+        var now = new Amount[original.Count];
         for (var i = 0; i < before.Length; i++)
         {
-            (before[i], now[i]) = (reader.Amount(), reader.Amount());
+            before[i] = reader.Amount();
+            now[i] = reader.Amount();
         }
 
         var refund = new Refund(original, new ValueList<Amount>(before), new ValueList<Amount>(now), reader.EarlierEntry());

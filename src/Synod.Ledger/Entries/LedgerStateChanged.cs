@@ -98,7 +98,8 @@ public sealed record ShardEnd(string Origin, BlockHeader Header)
 
     internal static ValueList<ShardEnd> Read(ref ByteReader reader)
     {
-        var (prefixes, ends) = (new List<string>(), new List<ShardEnd>());
+        var prefixes = new List<string>();
+        var ends = new List<ShardEnd>();
         for (int left = reader.U16(); left > 0; left--)
         {
             int number = reader.U8();

@@ -72,7 +72,9 @@ public sealed record Refund(TransferList Original, ValueList<Amount> Before, Val
         for (var i = 0; i < Original.Count; i++)
         {
             // Subtracts, since the sum could overflow.
-            var (posted, before, now) = (Original[i].Amount.Value, Before[i].Value, Now[i].Value);
+            var posted = Original[i].Amount.Value;
+            var before = Before[i].Value;
+            var now = Now[i].Value;
             if (before > posted || now > posted - before)
             {
                 return $"It gives back {now} of transfer {i}, of which {(before > posted ? 0 : posted - before)} are left.";

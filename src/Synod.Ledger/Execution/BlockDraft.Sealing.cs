@@ -85,7 +85,9 @@ public sealed partial class BlockDraft
     /// <summary>The same, with hashes that were computed from these entries and the state's tree.</summary>
     internal BlockHeader Close(in BlockHashes hashes)
     {
-        (_leafHashes, Frontier, _tiles) = (hashes.Leaves, hashes.Frontier, hashes.Tiles);
+        _leafHashes = hashes.Leaves;
+        Frontier = hashes.Frontier;
+        _tiles = hashes.Tiles;
         return HeaderWith(hashes.Root);
     }
 

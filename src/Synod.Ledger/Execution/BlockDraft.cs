@@ -225,7 +225,11 @@ public sealed partial class BlockDraft
         }
 
         refusal ??= RefusalOfOpening(missing);
-        entry = refusal is null ? Overlay.WithDraws(entry) : entry;
+        if (refusal is null)
+        {
+            entry = Overlay.WithDraws(entry);
+        }
+
         var addedBytes = missing is [] && FitsInPlaceOf(decision.Release, entry)
             ? 0
             : StateSize.BytesAddedBy(command, entry, missing, Overlay.BytesAddedToLimits(), Overlay.Chart);
@@ -249,16 +253,7 @@ public sealed partial class BlockDraft
         NoteStagedFeature();
         Note(decision.Feature);
         companions?.After.ForEach(AppendAccepted);
-        if (entry is TransactionReserved { Additions.PostAt: not null } reserved)
-        {
-            // Without room, the next block posts it.
-            _ = TryExpireIfDue(reserved.Id);
-        }
-        else if (entry is GrantExpiryChanged changed)
-        {
-            LapseAfter(changed);
-        }
-
+        AppendWorkDueAfter(entry);
         outcome = new Outcome.Applied(index);
         return true;
     }
@@ -333,6 +328,20 @@ public sealed partial class BlockDraft
         Add(bytes, entry, Overlay.Commit(entry, index, metadata));
         Bytes += size;
         return true;
+    }
+
+    // A scheduled transaction whose time has passed is posted at once. Likewise a grant lapses if its new expiry has passed.
+    private void AppendWorkDueAfter(Entry entry)
+    {
+        if (entry is TransactionReserved { Additions.PostAt: not null } reserved)
+        {
+            // Without room, the next block posts it.
+            _ = TryExpireIfDue(reserved.Id);
+        }
+        else if (entry is GrantExpiryChanged changed)
+        {
+            LapseAfter(changed);
+        }
     }
 
     private void Note(StoreFeature? feature)

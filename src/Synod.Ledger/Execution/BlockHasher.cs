@@ -23,8 +23,12 @@ public sealed class BlockHasher
     {
     }
 
-    internal BlockHasher(ShardState state, Func<ReadOnlyMemory<byte>, Block> decode) =>
-        (_frontier, _root, _decode) = (state.Frontier, state.TreeRoot, decode);
+    internal BlockHasher(ShardState state, Func<ReadOnlyMemory<byte>, Block> decode)
+    {
+        _frontier = state.Frontier;
+        _root = state.TreeRoot;
+        _decode = decode;
+    }
 
     /// <summary>Returns each item with its block. It reads one batch ahead of the caller.</summary>
     /// <param name="items">The next blocks of the chain.</param>
@@ -53,7 +57,8 @@ public sealed class BlockHasher
     private HashedBlock[] Hash(List<ReadOnlyMemory<byte>> batch)
     {
         var blocks = batch.Select(TryDecode).TakeWhile(block => block is not null).Cast<Block>().ToArray();
-        var (entries, attachments) = (new List<ReadOnlyMemory<byte>>(), new List<Attachment>());
+        var entries = new List<ReadOnlyMemory<byte>>();
+        var attachments = new List<Attachment>();
         foreach (var block in blocks)
         {
             entries.AddRange(block.EntryBytes);
@@ -66,13 +71,16 @@ public sealed class BlockHasher
         var trees = _frontier.After(leaves, Array.ConvertAll(blocks, block => block.EntryBytes.Count));
         var roots = MerkleFrontier.Roots(Array.ConvertAll(trees, one => one.Tree));
         var hashed = new HashedBlock[batch.Count];
-        for (var (i, leaf, commitment) = (0, 0, 0); i < blocks.Length; i++)
+        var leaf = 0;
+        var commitment = 0;
+        for (var i = 0; i < blocks.Length; i++)
         {
             var hashes = new BlockHashes(
                 headers[i], Take(commitments, ref commitment, blocks[i].Attachments.Count),
                 Take(leaves, ref leaf, blocks[i].EntryBytes.Count), _root, roots[i], trees[i].Tree, trees[i].Tiles);
             hashed[i] = new HashedBlock(batch[i], blocks[i], hashes);
-            (_frontier, _root) = (hashes.Frontier, hashes.Root);
+            _frontier = hashes.Frontier;
+            _root = hashes.Root;
         }
 
         for (var i = blocks.Length; i < hashed.Length; i++)
@@ -106,8 +114,12 @@ public sealed class BlockHasher
 /// <summary>A block that a <see cref="BlockHasher"/> has read. It is not checked yet.</summary>
 public sealed class HashedBlock
 {
-    internal HashedBlock(ReadOnlyMemory<byte> bytes, Block? block, in BlockHashes hashes) =>
-        (Bytes, Block, Hashes) = (bytes, block, hashes);
+    internal HashedBlock(ReadOnlyMemory<byte> bytes, Block? block, in BlockHashes hashes)
+    {
+        Bytes = bytes;
+        Block = block;
+        Hashes = hashes;
+    }
 
     /// <summary>Its bytes.</summary>
     public ReadOnlyMemory<byte> Bytes { get; }

@@ -175,7 +175,8 @@ internal readonly struct ReceiptTie(IReadOnlyList<VerifiedReceipt> parts)
 
     private TransactionPrepared LegOf(int part, TransactionEntry decision, ShardOrigin home, LegVote vote)
     {
-        var (shard, (position, leaf)) = (home.Of(vote.Shard).ToString(), vote.Prepared);
+        var shard = home.Of(vote.Shard).ToString();
+        var (position, leaf) = vote.Prepared;
         if (part >= parts.Count)
         {
             throw Fault(part, $"it is missing: entry {position} of {shard}, which holds a leg of '{decision.Id}'.");

@@ -65,7 +65,8 @@ public sealed record LedgerStatement(
             {
                 var posting = PostingOf(parts, i, end.Id);
                 postings.Add(posting);
-                (debits, credits) = (debits + posting.Debits, credits + posting.Credits);
+                debits += posting.Debits;
+                credits += posting.Credits;
             }
         }
 
@@ -91,7 +92,8 @@ public sealed record LedgerStatement(
             HoldCommitted committed => committed.Transfers,
             _ => [],
         };
-        var (debits, credits) = (BigInteger.Zero, BigInteger.Zero);
+        var debits = BigInteger.Zero;
+        var credits = BigInteger.Zero;
         foreach (var (debit, credit, amount) in transfers)
         {
             debits += debit == account ? amount.Value : 0;

@@ -79,7 +79,8 @@ public readonly record struct Formula(int Transfer, ulong Share, ulong Parts, Ac
         ArgumentNullException.ThrowIfNull(accounts);
         var left = accounts.ToDictionary(known => known.Key, known => known.Value.Account.Free(known.Value.Held));
         var computed = new Transfer[transfers.Count];
-        var (next, rest) = (0, total);
+        var next = 0;
+        var rest = total;
         for (var i = 0; i < computed.Length; i++)
         {
             var transfer = transfers[i];
@@ -102,7 +103,11 @@ public readonly record struct Formula(int Transfer, ulong Share, ulong Parts, Ac
 
             if (rest is { } open)
             {
-                transfer = i == computed.Length - 1 ? transfer with { Amount = open } : transfer;
+                if (i == computed.Length - 1)
+                {
+                    transfer = transfer with { Amount = open };
+                }
+
                 rest = new Amount(open.Value - transfer.Amount.Value);
             }
 

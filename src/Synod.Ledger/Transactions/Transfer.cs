@@ -25,7 +25,8 @@ public sealed class TransferList(IReadOnlyList<Transfer> items) : ValueList<Tran
     /// <summary>The part that comes to a total, taken from the transfers in order.</summary>
     internal TransferList Fill(Amount total)
     {
-        var (part, rest) = (this.ToArray(), total.Value);
+        var part = this.ToArray();
+        var rest = total.Value;
         for (var i = 0; i < part.Length; i++)
         {
             part[i] = part[i] with { Amount = new Amount(UInt128.Min(rest, part[i].Amount.Value)) };

@@ -40,7 +40,8 @@ internal sealed class AuditedBlocks(Func<Stream>? scratch)
     /// </summary>
     public (ulong Height, int Entry) PlaceOf(ulong position)
     {
-        var (low, high) = (0, Count);
+        var low = 0;
+        var high = Count;
         while (low < high)
         {
             var middle = (low + high) / 2;

@@ -40,10 +40,12 @@ internal sealed class AuditedDraws
     /// <summary>Takes a refund's amounts from the end of each transfer. Returns false if the refund's records say something else.</summary>
     public bool TryUndo(TransactionEntry refund)
     {
-        var (expected, number) = (new List<GrantChange>(), 0);
+        var expected = new List<GrantChange>();
+        var number = 0;
         for (var i = 0; i < _posted.Count; i++)
         {
-            var (rest, first) = ((refund.Additions?.Refund?.Now[i] ?? _posted[i].Amount).Value, expected.Count);
+            var rest = (refund.Additions?.Refund?.Now[i] ?? _posted[i].Amount).Value;
+            var first = expected.Count;
             if (rest == 0)
             {
                 continue;

@@ -104,7 +104,8 @@ internal sealed class AuditedTransaction(TransactionId id)
         }
 
         var isNext = changed.Revision == _revision + 1 && changed.Before == (_revision == 0 ? changed.Creation : _lastChange);
-        (_revision, _lastChange) = (changed.Revision, position);
+        _revision = changed.Revision;
+        _lastChange = position;
         return isNext ? null : $"It does not go on from the change of the metadata of '{id}' before it.";
     }
 

@@ -69,7 +69,8 @@ internal sealed class CrossShardFacts
     /// <summary>The entry at a position; null if it is none of these.</summary>
     public AuditedEntry? Find(ulong position)
     {
-        var (low, high) = (0, _entries.Count);
+        var low = 0;
+        var high = _entries.Count;
         while (low < high)
         {
             var middle = (low + high) / 2;

@@ -53,7 +53,8 @@ internal sealed class SortedRuns(Func<Stream> scratch, int bufferBytes)
         if (_used > 0)
         {
             EndRun();
-            (_buffer, _sorted) = ([], []);
+            _buffer = [];
+            _sorted = [];
         }
 
         return _runs;

@@ -37,7 +37,11 @@ public sealed class AccountLimits
     private readonly LimitCounter[] _counters;
     private readonly PeriodEnds _ends;
 
-    internal AccountLimits(LimitCounter[] counters, PeriodEnds ends) => (_counters, _ends) = (counters, ends);
+    internal AccountLimits(LimitCounter[] counters, PeriodEnds ends)
+    {
+        _counters = counters;
+        _ends = ends;
+    }
 
     /// <summary>The limits as a debit at a time would find them; null if that needs the calendar, and there is none.</summary>
     /// <param name="time">A time that is not before the block.</param>

@@ -73,14 +73,16 @@ public static partial class SnapshotCodec
 
     private static LimitCounter ReadCounter(ref ByteReader reader, DebitLimit limit, ShardState state)
     {
-        var (end, used) = (reader.Time(), reader.Amount().Value);
+        var end = reader.Time();
+        var used = reader.Amount().Value;
         var open = ImmutableDictionary.CreateBuilder<TransactionId, UInt128>();
         var rest = used;
         TransactionId before = default;
         for (var left = reader.U32(); left > 0; left--)
         {
             // Otherwise a release could give back more than is used.
-            var (id, counted) = (reader.TransactionId(), reader.Amount().Value);
+            var id = reader.TransactionId();
+            var counted = reader.Amount().Value;
             var isOpen = state.PendingBook.TryGet(id, out _) || state.HoldBook.TryGet(id, out _);
             if (!isOpen || before.AsSpan().SequenceCompareTo(id.AsSpan()) >= 0 || counted == 0 || counted > rest)
             {

@@ -50,7 +50,9 @@ public readonly record struct StateSize(long Accounts, long Pending, long Grants
     /// <summary>Takes constant time.</summary>
     internal static StateSize Of(ShardState state)
     {
-        var (accounts, grants, limits) = (state.AccountBook, state.GrantBook, state.LimitBook.Size);
+        var accounts = state.AccountBook;
+        var grants = state.GrantBook;
+        var limits = state.LimitBook.Size;
         return new(
             ((long)accounts.Count * PerAccount) + accounts.NameBytes + ((long)accounts.ChangedCount * PerChangedAccount)
                 + ((long)accounts.TermCount * PerDistinctTerms) + limits.Accounts,
