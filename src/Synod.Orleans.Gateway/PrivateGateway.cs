@@ -112,7 +112,7 @@ internal sealed class PrivateGateway : IDisposable
             catch (TimeoutException)
             {
                 var starting = new UnavailableException(UnavailableReason.Starting, "The declared ledgers are not set up yet. Try again.");
-                await new ProblemAnswer(Outcomes.ProblemOf(starting)).ExecuteAsync(http);
+                await new ProblemAnswer(ProblemMapper.ProblemOf(starting)).ExecuteAsync(http);
                 return;
             }
         }

@@ -8,7 +8,7 @@ using Synod.Storage.Sqlite;
 
 namespace Synod.Silo;
 
-/// <summary>The store of a <see cref="Rehearsal"/>, with a new key and origin. Its directory is deleted when it is disposed of.</summary>
+/// <summary>The store of a <see cref="WarmUp"/>, with a new key and origin. Its directory is deleted when it is disposed of.</summary>
 /// <param name="parent">Where it makes its directory.</param>
 internal sealed class ScratchStore(string parent) : SiloStore
 {

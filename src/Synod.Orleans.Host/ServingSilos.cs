@@ -1,6 +1,6 @@
 namespace Synod.Silo;
 
-/// <summary>Tells a silo that has not started whether the cluster serves without it, so that it has time for a rehearsal.</summary>
+/// <summary>Tells a silo that has not started whether the cluster serves without it, so that it has time for a warm-up.</summary>
 internal static class ServingSilos
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
@@ -17,7 +17,7 @@ internal static class ServingSilos
     /// <summary>After <see cref="CanWaitAsync"/>, asks again each second. It ends when the cluster no longer serves.</summary>
     public static async Task UntilNeededAsync(IServiceProvider silo, IClusterKind kind, CancellationToken cancellationToken)
     {
-        // One miss may be a slow answer: the rehearsal keeps this process busy.
+        // One miss may be a slow answer: the warm-up keeps this process busy.
         using var timer = new PeriodicTimer(WatchPeriod);
         var misses = 0;
         while (misses < 2)

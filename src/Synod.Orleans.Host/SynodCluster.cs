@@ -36,7 +36,7 @@ internal static class SynodCluster
         });
         silo.Configure<global::Orleans.Configuration.SiloOptions>(named => named.SiloName = SiloName.New(options.HasSiloTls, kind.NodeId));
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(
-            services => ActivatorUtilities.CreateInstance<UnlikeSilos>(services, kind.Store));
+            services => ActivatorUtilities.CreateInstance<SiloVersionCheck>(services, kind.Store));
         WatchdogLog.AddTo(silo.Services);
         silo.Configure<SynodSiloOptions>(ledger =>
         {

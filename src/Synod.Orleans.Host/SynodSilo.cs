@@ -45,7 +45,7 @@ internal sealed class SynodSilo : IAsyncDisposable
         StartAsync(options, output, ownsProcess: false, onStopping: () => { }, cancellationToken);
 
     /// <summary>The same, with a callback for the beginning of a stop, which may come before the start has ended.</summary>
-    /// <remarks>Only a silo that owns its process rehearses: in another one, listeners would count the rehearsal's metrics.</remarks>
+    /// <remarks>Only a silo that owns its process warms up: in another one, listeners would count the warm-up's metrics.</remarks>
     internal static async Task<SynodSilo> StartAsync(
         SiloOptions options, TextWriter output, bool ownsProcess, Action onStopping, CancellationToken cancellationToken)
     {
@@ -79,7 +79,7 @@ internal sealed class SynodSilo : IAsyncDisposable
             silo = new SynodSilo(hosts, store, indexLock, host.Access, output);
             if (ownsProcess && !options.IsAlone)
             {
-                await RehearseAsync(hosts.Services, kind, host, output, cancellationToken);
+                await WarmUpAsync(hosts.Services, kind, host, output, cancellationToken);
                 if (machine is not null && !hosts.Services.GetRequiredService<StandbyFirst>().IsWanted)
                 {
                     await EndedSilos.TryDeclareDeadAsync(hosts.Services.GetRequiredService<IMembershipTable>(), cancellationToken);
@@ -190,7 +190,7 @@ internal sealed class SynodSilo : IAsyncDisposable
     }
 
     // Before the hosts start, since metrics and traces are collected from then on.
-    private static async Task RehearseAsync(
+    private static async Task WarmUpAsync(
         IServiceProvider silo, IClusterKind kind, GatewayHost host, TextWriter output, CancellationToken cancellationToken)
     {
         ScratchStore.DeleteAbandoned(Path.GetTempPath());
@@ -203,12 +203,12 @@ internal sealed class SynodSilo : IAsyncDisposable
         waiting.Report(new NodeWait("The silo is warming up.", ""));
         await using var server = await waiting.ListenAsync(host.Urls, host.Certificate);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var rehearsal = Rehearsal.FindProblemAsync(
+        var warmUp = WarmUp.FindProblemAsync(
             Path.GetTempPath(), onNodes: kind.NodeId is not null, silo.GetRequiredService<Serializer>(), end.Token);
         var needed = ServingSilos.UntilNeededAsync(silo, kind, end.Token);
-        await Task.WhenAny(rehearsal, needed);
+        await Task.WhenAny(warmUp, needed);
         await end.CancelAsync();
-        await Task.WhenAll(rehearsal, needed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(warmUp, needed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
         if (needed.IsCompletedSuccessfully)
         {
@@ -216,7 +216,7 @@ internal sealed class SynodSilo : IAsyncDisposable
         }
 
         silo.GetRequiredService<StandbyFirst>().IsWanted = true;
-        if (await rehearsal is { } problem)
+        if (await warmUp is { } problem)
         {
             await output.WriteLineAsync($"Warning: The silo could not warm up, so its first payments as a leader are slower. {problem}");
         }

@@ -60,7 +60,7 @@ public static class PreviewEndpoint
         }
         catch (ProblemException e)
         {
-            await new ProblemAnswer(Outcomes.ProblemOf(e)).ExecuteAsync(http);
+            await new ProblemAnswer(ProblemMapper.ProblemOf(e)).ExecuteAsync(http);
         }
     }
 

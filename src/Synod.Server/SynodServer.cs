@@ -176,7 +176,7 @@ public sealed class SynodServer : IAsyncDisposable
 
     private static void Configure(WebApplicationBuilder builder, LogFormat log)
     {
-        builder.Services.AddHostedService<OldGarbage>();
+        builder.Services.AddHostedService<Gen2Collector>();
         builder.LogToConsole(log, new Dictionary<string, LogLevel>
         {
             ["Microsoft"] = LogLevel.Warning,

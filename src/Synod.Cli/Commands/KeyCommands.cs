@@ -95,7 +95,7 @@ internal sealed class KeyCommands
             made = await access.CreateAsync(name, may, rate, end, requireFormat: null, session.Cancel);
         }
 
-        return Details.Of(made.Key, null) with { Secret = made.Secret };
+        return ResponseMapper.Of(made.Key, null) with { Secret = made.Secret };
     }
 
     private Command BuildList(CommonOptions options)
@@ -105,7 +105,7 @@ internal sealed class KeyCommands
         var search = Parsed.Option("--search", "TEXT", "Only keys whose names contain this text.", text => text);
         return WithLocation(new Command("list", "List the API keys, without their secrets.") { ledger, search }, options)
             .Does(options, async session => Print(session, await ReadAsync(session) is { } keys
-                ? [.. keys.Matching(session.Get(ledger), session.Get(search), after: null).Select(key => Details.Of(key, keys))]
+                ? [.. keys.Matching(session.Get(ledger), session.Get(search), after: null).Select(key => ResponseMapper.Of(key, keys))]
                 : await session.Client.FindKeysAsync(session.Get(ledger), session.Get(search), session.Cancel).ToListAsync()));
     }
 
@@ -118,7 +118,7 @@ internal sealed class KeyCommands
         {
             var only = session.Line.GetValue(name);
             IReadOnlyList<KeyLogChange> changes = await ReadAsync(session) is { } keys
-                ? [.. keys.History(0).Where(record => only is null || record.Name == only).Select(record => Details.Of(record, keys))]
+                ? [.. keys.History(0).Where(record => only is null || record.Name == only).Select(record => ResponseMapper.Of(record, keys))]
                 : await session.Client.ReadKeyLogAsync(only, session.Cancel).ToListAsync();
             session.Output.Result(changes, SynodJson.Default.IReadOnlyListKeyLogChange, console => console.WriteTable(
                 ["at", "change", "key", "by", "may"],
@@ -159,7 +159,7 @@ internal sealed class KeyCommands
                 }
 
                 PrintRemaining(
-                    session, [.. access.Keys!.Keys.Take(KeyEndpoints.KeysAfterChange).Select(key => Details.Of(key, access.Keys))]);
+                    session, [.. access.Keys!.Keys.Take(KeyEndpoints.KeysAfterChange).Select(key => ResponseMapper.Of(key, access.Keys))]);
                 CheckOwner(session);
             });
     }

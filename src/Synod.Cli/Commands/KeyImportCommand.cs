@@ -63,7 +63,7 @@ internal static class KeyImportCommand
         foreach (var some in isOwn[false].Chunk(KeysAtOnce).Concat(isOwn[true].Chunk(KeysAtOnce)))
         {
             parts.Add(await session.Client.ImportKeysAsync(
-                [.. some.SelectMany(key => key).Select(one => Details.Of(one, null) with { Hash = one.Hash })], session.Cancel));
+                [.. some.SelectMany(key => key).Select(one => ResponseMapper.Of(one, null) with { Hash = one.Hash })], session.Cancel));
         }
 
         string[] revoked = [.. parts.SelectMany(part => part.Revoked ?? [])];

@@ -142,7 +142,7 @@ internal static class AccountEndpoints
         var next = list.Next is { } last ? cursors.Write(last, list.Heights) : null;
         return Answers.PrefersCsv(call.Http)
             ? Answers.Csv(call.Http, CsvTables.Accounts, list.Accounts, next)
-            : Answers.Json(new AccountPage([.. list.Accounts.Select(Details.Of)], next));
+            : Answers.Json(new AccountPage([.. list.Accounts.Select(ResponseMapper.Of)], next));
     }
 
     private static async Task<IResult> SumAsync(string ledger, GatewayCall call)
@@ -162,8 +162,8 @@ internal static class AccountEndpoints
 
         var isOfPeriod = filter.EffectiveFrom is not null;
         return Answers.PrefersCsv(call.Http) ? Answers.Csv(call.Http, isOfPeriod ? CsvTables.PeriodBalances : CsvTables.Balances, sums)
-            : isOfPeriod ? Answers.Json(new PeriodBalanceList([.. sums.Select(Details.OfPeriod)]))
-            : Answers.Json(new BalanceList([.. sums.Select(Details.Of)]));
+            : isOfPeriod ? Answers.Json(new PeriodBalanceList([.. sums.Select(ResponseMapper.OfPeriod)]))
+            : Answers.Json(new BalanceList([.. sums.Select(ResponseMapper.Of)]));
     }
 
     private static async Task<IResult> ReadByIdAsync(string ledger, GatewayCall call)
@@ -192,10 +192,10 @@ internal static class AccountEndpoints
         {
             // Holds and reservations that other shards decide can change without a new block here, so the ETag does not cover them.
             var known = Answers.IfKnown(call.Http, view.Seen, view.DebitLimits.MinBy(limit => limit.ResetsAt.Microseconds)?.ResetsAt);
-            return known is not null && view.Holds.Count + view.Reserved.Count == 0 ? known : Answers.Json(Details.Of(view));
+            return known is not null && view.Holds.Count + view.Reserved.Count == 0 ? known : Answers.Json(ResponseMapper.Of(view));
         }
 
-        return new ProblemAnswer(Missing.Account(name, account, isPast: question.AsOf is not null));
+        return new ProblemAnswer(NotFoundProblems.Account(name, account, isPast: question.AsOf is not null));
     }
 
     private static async Task<IResult> ChangeAsync(string ledger, string id, GatewayCall call)
@@ -205,7 +205,7 @@ internal static class AccountEndpoints
         var command = await call.ReadObjectAsync((ref json, errors) => AccountInput.ReadChange(ref json, errors, account));
         var result = await call.SendAsync(new SubmitOne("change-account", name, command));
         return result is CommandResult.Refused { Why.Code: RefusalCode.AccountNotFound }
-            ? new ProblemAnswer(Missing.Account(name, account))
+            ? new ProblemAnswer(NotFoundProblems.Account(name, account))
             : Answers.Json(await call.ReadBackAsync(name, account, result));
     }
 
@@ -235,6 +235,6 @@ internal static class AccountEndpoints
         return Answers.PrefersCsv(call.Http)
             ? Answers.Csv(call.Http, CsvTables.Entries(page, await call.ReadCalendarAsync(name)), CsvTables.RowsOf(page), next)
             : Answers.IfKnown(call.Http, page.Seen)
-            ?? Answers.Json(Details.Of(page, next));
+            ?? Answers.Json(ResponseMapper.Of(page, next));
     }
 }

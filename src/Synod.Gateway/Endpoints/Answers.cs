@@ -54,7 +54,7 @@ internal static class Answers
     /// <summary>The answer to a write, with the address of the written item: 201 for new, 200 for a repeat.</summary>
     public static IResult Written<T>(HttpContext httpContext, CommandResult result, T body, string address)
     {
-        var status = Outcomes.StatusOf(result);
+        var status = ProblemMapper.StatusOf(result);
         if (status == StatusCodes.Status201Created)
         {
             httpContext.Response.Headers.Location = httpContext.Request.PathBase + address;

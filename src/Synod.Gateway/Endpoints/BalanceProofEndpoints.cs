@@ -104,7 +104,7 @@ internal static class BalanceProofEndpoints
         call.Caller.RequireFor([account.Value], Right.Read, name);
         return await call.AskAsync(name, new FindOpeningReceipt(account)) is { } receipt
             ? WitnessedAnswer.If(isWitnessed, call, name, receipt)
-            : new ProblemAnswer(Missing.Account(name, account));
+            : new ProblemAnswer(NotFoundProblems.Account(name, account));
     }
 
     private static Task<IResult> ProveAsync(string ledger, string id, GatewayCall call) => ProveFromAsync(ledger, id, null, call);
@@ -132,6 +132,6 @@ internal static class BalanceProofEndpoints
         var cursors = call.Query.CursorsOf(name, account, ListOrders.NewestFirst);
         var question = new ListStatedBalances(account, call.Query.Place(cursors)?.Position, call.Query.Limit());
         var page = await call.AskAboutAsync<StatementPage>(name, account, question);
-        return Answers.Json(new StatedBalancePage(account, page.Account.Asset, [.. Details.StatedBalancesOf(page)], cursors.After(page)));
+        return Answers.Json(new StatedBalancePage(account, page.Account.Asset, [.. ResponseMapper.StatedBalancesOf(page)], cursors.After(page)));
     }
 }

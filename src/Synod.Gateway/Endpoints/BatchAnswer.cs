@@ -136,7 +136,7 @@ internal sealed class BatchItems<T>(Submission<T> submission, IReadOnlyList<Comm
         var id = IdOf(command);
         return CommandResults.IsNew(results, command, out var place) ? new BatchItem(id, place, isRepeat: false)
             : results[command] is CommandResult.Done repeat ? new BatchItem(id, repeat.Place, isRepeat: true)
-            : new BatchItem(Encoding.ASCII.GetString(id), Outcomes.ProblemOf(results[command])!);
+            : new BatchItem(Encoding.ASCII.GetString(id), ProblemMapper.ProblemOf(results[command])!);
     }
 
     private ReadOnlySpan<byte> IdOf(int command) => submission.Commands is TransactionBatch transactions

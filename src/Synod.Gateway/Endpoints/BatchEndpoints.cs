@@ -43,9 +43,9 @@ internal static class BatchEndpoints
             results = call.Caller.WithoutTerms(name, transactions, results);
         }
 
-        if ((isAtomic || isPreview) && Outcomes.OfWhole(results) is { } whole)
+        if ((isAtomic || isPreview) && ProblemMapper.OfWhole(results) is { } whole)
         {
-            return new ProblemAnswer(Outcomes.ProblemOf(whole)!);
+            return new ProblemAnswer(ProblemMapper.ProblemOf(whole)!);
         }
 
         ItemResultBody[] bodies = [.. results.Select((result, item) => ItemResultBody.From(batch.IdOf(item), result))];

@@ -51,8 +51,8 @@ internal static class BlockEndpoints
 
     /// <summary>The "not found" answer: for the ledger or the shard if it does not exist, else the given problem.</summary>
     public static async Task<IResult> NotFoundAsync(GatewayCall call, LedgerName name, int shard, Problem otherwise) =>
-        new ProblemAnswer(await call.FindLedgerAsync(name) is not { } ledger ? Missing.Ledger(name)
-            : shard >= ledger.Info.Shards ? Missing.Shard(name, shard)
+        new ProblemAnswer(await call.FindLedgerAsync(name) is not { } ledger ? NotFoundProblems.Ledger(name)
+            : shard >= ledger.Info.Shards ? NotFoundProblems.Shard(name, shard)
             : otherwise);
 
     private static async Task<IResult> CheckpointAsync(string ledger, string shard, GatewayCall call)
@@ -71,7 +71,7 @@ internal static class BlockEndpoints
         {
             return await call.AskAsync(name, question) is { } checkpoint
                 ? Answers.Text(checkpoint)
-                : new ProblemAnswer(Missing.Shard(name, number));
+                : new ProblemAnswer(NotFoundProblems.Shard(name, number));
         }
         catch (NotYetException e)
         {
@@ -85,7 +85,7 @@ internal static class BlockEndpoints
         var question = new FindBlock(call.Path.Shard(shard), call.Path.Height(height));
         if (await call.AskInTurnAsync(name, question) is not { } block)
         {
-            return await NotFoundAsync(call, name, question.Shard, Missing.Block(name, question.Shard, question.Height));
+            return await NotFoundAsync(call, name, question.Shard, NotFoundProblems.Block(name, question.Shard, question.Height));
         }
 
         call.Http.Response.Headers.Vary = "Accept";
@@ -117,9 +117,9 @@ internal static class BlockEndpoints
         var shards = name == LedgerName.Directory ? 1 : (await call.FindListedAsync(name))?.Shards;
         if (shards is null)
         {
-            return new ProblemAnswer(Missing.Ledger(name));
+            return new ProblemAnswer(NotFoundProblems.Ledger(name));
         }
 
-        return new ProblemAnswer(number >= shards ? Missing.Shard(name, number) : Missing.Block(name, number, slot));
+        return new ProblemAnswer(number >= shards ? NotFoundProblems.Shard(name, number) : NotFoundProblems.Block(name, number, slot));
     }
 }

@@ -38,5 +38,5 @@ internal static class ChartEndpoints
         Answers.Json(await call.SetChartAsync(call.Path.Ledger(ledger), await call.ReadObjectAsync(ChartInput.Read)));
 
     private static async Task<IResult> ReadAsync(string ledger, GatewayCall call) =>
-        Answers.Json(Details.Of(await call.AskAsync(call.Path.Ledger(ledger), new ReadChart())));
+        Answers.Json(ResponseMapper.Of(await call.AskAsync(call.Path.Ledger(ledger), new ReadChart())));
 }

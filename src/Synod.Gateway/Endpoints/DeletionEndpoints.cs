@@ -47,6 +47,6 @@ internal static class DeletionEndpoints
         // A tenant's own administrator must not destroy its books, or undo their deletion.
         call.Caller.Require(Right.Administer, ledger: null);
         var keys = call.Http.RequestServices.GetRequiredService<AccessControl>().Keys;
-        return Answers.Json(Details.Of(await run(call.Path.Ledger(ledger)), keys), status);
+        return Answers.Json(ResponseMapper.Of(await run(call.Path.Ledger(ledger)), keys), status);
     }
 }

@@ -70,9 +70,9 @@ internal static class EventEndpoints
         }
 
         IEnumerable<Client.LedgerEvent> Show(EventPage page) => call.Caller.May(Right.Read, name)
-            ? Details.EventsOf(page, name, cursors)
-            : Details.EventsOf(page, name, cursors)
-                .Select(happened => Details.OnlySides(happened, account => call.Caller.MayRead(name, account)));
+            ? ResponseMapper.EventsOf(page, name, cursors)
+            : ResponseMapper.EventsOf(page, name, cursors)
+                .Select(happened => ResponseMapper.OnlySides(happened, account => call.Caller.MayRead(name, account)));
     }
 }
 

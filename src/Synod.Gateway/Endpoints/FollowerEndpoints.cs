@@ -88,7 +88,7 @@ public static class FollowerEndpoints
         }
         while (page is { IsEmpty: true } && await poll.WaitAsync(left => new AwaitBlock(number, from, left)));
 
-        return page is { } bytes ? new WholeAnswer(bytes, Binary) : new ProblemAnswer(Missing.Shard(name, number));
+        return page is { } bytes ? new WholeAnswer(bytes, Binary) : new ProblemAnswer(NotFoundProblems.Shard(name, number));
     }
 
     private static async Task<IResult> KeyChangesAsync(ILedgerService ledgers, HttpContext http)

@@ -54,7 +54,7 @@ internal static class GrantEndpoints
         var next = list.Next is { } last ? cursors.Write(last) : null;
         return Answers.PrefersCsv(call.Http)
             ? Answers.Csv(call.Http, CsvTables.Grants, list.Grants, next)
-            : Answers.Json(new GrantPage([.. list.Grants.Select(Details.Of)], next));
+            : Answers.Json(new GrantPage([.. list.Grants.Select(ResponseMapper.Of)], next));
     }
 
     private static async Task<IResult> ChangeAsync(string ledger, string id, GatewayCall call)

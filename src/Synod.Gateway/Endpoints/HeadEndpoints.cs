@@ -63,6 +63,6 @@ internal static class HeadEndpoints
         }
 
         var (page, next) = heads.Page(after, limit);
-        return Answers.Json(Details.Of(changedSince is null ? page.Since(since) : page.AsChanges()) with { Next = next?.Value });
+        return Answers.Json(ResponseMapper.Of(changedSince is null ? page.Since(since) : page.AsChanges()) with { Next = next?.Value });
     }
 }

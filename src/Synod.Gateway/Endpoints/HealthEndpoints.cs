@@ -73,7 +73,7 @@ internal static class HealthEndpoints
         unavailable ??= access.IsStale ? new UnavailableException(UnavailableReason.Starting, access.ClosedReason) : null;
         if (unavailable is not null)
         {
-            var problem = Outcomes.StateOf(unavailable);
+            var problem = ProblemMapper.StateOf(unavailable);
 
             // Always 503: a balancer must not take an overloaded service's 429 for a mistake of its own.
             return new ProblemAnswer(
@@ -128,10 +128,10 @@ internal static class StatusEndpoints
         var (backup, unread) = noted is null ? default : await noted;
         var readers = http.RequestServices.GetRequiredService<ReaderPermits>().Warning;
         string?[] warnings = [danger, access.Trouble, tokens, readers, .. status.Warnings, unread];
-        return Answers.Json(Details.Of(status, await here, [.. warnings.OfType<string>()]) with
+        return Answers.Json(ResponseMapper.Of(status, await here, [.. warnings.OfType<string>()]) with
         {
             LastBackup = backup,
-            Followers = ledgers.Followers is { Count: > 0 } followers ? [.. followers.Select(Details.Of)] : null,
+            Followers = ledgers.Followers is { Count: > 0 } followers ? [.. followers.Select(ResponseMapper.Of)] : null,
             Following = ledgers.IsFollowing,
         });
     }

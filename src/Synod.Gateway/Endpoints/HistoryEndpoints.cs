@@ -36,6 +36,6 @@ internal static class HistoryEndpoints
         var next = history.Next is { } before ? cursors.Write(before, history.Height) : null;
         return Answers.PrefersCsv(call.Http)
             ? Answers.Csv(call.Http, CsvTables.History(history.Account), history.Steps, next)
-            : Answers.Json(new HistoryPage(account, history.Account.Asset, [.. Details.StepsOf(history)], next));
+            : Answers.Json(new HistoryPage(account, history.Account.Asset, [.. ResponseMapper.StepsOf(history)], next));
     }
 }

@@ -39,6 +39,6 @@ internal static class JournalEndpoints
         var next = page.Next is { } last ? cursors.Write(last, page.Heights) : null;
         return Answers.PrefersCsv(call.Http)
             ? Answers.Csv(call.Http, CsvTables.Journal(calendar), JournalRow.Of(page), next)
-            : Answers.Json(new JournalSlice([.. Details.LinesOf(page, calendar)], next));
+            : Answers.Json(new JournalSlice([.. ResponseMapper.LinesOf(page, calendar)], next));
     }
 }

@@ -103,7 +103,7 @@ internal static partial class KeyEndpoints
     {
         var keys = KeysOf(call);
         var found = matching.Take(limit + 1).ToArray();
-        return Answers.Json(new KeyList([.. found.Take(limit).Select(key => Details.Of(key, keys))])
+        return Answers.Json(new KeyList([.. found.Take(limit).Select(key => ResponseMapper.Of(key, keys))])
         {
             Next = found.Length > limit ? found[limit - 1].Name : null,
             MissingAcceptors = missing is [] ? null : missing,
@@ -120,7 +120,7 @@ internal static partial class KeyEndpoints
         var after = int.CreateSaturating(call.Query.Whole("after") ?? 0);
         call.Errors.ThrowIfAny();
         var found = keys.History(after).Index().Where(one => name is null || one.Item.Name == name).Take(limit + 1).ToArray();
-        return Answers.Json(new KeyLogPage([.. found.Take(limit).Select(one => Details.Of(one.Item, keys))])
+        return Answers.Json(new KeyLogPage([.. found.Take(limit).Select(one => ResponseMapper.Of(one.Item, keys))])
         {
             Next = found.Length > limit ? $"{after + found[limit].Index}" : null,
         });
@@ -139,7 +139,7 @@ internal static partial class KeyEndpoints
             call, access => access.CreateAsync(named, may, rate, end, GateOf(call, expires: end is not null), call.Http.RequestAborted));
         Log(call, $"created the key '{named}'");
         call.Http.Response.Headers.CacheControl = "no-store";
-        return Answers.Json(Details.Of(key, KeysOf(call)) with { Secret = secret }, 201);
+        return Answers.Json(ResponseMapper.Of(key, KeysOf(call)) with { Secret = secret }, 201);
     }
 
     private static async Task<IResult> RevokeAsync(string name, GatewayCall call)

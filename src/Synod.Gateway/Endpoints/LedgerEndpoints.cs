@@ -152,9 +152,9 @@ internal static class LedgerEndpoints
         var creation = joining is null
             ? await call.SendAsync(new CreateLedgerCommand(ledgerToCreate))
             : await call.JoinAsync(name, joining);
-        return Outcomes.ProblemOf(creation.Result) is { } problem
+        return ProblemMapper.ProblemOf(creation.Result) is { } problem
             ? new ProblemAnswer(problem)
-            : Answers.Written(call.Http, creation.Result, Details.Of(creation.Ledger!), $"/v1/ledgers/{name}");
+            : Answers.Written(call.Http, creation.Result, ResponseMapper.Of(creation.Ledger!), $"/v1/ledgers/{name}");
     }
 
     // A name is never used twice, so creating an existing ledger is a repeat or a conflict, and writes nothing.
@@ -168,7 +168,7 @@ internal static class LedgerEndpoints
         var (ledgers, next) = await call.ReadLedgerPageAsync(query);
         return Answers.PrefersCsv(call.Http)
             ? Answers.Csv(call.Http, CsvTables.Ledgers, ledgers, next?.Value)
-            : Answers.Json(new LedgerList([.. ledgers.Select(Details.Of)]) { Next = next?.Value });
+            : Answers.Json(new LedgerList([.. ledgers.Select(ResponseMapper.Of)]) { Next = next?.Value });
     }
 
     private static async Task<IResult> AcceptClockAsync(GatewayCall call) =>
@@ -199,7 +199,7 @@ internal static class LedgerEndpoints
 
     private static async Task<IResult> AskMemberAsync(GatewayCall call, LedgerName name, ILedgerQuestion<ConsortiumView?> question) =>
         await call.AskAsync(name, question) is { } view
-            ? Answers.Json(Details.Of(view))
+            ? Answers.Json(ResponseMapper.Of(view))
             : new ProblemAnswer(new Problem(
                 ProblemType.LedgerConflict, "This ledger does not belong to a consortium, so it has no members."));
 

@@ -42,7 +42,7 @@ internal static class MetadataEndpoints
         var transaction = call.Path.Transaction(id);
         var command = await call.ReadObjectAsync((ref json, errors) => ObjectInput.ReadMark(ref json, errors, transaction));
         var result = await call.SendAsync(new SubmitOne("change-metadata", name, command));
-        return Answers.Json(Details.Of(await call.ReadBackAsync(name, transaction, result)));
+        return Answers.Json(ResponseMapper.Of(await call.ReadBackAsync(name, transaction, result)));
     }
 
     private static async Task<IResult> VersionsAsync(string ledger, string id, GatewayCall call)

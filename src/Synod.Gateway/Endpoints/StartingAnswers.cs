@@ -13,7 +13,7 @@ public static class StartingAnswers
         ArgumentNullException.ThrowIfNull(http);
         var answer = http.Request.Path == "/health/live"
             ? HealthEndpoints.Live()
-            : new ProblemAnswer(Outcomes.StateOf(new UnavailableException(UnavailableReason.Starting, why)));
+            : new ProblemAnswer(ProblemMapper.StateOf(new UnavailableException(UnavailableReason.Starting, why)));
         return answer.ExecuteAsync(http);
     }
 }

@@ -50,7 +50,7 @@ internal static class TileEndpoints
         call.Http.Response.Headers.CacheControl = "no-cache";
         return await call.AskAsync(name, new FindCheckpoint(number, call.Path.Timeline(timeline))) is { } checkpoint
             ? Answers.Text(checkpoint)
-            : new ProblemAnswer(Missing.Shard(name, number));
+            : new ProblemAnswer(NotFoundProblems.Shard(name, number));
     }
 
     private static async Task<IResult> TileAsync(string ledger, string shard, string? timeline, string? tile, GatewayCall call)

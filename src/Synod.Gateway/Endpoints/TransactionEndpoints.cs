@@ -101,7 +101,7 @@ internal static class TransactionEndpoints
     {
         if (result is not CommandResult.Done done)
         {
-            return new ValueTask<IResult>(new ProblemAnswer(Outcomes.ProblemOf(result)!));
+            return new ValueTask<IResult>(new ProblemAnswer(ProblemMapper.ProblemOf(result)!));
         }
 
         if (FreshTransaction.Find(done) is { } fresh)
@@ -147,7 +147,7 @@ internal static class TransactionEndpoints
 
     private static IResult Written(HttpContext httpContext, Caller caller, LedgerName ledger, CommandResult.Done done, TransactionView view)
     {
-        var body = Details.Of(view);
+        var body = ResponseMapper.Of(view);
         if (!caller.May(Right.Read, ledger))
         {
             var dropped = caller.OnlyReadable(ledger, view.DroppedAccounts);
@@ -183,7 +183,7 @@ internal static class TransactionEndpoints
         return Answers.PrefersCsv(call.Http)
             ? Answers.Csv(
                 call.Http, CsvTables.Transactions(await call.ReadCalendarAsync(name)), CsvTables.RowsOf(list.Transactions), next)
-            : Answers.Json(new TransactionPage([.. list.Transactions.Select(Details.Of)], next));
+            : Answers.Json(new TransactionPage([.. list.Transactions.Select(ResponseMapper.Of)], next));
     }
 
     private static async Task<IResult> FindAsync(string ledger, string id, GatewayCall call)
@@ -192,10 +192,10 @@ internal static class TransactionEndpoints
         var transaction = call.Path.Transaction(id);
         if (await call.AskAsync(name, new FindTransaction(transaction, call.Query.Consistency())) is { } view)
         {
-            return Answers.IfKnown(call.Http, view.Seen) ?? Answers.Json(Details.Of(view));
+            return Answers.IfKnown(call.Http, view.Seen) ?? Answers.Json(ResponseMapper.Of(view));
         }
 
-        return new ProblemAnswer(Missing.Transaction(name, transaction));
+        return new ProblemAnswer(NotFoundProblems.Transaction(name, transaction));
     }
 
     private static async Task<IResult> AuthorAsync(string ledger, string id, GatewayCall call)
@@ -204,7 +204,7 @@ internal static class TransactionEndpoints
         var transaction = call.Path.Transaction(id);
         if (await call.AskAsync(name, new FindTransaction(transaction)) is not { } view)
         {
-            return new ProblemAnswer(Missing.Transaction(name, transaction));
+            return new ProblemAnswer(NotFoundProblems.Transaction(name, transaction));
         }
 
         var place = view.CreatedIn;
@@ -212,7 +212,7 @@ internal static class TransactionEndpoints
             ?? throw new UnavailableException(UnavailableReason.Starting, "The shard has moved, and is catching up. Try again.");
         var block = BlockCodec.Decode(bytes);
         var keys = call.Http.RequestServices.GetRequiredService<AccessControl>().Keys;
-        return Answers.Json(Details.Of(block.AuthorOf(place.Index), keys));
+        return Answers.Json(ResponseMapper.Of(block.AuthorOf(place.Index), keys));
     }
 
     private static async Task<IResult> ReceiptAsync(string ledger, string id, GatewayCall call)

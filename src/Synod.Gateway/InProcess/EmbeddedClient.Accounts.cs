@@ -9,11 +9,11 @@ internal sealed partial class EmbeddedClient
 {
     public Task<Written<AccountDetails>> OpenAccountAsync(LedgerName ledger, OpenAccount account, CancellationToken cancellationToken)
     {
-        Failures.ThrowIfMalformed(CommandSyntax.Problem(account));
+        ClientExceptions.ThrowIfMalformed(CommandSyntax.Problem(account));
         return AskAsync(
             async call =>
             {
-                var done = Outcomes.Done(await call.SendAsync(new SubmitOne("open-accounts", ledger, account)));
+                var done = ProblemMapper.Done(await call.SendAsync(new SubmitOne("open-accounts", ledger, account)));
                 return new Written<AccountDetails>(!done.IsRepeat, await call.ReadBackAsync(ledger, account.Id, done));
             },
             cancellationToken);
@@ -26,23 +26,23 @@ internal sealed partial class EmbeddedClient
     public Task<AccountDetails> ChangeAccountAsync(LedgerName ledger, ChangeAccount change, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(change);
-        Failures.ThrowIfMalformed(CommandSyntax.Problem(change));
+        ClientExceptions.ThrowIfMalformed(CommandSyntax.Problem(change));
         var request = new SubmitOne("change-account", ledger, change);
         return AskAsync(async call => await call.ReadBackAsync(ledger, change.Id, await call.SendAsync(request)), cancellationToken);
     }
 
     public Task<AccountDetails> ReadAccountAsync(
         LedgerName ledger, AccountId id, ReadPoint? at, bool local, CancellationToken cancellationToken) => AskAsync(
-            async call => Details.Of(
+            async call => ResponseMapper.Of(
                 await call.AskAsync(ledger, new FindAccount(id, at is null ? null : new AsOf(at.Height, at.Time), ConsistencyOf(local)))
-                ?? throw Failures.Of(Missing.Account(ledger, id))),
+                ?? throw ClientExceptions.Of(NotFoundProblems.Account(ledger, id))),
             cancellationToken);
 
     public Task<IReadOnlyList<AccountDetails>> ReadAccountsAsync(
         LedgerName ledger, IReadOnlyList<AccountId> ids, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(ids);
-        Failures.ThrowIfMalformed(
+        ClientExceptions.ThrowIfMalformed(
             ids.Count is 0 or > SynodClient.MaxAccounts ? $"Give between 1 and {SynodClient.MaxAccounts} account ids." : null);
         return AskAsync(async call => (await call.ReadAccountsAsync(ledger, ids, null)).List.Accounts, cancellationToken);
     }
@@ -52,7 +52,7 @@ internal sealed partial class EmbeddedClient
     {
         ArgumentNullException.ThrowIfNull(ids);
         IReadOnlyList<ShardCut>? cuts = known is null ? [] : KnownText.Find(ledger, known);
-        Failures.ThrowIfMalformed(
+        ClientExceptions.ThrowIfMalformed(
             ids.Count is 0 or > SynodClient.MaxAccounts ? $"Give between 1 and {SynodClient.MaxAccounts} account ids."
             : cuts is null ? "Pass the value of 'known' from an earlier response about this ledger."
             : null);
@@ -77,10 +77,10 @@ internal sealed partial class EmbeddedClient
             {
                 var cursors = new StatementCursor(ledger, id, OrderOf(order), call.Ledgers.TimelineOf(ledger));
                 var place = default(StatementPosition);
-                Failures.ThrowIfMalformed(
+                ClientExceptions.ThrowIfMalformed(
                     cursor is null || cursors.TryRead(cursor, out place) ? null : "A cursor must be 'next' of the previous page.");
                 var page = await call.ReadStatementAsync(ledger, id, OrderOf(order), dates, cursor is null ? null : place, limit);
-                return Details.Of(page, cursors.After(page));
+                return ResponseMapper.Of(page, cursors.After(page));
             },
             cancellationToken);
     }

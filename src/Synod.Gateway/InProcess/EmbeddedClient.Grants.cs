@@ -8,7 +8,7 @@ internal sealed partial class EmbeddedClient
 {
     public Task<GrantExpiryDetails> ChangeGrantAsync(LedgerName ledger, ChangeGrant change, CancellationToken cancellationToken)
     {
-        Failures.ThrowIfMalformed(CommandSyntax.Problem(change));
+        ClientExceptions.ThrowIfMalformed(CommandSyntax.Problem(change));
         return AskAsync(call => call.ChangeGrantAsync(ledger, change), cancellationToken);
     }
 
@@ -22,6 +22,6 @@ internal sealed partial class EmbeddedClient
         return new EmbeddedList<GrantList, GrantSummary>(
             token => PagesAsync<GrantList, GrantPlace>(
                 (call, after) => call.AskAsync(ledger, new ListGrants(filter, after, pageSize)), page => page.Next, token),
-            page => page.Grants.Select(Details.Of), (page, _) => new(CsvTables.Grants.Write(page.Grants)), cancellationToken);
+            page => page.Grants.Select(ResponseMapper.Of), (page, _) => new(CsvTables.Grants.Write(page.Grants)), cancellationToken);
     }
 }

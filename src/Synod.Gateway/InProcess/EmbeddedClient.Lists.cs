@@ -21,7 +21,7 @@ internal sealed partial class EmbeddedClient
         return new EmbeddedList<(IReadOnlyList<LedgerInfo> Ledgers, LedgerName? Next), LedgerSummary>(
             token => PagesAsync<(IReadOnlyList<LedgerInfo> Ledgers, LedgerName? Next), LedgerName>(
                 (call, after) => call.ReadLedgerPageAsync(first with { After = after }), page => page.Next, token),
-            page => page.Ledgers.Select(Details.Of), (page, _) => new(CsvTables.Ledgers.Write(page.Ledgers)), cancellationToken);
+            page => page.Ledgers.Select(ResponseMapper.Of), (page, _) => new(CsvTables.Ledgers.Write(page.Ledgers)), cancellationToken);
     }
 
     public ApiList<AccountSummary> ListAccountsAsync(
@@ -41,11 +41,11 @@ internal sealed partial class EmbeddedClient
         ArgumentNullException.ThrowIfNull(query);
         var search = query.Search ?? "";
         var text = query.Text ?? "";
-        Failures.ThrowIfMalformed(text.Length > TransactionFilter.MaxSearch ? FieldRules.Text + "." : null);
-        Failures.ThrowIfMalformed(search.Length == 0 || AccountId.TryParse(search, out _) ? null : FieldRules.Search + ".");
+        ClientExceptions.ThrowIfMalformed(text.Length > TransactionFilter.MaxSearch ? FieldRules.Text + "." : null);
+        ClientExceptions.ThrowIfMalformed(search.Length == 0 || AccountId.TryParse(search, out _) ? null : FieldRules.Search + ".");
         CheckPrefix(query.Prefix);
         CheckPageSize(pageSize);
-        Failures.ThrowIfMalformed(query.LimitUsedPercent is < 0 or > 100 ? FieldRules.LimitUsedPercent + "." : null);
+        ClientExceptions.ThrowIfMalformed(query.LimitUsedPercent is < 0 or > 100 ? FieldRules.LimitUsedPercent + "." : null);
         var filter = new AccountFilter(query.Prefix, query.Asset) { Search = search, Text = text, Metadata = query.Metadata };
         var first = new ListAccounts(filter, After: null, pageSize, MatchOf(query.Match), query.LimitUsedPercent);
         return new EmbeddedList<AccountList, AccountSummary>(
@@ -53,7 +53,7 @@ internal sealed partial class EmbeddedClient
                 (call, after) => call.AskAsync(
                     ledger, first with { Filter = filter with { Heights = after?.Heights }, After = after?.Last }),
                 page => page.Next is { } last ? (last, page.Heights) : null, token),
-            page => page.Accounts.Select(Details.Of), (page, _) => new(CsvTables.Accounts.Write(page.Accounts)), cancellationToken);
+            page => page.Accounts.Select(ResponseMapper.Of), (page, _) => new(CsvTables.Accounts.Write(page.Accounts)), cancellationToken);
     }
 
     public ApiList<GroupBalance> ReadBalancesAsync(
@@ -63,10 +63,10 @@ internal sealed partial class EmbeddedClient
     public ApiList<GroupBalance> SumBalancesAsync(
         LedgerName ledger, BalanceQuery query, Timestamp? at, Timestamp? effectiveBefore, CancellationToken cancellationToken)
     {
-        Failures.ThrowIfMalformed(
+        ClientExceptions.ThrowIfMalformed(
             at is not null && effectiveBefore is not null ? "Give either a recording time ('at') or an effective date, not both." : null);
         var dates = new SumFilter(At: at, EffectiveBefore: effectiveBefore);
-        return SumsOf(ledger, query, dates, Details.Of, CsvTables.Balances, cancellationToken);
+        return SumsOf(ledger, query, dates, ResponseMapper.Of, CsvTables.Balances, cancellationToken);
     }
 
     private EmbeddedList<IReadOnlyList<AccountSum>, T> SumsOf<T>(
@@ -75,10 +75,10 @@ internal sealed partial class EmbeddedClient
     {
         ArgumentNullException.ThrowIfNull(query);
         CheckPrefix(query.Prefix);
-        Failures.ThrowIfMalformed(SumAccounts.AreBeginnings(query.Under) ? null : FieldRules.Under + ".");
+        ClientExceptions.ThrowIfMalformed(SumAccounts.AreBeginnings(query.Under) ? null : FieldRules.Under + ".");
         var filter = dates with { Prefix = query.Prefix, Parts = query.Group, Under = query.Under is [] ? null : new([.. query.Under]) };
         var question = new SumAccounts(filter, MatchOf(query.Match));
-        Failures.ThrowIfMalformed(
+        ClientExceptions.ThrowIfMalformed(
             filter.Parts is < 0 or > SumAccounts.MaxParts ? $"A group must have 1 to {SumAccounts.MaxParts} parts of the ids." : null);
         return new EmbeddedList<IReadOnlyList<AccountSum>, T>(
             token => PagesAsync<IReadOnlyList<AccountSum>, ulong>(
@@ -91,19 +91,19 @@ internal sealed partial class EmbeddedClient
     {
         CheckPageSize(pageSize);
         var filter = FilterOf(query ?? new TransactionQuery());
-        Failures.ThrowIfMalformed(filter.MinAmount > filter.MaxAmount ? "The minimum amount must not be above the maximum amount." : null);
-        Failures.ThrowIfMalformed(filter is { Sum: not null, Asset: null } ? "A filter by sum also needs an asset." : null);
-        Failures.ThrowIfMalformed(query?.Author is null || FieldRules.IsAuthor(query.Author) ? null : FieldRules.Author + ".");
-        Failures.ThrowIfMalformed(filter.Ids?.Count is 0 or > TransactionFilter.MaxIds ? FieldRules.TransactionIds + "." : null);
-        Failures.ThrowIfMalformed(filter.Search.Length > TransactionFilter.MaxSearch ? FieldRules.Text + "." : null);
-        Failures.ThrowIfMalformed(Metadata.ProblemOfKeys(filter.Without));
+        ClientExceptions.ThrowIfMalformed(filter.MinAmount > filter.MaxAmount ? "The minimum amount must not be above the maximum amount." : null);
+        ClientExceptions.ThrowIfMalformed(filter is { Sum: not null, Asset: null } ? "A filter by sum also needs an asset." : null);
+        ClientExceptions.ThrowIfMalformed(query?.Author is null || FieldRules.IsAuthor(query.Author) ? null : FieldRules.Author + ".");
+        ClientExceptions.ThrowIfMalformed(filter.Ids?.Count is 0 or > TransactionFilter.MaxIds ? FieldRules.TransactionIds + "." : null);
+        ClientExceptions.ThrowIfMalformed(filter.Search.Length > TransactionFilter.MaxSearch ? FieldRules.Text + "." : null);
+        ClientExceptions.ThrowIfMalformed(Metadata.ProblemOfKeys(filter.Without));
         CheckDates(query?.EffectiveFrom, query?.EffectiveBefore);
         return new EmbeddedList<TransactionList, TransactionDetails>(
             token => PagesAsync<TransactionList, (ChainPlace Last, ValueList<ulong>? Heights)>(
                 (call, after) => call.AskAsync(ledger, new ListTransactions(
                     filter with { Heights = after?.Heights }, after?.Last, pageSize, query?.PartOf, query?.PostedAmounts ?? false)),
                 page => page.Next is { } last ? (last, page.Heights) : null, token),
-            page => page.Transactions.Select(Details.Of),
+            page => page.Transactions.Select(ResponseMapper.Of),
             async (page, token) =>
                 CsvTables.Transactions(await CalendarOfAsync(ledger, token)).Write(CsvTables.RowsOf(page.Transactions)),
             cancellationToken);
@@ -134,7 +134,7 @@ internal sealed partial class EmbeddedClient
                 CallKind.Unlimited,
                 call => cursors.NameLossAsync(call.AskAsync(ledger, new ReadEvents(filter, start, SynodClient.MaxPage, EventTimeout))),
                 cancellationToken);
-            foreach (var happened in Details.EventsOf(page, ledger, cursors))
+            foreach (var happened in ResponseMapper.EventsOf(page, ledger, cursors))
             {
                 yield return happened;
             }
@@ -149,7 +149,7 @@ internal sealed partial class EmbeddedClient
         var cursors = new ListCursor(ledger, "events");
         var read = new ReadEvents(FilterOf(query), FirstEvent(cursors, after), SynodClient.MaxPage);
         var page = await AskAsync(call => cursors.NameLossAsync(call.AskAsync(ledger, read)), cancellationToken);
-        return new EventSlice([.. Details.EventsOf(page, ledger, cursors)], cursors.Write(page.Next, page));
+        return new EventSlice([.. ResponseMapper.EventsOf(page, ledger, cursors)], cursors.Write(page.Next, page));
     }
 
     private static TransactionFilter FilterOf(TransactionQuery query) => new()
@@ -178,8 +178,8 @@ internal sealed partial class EmbeddedClient
         CheckPrefix(query.Prefix);
         var kinds = KindsOf(query.Types);
         var limit = query.Crosses?.ToString(CultureInfo.InvariantCulture);
-        Failures.ThrowIfMalformed(kinds.HasFlag(EventKinds.Committed) ? "To get committed events, ask for balances." : null);
-        Failures.ThrowIfMalformed(limit is null || FieldRules.TryParseCrosses(limit, out _) ? null : FieldRules.Crosses + ".");
+        ClientExceptions.ThrowIfMalformed(kinds.HasFlag(EventKinds.Committed) ? "To get committed events, ask for balances." : null);
+        ClientExceptions.ThrowIfMalformed(limit is null || FieldRules.TryParseCrosses(limit, out _) ? null : FieldRules.Crosses + ".");
         return new EventFilter(query.Prefix, kinds).WithBalances(query.Balances, query.Crosses);
     }
 
@@ -195,7 +195,7 @@ internal sealed partial class EmbeddedClient
         }
 
         var positions = cursors.ReadPositions(after);
-        Failures.ThrowIfMalformed(positions is null ? "Give the cursor of an event of this ledger, 'start' or 'now'." : null);
+        ClientExceptions.ThrowIfMalformed(positions is null ? "Give the cursor of an event of this ledger, 'start' or 'now'." : null);
         return positions;
     }
 
@@ -216,7 +216,7 @@ internal sealed partial class EmbeddedClient
             token => PagesAsync<StatementPage, StatementPosition>(
                 (call, place) => call.ReadStatementAsync(ledger, id, OrderOf(order), dates, place, pageSize),
                 StatementPosition.After, token),
-            Details.LinesOf,
+            ResponseMapper.LinesOf,
             async (page, token) => CsvTables.Entries(page, await CalendarOfAsync(ledger, token)).Write(CsvTables.RowsOf(page)),
             cancellationToken);
     }
@@ -227,25 +227,25 @@ internal sealed partial class EmbeddedClient
     private static void CheckPrefix(string prefix)
     {
         ArgumentNullException.ThrowIfNull(prefix);
-        Failures.ThrowIfMalformed(
+        ClientExceptions.ThrowIfMalformed(
             prefix.Length == 0 || AccountId.TryParse(prefix, out _) ? null : "A prefix must be the beginning of an account id.");
     }
 
     private static string? MatchOf(string? match)
     {
-        Failures.ThrowIfMalformed(string.IsNullOrEmpty(match) || IdPattern.IsValid(match) ? null : IdPattern.Rule + ".");
+        ClientExceptions.ThrowIfMalformed(string.IsNullOrEmpty(match) || IdPattern.IsValid(match) ? null : IdPattern.Rule + ".");
         return match is "" ? null : match;
     }
 
     private static void CheckDates(Timestamp? from, Timestamp? before) =>
-        Failures.ThrowIfMalformed(from >= before ? "The start date must be before the end date." : null);
+        ClientExceptions.ThrowIfMalformed(from >= before ? "The start date must be before the end date." : null);
 
-    private static void CheckPageSize(int limit) => Failures.ThrowIfMalformed(
+    private static void CheckPageSize(int limit) => ClientExceptions.ThrowIfMalformed(
         limit is < 1 or > SynodClient.MaxPage ? $"The limit must be a whole number from 1 to {SynodClient.MaxPage}." : null);
 
     private Task<IReadOnlyList<LedgerSummary>> ListLedgersAsync(LedgerState[]? states, CancellationToken cancellationToken) =>
         AskAsync<IReadOnlyList<LedgerSummary>>(
-            async call => [.. (await call.ListLedgersAsync(new ListLedgers(int.MaxValue, States: states))).Select(Details.Of)],
+            async call => [.. (await call.ListLedgersAsync(new ListLedgers(int.MaxValue, States: states))).Select(ResponseMapper.Of)],
             cancellationToken);
 
     private async IAsyncEnumerable<TPage> PagesAsync<TPage, TPlace>(

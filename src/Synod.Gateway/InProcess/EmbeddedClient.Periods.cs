@@ -16,7 +16,7 @@ internal sealed partial class EmbeddedClient
     {
         var (from, before) = DatesOf(period);
         var dates = new SumFilter(EffectiveBefore: before) { EffectiveFrom = from };
-        return SumsOf(ledger, query, dates, Details.OfPeriod, CsvTables.PeriodBalances, cancellationToken);
+        return SumsOf(ledger, query, dates, ResponseMapper.OfPeriod, CsvTables.PeriodBalances, cancellationToken);
     }
 
     public Task<StatementSlice> ReadPeriodStatementAsync(
@@ -31,7 +31,7 @@ internal sealed partial class EmbeddedClient
         return new EmbeddedList<BalanceHistory, HistoryBalance>(
             token => PagesAsync<BalanceHistory, StatementPosition>(
                 ReadAsync, page => page.Next is { } next ? new StatementPosition(next, page.Height) : null, token),
-            Details.StepsOf, (page, _) => new(CsvTables.History(page.Account).Write(page.Steps)), cancellationToken);
+            ResponseMapper.StepsOf, (page, _) => new(CsvTables.History(page.Account).Write(page.Steps)), cancellationToken);
 
         async Task<BalanceHistory> ReadAsync(LedgerCall call, StatementPosition? place)
         {
@@ -51,7 +51,7 @@ internal sealed partial class EmbeddedClient
                     await call.AskAsync(ledger, new ReadJournal(dates, after?.Last, pageSize, after?.Heights)),
                     await call.ReadCalendarAsync(ledger)),
                 read => read.Page.Next is { } last ? (last, read.Page.Heights) : null, token),
-            read => Details.LinesOf(read.Page, read.Calendar),
+            read => ResponseMapper.LinesOf(read.Page, read.Calendar),
             (read, _) => new(CsvTables.Journal(read.Calendar).Write(JournalRow.Of(read.Page))), cancellationToken);
     }
 

@@ -39,7 +39,7 @@ internal sealed partial class EmbeddedClient
             (call, before) => call.AskAboutAsync<StatementPage>(ledger, id, new ListStatedBalances(id, before, pageSize)),
             page => page.Next, cancellationToken))
         {
-            foreach (var balance in Details.StatedBalancesOf(page))
+            foreach (var balance in ResponseMapper.StatedBalancesOf(page))
             {
                 yield return balance;
             }
@@ -61,19 +61,19 @@ internal sealed partial class EmbeddedClient
         AskAsync(async call => await call.AskAsync(ledger, new ListLogKeys()), cancellationToken);
 
     public Task<string> ReadCheckpointAsync(LedgerName ledger, int shard, CancellationToken cancellationToken) => AskAsync(
-        async call => await call.AskAsync(ledger, new FindCheckpoint(shard)) ?? throw Failures.Of(Missing.Shard(ledger, shard)),
+        async call => await call.AskAsync(ledger, new FindCheckpoint(shard)) ?? throw ClientExceptions.Of(NotFoundProblems.Shard(ledger, shard)),
         cancellationToken);
 
     public Task<CheckpointProof> ReadCheckpointProofAsync(
         LedgerName ledger, int shard, ulong oldSize, CancellationToken cancellationToken) => AskAsync(
         async call => CheckpointProof.Parse(Encoding.UTF8.GetBytes(
             await call.AskAsync(ledger, new ProveCheckpoint(shard, oldSize))
-            ?? throw Failures.Of(Missing.Shard(ledger, shard)))),
+            ?? throw ClientExceptions.Of(NotFoundProblems.Shard(ledger, shard)))),
         cancellationToken);
 
     public Task<byte[]> ReadBlockAsync(LedgerName ledger, int shard, ulong height, CancellationToken cancellationToken) => AskAsync(
         async call => (await call.AskAsync(ledger, new FindBlock(shard, height))
-            ?? throw Failures.Of(Missing.Block(ledger, shard, height))).ToArray(),
+            ?? throw ClientExceptions.Of(NotFoundProblems.Block(ledger, shard, height))).ToArray(),
         cancellationToken);
 
     private Task<byte[]> ProveAsync(LedgerName ledger, AccountId id, ulong? from, CancellationToken cancellationToken) => ReadProofAsync(
@@ -81,7 +81,7 @@ internal sealed partial class EmbeddedClient
         async call =>
         {
             var proof = await call.AskAboutAsync<BalanceProof>(ledger, id, new ProveBalance(id, from));
-            Failures.ThrowIfMalformed(proof.Problem);
+            ClientExceptions.ThrowIfMalformed(proof.Problem);
             return proof.File!;
         },
         cancellationToken);
@@ -93,7 +93,7 @@ internal sealed partial class EmbeddedClient
             {
                 var file = await read(call);
                 var witnessed = options.Witnessed ? await call.AskAsync(ledger, ProveWitnessed.Of(file)) : null;
-                Failures.ThrowIfMalformed(witnessed?.Problem);
+                ClientExceptions.ThrowIfMalformed(witnessed?.Problem);
                 return Encoding.UTF8.GetBytes(witnessed?.File ?? file);
             },
             cancellationToken);

@@ -34,12 +34,12 @@ internal sealed partial class EmbeddedClient
         async Task<IReadOnlyList<ItemResult>> RunAsync(LedgerCall call, IReadOnlyList<Command> items)
         {
             Submission.CheckCount(items.Count, gateway, areTogether);
-            Failures.ThrowIfMalformed(BatchSyntax.Problem(items));
+            ClientExceptions.ThrowIfMalformed(BatchSyntax.Problem(items));
             var batch = new SubmitBatch(ledger, items, atomic, preview);
             var results = await call.SendAsync(batch);
-            if (areTogether && Outcomes.OfWhole(results) is { } whole)
+            if (areTogether && ProblemMapper.OfWhole(results) is { } whole)
             {
-                Outcomes.Done(whole);
+                ProblemMapper.Done(whole);
             }
 
             return new BatchResults(results, batch.IdOf);
@@ -48,9 +48,9 @@ internal sealed partial class EmbeddedClient
 
     public Task<TransactionDetails> ReadTransactionAsync(
         LedgerName ledger, TransactionId id, bool local, CancellationToken cancellationToken) => AskAsync(
-            async call => Details.Of(
+            async call => ResponseMapper.Of(
                 await call.AskAsync(ledger, new FindTransaction(id, ConsistencyOf(local)))
-                ?? throw Failures.Of(Missing.Transaction(ledger, id))),
+                ?? throw ClientExceptions.Of(NotFoundProblems.Transaction(ledger, id))),
             cancellationToken);
 
     public Task<Written<TransactionDetails>> PostAsync(
@@ -92,16 +92,16 @@ internal sealed partial class EmbeddedClient
     private Task<Written<TransactionDetails>> WriteAsync(
         LedgerName ledger, Command command, TransactionId id, CancellationToken cancellationToken)
     {
-        Failures.ThrowIfMalformed(CommandSyntax.Problem(command));
+        ClientExceptions.ThrowIfMalformed(CommandSyntax.Problem(command));
         return AskAsync(
             command is PostPending or CapturePending or VoidPending ? CallKind.Urgent : CallKind.Ordinary,
             async call =>
             {
-                var done = Outcomes.Done(command is SubmitTransaction submit
+                var done = ProblemMapper.Done(command is SubmitTransaction submit
                     ? (await call.SendAsync(new SubmitMany(TransactionEndpoints.Kind, ledger, ColumnsOf([submit]))))[0]
                     : await call.SendAsync(new SubmitOne(TransactionEndpoints.Kind, ledger, command)));
                 var view = FreshTransaction.Find(done) ?? await call.ReadBackAsync(ledger, id, done);
-                return new Written<TransactionDetails>(!done.IsRepeat, Details.Of(view));
+                return new Written<TransactionDetails>(!done.IsRepeat, ResponseMapper.Of(view));
             },
             cancellationToken);
     }
@@ -134,8 +134,8 @@ internal sealed partial class EmbeddedClient
                 for (int i = 0, next = 0; i < items.Length; i++)
                 {
                     items[i] = problems[i] is { } problem
-                        ? Failures.Malformed(idOf(asked, i), problem)
-                        : Failures.Item(idOf(asked, i), results[next++]);
+                        ? ClientExceptions.Malformed(idOf(asked, i), problem)
+                        : ClientExceptions.Item(idOf(asked, i), results[next++]);
                 }
 
                 return items;
@@ -172,7 +172,7 @@ internal sealed class BatchResults(IReadOnlyList<CommandResult> results, Func<in
     // Fast path: nearly all items are new, and need no result object of the runtime.
     public ItemResult this[int index] => CommandResults.IsNew(results, index, out var place)
         ? new ItemResult(idOf(index), 201, place.Shard, place.Height, place.Index)
-        : Failures.Item(idOf(index), results[index]);
+        : ClientExceptions.Item(idOf(index), results[index]);
 
     public IEnumerator<ItemResult> GetEnumerator()
     {

@@ -13,7 +13,7 @@ internal sealed partial class EmbeddedClient
     public Task<Written<WebhookDetails>> CreateWebhookAsync(LedgerName ledger, NewWebhook webhook, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(webhook);
-        Failures.ThrowIfMalformed(
+        ClientExceptions.ThrowIfMalformed(
             Webhook.IsName(webhook.Id) ? WebhookTargets.ProblemOf(webhook.Url, gateway.AllowsPrivateWebhooks) : Webhook.NameRule);
         var filter = FilterOf(
             new EventQuery { Prefix = webhook.Prefix, Types = webhook.Types, Balances = webhook.Balances, Crosses = webhook.Crosses });
@@ -22,7 +22,7 @@ internal sealed partial class EmbeddedClient
 
     public Task<WebhookDetails> ChangeWebhookUrlAsync(LedgerName ledger, string id, string url, CancellationToken cancellationToken)
     {
-        Failures.ThrowIfMalformed(WebhookTargets.ProblemOf(url, gateway.AllowsPrivateWebhooks));
+        ClientExceptions.ThrowIfMalformed(WebhookTargets.ProblemOf(url, gateway.AllowsPrivateWebhooks));
         return AskAsync(call => call.ChangeWebhookUrlAsync(ledger, id, url), cancellationToken);
     }
 
@@ -36,7 +36,7 @@ internal sealed partial class EmbeddedClient
     {
         IReadOnlyList<ulong> from = [];
         var cursors = new ListCursor(ledger, "events");
-        Failures.ThrowIfMalformed(
+        ClientExceptions.ThrowIfMalformed(
             after is null || WebhookInput.TryParse(after, cursors, out from)
                 ? null
                 : "Give the cursor of an event of this ledger, or 'start'.");

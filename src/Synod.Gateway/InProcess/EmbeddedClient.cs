@@ -36,13 +36,13 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
 
         Task<Written<LedgerSummary>> CreateAsync(CreateLedger exact)
         {
-            Failures.ThrowIfMalformed(CommandSyntax.Problem(exact)
+            ClientExceptions.ThrowIfMalformed(CommandSyntax.Problem(exact)
                 ?? (LedgerCalendar.TryFindName(exact.TimeZone, out _) ? null : $"Unknown time zone '{exact.TimeZone}'. Use an IANA name."));
             return AskAsync(
                 async call =>
                 {
                     var creation = await call.SendAsync(new CreateLedgerCommand(exact));
-                    return new Written<LedgerSummary>(!Outcomes.Done(creation.Result).IsRepeat, Details.Of(creation.Ledger!));
+                    return new Written<LedgerSummary>(!ProblemMapper.Done(creation.Result).IsRepeat, ResponseMapper.Of(creation.Ledger!));
                 },
                 cancellationToken);
         }
@@ -55,16 +55,16 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
         AskAsync(call => call.ReadLedgerAsync(name), cancellationToken);
 
     public Task<DeletionDetails> DeleteLedgerAsync(LedgerName name, CancellationToken cancellationToken) =>
-        AskAsync(async call => Details.Of(await call.DeleteLedgerAsync(name), keys: null), cancellationToken);
+        AskAsync(async call => ResponseMapper.Of(await call.DeleteLedgerAsync(name), keys: null), cancellationToken);
 
     public Task<DeletionDetails> UndeleteLedgerAsync(LedgerName name, CancellationToken cancellationToken) =>
-        AskAsync(async call => Details.Of(await call.UndeleteLedgerAsync(name), keys: null), cancellationToken);
+        AskAsync(async call => ResponseMapper.Of(await call.UndeleteLedgerAsync(name), keys: null), cancellationToken);
 
     public Task<DeletionDetails> PurgeLedgerAsync(LedgerName name, CancellationToken cancellationToken) =>
-        AskAsync(async call => Details.Of(await call.PurgeLedgerAsync(name), keys: null), cancellationToken);
+        AskAsync(async call => ResponseMapper.Of(await call.PurgeLedgerAsync(name), keys: null), cancellationToken);
 
     public Task<DeletionDetails> ReadDeletionAsync(LedgerName name, CancellationToken cancellationToken) =>
-        AskAsync(async call => Details.Of(await call.ReadDeletionAsync(name), keys: null), cancellationToken);
+        AskAsync(async call => ResponseMapper.Of(await call.ReadDeletionAsync(name), keys: null), cancellationToken);
 
     public Task<IReadOnlyList<LedgerSummary>> ListAllLedgersAsync(CancellationToken cancellationToken) =>
         ListLedgersAsync(ListLedgers.AllStates, cancellationToken);
@@ -81,22 +81,22 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
     public Task<ChartDetails> SetChartAsync(
         LedgerName ledger, IReadOnlyList<ChartRule> rules, int? revision, CancellationToken cancellationToken)
     {
-        Failures.ThrowIfMalformed(
+        ClientExceptions.ThrowIfMalformed(
             revision < 0 ? FieldRules.Revision + "." : rules.Select(rule => rule.Problem()).FirstOrDefault(problem => problem is not null));
         return AskAsync(call => call.SetChartAsync(ledger, new ChangeChart(rules, revision)), cancellationToken);
     }
 
     public Task<ChartDetails> ReadChartAsync(LedgerName ledger, CancellationToken cancellationToken) =>
-        AskAsync(async call => Details.Of(await call.AskAsync(ledger, new ReadChart())), cancellationToken);
+        AskAsync(async call => ResponseMapper.Of(await call.AskAsync(ledger, new ReadChart())), cancellationToken);
 
     public Task<ErasureDetails> EraseMetadataAsync(LedgerName ledger, MetadataOwner owner, CancellationToken cancellationToken) =>
         AskAsync(call => call.EraseMetadataAsync(ledger, owner), cancellationToken);
 
     public Task<HeadList> ReadHeadsAsync(Timestamp? since, CancellationToken cancellationToken) =>
-        AskAsync(async call => Details.Of((await HeadsAsync(call.Ledgers, since, cancellationToken)).Since(since)), cancellationToken);
+        AskAsync(async call => ResponseMapper.Of((await HeadsAsync(call.Ledgers, since, cancellationToken)).Since(since)), cancellationToken);
 
     public Task<HeadList> ReadChangedHeadsAsync(Timestamp since, CancellationToken cancellationToken) =>
-        AskAsync(async call => Details.Of((await HeadsAsync(call.Ledgers, since, cancellationToken)).AsChanges()), cancellationToken);
+        AskAsync(async call => ResponseMapper.Of((await HeadsAsync(call.Ledgers, since, cancellationToken)).AsChanges()), cancellationToken);
 
     public async Task<string?> WhyNotReadyAsync(CancellationToken cancellationToken)
     {
@@ -104,7 +104,7 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
         {
             return (await (await host.OpenedAsync(cancellationToken)).CheckAsync(cancellationToken))?.Message;
         }
-        catch (Exception e) when (Failures.Of(e) is { } failure)
+        catch (Exception e) when (ClientExceptions.Of(e) is { } failure)
         {
             return failure.Message;
         }
@@ -151,7 +151,7 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
                 var ledgers = await host.OpenedAsync(cancellationToken);
                 return await ask(new DirectCall(ledgers, Memory, Declarations?.Prefixes, cancellationToken));
             }
-            catch (Exception e) when (Failures.Of(e) is { } known)
+            catch (Exception e) when (ClientExceptions.Of(e) is { } known)
             {
                 failure = known;
             }
@@ -165,7 +165,7 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
 
             unknown = failure as SynodOutcomeUnknownException ?? unknown;
             schedule ??= Begin();
-            if (!Failures.IsPassing(failure) || !await schedule.WaitAsync(null, cancellationToken))
+            if (!ClientExceptions.IsPassing(failure) || !await schedule.WaitAsync(null, cancellationToken))
             {
                 // A refusal by the ledger's rules is final for this id, regardless of earlier attempts.
                 throw unknown is not null && failure is SynodProblemException { Status: >= 429 } ? unknown : failure;

@@ -20,7 +20,7 @@ internal sealed class BodyLimits(GatewayOptions options, TimeProvider time)
         Math.Min(options.MaxBodyBytesTogether, Math.Max(new HeapPlan(options.Memory).Bodies, options.MinBodyBytesTogether)), time);
 
     /// <summary>There is no memory left for another large body.</summary>
-    public Problem Exhausted => Outcomes.ProblemOf(_memory.Exhausted);
+    public Problem Exhausted => ProblemMapper.ProblemOf(_memory.Exhausted);
 
     /// <summary>The most bytes of a request's body.</summary>
     public int MaxBytes => options.MaxBodyBytes;

@@ -32,7 +32,7 @@ internal sealed partial class ProblemMiddleware(RequestDelegate next, ILogger<Pr
             return;
         }
 
-        if (IsBare(httpContext.Response) && Outcomes.ProblemOfStatus(httpContext.Response.StatusCode, httpContext.Request) is { } problem)
+        if (IsBare(httpContext.Response) && ProblemMapper.ProblemOfStatus(httpContext.Response.StatusCode, httpContext.Request) is { } problem)
         {
             await new ProblemAnswer(problem).ExecuteAsync(httpContext);
         }
@@ -57,7 +57,7 @@ internal sealed partial class ProblemMiddleware(RequestDelegate next, ILogger<Pr
             return;
         }
 
-        var problem = isTimedOut ? TimedOut : Outcomes.ProblemOf(e);
+        var problem = isTimedOut ? TimedOut : ProblemMapper.ProblemOf(e);
         if (problem.Type == ProblemType.InternalError)
         {
             // The endpoint's name, not the path: paths hold ids.

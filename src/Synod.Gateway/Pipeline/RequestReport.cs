@@ -20,7 +20,7 @@ internal readonly struct RequestReport(GatewayRequest request, ILogger logger) :
     {
         if (_activity is not null || GatewayTelemetry.IsCounting || logger.IsEnabled(LogLevel.Debug))
         {
-            var outcome = Outcomes.WordOf(response);
+            var outcome = ProblemMapper.WordOf(response);
             var took = Count(outcome);
             if (logger.IsEnabled(LogLevel.Debug))
             {
@@ -32,10 +32,10 @@ internal readonly struct RequestReport(GatewayRequest request, ILogger logger) :
     /// <summary>Reports the exception that ended the request.</summary>
     public void Failed(Exception e, CancellationToken cancellationToken)
     {
-        var outcome = Outcomes.WordOf(e, cancellationToken);
+        var outcome = ProblemMapper.WordOf(e, cancellationToken);
         _activity?.SetStatus(ActivityStatusCode.Error, outcome);
         var took = Count(outcome);
-        var level = Outcomes.IsForOperators(e) ? LogLevel.Warning : LogLevel.Debug;
+        var level = ProblemMapper.IsForOperators(e) ? LogLevel.Warning : LogLevel.Debug;
         RequestLog.Failed(logger, level, request.Kind, Ledger, outcome, took.TotalMilliseconds, e.Message);
     }
 

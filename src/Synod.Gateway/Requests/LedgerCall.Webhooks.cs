@@ -7,11 +7,11 @@ namespace Synod.Gateway;
 internal abstract partial class LedgerCall
 {
     public async Task<IReadOnlyList<WebhookDetails>> ListWebhooksAsync(LedgerName ledger) =>
-        [.. (await ReadWebhooksAsync(ledger)).Select(state => Details.Of(state, ledger))];
+        [.. (await ReadWebhooksAsync(ledger)).Select(state => ResponseMapper.Of(state, ledger))];
 
     public async Task<WebhookState> ReadWebhookAsync(LedgerName ledger, string id) =>
         (await ReadWebhooksAsync(ledger)).FirstOrDefault(known => known.Webhook.Name == id)
-        ?? throw new ProblemException(Missing.Webhook(ledger, id));
+        ?? throw new ProblemException(NotFoundProblems.Webhook(ledger, id));
 
     public async Task<Written<WebhookDetails>> CreateWebhookAsync(LedgerName ledger, Webhook webhook)
     {
@@ -20,18 +20,18 @@ internal abstract partial class LedgerCall
     }
 
     public async Task<WebhookDetails> ChangeWebhookUrlAsync(LedgerName ledger, string id, string url) =>
-        Details.Of(await ChangeAsync("change-webhook-url", ledger, id, (all, token) => all.ChangeUrlAsync(ledger, id, url, token)), ledger);
+        ResponseMapper.Of(await ChangeAsync("change-webhook-url", ledger, id, (all, token) => all.ChangeUrlAsync(ledger, id, url, token)), ledger);
 
     public async Task<WebhookDetails> ChangeWebhookSecretAsync(LedgerName ledger, string id) => WithSecret(
         await ChangeAsync("change-webhook-secret", ledger, id, (all, token) => all.ChangeSecretAsync(ledger, id, token)), ledger);
 
     public async Task<WebhookDetails> DeleteWebhookAsync(LedgerName ledger, string id) =>
-        Details.Of(await ChangeAsync("delete-webhook", ledger, id, (all, token) => all.DeleteAsync(ledger, id, token)), ledger);
+        ResponseMapper.Of(await ChangeAsync("delete-webhook", ledger, id, (all, token) => all.DeleteAsync(ledger, id, token)), ledger);
 
     public async Task<WebhookDetails> ReplayWebhookAsync(LedgerName ledger, string id, ListCursor cursors, IReadOnlyList<ulong>? from)
     {
         var replay = ChangeAsync("replay-webhook", ledger, id, (all, token) => all.ReplayAsync(ledger, id, from, token));
-        return Details.Of(await cursors.NameLossAsync(replay), ledger);
+        return ResponseMapper.Of(await cursors.NameLossAsync(replay), ledger);
     }
 
     public async Task<FailedEvents> ListFailedEventsAsync(LedgerName ledger, string id) =>
@@ -48,15 +48,15 @@ internal abstract partial class LedgerCall
 
     private static WebhookDetails WithSecret(WebhookCreation made, LedgerName ledger) => made.Refusal is { } refusal
         ? throw new ProblemException(new(ProblemType.WebhookConflict, refusal))
-        : Details.Of(made.State!, ledger) with { Secret = made.Secret };
+        : ResponseMapper.Of(made.State!, ledger) with { Secret = made.Secret };
 
     private static FailedEvents Show(string webhook, string? only, IReadOnlyList<Runtime.FailedEvent> failed) =>
-        failed.Count == 0 && only is not null ? throw new ProblemException(Missing.Event(webhook, only)) : [.. failed.Select(Details.Of)];
+        failed.Count == 0 && only is not null ? throw new ProblemException(NotFoundProblems.Event(webhook, only)) : [.. failed.Select(ResponseMapper.Of)];
 
     private Task<IReadOnlyList<WebhookState>> ReadWebhooksAsync(LedgerName ledger) =>
         ReadAsync("list-webhooks", ledger, (ledgers, token) => WebhooksOf(ledgers).ListAsync(ledger, token));
 
     private async Task<T> ChangeAsync<T>(string kind, LedgerName ledger, string id, Func<Webhooks, CancellationToken, ValueTask<T?>> change)
         where T : class => await WriteAsync(kind, ledger, (ledgers, token) => change(WebhooksOf(ledgers), token))
-            ?? throw new ProblemException(Missing.Webhook(ledger, id));
+            ?? throw new ProblemException(NotFoundProblems.Webhook(ledger, id));
 }

@@ -65,7 +65,7 @@ internal abstract partial class LedgerCall
         ReadAsync("find-ledger", ledger, (ledgers, token) => ledgers.FindLedgerAsync(ledger, token));
 
     public async Task<LedgerDetails> ReadLedgerAsync(LedgerName ledger) =>
-        Details.Of(await FindLedgerAsync(ledger) ?? throw new ProblemException(Missing.Ledger(ledger)));
+        ResponseMapper.Of(await FindLedgerAsync(ledger) ?? throw new ProblemException(NotFoundProblems.Ledger(ledger)));
 
     public Task<DeletionStatus> DeleteLedgerAsync(LedgerName ledger) =>
         ChangeStateAsync("delete-ledger", ledger, (ledgers, token) => ledgers.Deletions.DeleteAsync(ledger, token));
@@ -81,7 +81,7 @@ internal abstract partial class LedgerCall
 
     public async Task<LedgerDetails> CloseBooksAsync(LedgerName ledger, Timestamp before)
     {
-        Outcomes.Done(await WriteAsync("close-books", ledger, (ledgers, token) => ledgers.CloseBooksAsync(ledger, before, token)));
+        ProblemMapper.Done(await WriteAsync("close-books", ledger, (ledgers, token) => ledgers.CloseBooksAsync(ledger, before, token)));
         try
         {
             return await ReadLedgerAsync(ledger);
@@ -93,16 +93,16 @@ internal abstract partial class LedgerCall
     }
 
     public async Task<ChartDetails> SetChartAsync(LedgerName ledger, ChangeChart change) =>
-        Details.Of(await WriteAsync(change.Kind, ledger, (ledgers, token) => ledgers.AskAsync(ledger, change, token)));
+        ResponseMapper.Of(await WriteAsync(change.Kind, ledger, (ledgers, token) => ledgers.AskAsync(ledger, change, token)));
 
-    public async Task<ErasureDetails> EraseMetadataAsync(LedgerName ledger, MetadataOwner owner) => Details.Of(
+    public async Task<ErasureDetails> EraseMetadataAsync(LedgerName ledger, MetadataOwner owner) => ResponseMapper.Of(
         await WriteAsync(EraseKind, ledger, (ledgers, token) => ledgers.EraseMetadataAsync(ledger, owner, token))
         ?? throw new ProblemException(
-            owner.Account is { } account ? Missing.Account(ledger, account) : Missing.Transaction(ledger, owner.Transaction!.Value)));
+            owner.Account is { } account ? NotFoundProblems.Account(ledger, account) : NotFoundProblems.Transaction(ledger, owner.Transaction!.Value)));
 
     /// <summary>Asks for a page or a proof of an account, which must exist.</summary>
     public async Task<T> AskAboutAsync<T>(LedgerName ledger, AccountId id, ILedgerQuestion<T?> question)
-        where T : class => await AskInTurnAsync(ledger, question) ?? throw new ProblemException(Missing.Account(ledger, id));
+        where T : class => await AskInTurnAsync(ledger, question) ?? throw new ProblemException(NotFoundProblems.Account(ledger, id));
 
     /// <summary>Reads accounts as of one moment. All must exist.</summary>
     public async Task<(AccountView[] Views, Client.AccountList List)> ReadAccountsAsync(
@@ -111,9 +111,9 @@ internal abstract partial class LedgerCall
         var read = past is null
             ? new PastAccounts(await AskAsync(ledger, new ReadAccounts(ids)), [])
             : await AskAsync(ledger, new ReadPast(ids, past));
-        AccountView[] views = [.. read.Accounts.Select((view, i) => view ?? throw new ProblemException(Missing.Account(ledger, ids[i])))];
+        AccountView[] views = [.. read.Accounts.Select((view, i) => view ?? throw new ProblemException(NotFoundProblems.Account(ledger, ids[i])))];
         var known = past is null ? null : KnownText.Write(ledger, read.Known);
-        return (views, new([.. views.Select(Details.Of)]) { EffectiveBefore = past?.Before, Known = known });
+        return (views, new([.. views.Select(ResponseMapper.Of)]) { EffectiveBefore = past?.Before, Known = known });
     }
 
     public Task<StatementPage> ReadStatementAsync(
@@ -123,19 +123,19 @@ internal abstract partial class LedgerCall
             place?.Height));
 
     public async Task<string> ReadReceiptAsync(LedgerName ledger, TransactionId id, ReceiptOf of) =>
-        await AskAsync(ledger, new FindReceipt(id, of)) ?? throw new ProblemException(Missing.Transaction(ledger, id));
+        await AskAsync(ledger, new FindReceipt(id, of)) ?? throw new ProblemException(NotFoundProblems.Transaction(ledger, id));
 
-    public async Task<MetadataHistory> ReadMetadataHistoryAsync(LedgerName ledger, TransactionId id, AccessKeys? keys) => Details.Of(
-        await AskInTurnAsync(ledger, new ReadMetadataVersions(id)) ?? throw new ProblemException(Missing.Transaction(ledger, id)), keys);
+    public async Task<MetadataHistory> ReadMetadataHistoryAsync(LedgerName ledger, TransactionId id, AccessKeys? keys) => ResponseMapper.Of(
+        await AskInTurnAsync(ledger, new ReadMetadataVersions(id)) ?? throw new ProblemException(NotFoundProblems.Transaction(ledger, id)), keys);
 
     // A repeat's place is that of the transaction, and not that of an earlier change.
     public async Task<GrantExpiryDetails> ChangeGrantAsync(LedgerName ledger, ChangeGrant change) =>
-        Outcomes.Done(await SendAsync(new SubmitOne("change-grant", ledger, change))) is { IsRepeat: false, Place: var place }
+        ProblemMapper.Done(await SendAsync(new SubmitOne("change-grant", ledger, change))) is { IsRepeat: false, Place: var place }
             ? new GrantExpiryDetails(place.Shard, place.Height, place.Index, place.Timestamp)
             : new GrantExpiryDetails(null, null, null, null);
 
     /// <summary>The account after a command about it.</summary>
-    public async Task<AccountDetails> ReadBackAsync(LedgerName ledger, AccountId id, CommandResult result) => Details.Of(
+    public async Task<AccountDetails> ReadBackAsync(LedgerName ledger, AccountId id, CommandResult result) => ResponseMapper.Of(
         await ReadBackAsync<AccountView>(ledger, result, consistency => new FindAccount(id, null, consistency), view => view.Seen));
 
     /// <summary>The transaction after a command about it.</summary>
@@ -146,7 +146,7 @@ internal abstract partial class LedgerCall
         LedgerName ledger, CommandResult result, Func<ReadConsistency, ILedgerQuestion<T?>> question, Func<T, Seen> seen)
         where T : class
     {
-        var place = Outcomes.Done(result).Place;
+        var place = ProblemMapper.Done(result).Place;
         try
         {
             var view = await AskAsync(ledger, question(ReadConsistency.Local));

@@ -24,7 +24,7 @@ internal sealed record ProveMonth(LedgerName Name, AccountId Account, DateOnly M
         }
         catch (RefusedException e) when (e.Why.Code == RefusalCode.AccountNotFound)
         {
-            throw new ProblemException(Missing.Account(Name, Account));
+            throw new ProblemException(NotFoundProblems.Account(Name, Account));
         }
     }
 }

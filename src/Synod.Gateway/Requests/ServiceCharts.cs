@@ -22,7 +22,7 @@ internal sealed class ServiceCharts(ILedgerService ledgers) : IChartAccess
     }
 
     public async Task<ChartDetails> ReadAsync(LedgerName ledger, CancellationToken cancellationToken) =>
-        Details.Of(await ledgers.AskAsync(ledger, new ReadChart(), cancellationToken));
+        ResponseMapper.Of(await ledgers.AskAsync(ledger, new ReadChart(), cancellationToken));
 
     public async Task<ChartDetails> SetAsync(
         LedgerName ledger, IReadOnlyList<ChartRule> rules, int revision, CancellationToken cancellationToken)
@@ -31,11 +31,11 @@ internal sealed class ServiceCharts(ILedgerService ledgers) : IChartAccess
         Authorship.Current = AuthorId.None;
         try
         {
-            return Details.Of(await ledgers.AskAsync(ledger, new ChangeChart(rules, revision), cancellationToken));
+            return ResponseMapper.Of(await ledgers.AskAsync(ledger, new ChangeChart(rules, revision), cancellationToken));
         }
         catch (RefusedException e)
         {
-            var problem = Outcomes.ProblemOf(e.Why);
+            var problem = ProblemMapper.ProblemOf(e.Why);
             throw new SynodProblemException(problem.Type.Status, Client.Problem.Of(problem.Type.Name, problem.Detail));
         }
     }

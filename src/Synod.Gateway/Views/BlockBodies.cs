@@ -156,7 +156,7 @@ internal abstract record EntryBody
             LedgerCreated e => new LedgerCreatedBody(e.Name.Value, e.Shards, e.Additions?.TimeZone, e.Layout.Together),
             LedgerStateChanged e => new LedgerStateChangedBody(
                 e.Name.Value, e.State, e.Step, e.By == AuthorId.None ? null : e.By.ToString(),
-                e.State == LedgerState.Sealed ? e.PurgeAfter : null, [.. e.Ends.Select(Details.Of)]),
+                e.State == LedgerState.Sealed ? e.PurgeAfter : null, [.. e.Ends.Select(ResponseMapper.Of)]),
             ShardStateChanged e => new ShardStateChangedBody(e.State, e.Step),
             TransactionPrepared e => new TransactionPreparedBody(
                 e.Id.Value, e.Home, e.Attempt, e.IsPending, e.Transfers, AgreementBody.Of(e.Assets)),

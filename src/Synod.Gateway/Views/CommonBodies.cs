@@ -48,15 +48,15 @@ internal sealed record ItemResultBody(
 
     public static ItemResultBody From(string id, CommandResult result) => result switch
     {
-        CommandResult.Done { Place: var place } => new(id, Outcomes.StatusOf(result), place.Shard, place.Height, place.Index, null),
-        CommandResult.Previewed preview => new(id, Outcomes.StatusOf(result), null, null, null, null)
+        CommandResult.Done { Place: var place } => new(id, ProblemMapper.StatusOf(result), place.Shard, place.Height, place.Index, null),
+        CommandResult.Previewed preview => new(id, ProblemMapper.StatusOf(result), null, null, null, null)
         {
             Transfers = preview.Transfers,
-            Balances = [.. preview.Accounts.Select(Details.BalanceOf)],
-            GrantChanges = Details.GrantChangesOf(preview),
-            Lapses = Details.LapsesOf(preview),
+            Balances = [.. preview.Accounts.Select(ResponseMapper.BalanceOf)],
+            GrantChanges = ResponseMapper.GrantChangesOf(preview),
+            Lapses = ResponseMapper.LapsesOf(preview),
         },
-        _ => From(id, Outcomes.ProblemOf(result)!),
+        _ => From(id, ProblemMapper.ProblemOf(result)!),
     };
 
     public static ItemResultBody From(string? id, Problem problem) =>

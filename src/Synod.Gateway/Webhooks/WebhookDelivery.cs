@@ -373,6 +373,6 @@ internal sealed class WebhookDelivery(
         public WebhookFailure? Failure { get; set; }
 
         public FailedEvent ToFailed(Timestamp now) => new(
-            happened.Place.Shard, happened.Place.Index, happened.Kind, Details.SubjectOf(happened), next, now, Failure!.Problem);
+            happened.Place.Shard, happened.Place.Index, happened.Kind, ResponseMapper.SubjectOf(happened), next, now, Failure!.Problem);
     }
 }

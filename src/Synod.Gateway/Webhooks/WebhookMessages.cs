@@ -29,7 +29,7 @@ internal sealed class WebhookMessages(ILedgerService ledgers, LedgerName ledger)
         var receipt = state.Webhook.HasReceipts && happened.Creation is { } creation
             ? await ledgers.AskAsync(ledger, new FindReceipt(creation.Id, of), cancellationToken)
             : null;
-        var body = Details.Of(happened, ledger, _cursors.Write(next)) with { Receipt = receipt };
+        var body = ResponseMapper.Of(happened, ledger, _cursors.Write(next)) with { Receipt = receipt };
 
         // The specification allows no dot in an id.
         return new WebhookMessage(

@@ -85,7 +85,7 @@ internal sealed class HoldResolver(IReadOnlyList<IShard> shards, TimeSpan timeou
     private static async Task<List<(ulong Position, Refusal Why)>> SubmitAsync(
         IShard participant, Command[] commands, CancellationToken cancellationToken)
     {
-        if (participant is Shard { Role: CopyRole copy })
+        if (participant is Shard { Role: ReplicaRole copy })
         {
             await copy.AwaitCopiedAsync(commands, cancellationToken);
             return [];

@@ -98,7 +98,7 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
         }
 
         // A read replica cannot confirm leadership or pause writes, so it cannot add up the shards at one instant.
-        if (ledger.Shards[0] is Shard { Role: CopyRole })
+        if (ledger.Shards[0] is Shard { Role: ReplicaRole })
         {
             var before = Array.ConvertAll(await ledger.Across.HeadsAsync(cancellationToken), head => head.Entries);
             return (await ledger.AskEachAsync(this, cancellationToken), before);

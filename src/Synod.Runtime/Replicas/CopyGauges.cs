@@ -20,7 +20,7 @@ public sealed class CopyGauges : IDisposable
         _meter.CreateObservableGauge(
             "synod.copy.backlog", () => follower.Sleeping.BacklogAge.TotalSeconds, "s", "The longest wait among those ledgers.");
 
-        void Add(string name, string unit, string description, Func<FollowedChain, double> read) => _meter.CreateObservableGauge(
+        void Add(string name, string unit, string description, Func<ReplicaChain, double> read) => _meter.CreateObservableGauge(
             name, () => follower.FollowedChains.Select(chain => ShardGauges.Measured(read(chain), chain.Shard.Key)), unit, description);
     }
 

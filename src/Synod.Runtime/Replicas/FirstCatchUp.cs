@@ -8,7 +8,7 @@ namespace Synod.Runtime;
 /// copies nothing itself. It reads the source's heights one page at a time, so its memory does not grow with the number of ledgers.
 /// </summary>
 /// <param name="directory">The copy of the list of ledgers.</param>
-internal sealed partial class FirstCatchUp(FollowedLedger directory, ChangesHost host, FollowerSources sources, ILogger log)
+internal sealed partial class FirstCatchUp(ReplicaLedger directory, ChangesHost host, FollowerSources sources, ILogger log)
 {
     /// <summary>
     /// Readiness stops waiting for a ledger that has failed without progress for this long, while its source answers other requests.
@@ -57,13 +57,13 @@ internal sealed partial class FirstCatchUp(FollowedLedger directory, ChangesHost
     {
         try
         {
-            return await FollowedChain.ReadHeightAsync(source, shard, stop);
+            return await ReplicaChain.ReadHeightAsync(source, shard, stop);
         }
         catch (SourceException)
         {
             // Find out whether only this ledger fails or the whole source, by asking for the directory's height. If the whole source fails,
             // this call throws, and the caller tries another source.
-            await FollowedChain.ReadHeightAsync(source, ShardKey.Directory, stop);
+            await ReplicaChain.ReadHeightAsync(source, ShardKey.Directory, stop);
             return null;
         }
     }
@@ -107,7 +107,7 @@ internal sealed partial class FirstCatchUp(FollowedLedger directory, ChangesHost
 
     private async Task AwaitDirectoryAsync(IBlockSource source, CancellationToken stop)
     {
-        var height = await FollowedChain.ReadHeightAsync(source, ShardKey.Directory, stop);
+        var height = await ReplicaChain.ReadHeightAsync(source, ShardKey.Directory, stop);
         await WaitWhileBlockedAsync(source, FindObstacleAsync, stop);
 
         Task<string?> FindObstacleAsync()
@@ -168,7 +168,7 @@ internal sealed partial class FirstCatchUp(FollowedLedger directory, ChangesHost
             _obstacle = obstacle;
             await Task.Delay(pause, Time, stop);
             pause = 2 * pause < MaxPause ? 2 * pause : MaxPause;
-            await FollowedChain.ReadHeightAsync(source, ShardKey.Directory, stop);
+            await ReplicaChain.ReadHeightAsync(source, ShardKey.Directory, stop);
             if (sources.Dropped(source).IsCancellationRequested)
             {
                 throw new SourceException("There is evidence against it.");
@@ -228,7 +228,7 @@ internal sealed partial class FirstCatchUp(FollowedLedger directory, ChangesHost
         return true;
     }
 
-    private async ValueTask<ulong> ReadOwnHeightAsync(ShardKey shard, FollowedLedger? copy) => copy is { IsLoaded: true }
+    private async ValueTask<ulong> ReadOwnHeightAsync(ShardKey shard, ReplicaLedger? copy) => copy is { IsLoaded: true }
         ? copy.Shards[shard.Number].Read(state => state.Height)
         : (await host.Rows.FindHeadAsync(shard.Ledger))?.Height ?? 0;
 

@@ -14,7 +14,7 @@ public sealed partial class Follower
     private static readonly TimeSpan PurgePause = TimeSpan.FromSeconds(5);
 
     // Deleted ledgers that this replica has not purged. They still answer reads, but are no longer replicated.
-    private readonly ConcurrentDictionary<LedgerName, FollowedLedger> _kept = new();
+    private readonly ConcurrentDictionary<LedgerName, ReplicaLedger> _kept = new();
     private readonly RoundFailures _deletionFailures;
 
     /// <summary>The deleted ledgers whose data this read replica still keeps.</summary>
@@ -257,7 +257,7 @@ public sealed partial class Follower
         NoteTombstone(name);
         foreach (var shard in _kept.TryRemove(name, out var ledger) ? ledger.Shards : [])
         {
-            CopyRole.Of(shard).Close();
+            ReplicaRole.Of(shard).Close();
         }
     }
 

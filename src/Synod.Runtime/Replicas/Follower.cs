@@ -18,8 +18,8 @@ public sealed partial class Follower : LedgerService, ILedgerService
 
     private readonly FollowerPorts _ports;
     private readonly FollowerSources _sources;
-    private readonly Func<LedgerInfo, FollowedLedger> _make;
-    private readonly FollowedLedger _directory;
+    private readonly Func<LedgerInfo, ReplicaLedger> _make;
+    private readonly ReplicaLedger _directory;
     private readonly VoteRepair? _check;
     private readonly FormatGate _format;
     private readonly ILogger _log;
@@ -56,7 +56,7 @@ public sealed partial class Follower : LedgerService, ILedgerService
 
         // Setting SleepAfter lets a small ledger be closed without saving a snapshot.
         var closing = options with { SleepAfter = OpenCopies.IdleTime };
-        _make = info => new FollowedLedger(info, ports, sources, trust, _closesCopies ? closing : options, log);
+        _make = info => new ReplicaLedger(info, ports, sources, trust, _closesCopies ? closing : options, log);
         _directory = _make(new LedgerInfo(LedgerName.Directory, 1, default));
         _rows = new CopyRows(ports);
         _open = new OpenCopies(info => List.Read(state => state.DeletionOf(info.Name).IsDeleted) ? null : _make(info), _rows, ports);
@@ -120,10 +120,10 @@ public sealed partial class Follower : LedgerService, ILedgerService
     public bool ClosesCopies => _closesCopies;
 
     /// <summary>The chains of all ledgers that are open in memory.</summary>
-    internal IEnumerable<FollowedChain> Chains => Ledgers.SelectMany(ledger => ledger.Chains);
+    internal IEnumerable<ReplicaChain> Chains => Ledgers.SelectMany(ledger => ledger.Chains);
 
     /// <summary>The chains that have their own replication loop. The chains of sleeping ledgers have none.</summary>
-    internal IEnumerable<FollowedChain> FollowedChains =>
+    internal IEnumerable<ReplicaChain> FollowedChains =>
         Ledgers.Where(ledger => !_closesCopies || !OpenCopies.MayClose(ledger.Router.Info)).SelectMany(ledger => ledger.Chains);
 
     /// <summary>Replicates the sleeping ledgers, which have no replication loop of their own.</summary>
@@ -157,7 +157,7 @@ public sealed partial class Follower : LedgerService, ILedgerService
         }
     }
 
-    private IEnumerable<FollowedLedger> Ledgers => _open.All.Prepend(_directory);
+    private IEnumerable<ReplicaLedger> Ledgers => _open.All.Prepend(_directory);
 
     // The shards that the status and the scrub see. A closed ledger that is just being reopened is left out, since its stored head stands
     // for it, and it has no fault to report.
@@ -315,7 +315,7 @@ public sealed partial class Follower : LedgerService, ILedgerService
         }
     }
 
-    internal FollowedChain? FindChain(ShardKey shard) =>
+    internal ReplicaChain? FindChain(ShardKey shard) =>
         (shard.Ledger == LedgerName.Directory ? _directory : _open.Find(shard.Ledger))?.Chains.ElementAtOrDefault(shard.Number);
 
     /// <summary>
@@ -372,7 +372,7 @@ public sealed partial class Follower : LedgerService, ILedgerService
     private static LedgerInfo[] ListIn(ShardState state, IEnumerable<LedgerCreated> entries) =>
         [.. entries.Select(entry => LedgerInfo.Of(entry, state))];
 
-    private static IEnumerable<CopiedHead> HeadsOf(FollowedLedger ledger) => ledger.Shards.Select(shard => shard.Read(
+    private static IEnumerable<CopiedHead> HeadsOf(ReplicaLedger ledger) => ledger.Shards.Select(shard => shard.Read(
         state => new CopiedHead(shard.Key, state.Height, state.HeadTimestamp, state.Signers)
         {
             Sleeping = OpenCopies.MayClose(ledger.Router.Info) && state.Height > 0 ? SleepingHead.Of(shard.Key.Ledger, state) : null,

@@ -71,13 +71,13 @@ public sealed partial class FollowerWitness
         var shard = _follower.FollowedChains.FirstOrDefault(Fits)?.Shard.Key ?? _origins.Find(_follower.List, originHash);
         return shard is { } found ? await WithChainAsync(found, chain => GuardAsync(chain, ReadAsync(chain))) : UnknownLog;
 
-        bool Fits(FollowedChain chain) => OriginOf(chain) is { } origin && OriginHashes.Of(origin).ToString() == originHash;
+        bool Fits(ReplicaChain chain) => OriginOf(chain) is { } origin && OriginHashes.Of(origin).ToString() == originHash;
 
-        async Task<WitnessAnswer> ReadAsync(FollowedChain chain) =>
+        async Task<WitnessAnswer> ReadAsync(ReplicaChain chain) =>
             Fits(chain) && await LastAsync(chain) is { } note ? new(HttpStatusCode.OK, note.ToString()) : UnknownLog;
     }
 
-    private async Task<WitnessAnswer> WithChainAsync(ShardKey shard, Func<FollowedChain, Task<WitnessAnswer>> answerAsync)
+    private async Task<WitnessAnswer> WithChainAsync(ShardKey shard, Func<ReplicaChain, Task<WitnessAnswer>> answerAsync)
     {
         try
         {
@@ -91,7 +91,7 @@ public sealed partial class FollowerWitness
     }
 
     private async Task<WitnessAnswer> AnswerAsync(
-        FollowedChain chain, CheckpointProof request, Checkpoint offered, CancellationToken cancellationToken)
+        ReplicaChain chain, CheckpointProof request, Checkpoint offered, CancellationToken cancellationToken)
     {
         if (OriginOf(chain) != offered.Origin)
         {
@@ -109,7 +109,7 @@ public sealed partial class FollowerWitness
     }
 
     private async Task<WitnessAnswer> CheckAsync(
-        FollowedChain chain, CheckpointProof request, Checkpoint offered, CancellationToken cancellationToken)
+        ReplicaChain chain, CheckpointProof request, Checkpoint offered, CancellationToken cancellationToken)
     {
         var shard = chain.Shard;
         var refusal = await FindRefusalAsync(chain, request, offered);
@@ -128,7 +128,7 @@ public sealed partial class FollowerWitness
         };
     }
 
-    private async Task<WitnessAnswer> CosignAsync(FollowedChain chain, CheckpointProof request, Checkpoint offered)
+    private async Task<WitnessAnswer> CosignAsync(ReplicaChain chain, CheckpointProof request, Checkpoint offered)
     {
         var turn = _cosignLocks.GetOrAdd(chain.Shard.Key, _ => new SemaphoreSlim(1));
         await turn.WaitAsync();
@@ -156,7 +156,7 @@ public sealed partial class FollowerWitness
     /// <summary>
     /// Returns the protocol's error response if the offered checkpoint does not provably extend the last cosigned one; otherwise null.
     /// </summary>
-    private async Task<WitnessAnswer?> FindRefusalAsync(FollowedChain chain, CheckpointProof request, Checkpoint offered)
+    private async Task<WitnessAnswer?> FindRefusalAsync(ReplicaChain chain, CheckpointProof request, Checkpoint offered)
     {
         var last = await LastAsync(chain) is { } note ? Checkpoint.ParseAny(note.Text) : null;
         var size = last?.TreeSize ?? 0;
@@ -169,14 +169,14 @@ public sealed partial class FollowerWitness
 
     // Returns the shard's last cosigned checkpoint, or null. A checkpoint from an earlier timeline is ignored, because a new timeline is a
     // new log.
-    private async Task<SignedNote?> LastAsync(FollowedChain chain) =>
+    private async Task<SignedNote?> LastAsync(ReplicaChain chain) =>
         await _notes.ReadCosignedAsync(chain.Shard.Key) is { } note && Checkpoint.ParseAny(note.Text).Origin == OriginOf(chain)
             ? note
             : null;
 
     // Turns a storage failure into a 503 response. The caller is not authenticated, so the details, which may name files, go only to the
     // replica's status.
-    private static async Task<WitnessAnswer> GuardAsync(FollowedChain chain, Task<WitnessAnswer> answer)
+    private static async Task<WitnessAnswer> GuardAsync(ReplicaChain chain, Task<WitnessAnswer> answer)
     {
         try
         {
@@ -190,7 +190,7 @@ public sealed partial class FollowerWitness
     }
 
     // Returns the shard's origin (its log name in checkpoints); null before the first block, and for a consortium ledger.
-    private static string? OriginOf(FollowedChain chain) =>
+    private static string? OriginOf(ReplicaChain chain) =>
         chain.Shard.Read(state => state.Signers.Members is null ? state.Signers.Newest?.Origin : null);
 
     /// <summary>A read replica that is a witness was offered another history, and has refused it.</summary>

@@ -11,7 +11,7 @@ namespace Synod.Runtime;
 /// </param>
 /// <param name="rows">Stores a ledger's head (its newest block's height and hash) before the ledger is closed.</param>
 /// <param name="ports">Provides the clock, and the limit on open ledgers.</param>
-internal sealed class OpenCopies(Func<LedgerInfo, FollowedLedger?> make, CopyRows rows, FollowerPorts ports)
+internal sealed class OpenCopies(Func<LedgerInfo, ReplicaLedger?> make, CopyRows rows, FollowerPorts ports)
 {
     /// <summary>A ledger stays open for this long after a read or a new block.</summary>
     public static readonly TimeSpan IdleTime = TimeSpan.FromMinutes(1);
@@ -26,7 +26,7 @@ internal sealed class OpenCopies(Func<LedgerInfo, FollowedLedger?> make, CopyRow
     private readonly ConcurrentDictionary<LedgerName, Entry> _open = new();
 
     /// <summary>The open ledgers, sorted by name.</summary>
-    public IEnumerable<FollowedLedger> All => Entries.Select(entry => entry.Ledger);
+    public IEnumerable<ReplicaLedger> All => Entries.Select(entry => entry.Ledger);
 
     private IEnumerable<Entry> Entries =>
         _open.ToArray().OrderBy(one => one.Key.Value, StringComparer.Ordinal).Select(one => one.Value);
@@ -38,10 +38,10 @@ internal sealed class OpenCopies(Func<LedgerInfo, FollowedLedger?> make, CopyRow
     public static bool MayClose(LedgerInfo ledger) => ledger is { Shards: 1, Members: null } && ledger.Name != LedgerName.Directory;
 
     /// <summary>Returns a ledger if it is open; otherwise null.</summary>
-    public FollowedLedger? Find(LedgerName name) => _open.GetValueOrDefault(name)?.Ledger;
+    public ReplicaLedger? Find(LedgerName name) => _open.GetValueOrDefault(name)?.Ledger;
 
     /// <summary>Restarts an open ledger's idle time, and returns the ledger; null if it is not open, or is being closed.</summary>
-    public FollowedLedger? Touch(LedgerName name)
+    public ReplicaLedger? Touch(LedgerName name)
     {
         lock (_lock)
         {
@@ -104,7 +104,7 @@ internal sealed class OpenCopies(Func<LedgerInfo, FollowedLedger?> make, CopyRow
     /// Removes a deleted ledger from the open ledgers, and passes it to <paramref name="take"/>. If the ledger is already being closed,
     /// this only waits for the closing to end.
     /// </summary>
-    public async Task RemoveAsync(LedgerName name, Action<FollowedLedger> take)
+    public async Task RemoveAsync(LedgerName name, Action<ReplicaLedger> take)
     {
         TaskCompletionSource? closed;
         lock (_lock)
@@ -239,9 +239,9 @@ internal sealed class OpenCopies(Func<LedgerInfo, FollowedLedger?> make, CopyRow
         }
     }
 
-    private sealed class Entry(FollowedLedger ledger)
+    private sealed class Entry(ReplicaLedger ledger)
     {
-        public FollowedLedger Ledger => ledger;
+        public ReplicaLedger Ledger => ledger;
 
         public int Uses { get; set; }
 
@@ -278,9 +278,9 @@ internal sealed class OpenCopies(Func<LedgerInfo, FollowedLedger?> make, CopyRow
 /// <summary>
 /// Pins a replicated ledger in memory: the ledger is not closed until this object is disposed of. Dispose of it exactly once.
 /// </summary>
-internal sealed class CopyUse(FollowedLedger ledger, Action end) : IDisposable
+internal sealed class CopyUse(ReplicaLedger ledger, Action end) : IDisposable
 {
-    public FollowedLedger Ledger => ledger;
+    public ReplicaLedger Ledger => ledger;
 
     public void Dispose() => end();
 }

@@ -33,7 +33,7 @@ internal sealed partial class ShardIncarnation
             return new MetadataErasure(0, []);
         }
 
-        if (Role is CopyRole)
+        if (Role is ReplicaRole)
         {
             // On a read replica, only a deleted ledger whose data the replica has kept gets here. Its chain has ended, so no entry can
             // record the erasure.

@@ -301,7 +301,7 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
 
         if (_ports.CopiedSignature is not null)
         {
-            return new CopyRole(this, parts);
+            return new ReplicaRole(this, parts);
         }
 
         return new PaxosRole(this, parts, proposer, pauses);

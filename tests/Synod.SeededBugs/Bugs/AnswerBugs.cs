@@ -81,9 +81,9 @@ internal static class AnswerBugs
             [
                 new(
                     Leader,
-                    "preparation.Prepared = prepared;",
+                    "speculation.Prepared = prepared;",
                     """
-                    preparation.Prepared = prepared;
+                    speculation.Prepared = prepared;
                     var ballot = new Consensus.Ballot(0, _proposer.Self);
                     var request = new Consensus.AcceptRequest(new(_chain.State.Height + 2), ballot, await prepared.SealAsync());
                     _ = _acceptors.After(_chain.State).AskEachAsync(request, cancellationToken);
@@ -101,7 +101,7 @@ internal static class AnswerBugs
             Harm = "What was executed on top of a block is proposed though that block failed.",
             Edits =
             [
-                new(Leader, "preparation.Prepared?.PutBack();", "_speculated = preparation.Prepared;"),
+                new(Leader, "speculation.Prepared?.PutBack();", "_speculated = speculation.Prepared;"),
                 new(Leader, "_speculated?.PutBack();\n        _speculated = null;\n", ""),
             ],
         },

@@ -5,14 +5,14 @@ namespace Synod.SeededBugs;
 /// <summary>Synod.Runtime: a follower's copy of another service.</summary>
 internal static class CopyBugs
 {
-    private const string Chain = "Synod.Runtime.FollowedChain";
+    private const string Chain = "Synod.Runtime.ReplicaChain";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
         OfFollowers(
             "follower-takes-a-block-early", ChainAudits, "A follower takes a block before what it names in other shards.",
             new SourceEdit(Chain, "Covers(needed)", "Covers(needed with { TreeSize = named?.Position ?? 0 })"),
-            new SourceEdit(Chain, "await CopyRole.Of(shards[shard]).LeafAsync(position) != leaf", "leaf == default")),
+            new SourceEdit(Chain, "await ReplicaRole.Of(shards[shard]).LeafAsync(position) != leaf", "leaf == default")),
         OfFollowers(
             "follower-settles-books-early", BooksBalance, "A follower takes the last step of a closing before all shards have the first.",
             new SourceEdit(Chain, "Covers(needed)", "Covers(named is null ? new(1, default) : needed)")),

@@ -18,7 +18,7 @@ internal static class DeletionBugs
             new("Synod.Runtime.LedgerPurge", "failures.Count > 0", "failures.Count > plan.All.Count / 2")),
         Of(
             "step-copied-before-the-directory", "A follower takes a shard's step of a deletion that its directory does not have.",
-            new("Synod.Runtime.FollowedChain", "draft.Stage != Chain.State.Stage", "draft.Stage.Step < 0")),
+            new("Synod.Runtime.ReplicaChain", "draft.Stage != Chain.State.Stage", "draft.Stage.Step < 0")),
     ];
 
     private static SeededBug Of(string name, string harm, SourceEdit edit) => new()

@@ -26,7 +26,7 @@ internal static class SetbackBugs
             ]),
         OfSetbacks(
             "follower-ignores-the-hash-of-a-link", ChainAudits, "A follower takes shards of two histories.",
-            [new("Synod.Runtime.FollowedChain", "LeafAsync(position) != leaf", "LeafAsync(position) == default")]),
+            [new("Synod.Runtime.ReplicaChain", "LeafAsync(position) != leaf", "LeafAsync(position) == default")]),
         OfSetbacks(
             "backup-copies-half-a-closing", ChainAudits, "A backup has the last step of a closing, and lacks a shard's first step.",
             [new("Synod.Runtime.ChainCopy", "Join(dependency.Needed)", "Join(new(dependency.Needed.TreeSize, default))")]),

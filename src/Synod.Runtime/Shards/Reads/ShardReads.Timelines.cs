@@ -26,7 +26,7 @@ internal sealed partial class ShardReads
 
         // A read replica may not have reached the reader's timeline yet.
         var end = signers.EndOf(known.Timeline);
-        if (_leadership.Role is CopyRole && known.Entries > size && end == 0)
+        if (_leadership.Role is ReplicaRole && known.Entries > size && end == 0)
         {
             return null;
         }
@@ -42,7 +42,7 @@ internal sealed partial class ShardReads
     /// <exception cref="UnavailableException">The shard cannot confirm its leadership now.</exception>
     public async ValueTask<bool> IsBeyondAsync(Func<ShardState, bool> isAfter, CancellationToken cancellationToken)
     {
-        if (_leadership.Role is CopyRole || !_chain.Read(isAfter))
+        if (_leadership.Role is ReplicaRole || !_chain.Read(isAfter))
         {
             return false;
         }

@@ -13,7 +13,7 @@ internal sealed partial class ShardReads
     /// <exception cref="UnavailableException">This is a read replica, which lacks the signing keys.</exception>
     public IEnumerable<LogSigner> LogSigners()
     {
-        if (_leadership.Role is CopyRole)
+        if (_leadership.Role is ReplicaRole)
         {
             throw Shard.OnlyFollows;
         }
@@ -42,7 +42,7 @@ internal sealed partial class ShardReads
     /// <exception cref="UnavailableException">No quorum comes in time, or this is a read replica.</exception>
     public async ValueTask<string?> WitnessedReceiptAsync(ulong entry, CancellationToken cancellationToken)
     {
-        if (_leadership.Role is CopyRole)
+        if (_leadership.Role is ReplicaRole)
         {
             throw Shard.OnlyFollows;
         }

@@ -4,7 +4,7 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// How a shard gets its blocks: as a leader (<see cref="PaxosRole"/>), as a member of a consortium (<see cref="MemberRole"/>), or by
-/// replication on a read replica (<see cref="CopyRole"/>). A shard's role never changes. Any thread may call a role while its loop runs.
+/// replication on a read replica (<see cref="ReplicaRole"/>). A shard's role never changes. Any thread may call a role while its loop runs.
 /// </summary>
 internal interface IShardRole
 {

@@ -12,7 +12,7 @@ internal sealed partial class PaxosRole
         var confirmations = _mailbox.TakeConfirmations();
         try
         {
-            var pending = TakePrepared() ?? await ExecuteAsync(limit: null, cancellationToken);
+            var pending = TakeSpeculated() ?? await ExecuteAsync(limit: null, cancellationToken);
             if (pending.UsesFeatures)
             {
                 pending = await PassFormatGateAsync(pending, cancellationToken);
@@ -216,16 +216,16 @@ internal sealed partial class PaxosRole
             return;
         }
 
-        var preparation = new Speculation();
+        var speculation = new Speculation();
         var proposing = ProposeInBackgroundAsync(pending, cancellationToken);
-        var preparing = SpeculateAsync(pending, preparation, cancellationToken);
+        var speculating = SpeculateAsync(pending, speculation, cancellationToken);
         try
         {
             await proposing;
-            if (!preparation.TryEnd())
+            if (!speculation.TryEnd())
             {
                 // The speculative execution has begun and reads the state. Wait for it before the commit changes the state.
-                await preparation.Executed;
+                await speculation.Executed;
             }
 
             await _chain.CommitAsync(pending.Draft, pending.LookUp, cancellationToken);
@@ -235,16 +235,16 @@ internal sealed partial class PaxosRole
         {
             // The block failed, so discard the speculative block that builds on it. First wait for the speculation, which still reads the
             // failed block.
-            preparation.TryEnd();
-            await preparing;
-            preparation.Prepared?.PutBack();
+            speculation.TryEnd();
+            await speculating;
+            speculation.Prepared?.PutBack();
             throw;
         }
 
         // The block's callers are answered already, so waiting for the next block's index lookup delays only the loop.
-        await preparing;
-        _speculated = preparation.Prepared;
-        _lookAhead = _speculated is null ? preparation.Found : null;
+        await speculating;
+        _speculated = speculation.Prepared;
+        _lookAhead = _speculated is null ? speculation.Found : null;
     }
 
     // Seals and proposes the block in the background. Meanwhile the loop only reads the block and the state.
@@ -281,12 +281,12 @@ internal sealed partial class PaxosRole
     /// Works ahead while the acceptors vote on the current block: looks up the waiting commands' transactions in the index. If the commands
     /// are many plain postings, it also executes them speculatively on top of the current block.
     /// </summary>
-    private async Task SpeculateAsync(PendingBlock pending, Speculation preparation, CancellationToken cancellationToken)
+    private async Task SpeculateAsync(PendingBlock pending, Speculation speculation, CancellationToken cancellationToken)
     {
         if (AreMany(pending.Taken))
         {
             // Callers of large batches often have the next one ready, which is worth waiting for until the block is decided.
-            await Task.WhenAny(_mailbox.MoreAsync(), preparation.Ended);
+            await Task.WhenAny(_mailbox.MoreAsync(), speculation.Ended);
         }
 
         var waiting = _mailbox.Peek(_options.CommandsPerBlock);
@@ -294,7 +294,7 @@ internal sealed partial class PaxosRole
         {
             if (waiting.Count > 0)
             {
-                preparation.Found = await _earlier.AheadAsync(waiting, pending.Draft, cancellationToken);
+                speculation.Found = await _earlier.AheadAsync(waiting, pending.Draft, cancellationToken);
             }
 
             return;
@@ -302,20 +302,20 @@ internal sealed partial class PaxosRole
 
         // Yield once, so that on a single thread the current block is sent to the acceptors first.
         await Task.Yield();
-        if (!IsSignerDue && !IsMoveDue(_chain.State) && !_pauses.IsPaused && preparation.TryBegin())
+        if (!IsSignerDue && !IsMoveDue(_chain.State) && !_pauses.IsPaused && speculation.TryBegin())
         {
             try
             {
-                await PrepareNewAsync(pending, preparation, cancellationToken);
+                await SpeculateNewAsync(pending, speculation, cancellationToken);
             }
             finally
             {
-                preparation.EndExecution();
+                speculation.EndExecution();
             }
         }
     }
 
-    private async ValueTask PrepareNewAsync(PendingBlock pending, Speculation preparation, CancellationToken cancellationToken)
+    private async ValueTask SpeculateNewAsync(PendingBlock pending, Speculation speculation, CancellationToken cancellationToken)
     {
         if (_chain.State.DraftAfter(pending.Draft, Now(), _proposer.Self.Value) is not { } draft)
         {
@@ -325,9 +325,9 @@ internal sealed partial class PaxosRole
         // Check the commands again after taking them: since the peek, new ones may have arrived and others may have been cancelled.
         var taken = Take(_options.CommandsPerBlock);
         var prepared = new PendingBlock(draft, taken);
-        if (AreManyTransactions(taken) && await ExecuteAsNewAsync(prepared, cancellationToken, preparation.EndExecution))
+        if (AreManyTransactions(taken) && await ExecuteAsNewAsync(prepared, cancellationToken, speculation.EndExecution))
         {
-            preparation.Prepared = prepared;
+            speculation.Prepared = prepared;
         }
         else
         {
@@ -338,7 +338,7 @@ internal sealed partial class PaxosRole
     /// <summary>
     /// Takes the block that was executed speculatively during the vote on the previous block. Returns null if there is none.
     /// </summary>
-    private PendingBlock? TakePrepared()
+    private PendingBlock? TakeSpeculated()
     {
         if (_speculated is not { } pending)
         {

@@ -108,8 +108,8 @@ public class BatchAnswerTests
 
             var (id, result) = (submission.Commands[next].Id.Value, results[next++]);
             return result is CommandResult.Done { Place: var place }
-                ? new ItemResultBody(id, Outcomes.StatusOf(result), place.Shard, place.Height, place.Index, null)
-                : ItemResultBody.From(id, Outcomes.ProblemOf(result)!);
+                ? new ItemResultBody(id, ProblemMapper.StatusOf(result), place.Shard, place.Height, place.Index, null)
+                : ItemResultBody.From(id, ProblemMapper.ProblemOf(result)!);
         })];
     }
 

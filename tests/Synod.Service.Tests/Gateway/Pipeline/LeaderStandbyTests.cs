@@ -51,8 +51,8 @@ public sealed class LeaderStandbyTests : IAsyncLifetime
         var (first, second) = (await StartAsync(), await StartAsync());
 
         var refused = await Assert.ThrowsAsync<UpgradeIncompleteException>(async () => await second.Ledgers.RequireFormatAsync(5, default));
-        Assert.Equal(ProblemType.UpgradeIncomplete, Outcomes.ProblemOf(refused).Type);
-        Assert.Equal(["server 1"], Outcomes.ProblemOf(refused).Processes);
+        Assert.Equal(ProblemType.UpgradeIncomplete, ProblemMapper.ProblemOf(refused).Type);
+        Assert.Equal(["server 1"], ProblemMapper.ProblemOf(refused).Processes);
         Assert.Equal(StoreFormats.First, (await second.Ledgers.StatusAsync(default)).Format);
 
         await first.EndAsync();

@@ -7,7 +7,7 @@ namespace Synod.Server;
 /// waited for the disk. By itself the collector lets it grow by four fifths between collections. Collecting earlier is cheap: it runs
 /// concurrently and takes milliseconds, since the tables are few objects.
 /// </summary>
-internal sealed class OldGarbage : BackgroundService
+internal sealed class Gen2Collector : BackgroundService
 {
     private const int MaxPercent = 7;
 

@@ -18,17 +18,17 @@ namespace Synod.Silo;
 /// It has its own key, store and membership, and no logger, gauges or code of an application. It must run before the process collects
 /// metrics or traces.
 /// </remarks>
-internal static class Rehearsal
+internal static class WarmUp
 {
     private const string Ledger = "rehearsal";
 
     // Enough for every path of a small block: alone, in a shared message, and behind a block in flight.
     private const int Callers = 4;
 
-    // A rehearsal that was cancelled gets so long to end. After that it ends in the background.
+    // A warm-up that was cancelled gets so long to end. After that it ends in the background.
     private static readonly TimeSpan MaxCleanUp = TimeSpan.FromSeconds(2);
 
-    /// <summary>Rehearses, and returns why that has failed; null if it has not.</summary>
+    /// <summary>Makes the payments of the warm-up. Returns why they failed, or null if they succeeded.</summary>
     /// <param name="parent">The directory for the scratch store.</param>
     /// <param name="onNodes">True to send votes as nodes do; false for slot grains.</param>
     /// <param name="serializer">That of the real silo. It builds each codec at its first use, which also compiles code.</param>
@@ -161,7 +161,7 @@ internal static class Rehearsal
 
         public void OnFatalException(object? sender = null, string? context = null, Exception? exception = null)
         {
-            // If it matters, a request of the rehearsal fails.
+            // If it matters, a request of the warm-up fails.
         }
     }
 }

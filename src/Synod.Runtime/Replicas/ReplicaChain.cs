@@ -8,14 +8,14 @@ namespace Synod.Runtime;
 /// Replicates the chain of one shard from a source that is not trusted. It fetches blocks in batches, executes each block again, and checks
 /// that a checkpoint signed by a trusted key covers it. Only then is the block stored and shown to readers.
 /// </summary>
-internal sealed partial class FollowedChain
+internal sealed partial class ReplicaChain
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(20);
 
     // Requests are at least this far apart, unless blocks are waiting. A request for each block would cost the source much more.
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(50);
 
-    // A batch requests no further page once it has taken this long. FollowedLedger restarts the replication each minute and discards a
+    // A batch requests no further page once it has taken this long. ReplicaLedger restarts the replication each minute and discards a
     // batch that is still being fetched, so without this limit a slow source might never complete one.
     private static readonly TimeSpan BatchTime = TimeSpan.FromSeconds(1);
 
@@ -40,7 +40,7 @@ internal sealed partial class FollowedChain
     private bool _isLoaded;
     private int _format = StoreFormats.First;
 
-    public FollowedChain(LedgerInfo ledger, int number, FollowerPorts ports, FollowerTrust trust, ShardOptions options, ILogger log)
+    public ReplicaChain(LedgerInfo ledger, int number, FollowerPorts ports, FollowerTrust trust, ShardOptions options, ILogger log)
     {
         _ledger = ledger;
         _ports = ports;
@@ -63,7 +63,7 @@ internal sealed partial class FollowedChain
     /// <summary>The shard that answers reads from the replicated chain.</summary>
     public Shard Shard { get; }
 
-    public CopyRole Copy => CopyRole.Of(Shard);
+    public ReplicaRole Copy => ReplicaRole.Of(Shard);
 
     /// <summary>
     /// The time since a source last answered for this shard, with a page of blocks (even an empty one) or with a list of heads that showed
@@ -404,7 +404,7 @@ internal sealed partial class FollowedChain
         foreach (var (_, shard, needed, named) in Dependency.Of(block, Chain.State))
         {
             await UntilAsync(shards[shard], state => ChainProgress.Of(state).Covers(needed), stop);
-            if (named is var (position, leaf) && await CopyRole.Of(shards[shard]).LeafAsync(position) != leaf)
+            if (named is var (position, leaf) && await ReplicaRole.Of(shards[shard]).LeafAsync(position) != leaf)
             {
                 throw await AccuseAsync(
                     source,

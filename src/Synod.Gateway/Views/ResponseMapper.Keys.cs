@@ -3,7 +3,7 @@ using Synod.Client;
 namespace Synod.Gateway;
 
 /// <content>Access keys.</content>
-internal static partial class Details
+internal static partial class ResponseMapper
 {
     public static KeyDetails Of(AccessKey key, AccessKeys? keys) =>
         new(key.Name, [.. key.May.Select(may => may.ToString())], key.CreatedAt, key.Author.ToString())

@@ -4,7 +4,7 @@ using Synod.Client;
 namespace Synod.Gateway;
 
 /// <content>Events and webhooks.</content>
-internal static partial class Details
+internal static partial class ResponseMapper
 {
     /// <summary>The events of a page, each with its own cursor.</summary>
     public static IEnumerable<Client.LedgerEvent> EventsOf(EventPage page, LedgerName ledger, ListCursor cursors)

@@ -5,7 +5,7 @@ namespace Synod.Gateway;
 /// <summary>
 /// Converts the runtime's results to the client's models. The gateway writes them as JSON, and an embedded ledger returns them.
 /// </summary>
-internal static partial class Details
+internal static partial class ResponseMapper
 {
     public static LedgerSummary Of(LedgerInfo info) =>
         new(info.Name, info.Shards, info.CreatedAt) { TimeZone = info.TimeZone, Together = info.Together, State = UnlessOpen(info.State) };

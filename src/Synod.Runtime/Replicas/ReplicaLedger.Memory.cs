@@ -4,7 +4,7 @@ namespace Synod.Runtime;
 /// Recovery of a replicated ledger that has run out of memory. The in-memory state of all its shards is dropped and reloaded together,
 /// because a mix of loaded and half-loaded shards would not be a consistent cut.
 /// </content>
-internal sealed partial class FollowedLedger
+internal sealed partial class ReplicaLedger
 {
     /// <summary>True from the moment that the ledger runs out of memory until it has been reloaded from the disk.</summary>
     public bool IsOutOfMemory => IsDropped || Array.Exists(_chains, chain => chain.Shard.IsOutOfMemory);

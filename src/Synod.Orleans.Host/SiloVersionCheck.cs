@@ -15,7 +15,7 @@ namespace Synod.Silo;
 /// Every silo with the ledger compares versions by its manifest. The program also does so by names: they are read without a connection,
 /// and the silos of version 1.1 look only at them.
 /// </remarks>
-internal sealed class UnlikeSilos(
+internal sealed class SiloVersionCheck(
     IMembershipTable members, IOptions<ClusterMembershipOptions> orleans, ILocalSiloDetails local, FormatGate format, Store store)
     : ILifecycleParticipant<ISiloLifecycle>
 {
@@ -32,7 +32,7 @@ internal sealed class UnlikeSilos(
 
     /// <inheritdoc/>
     public void Participate(ISiloLifecycle observer) =>
-        observer.Subscribe(nameof(UnlikeSilos), Stage, LookAsync, _ => Task.CompletedTask);
+        observer.Subscribe(nameof(SiloVersionCheck), Stage, LookAsync, _ => Task.CompletedTask);
 
     // Silos that were killed, or all stopped at once, are still listed as active. So only a new sign of life counts.
     private async Task LookAsync(CancellationToken cancellationToken)

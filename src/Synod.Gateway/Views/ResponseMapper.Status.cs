@@ -3,7 +3,7 @@ using Synod.Client;
 namespace Synod.Gateway;
 
 /// <content>The status of the service.</content>
-internal static partial class Details
+internal static partial class ResponseMapper
 {
     /// <summary>The status of the service.</summary>
     /// <param name="status">The status reported by the service's processes.</param>
@@ -62,5 +62,5 @@ internal static partial class Details
     };
 
     private static string StateOf(UnavailableException? unavailable) =>
-        unavailable is null ? "ready" : Outcomes.StateOf(unavailable).Type.Name;
+        unavailable is null ? "ready" : ProblemMapper.StateOf(unavailable).Type.Name;
 }

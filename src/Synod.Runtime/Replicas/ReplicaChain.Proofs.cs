@@ -3,7 +3,7 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <content>Verifies the signatures of fetched blocks, and compares the replicated chain with a source's chain to detect forks.</content>
-internal sealed partial class FollowedChain
+internal sealed partial class ReplicaChain
 {
     /// <summary>Returns the height of a source's newest checkpoint of a shard. The checkpoint's signature is not verified.</summary>
     /// <exception cref="SourceException">The source cannot be used now.</exception>

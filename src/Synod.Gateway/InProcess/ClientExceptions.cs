@@ -5,7 +5,7 @@ using Problem = Synod.Client.Problem;
 namespace Synod.Embedded;
 
 /// <summary>The ledger's refusals and failures as the exceptions that a client over HTTP throws.</summary>
-internal static class Failures
+internal static class ClientExceptions
 {
     /// <summary>The client's exception for an exception of the runtime; null if it has no counterpart.</summary>
     public static SynodException? Of(Exception exception) => exception switch
@@ -13,22 +13,22 @@ internal static class Failures
         SynodException known => known,
         OutcomeUnknownException => new SynodOutcomeUnknownException(exception.Message, exception),
         UnavailableException or LedgerNotFoundException or NotYetException or RefusedException or HistoryLostException
-            or UpgradeIncompleteException or ProblemException => Of(Outcomes.ProblemOf(exception)),
+            or UpgradeIncompleteException or ProblemException => Of(ProblemMapper.ProblemOf(exception)),
         _ => null,
     };
 
     /// <summary>The outcome of one item of a batch.</summary>
     public static ItemResult Item(string id, CommandResult result) => result switch
     {
-        CommandResult.Done { Place: var place } => new(id, Outcomes.StatusOf(result), place.Shard, place.Height, place.Index),
-        CommandResult.Previewed preview => new(id, Outcomes.StatusOf(result))
+        CommandResult.Done { Place: var place } => new(id, ProblemMapper.StatusOf(result), place.Shard, place.Height, place.Index),
+        CommandResult.Previewed preview => new(id, ProblemMapper.StatusOf(result))
         {
             Transfers = preview.Transfers,
-            Balances = [.. preview.Accounts.Select(Details.BalanceOf)],
-            GrantChanges = Details.GrantChangesOf(preview),
-            Lapses = Details.LapsesOf(preview),
+            Balances = [.. preview.Accounts.Select(ResponseMapper.BalanceOf)],
+            GrantChanges = ResponseMapper.GrantChangesOf(preview),
+            Lapses = ResponseMapper.LapsesOf(preview),
         },
-        _ => Item(id, Outcomes.ProblemOf(result)!),
+        _ => Item(id, ProblemMapper.ProblemOf(result)!),
     };
 
     /// <summary>Refuses a malformed item.</summary>

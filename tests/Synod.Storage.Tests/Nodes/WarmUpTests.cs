@@ -9,7 +9,7 @@ using Orleans.Serialization;
 namespace Synod.Silo.Tests;
 
 /// <summary>The rehearsal of a starting silo, and when it is skipped.</summary>
-public sealed class RehearsalTests : IDisposable
+public sealed class WarmUpTests : IDisposable
 {
     private const string Older = "synod-4-1.5.0-00000000000000000000000000000000";
 
@@ -27,7 +27,7 @@ public sealed class RehearsalTests : IDisposable
         using var real = new HostBuilder().UseOrleans(silo => silo.UseLocalhostClustering().AddSynodLedger()).Build();
         var serializer = real.Services.GetRequiredService<Serializer>();
 
-        Assert.Null(await Rehearsal.FindProblemAsync(_parent.FullName, onNodes, serializer, default));
+        Assert.Null(await WarmUp.FindProblemAsync(_parent.FullName, onNodes, serializer, default));
         Assert.Empty(_parent.GetFileSystemInfos());
     }
 
@@ -37,12 +37,12 @@ public sealed class RehearsalTests : IDisposable
         var file = Path.Combine(_parent.FullName, "file");
         await File.WriteAllTextAsync(file, "");
 
-        Assert.Contains(file, await Rehearsal.FindProblemAsync(file, onNodes: true, null!, default), StringComparison.Ordinal);
+        Assert.Contains(file, await WarmUp.FindProblemAsync(file, onNodes: true, null!, default), StringComparison.Ordinal);
     }
 
     [Fact]
     public Task A_stop_ends_a_rehearsal_and_is_not_its_failure() => Assert.ThrowsAnyAsync<OperationCanceledException>(
-        () => Rehearsal.FindProblemAsync(_parent.FullName, onNodes: true, null!, new CancellationToken(canceled: true)));
+        () => WarmUp.FindProblemAsync(_parent.FullName, onNodes: true, null!, new CancellationToken(canceled: true)));
 
     [Fact]
     public async Task Only_an_old_scratch_directory_that_no_process_uses_is_deleted()

@@ -4,7 +4,7 @@ namespace Synod.Runtime;
 /// Replication of a single-shard ledger that may sleep at its source. Polling would wake the ledger there, so it has no replication loop.
 /// It contacts the source only when a <see cref="HeadHint"/> shows that the source's newest block differs from its own.
 /// </content>
-internal sealed partial class FollowedLedger
+internal sealed partial class ReplicaLedger
 {
     /// <summary>
     /// True once this ledger has caught up at least once since it was opened: it had all blocks that the preferred source had, or had

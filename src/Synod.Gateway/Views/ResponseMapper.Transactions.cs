@@ -4,7 +4,7 @@ using TransactionStatus = Synod.Client.TransactionStatus;
 namespace Synod.Gateway;
 
 /// <content>Transactions and the journal.</content>
-internal static partial class Details
+internal static partial class ResponseMapper
 {
     public static TransactionDetails Of(TransactionView view)
     {

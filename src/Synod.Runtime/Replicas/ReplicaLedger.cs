@@ -5,12 +5,12 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Replicates one ledger, with a <see cref="FollowedChain"/> for each shard. It follows the first source that works, and regularly compares
+/// Replicates one ledger, with a <see cref="ReplicaChain"/> for each shard. It follows the first source that works, and regularly compares
 /// the other sources with its own chains to detect forks. All shards follow the same source, and only after every shard was compared with
 /// that source. So a fork in one shard keeps the source's blocks out of the other shards too.
 /// </summary>
 [SuppressMessage("Reliability", "CA1001", Justification = "No timer and no wait handle is used.")]
-internal sealed partial class FollowedLedger
+internal sealed partial class ReplicaLedger
 {
     private const long NoRefusal = long.MinValue;
 
@@ -21,7 +21,7 @@ internal sealed partial class FollowedLedger
     private readonly FollowerPorts _ports;
     private readonly FollowerSources _sources;
     private readonly ILogger _log;
-    private readonly FollowedChain[] _chains;
+    private readonly ReplicaChain[] _chains;
     private readonly CancellationTokenSource _halted = new();
     private readonly SemaphoreSlim _loading = new(1);
 
@@ -39,13 +39,13 @@ internal sealed partial class FollowedLedger
     // source.
     private long _refusedAt = NoRefusal;
 
-    public FollowedLedger(
+    public ReplicaLedger(
         LedgerInfo info, FollowerPorts ports, FollowerSources sources, FollowerTrust trust, ShardOptions options, ILogger log)
     {
         _ports = ports;
         _sources = sources;
         _log = log;
-        _chains = [.. Enumerable.Range(0, info.Shards).Select(number => new FollowedChain(info, number, ports, trust, options, log))];
+        _chains = [.. Enumerable.Range(0, info.Shards).Select(number => new ReplicaChain(info, number, ports, trust, options, log))];
         Shards = [.. _chains.Select(chain => chain.Shard)];
         Router = new LedgerShards(info, Shards, options, ports.Time);
     }
@@ -74,7 +74,7 @@ internal sealed partial class FollowedLedger
     /// </summary>
     public long? RefusedAt => !HasSource && Volatile.Read(ref _refusedAt) is not NoRefusal and var at ? at : null;
 
-    public IReadOnlyList<FollowedChain> Chains => _chains;
+    public IReadOnlyList<ReplicaChain> Chains => _chains;
 
     /// <summary>
     /// The ledger's health warnings: the fault that has stopped its replication, if any, and the failures of its shards' background tasks.

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 namespace Synod.Gateway;
 
 /// <summary>Maps outcomes to problems, in this one place. Status, title and headers follow from the problem's type.</summary>
-internal static class Outcomes
+internal static class ProblemMapper
 {
     /// <summary>The problem of a refusal by the ledger's rules.</summary>
     public static Problem ProblemOf(Refusal refusal) =>
@@ -33,7 +33,7 @@ internal static class Outcomes
         ProblemException known => known.Problem,
         RefusedException refused => ProblemOf(refused.Why),
         LedgerNotFoundException { IsDeleted: true } => new Problem(ProblemType.LedgerDeleted, exception.Message),
-        LedgerNotFoundException => new Problem(ProblemType.LedgerNotFound, exception.Message + Missing.LedgerAdvice),
+        LedgerNotFoundException => new Problem(ProblemType.LedgerNotFound, exception.Message + NotFoundProblems.LedgerAdvice),
         UnavailableException unavailable => new Problem(TypeOf(unavailable.Reason), exception.Message),
         OutcomeUnknownException => new Problem(ProblemType.OutcomeUnknown, exception.Message),
         UpgradeIncompleteException older => new Problem(ProblemType.UpgradeIncomplete, older.Message) { Processes = older.Processes },

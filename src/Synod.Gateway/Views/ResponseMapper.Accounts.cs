@@ -4,7 +4,7 @@ using Synod.Client;
 namespace Synod.Gateway;
 
 /// <content>Accounts, their sums and their statements.</content>
-internal static partial class Details
+internal static partial class ResponseMapper
 {
     public static AccountDetails Of(AccountView view)
     {

@@ -1,7 +1,7 @@
 namespace Synod.Gateway;
 
 /// <summary>The problems of things that do not exist, in the same words over HTTP and in an application that embeds the ledger.</summary>
-internal static class Missing
+internal static class NotFoundProblems
 {
     public const string LedgerAdvice = " Check the name, or create the ledger first.";
 
