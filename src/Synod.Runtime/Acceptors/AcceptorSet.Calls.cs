@@ -3,7 +3,7 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <content>Sends one request to the acceptors, with a timeout for each.</content>
-public sealed partial class AcceptorSet
+internal sealed partial class AcceptorSet
 {
     /// <summary>
     /// How long a call waits for the next response before it also sends the request to the failing acceptors that it skipped at first.

@@ -10,7 +10,7 @@ namespace Synod.Runtime;
 /// <param name="acceptors">The acceptors, in the order of their numbers; null for one whose store is lost.</param>
 /// <param name="timeout">How long one acceptor may take for one request.</param>
 /// <param name="time">The clock for the time-out.</param>
-public sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan timeout, TimeProvider time)
+internal sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, TimeSpan timeout, TimeProvider time)
 {
     /// <summary>How many acceptors there are, lost ones included.</summary>
     public int Count => acceptors.Count;

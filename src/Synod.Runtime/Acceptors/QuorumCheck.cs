@@ -9,7 +9,7 @@ namespace Synod.Runtime;
 /// An acceptor has the votes of all shards, so reading one small vote checks it for all of them. Each acceptor is asked through a
 /// <see cref="CachedCall{T}"/>, so that a hanging disk does not block a thread for every check.
 /// </remarks>
-public sealed class QuorumCheck
+internal sealed class QuorumCheck
 {
     private static readonly Slot First = new(1);
 

@@ -181,7 +181,7 @@ public sealed class StoredAcceptor(ShardKey shard, ISlotStore store) : IAcceptor
 
 /// <summary>A read-only acceptor, which reads the votes from their store. Read replicas use only these.</summary>
 /// <param name="votes">The acceptor's votes.</param>
-public sealed class VoteReader(ShardKey shard, ISlotStore votes) : IAcceptor
+internal sealed class VoteReader(ShardKey shard, ISlotStore votes) : IAcceptor
 {
     /// <inheritdoc/>
     public bool HasBoundedRanges => votes.HasBoundedRanges;

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Runtime;
 
 /// <summary>Builds a shard's index by replaying the acceptors' votes, without becoming the shard's leader or standby.</summary>
-public static class ChainReplay
+internal static class ChainReplay
 {
     /// <summary>
     /// Loads the newest snapshot from the index in <paramref name="ports"/>, and appends the later chosen blocks to that index. Writes no

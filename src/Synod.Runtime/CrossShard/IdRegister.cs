@@ -9,7 +9,7 @@ namespace Synod.Runtime;
 /// <remarks>If two registers of one ledger run at once, each keeps ending the other's term. That slows both, but is safe.</remarks>
 /// <param name="shards">The ledger's shards, in the order of their numbers.</param>
 /// <param name="options">The timeouts.</param>
-public sealed class IdRegister(IReadOnlyList<IShard> shards, ShardOptions options, TimeProvider time) : IIdRegister
+internal sealed class IdRegister(IReadOnlyList<IShard> shards, ShardOptions options, TimeProvider time) : IIdRegister
 {
     private readonly object _lock = new();
 

@@ -5,7 +5,7 @@ namespace Synod.Runtime;
 /// it at its next poll. Any thread may use it.
 /// </summary>
 /// <param name="push">Starts sending consecutive blocks, given the height of the first. It must not block.</param>
-public sealed class BlockGroups(Action<ulong, ReadOnlyMemory<byte>[]> push, TimeProvider time)
+internal sealed class BlockGroups(Action<ulong, ReadOnlyMemory<byte>[]> push, TimeProvider time)
 {
     /// <summary>A group is sent when it has this many blocks.</summary>
     internal const int MaxBlocks = 16;

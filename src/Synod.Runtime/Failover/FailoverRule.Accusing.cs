@@ -1,7 +1,7 @@
 namespace Synod.Runtime;
 
 /// <content>Rule 1: a silo demotes a leader that is silent for the timeout, or refuses connections.</content>
-public sealed partial class FailoverRule
+internal sealed partial class FailoverRule
 {
     // One heartbeat can fail on a connection that has just closed. A second failure shows that a new one is refused.
     private const int FailuresOfSilentPeer = 2;

@@ -5,7 +5,7 @@ namespace Synod.Runtime;
 /// table either. So it only reports its outage, and a silo with a majority decides to leave it out. A whole zone can be cut off at once,
 /// so these silos take no place in the list of rule 3.
 /// </content>
-public sealed partial class FailoverRule
+internal sealed partial class FailoverRule
 {
     // Heartbeats carry the end of an outage for this many ticks after this silo has learned of it, or has met a silo that has not.
     // That is long enough to cross the ring, and keeps the heartbeats of a healthy cluster empty.

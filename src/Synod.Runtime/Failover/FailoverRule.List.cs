@@ -1,7 +1,7 @@
 namespace Synod.Runtime;
 
 /// <content>Rule 3: the list of demoted silos has at most half of the silos, so that the others can carry the load.</content>
-public sealed partial class FailoverRule
+internal sealed partial class FailoverRule
 {
     // The entries of the newest list that are in force: those of active silos that are not left out. Empty if they are more than half
     // of the cluster, as after the loss of other silos.

@@ -4,7 +4,7 @@ namespace Synod.Runtime;
 /// Rule 5: a demoted silo returns after a probation, in which it must be healthy and reach all leaders. A starting silo serves a short
 /// probation too, since its first moments in a cluster are slow.
 /// </content>
-public sealed partial class FailoverRule
+internal sealed partial class FailoverRule
 {
     /// <summary>The ticks of a first probation. It is twenty timeouts, so that a brief recovery moves no shard back.</summary>
     public const int MinProbation = 100;

@@ -5,7 +5,7 @@ namespace Synod.Runtime;
 /// are cut off too, and an idle silo would offer to take over without knowing. So the leader withdraws its own offer long before its
 /// write fails. The others then probe the acceptors, and withdraw theirs if that hangs too.
 /// </content>
-public sealed partial class FailoverRule
+internal sealed partial class FailoverRule
 {
     // A wait for storage counts as slow after this fraction of the storage's timeout. The rest leaves time for a probe and two heartbeats.
     private const double SlowShareOfStorageTimeout = 0.2;

@@ -1,7 +1,7 @@
 namespace Synod.Runtime;
 
 /// <content>Rule 2: a silo demotes itself if it cannot lead well, and the others can.</content>
-public sealed partial class FailoverRule
+internal sealed partial class FailoverRule
 {
     // On the ring, a silo may step down if three of its four neighbours can take over. In a large cluster some silo is nearly always busy.
     private const int MinSuccessorsOnRing = 3;

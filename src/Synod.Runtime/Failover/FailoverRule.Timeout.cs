@@ -4,7 +4,7 @@ namespace Synod.Runtime;
 /// Rule 6: the timeout grows under load. If this silo is short of CPU time, the others probably are too, and a failover would only add
 /// work.
 /// </content>
-public sealed partial class FailoverRule
+internal sealed partial class FailoverRule
 {
     /// <summary>The ticks of silence after which an unloaded silo demotes a peer. One or two lost heartbeats are then harmless.</summary>
     public const int MinTimeout = 5;

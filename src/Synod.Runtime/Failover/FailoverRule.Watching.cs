@@ -4,7 +4,7 @@ namespace Synod.Runtime;
 /// Chooses the silos that get heartbeats. Neighbours always do: in a small cluster all other silos, and in a large one four on the
 /// <see cref="SiloRing"/>. Any other silo is watched after an overdue call or in a roll call, until it responds.
 /// </content>
-public sealed partial class FailoverRule
+internal sealed partial class FailoverRule
 {
     // The most silos that get extra heartbeats because calls to them are overdue. It bounds the heartbeats when many calls are overdue, as
     // under load.

@@ -18,7 +18,7 @@ namespace Synod.Runtime;
 /// </remarks>
 /// <param name="self">This silo's address.</param>
 /// <param name="tick">The time between two ticks of a silo that is not late.</param>
-public sealed partial class FailoverRule(string self, TimeSpan tick)
+internal sealed partial class FailoverRule(string self, TimeSpan tick)
 {
     /// <summary>The ticks between two heartbeats of an idle silo. No client waits then, so a later failover does no harm.</summary>
     public const int IdleBeatPeriod = 5;

@@ -4,7 +4,7 @@ namespace Synod.Runtime;
 /// <param name="List">The newest list of demoted silos that the sender knows.</param>
 /// <param name="CanTakeOver">True if the sender offers to take over shards: it is healthy, and not short of CPU time.</param>
 /// <param name="Clock">The sender's time of day.</param>
-public sealed record Heartbeat(Demotions List, bool CanTakeOver, DateTimeOffset Clock)
+internal sealed record Heartbeat(Demotions List, bool CanTakeOver, DateTimeOffset Clock)
 {
     /// <summary>
     /// The time of the newest block that the sender knows (<see cref="ProcessClock.NewestBlock"/>). The receiver cannot tell that time from
@@ -108,7 +108,7 @@ public sealed record Demotions(long Version, IReadOnlyList<Demotion> Silos)
 /// <param name="Failure">Why a shard that the silo leads has failed; null if none has.</param>
 /// <param name="LongestTurn">The longest time that any shard led by the silo has spent on its current block or confirmation.</param>
 /// <param name="FollowsAll">True if all standbys of the silo are up to date.</param>
-public readonly record struct ShardsHealth(string? Failure, TimeSpan LongestTurn, bool FollowsAll)
+internal readonly record struct ShardsHealth(string? Failure, TimeSpan LongestTurn, bool FollowsAll)
 {
     /// <summary>
     /// How long the silo's probe of the acceptors has been waiting for a majority; zero if it has one. The probe runs only while

@@ -135,7 +135,7 @@ public sealed record ShardHeights(Timestamp Now, IReadOnlyDictionary<ShardKey, u
 /// A read replica cannot use its source at the moment. Unlike a <see cref="Discrepancy"/>, this does not show that the source has lied. The
 /// message is written for an operator.
 /// </summary>
-public sealed class SourceException(string message, Exception? inner = null) : Exception(message, inner);
+internal sealed class SourceException(string message, Exception? inner = null) : Exception(message, inner);
 
 /// <summary>
 /// Durable storage for what a read replica keeps besides its blocks: signed checkpoints, evidence against sources, and whether it has

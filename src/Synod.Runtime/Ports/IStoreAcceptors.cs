@@ -71,7 +71,7 @@ public sealed record SlotErasure(Slot Slot, Func<ReadOnlyMemory<byte>, ReadOnlyM
 /// <summary>Acceptors that never change, numbered from 1.</summary>
 /// <param name="count">How many there are.</param>
 /// <param name="open">Opens one by its number; returns null for one that is lost.</param>
-public sealed class FixedAcceptors(int count, Func<int, ShardKey, IAcceptor?> open) : IStoreAcceptors
+internal sealed class FixedAcceptors(int count, Func<int, ShardKey, IAcceptor?> open) : IStoreAcceptors
 {
     /// <inheritdoc/>
     public UInt128 Store => UInt128.Zero;
@@ -93,7 +93,7 @@ public sealed class FixedAcceptors(int count, Func<int, ShardKey, IAcceptor?> op
 /// </summary>
 /// <param name="store">The acceptors.</param>
 /// <param name="open">Opens one by its number; returns null for one that is lost.</param>
-public sealed class AcceptorView(IStoreAcceptors store, Func<int, ShardKey, IAcceptor?> open) : IStoreAcceptors
+internal sealed class AcceptorView(IStoreAcceptors store, Func<int, ShardKey, IAcceptor?> open) : IStoreAcceptors
 {
     /// <inheritdoc/>
     public UInt128 Store => store.Store;

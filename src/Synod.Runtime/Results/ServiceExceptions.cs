@@ -147,7 +147,7 @@ public sealed class NotYetException(string message) : Exception(message)
 }
 
 /// <summary>Translates failures of stores into the service's exceptions, so that a gateway need not know about stores.</summary>
-public static class ServiceAnswer
+internal static class ServiceAnswer
 {
     /// <summary>The result for a command that was not executed, because a preliminary request failed.</summary>
     internal static CommandResult.Failed NotExecuted(Exception why) =>

@@ -6,7 +6,7 @@ namespace Synod.Runtime;
 /// Saves a shard's newest signed checkpoint in the store, next to the acceptors' votes. It checks for a new checkpoint once a minute.
 /// </summary>
 /// <param name="log">Stores the checkpoints.</param>
-public sealed class CheckpointKeeper(Shard shard, ICheckpointLog log, TimeProvider time)
+internal sealed class CheckpointKeeper(Shard shard, ICheckpointLog log, TimeProvider time)
 {
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
 

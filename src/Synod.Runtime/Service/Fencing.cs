@@ -20,7 +20,7 @@ namespace Synod.Runtime;
 /// <param name="followed">The shards that this process follows as a standby.</param>
 /// <param name="reachAsync">Returns the service, as soon as this process can call the store's ledgers.</param>
 /// <param name="log">Gets the warnings, and the reason for the fence.</param>
-public sealed partial class Fencing(
+internal sealed partial class Fencing(
     string origin, IFollowerProbe probe, Func<IEnumerable<Shard>> led, Func<IEnumerable<ShardStandby>> followed,
     Func<CancellationToken, Task<LedgerService>> reachAsync, ILogger log)
 {

@@ -10,7 +10,7 @@ namespace Synod.Runtime;
 /// <param name="store">Acceptors that keep alarms.</param>
 /// <param name="timeout">How long one acceptor may take.</param>
 /// <param name="time">The clock for the time-out and the renewals.</param>
-public sealed class FencingNotes(IStoreAcceptors store, TimeSpan timeout, TimeProvider time)
+internal sealed class FencingNotes(IStoreAcceptors store, TimeSpan timeout, TimeProvider time)
 {
     private const string ListName = "replicas";
 

@@ -1,7 +1,7 @@
 namespace Synod.Runtime;
 
 /// <summary>Collects the failures of a process's work in the background.</summary>
-public static class ProcessTroubles
+internal static class ProcessTroubles
 {
     /// <summary>Returns the health warnings of a process: those of vote repair, of a change of the acceptors, and of its shards.</summary>
     /// <param name="store">The store's acceptors; null if they cannot change.</param>

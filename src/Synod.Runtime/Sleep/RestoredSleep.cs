@@ -8,7 +8,7 @@ namespace Synod.Runtime;
 /// <param name="store">The acceptors.</param>
 /// <param name="format">The format that the store gets.</param>
 /// <param name="time">The clock for time-outs.</param>
-public sealed class RestoredSleep(IStoreAcceptors store, int format, TimeProvider time)
+internal sealed class RestoredSleep(IStoreAcceptors store, int format, TimeProvider time)
 {
     private readonly StoreAlarms _rows = new(store, StoreAlarms.ListTimeout, time) { Requests = new WorkCount() };
 

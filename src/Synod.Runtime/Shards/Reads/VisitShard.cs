@@ -5,7 +5,7 @@ namespace Synod.Runtime;
 /// The public signing key that the shard should change to, in Base64; empty for none. The result is false if the shard has not changed to
 /// that key.
 /// </param>
-public sealed record VisitShard(string SignerKey = "") : ShardQuestion<bool>
+internal sealed record VisitShard(string SignerKey = "") : ShardQuestion<bool>
 {
     /// <inheritdoc/>
     public override bool IsUse => false;

@@ -12,7 +12,7 @@ namespace Synod.Runtime;
 /// <param name="shard">The shard, which is asked for its time.</param>
 /// <param name="send">Makes one attempt to send the commands. It returns null if the request or its response was lost.</param>
 /// <param name="options">The timeouts.</param>
-public sealed class CommandSender(
+internal sealed class CommandSender(
     IShard shard, Func<IReadOnlyList<Command>, Validity, CancellationToken, Task<IReadOnlyList<CommandResult>?>> send,
     ShardOptions options, TimeProvider time)
 {
