@@ -22,8 +22,9 @@ public interface IShard
         SubmitAsync(commands, default, cancellationToken);
 
     /// <summary>
-    /// Executes commands in their order, under the conditions in <paramref name="validity"/>. If their deadline has passed, or the term in
-    /// which their ids were claimed has ended, the commands fail and have no effect.
+    /// Executes commands in their order, under the conditions in <paramref name="validity"/>. The commands fail and have no effect if their
+    /// deadline has passed, or if the claim on their transaction ids has ended. Such a claim reserves an id, to keep it unique across
+    /// shards.
     /// </summary>
     /// <exception cref="ArgumentException">A command is malformed, or is not for this shard; nothing happened.</exception>
     ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
@@ -46,8 +47,8 @@ public interface IShard
     ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// Runs a query against the shard. The query is a serializable record, so it can be sent to another silo. It is either a client's read,
-    /// or the router's read before the steps of a cross-shard batch.
+    /// Runs a query against the shard. The query is a serializable record, so it can be sent to another silo. It comes either from a
+    /// client, or from the router, which reads what it needs before it runs a batch of cross-shard transactions.
     /// </summary>
     ValueTask<T> AskAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken);
 
@@ -85,18 +86,27 @@ public interface IShard
     ValueTask<IReadOnlyList<AccountVersion>> ReadAccountsAsync(
         IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken);
 
-    /// <summary>Returns the prepared legs of cross-shard transactions that involve any of these accounts.</summary>
+    /// <summary>
+    /// Returns the prepared legs that involve any of these accounts. A prepared leg is this shard's part of a cross-shard transaction, set
+    /// aside until the transaction is decided.
+    /// </summary>
     ValueTask<IReadOnlyList<Hold>> HoldsOfAsync(IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken);
 
-    /// <summary>Returns this shard's prepared leg of a cross-shard transaction, or null if it has none.</summary>
+    /// <summary>
+    /// Returns this shard's prepared leg of a cross-shard transaction: its part, set aside until the transaction is decided. Returns null
+    /// if it has none.
+    /// </summary>
     ValueTask<Hold?> FindHoldAsync(TransactionId id, CancellationToken cancellationToken);
 
-    /// <summary>Returns this shard's prepared legs of all cross-shard transactions, in the order in which they were prepared.</summary>
+    /// <summary>
+    /// Returns all of this shard's prepared legs, in the order in which they were prepared. A prepared leg is this shard's part of a
+    /// cross-shard transaction, set aside until the transaction is decided.
+    /// </summary>
     ValueTask<IReadOnlyList<Hold>> HoldsAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// Returns what this shard, as the coordinator shard, has decided about the prepared legs of the shard <paramref name="participant"/>.
-    /// The answer includes every decision made before this call.
+    /// Returns this shard's decisions on cross-shard transactions that it coordinates, and for which the shard
+    /// <paramref name="participant"/> has set its part aside (a prepared leg). The answer includes every decision made before this call.
     /// </summary>
     ValueTask<IReadOnlyList<HoldDecision>> DecisionsAsync(
         int participant, IReadOnlyList<Hold> holds, CancellationToken cancellationToken);

@@ -44,7 +44,10 @@ internal sealed class Mailbox(int maxCommands, Action onAnswered)
         }
     }
 
-    /// <summary>Waits for the results of a submission. If its caller gives up, the commands that are not taken yet are dropped.</summary>
+    /// <summary>
+    /// Waits for the results of one caller's commands. If the caller gives up, those that the loop has not yet taken for a block are
+    /// dropped.
+    /// </summary>
     /// <remarks>The memory budget stops counting a caller's commands when its wait ends, so they must not stay queued after that.</remarks>
     public async ValueTask<IReadOnlyList<CommandResult>> AwaitResultsAsync(
         WaitingCommands submission, SubmitDeadline deadline, CancellationToken cancellationToken)
@@ -71,7 +74,9 @@ internal sealed class Mailbox(int maxCommands, Action onAnswered)
     }
 
     /// <summary>Completes once leadership was confirmed after this call.</summary>
-    /// <param name="time">If the newest block is before this time, the confirmation needs a new block.</param>
+    /// <param name="time">
+    /// The time that the reader needs the chain to have reached. If the newest block is older, a new block must be written first.
+    /// </param>
     public Task AddConfirmation(Timestamp time)
     {
         lock (_lock)
@@ -194,8 +199,8 @@ internal sealed class Mailbox(int maxCommands, Action onAnswered)
     }
 
     /// <summary>
-    /// Takes the waiting reads whose time is at or before <paramref name="time"/>. Given the newest block's timestamp, these are the reads
-    /// that can be confirmed without a new block.
+    /// Takes the reads that wait for a confirmation of leadership and that need the chain to have reached at most <paramref name="time"/>.
+    /// Pass the newest block's timestamp to get the reads that can be confirmed without a new block.
     /// </summary>
     public List<Confirmation> TakeConfirmationsUpTo(Timestamp time)
     {
@@ -344,5 +349,7 @@ internal sealed class Mailbox(int maxCommands, Action onAnswered)
 
 /// <summary>A read that waits until leadership is confirmed.</summary>
 /// <param name="Done">Completes with the confirmation.</param>
-/// <param name="Time">If the newest block is before this time, the confirmation needs a new block.</param>
+/// <param name="Time">
+/// The time that the read needs the chain to have reached. If the newest block is older, a new block must be written first.
+/// </param>
 internal readonly record struct Confirmation(TaskCompletionSource Done, Timestamp Time);

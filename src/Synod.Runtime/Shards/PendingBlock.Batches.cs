@@ -1,9 +1,9 @@
 namespace Synod.Runtime;
 
-/// <content>Atomic batches and previews, whose commands are executed together.</content>
+/// <content>Executes atomic batches and previews (dry runs). The commands of each are executed together.</content>
 internal sealed partial class PendingBlock
 {
-    // The estimated memory for one transfer or one balance in a preview's result, counting both its objects and its JSON.
+    // The estimated memory for one transfer or one balance in the result of a preview (a dry run), counting both its objects and its JSON.
     private const int BytesPerPreviewRow = 768;
 
     private static readonly Refusal BeyondMemory = new(
@@ -17,13 +17,14 @@ internal sealed partial class PendingBlock
     public long MaxBytesTogether { get; set; } = long.MaxValue;
 
     /// <summary>
-    /// True if the stored transactions that the block's only batch refers to did not fit into memory. The batch is then refused.
+    /// True if the block's only batch must be refused, because the stored transactions that it refers to did not fit into memory.
     /// </summary>
     public bool IsBeyondMemory { get; set; }
 
     /// <summary>
-    /// Executes one caller's atomic batch or preview as a unit: either all its commands get an outcome, or all return to the mailbox.
-    /// Returns false if the batch failed after it had added entries to the draft, which <see cref="Undo"/> must then remove.
+    /// Executes one caller's atomic batch or preview (dry run) as a unit: either all its commands get an outcome, or all are queued again.
+    /// Returns false if the batch failed after it had added entries to the draft of the block. <see cref="Undo"/> must then remove those
+    /// entries.
     /// </summary>
     private bool TryExecuteTogether(int piece, History history, IEntropy entropy)
     {
@@ -37,7 +38,8 @@ internal sealed partial class PendingBlock
         {
             if (IsBeyondMemory || previewBytes > MaxBytesTogether)
             {
-                // There is nothing to undo: a batch beyond memory has not begun, and a preview runs in a separate draft.
+                // There are no entries to undo. A batch that did not fit into memory was never started, and a preview (dry run) is executed
+                // in a separate draft.
                 _executed.RemoveRange(start, _executed.Count - start);
                 RefuseAll(piece, BeyondMemory with { Item = item });
                 return true;
@@ -101,8 +103,8 @@ internal sealed partial class PendingBlock
         _executed.Clear();
         for (var earlier = 0; earlier < piece; earlier++)
         {
-            // Execution is deterministic, so these commands get the same outcomes as before. Those that returned to the mailbox do so
-            // again, after causing the same expiries.
+            // Execution is deterministic, so these commands get the same outcomes as the first time. A command that was put off to the next
+            // block is put off again, and first makes the same items expire as before.
             if (_pieceFailures[earlier] is null && !TryExecutePiece(earlier, history, entropy, salts))
             {
                 throw new InvalidOperationException("Commands had other outcomes when they were executed again.");

@@ -4,11 +4,14 @@ namespace Synod.Runtime;
 internal sealed partial class PendingBlock
 {
     /// <summary>
-    /// Of the features that this block's accepted previews use, the one that needs the newest store format; null if they use none.
+    /// The feature that needs the newest store format, among those that this block's accepted previews (dry runs) use; null if they use
+    /// none.
     /// </summary>
     public StoreFeature? PreviewedFeature { get; private set; }
 
-    /// <summary>True if the block or a preview uses a <see cref="StoreFeature"/>.</summary>
+    /// <summary>
+    /// True if the block, or a preview (dry run) executed with it, uses a <see cref="StoreFeature"/>, which needs a certain store format.
+    /// </summary>
     public bool UsesFeatures => (draft.Feature ?? PreviewedFeature) is not null;
 
     /// <summary>The highest store format that the commands may need; null for no limit. Set it before they are executed.</summary>

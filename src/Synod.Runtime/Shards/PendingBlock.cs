@@ -41,7 +41,7 @@ internal sealed partial class PendingBlock(BlockDraft draft, IReadOnlyList<Taken
     public bool IsProposed { get; private set; }
 
     /// <summary>
-    /// Marks commands to fail as unavailable instead of being executed. An atomic batch or a preview must be left out as a whole.
+    /// Marks commands to fail as unavailable instead of being executed. Pass an atomic batch or a preview (dry run) only as a whole.
     /// </summary>
     public void LeaveOut(TakenCommands commands, StoreException why)
     {
@@ -256,8 +256,8 @@ internal sealed partial class PendingBlock(BlockDraft draft, IReadOnlyList<Taken
     private readonly record struct Executed(ulong Index, Outcome? Other)
     {
         /// <summary>
-        /// The result of a command that has neither an entry nor an outcome: a <see cref="Preview"/>, or the failure of a command that was
-        /// skipped. Null for all other commands.
+        /// The result of a command that has neither an entry nor an outcome. For a dry run it is the <see cref="Preview"/>, and for a
+        /// command that was skipped it is the failure. Null for all other commands.
         /// </summary>
         public object? Instead { get; init; }
     }

@@ -1,7 +1,8 @@
 namespace Synod.Runtime;
 
 /// <content>
-/// Forwards each call to the current <see cref="ShardIncarnation"/>. A call stays with that incarnation even if it is replaced.
+/// Forwards each call to the current <see cref="ShardIncarnation"/>, which holds the shard's state and is replaced if it runs out of
+/// memory. A call that has begun stays with its incarnation even then.
 /// </content>
 public sealed partial class Shard
 {

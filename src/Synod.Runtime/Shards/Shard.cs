@@ -17,8 +17,8 @@ public sealed partial class Shard : IShard
     private readonly ILogger _log;
     private readonly ShardLineage _lineage;
 
-    // Guards writes to the two fields below, so that a drain during a replacement also drains the new incarnation. Reading _current needs
-    // no lock.
+    // Guards writes to the two fields below. A graceful shutdown (drain) may begin while the shard's incarnation, its loaded state, is
+    // being replaced. The lock ensures that the new incarnation is drained too. Reading _current needs no lock.
     private readonly Lock _lock = new();
     private volatile ShardIncarnation _current;
     private bool _isDraining;
@@ -82,8 +82,8 @@ public sealed partial class Shard : IShard
             }
             catch (Exception e) when (MemoryShortage.HasCaused(e))
             {
-                // Closing and replacing an incarnation can run out of memory too. Each step is safe to repeat, so try again. Recording the
-                // failure ends the incarnation's loop if that is still running.
+                // Closing and replacing the incarnation (the shard's loaded state) can run out of memory too. Each step is safe to repeat,
+                // so try again. Recording the failure ends the incarnation's loop if that is still running.
                 _current.Chain.Shortage.Note(e);
             }
         }
@@ -102,7 +102,7 @@ public sealed partial class Shard : IShard
     }
 
     /// <summary>Frees the state and closes the index of a read replica's shard that lacks memory. It is safe to call again.</summary>
-    /// <param name="cause">The shortage of memory, in this shard or in another of its ledger.</param>
+    /// <param name="cause">The exception with which this shard, or another shard of its ledger, ran out of memory.</param>
     internal async Task DropAsync(Exception cause)
     {
         _current.Chain.Shortage.Note(cause);
@@ -110,7 +110,10 @@ public sealed partial class Shard : IShard
         await _current.CloseAsync();
     }
 
-    /// <summary>Replaces an incarnation that has run out of memory and is closed. The new one has loaded nothing yet.</summary>
+    /// <summary>
+    /// Replaces the incarnation (the shard's loaded state) after it has run out of memory and was closed. The new one has loaded nothing
+    /// yet.
+    /// </summary>
     internal void Replace()
     {
         var next = new ShardIncarnation(Key, _identity, _ports, _options, _log, _lineage, standby: null, _current.Sleep);
@@ -131,7 +134,8 @@ public sealed partial class Shard : IShard
     internal static ValueTask<IReadOnlyList<CommandResult>> AnswerAll(IReadOnlyList<Command> commands, CommandResult result) =>
         new([.. commands.Select(_ => result)]);
 
-    // Every incarnation needs a new random id. Otherwise a restarted process could use one Paxos ballot for two different values.
+    // Draws a random Paxos proposer id. Each start of a shard needs a new one. Otherwise a restarted process could use one ballot for two
+    // different values.
     internal static ProposerId DrawProposerId(IEntropy entropy)
     {
         Span<byte> bytes = stackalloc byte[16];

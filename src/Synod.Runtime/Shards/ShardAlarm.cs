@@ -16,28 +16,33 @@ internal sealed class ShardAlarm(
     private volatile Alarm? _own;
     private Task _cleanUpTask = Task.CompletedTask;
 
-    // The alarm that this leader stored in its last completed recovery. Leaders whose alarms have a lower slot and ballot can no longer get
-    // a block chosen.
+    // The alarm (the stored row that says "open this ledger now") that this leader wrote in its last completed recovery. An alarm is keyed
+    // by its leader's slot and ballot. Leaders whose alarms have a lower key can no longer get a block chosen.
     private volatile Alarm? _atTip;
 
-    // The due time, in microseconds, whose old timers the last clean-up has deleted. The next DeleteTimersAsync skips that time, which
-    // saves its requests to the acceptors.
+    // A due time, in microseconds, for which the last clean-up has already deleted the old timers (the stored rows that wake the ledger at
+    // that time). The next DeleteTimersAsync does nothing for that time, which saves its requests to the acceptors.
     private long _cleanedDueMicroseconds;
 
-    // The number of the newest acceptor set in which a majority has stored the alarm. Any thread may read it.
+    // The number of the newest acceptor set in which a majority has stored this leader's alarm, the row that gets the ledger opened again
+    // after a crash. Any thread may read it.
     private volatile int _set = NoSet;
 
     /// <summary>
-    /// The alarm row that this leader stored in its last completed recovery; null before the first. Any thread may read it.
+    /// The alarm that this leader stored in its last completed recovery; null before the first. An alarm is a row on the acceptors that
+    /// gets the ledger opened again after a crash. Any thread may read it.
     /// </summary>
     public Alarm? AtTip => _atTip;
 
-    /// <summary>True if a majority of this set of acceptors, or of a newer one, has the alarm.</summary>
+    /// <summary>
+    /// True if a majority of this set of acceptors, or of a newer one, has this leader's alarm: the row that gets the ledger opened again
+    /// after a crash.
+    /// </summary>
     public bool IsIn(int set) => _set >= set;
 
     /// <summary>
-    /// Stores a new alarm row, keyed by the slot and ballot of a Paxos prepare. The leader must not send an accept for that ballot before
-    /// this has completed.
+    /// Stores a new alarm, the row on the acceptors that gets the ledger opened again after a crash. It is keyed by the slot and ballot of
+    /// a Paxos prepare. The leader must not send an accept for that ballot before this has completed.
     /// </summary>
     public async Task ArmAsync(PrepareRequest prepare, AcceptorSet set, CancellationToken cancellationToken)
     {
@@ -48,8 +53,9 @@ internal sealed class ShardAlarm(
     }
 
     /// <summary>
-    /// Copies the alarm row to the newest acceptor set, if that set lacks it. Alarms are normally stored with a prepare, but after a change
-    /// of acceptors the leader continues in the new set without one.
+    /// Copies the alarm (the row that gets the ledger opened again after a crash) to the newest acceptor set, if that set lacks it. An
+    /// alarm is normally stored along with a Paxos prepare, but after a change of acceptors the leader continues in the new set without a
+    /// prepare.
     /// </summary>
     public async ValueTask FollowChangeAsync(CancellationToken cancellationToken)
     {
@@ -61,7 +67,10 @@ internal sealed class ShardAlarm(
         }
     }
 
-    /// <summary>Stores the alarm again if the acceptors have lost it. Any thread may call it, while the shard cannot close.</summary>
+    /// <summary>
+    /// Stores the alarm again if the acceptors have lost it. The alarm is the row that gets the ledger opened again after a crash. Any
+    /// thread may call this, provided that the shard cannot close meanwhile.
+    /// </summary>
     /// <returns>True if it was lost.</returns>
     public async Task<bool> RestoreAsync(CancellationToken cancellationToken)
     {
@@ -75,8 +84,9 @@ internal sealed class ShardAlarm(
     }
 
     /// <summary>
-    /// Starts deleting, in the background, the alarms and timers that were stored for earlier ballots. Call it only once recovery has
-    /// reached the end of the chain: the leaders that stored them can then no longer get a block chosen.
+    /// Starts deleting, in the background, the rows that were stored under earlier ballots to wake this ledger: alarms (wake now) and
+    /// timers (wake at a due time). Call it only once recovery has reached the end of the chain, since only then can the leaders that
+    /// stored them no longer get a block chosen.
     /// </summary>
     public void CleanUp(AcceptorSet set, CancellationToken cancellationToken)
     {
@@ -85,8 +95,9 @@ internal sealed class ShardAlarm(
     }
 
     /// <summary>
-    /// Deletes the timers that were stored for earlier ballots and are due at <paramref name="due"/>, after a poll has found such a timer.
-    /// Any thread may call it.
+    /// Deletes the outdated timers (stored rows that wake the ledger at a given time) that are due at <paramref name="due"/>. A timer is
+    /// outdated if it was stored under an earlier ballot. Call it when the periodic scan of timers has found such a timer. Any thread may
+    /// call it.
     /// </summary>
     public async Task DeleteTimersAsync(Timestamp due, CancellationToken cancellationToken)
     {
@@ -98,8 +109,9 @@ internal sealed class ShardAlarm(
     }
 
     /// <summary>
-    /// Stores the ledger's head on the acceptors, and replaces the alarm with a wake-up at the next timed work, if there is any. The leader
-    /// must have no proposal with an unknown outcome, and must end after this call.
+    /// Prepares the ledger for sleep. It stores the height and hash of the newest block on the acceptors. It then replaces the alarm, the
+    /// row that says "open this ledger now", with a wake-up at the next timed work, if there is any. The leader must have no proposal with
+    /// an unknown outcome, and must end after this call.
     /// </summary>
     public async Task FallAsleepAsync(ShardState state, CancellationToken cancellationToken)
     {
@@ -123,7 +135,7 @@ internal sealed class ShardAlarm(
         }
     }
 
-    /// <summary>Waits until the background deletion of old alarms and timers has ended.</summary>
+    /// <summary>Waits until the background deletion of the ledger's outdated wake-up rows (alarms and timers) has ended.</summary>
     public Task EndAsync() => _cleanUpTask;
 
     private Task AddChangeAsync(SleepingHead head, AcceptorSet set, CancellationToken cancellationToken) =>
@@ -133,9 +145,10 @@ internal sealed class ShardAlarm(
     {
         await before;
 
-        // A backup or read replica that looks for changed ledgers could miss the new alarm on one acceptor and the old alarm on another. So
-        // a change row is written before an old alarm is deleted. Without --sleep-after it is skipped, since there may be no process that
-        // prunes such rows.
+        // Before an old alarm (a row that says "open this ledger now") is deleted, write a change row, which says that the ledger got
+        // blocks. Backups and read replicas find changed ledgers by either kind of row. Without the change row, they could miss the new
+        // alarm on one acceptor and the old alarm on another. It is not written without --sleep-after, since there may then be no process
+        // that prunes such rows.
         var change = new Lazy<Task>(() => options.SleepAfter is null ? Task.CompletedTask : AddChangeAsync(head, set, cancellationToken));
         try
         {
@@ -143,7 +156,7 @@ internal sealed class ShardAlarm(
         }
         catch (Exception e) when (e is NoQuorumException or OperationCanceledException)
         {
-            // The failure is harmless: a leftover alarm or timer only wakes the ledger once more, and is deleted then.
+            // The failure is harmless: a wake-up row that was not deleted only wakes the ledger once more, and is deleted then.
         }
 
         async Task CleanTimersAsync()

@@ -101,8 +101,8 @@ internal sealed partial class ShardIncarnation
     }
 
     /// <summary>
-    /// Expires the overdue pending transactions of these prepared legs now, without waiting for the regular expiry, so that the other shard
-    /// can release the legs.
+    /// Expires now those pending transactions that are overdue and for which another shard has set these parts aside (its prepared legs).
+    /// The other shard can then release the legs without waiting for the regular expiry.
     /// </summary>
     private async ValueTask ExpireAsync(IReadOnlyList<Hold> holds, CancellationToken cancellationToken)
     {
@@ -110,8 +110,8 @@ internal sealed partial class ShardIncarnation
         var due = _chain.Read(s => holds.Where(h => s.TryGetPending(h.Id, out var reservation) && reservation.IsDue(now)).ToArray());
         if (due.Length > 0)
         {
-            // Any command that names an overdue pending transaction makes it expire. An abort is used because it has no other effect on an
-            // attempt that is already decided.
+            // Send an abort, only to trigger the expiry: any command that names an overdue pending transaction makes it expire. An abort
+            // has no other effect on an attempt that is already decided.
             await SubmitAsync([.. due.Select(h => new AbortTransaction(h.Id, h.Attempt))], cancellationToken);
         }
     }
@@ -122,8 +122,8 @@ internal sealed partial class ShardIncarnation
         var known = await _earlier.LoadAsync(place, cancellationToken);
         if (known.Creation.Agreement?.Names(participant, hold.Position) != true)
         {
-            // The transaction was decided without this prepared leg: either on a single shard, or with a leg from another attempt. So this
-            // leg must be released.
+            // The asking shard must release its prepared leg (the part that it has set aside), because the transaction was decided without
+            // that leg: either on a single shard, or with a leg from another attempt.
             return await ReleasedAsync(place.Creation, cancellationToken);
         }
 

@@ -35,8 +35,8 @@ internal sealed partial class ShardIncarnation
 
         if (Role is ReplicaRole)
         {
-            // On a read replica, only a deleted ledger whose data the replica has kept gets here. Its chain has ended, so no entry can
-            // record the erasure.
+            // A read replica gets here only for a deleted ledger whose data it has kept. That ledger's chain has ended, so erase the
+            // metadata without recording the erasure in an entry.
             var left = await EraseEntriesAsync(entries);
             return new MetadataErasure(entries.Count, [.. left.Missing]);
         }
@@ -50,7 +50,8 @@ internal sealed partial class ShardIncarnation
         await _erasing.WaitAsync(CancellationToken.None);
         try
         {
-            // Only a failure of this first write can mean that nothing happened.
+            // Write the first record of the erasure separately. If this write fails, the erasure may have had no effect. After a later
+            // failure, it has always begun.
             await RecordAsync(new MetadataErased(owner, entries.Chunk(MetadataErased.MaxEntries).First()).ToText());
             return await ServiceAnswer.AfterWriteAsync(
                 "The erasure has begun. Repeat the request to complete it.", () => EraseAllAsync(owner, entries));
@@ -102,15 +103,16 @@ internal sealed partial class ShardIncarnation
             await notes.AddAsync(Key, block.Height, block.Positions, left.Missing, _ports.Entropy, CancellationToken.None);
         }
 
-        // Force a new block. A response that was read before the erasure names the newest block, and would count as current for as long as
-        // that block stays the newest.
+        // Force a new block, so that responses from before the erasure become outdated. Such a response may still have the metadata, and
+        // counts as current for as long as the block that it names is the newest.
         await ConfirmByRoleAsync(new Timestamp(Read(s => s.HeadTimestamp).Microseconds + 1), CancellationToken.None);
         return left;
     }
 
     /// <summary>
-    /// Erases a transaction's metadata when the index is in blobs. The search terms to erase are normally read from the metadata. An
-    /// interrupted erasure may have removed the metadata and left its terms, so the index is then scanned by the transaction's position.
+    /// Erases a transaction's metadata when the index is stored in blobs. The index's search terms for the transaction must be erased too,
+    /// and are normally computed from the metadata. An interrupted erasure may have removed the metadata and left the terms. They are then
+    /// found by scanning the index for the transaction's position.
     /// </summary>
     private async ValueTask<Unerased> EraseWithSharedIndexAsync(TransactionId id, IReadOnlyList<ulong> entries)
     {
@@ -152,7 +154,8 @@ internal sealed partial class ShardIncarnation
 
     private async ValueTask<Unerased> EraseEntriesAsync(IReadOnlyList<ulong> entries)
     {
-        // Erase the search terms from the index first, since they can only be computed while the votes still have the metadata.
+        // Erase the search terms from the index first. They are computed from the metadata, so that is possible only while the stored
+        // blocks still have it.
         var terms = await TermsOfAsync(entries);
         await _chain.Index.EraseTermsAsync(Key, terms, CancellationToken.None);
         var unerased = await EraseVotesAsync(await PositionsOfAsync(entries));

@@ -101,8 +101,8 @@ internal sealed partial class ShardIncarnation
     internal bool AwaitsRepair => _life.Damage is not null;
 
     /// <summary>
-    /// The alarm row (see <see cref="ShardAlarm"/>) that this leader stored during its recovery; null if the shard is unavailable or keeps
-    /// no alarm.
+    /// The alarm that this leader stored during its recovery: the row that gets the ledger opened again after a crash (see
+    /// <see cref="ShardAlarm"/>). Null if the shard is unavailable or keeps no alarm.
     /// </summary>
     internal Alarm? AlarmAtTip => Unavailable is null ? _alarm?.AtTip : null;
 
@@ -162,8 +162,9 @@ internal sealed partial class ShardIncarnation
     /// acceptors show that no block was chosen after its newest one.
     /// </summary>
     /// <remarks>
-    /// The usual comparison of ballots is not enough here: this leader's prepare may have failed, and one of its own writes that reported a
-    /// failure may have been stored. So a majority must have no vote at all in the next slot.
+    /// An ordinary confirmation only checks that no acceptor has seen a higher ballot. That is not enough here: this leader's prepare may
+    /// have failed, and one of its own writes that reported a failure may have been stored. So a majority must have no vote at all in the
+    /// next slot.
     /// </remarks>
     private async ValueTask<bool> ConfirmReadOnlyAsync(Timestamp time, CancellationToken cancellationToken)
     {
@@ -186,7 +187,8 @@ internal sealed partial class ShardIncarnation
         // Wake the loop, since it computed its wait for the next expiry from the time before the jump.
         _mailbox.Wake();
 
-        // The jump is taken from the first reading alone. Subtracting two readings would count any pause of this thread as part of it.
+        // Return how far the ledger time has jumped, computed from the clock reading before the jump alone. The difference of two readings
+        // would count any pause of this thread as part of the jump.
         return new(before.State is ClockState.Waits or ClockState.WaitsForPerson ? -before.Ahead : TimeSpan.Zero);
     }
 
@@ -239,7 +241,8 @@ internal sealed partial class ShardIncarnation
 
     private bool IsPast(AsOf asOf) => _chain.Read(s => asOf.Time is { } time ? time <= s.HeadTimestamp : (asOf.Height ?? 0) <= s.Height);
 
-    // The caller knows that the block at this height is chosen, but a deposed leader may not have it. This call then fails.
+    // Makes sure that this shard has the block at the given height, which the caller knows to be chosen. A deposed leader may lack that
+    // block, and the call then fails.
     private ValueTask CatchUpToAsync(ulong height, CancellationToken cancellationToken) =>
         ReachAsync(new AsOf(height, null), cancellationToken);
 

@@ -52,7 +52,7 @@ internal sealed partial class ShardIncarnation
         var answer = Sleep!.Offer(size);
         _mailbox.Wake();
 
-        // Decline the offer now: a shard that is out of memory may not run its loop again for a long time.
+        // Decline the offer to fall asleep now: a shard that is out of memory may not run its loop again for a long time.
         if (_life.IsOutOfMemory)
         {
             Sleep.EndOffer();
@@ -92,13 +92,14 @@ internal sealed partial class ShardIncarnation
 
         try
         {
-            // Confirm leadership first: the alarm may be missing because a newer leader has rightly deleted it.
+            // Confirm leadership first. The alarm (the row that gets the ledger opened again after a crash) may be missing because a newer
+            // leader has rightly deleted it.
             await ConfirmAsync(cancellationToken);
             return await _alarm!.RestoreAsync(cancellationToken);
         }
         catch (UnavailableException)
         {
-            // The next recovery stores a new alarm.
+            // The alarm need not be restored now, since the shard's next recovery stores a new one.
             return false;
         }
         finally
@@ -109,8 +110,8 @@ internal sealed partial class ShardIncarnation
 
     private ShardAlarm? NewAlarm()
     {
-        // Only a leader that can sleep needs an alarm. The ledger directory and ledgers with several shards never sleep, and consortium
-        // members and read replicas are not leaders.
+        // Only a leader that can sleep needs an alarm, the stored row that gets its ledger opened again after a crash. The ledger directory
+        // and ledgers with several shards never sleep, and consortium members and read replicas are not leaders.
         var isLeader = _identity.Members is null && _ports.CopiedSignature is null;
         if (!_ports.Store.KeepsAlarms || Key == ShardKey.Directory || _identity.Shards != 1 || !isLeader)
         {

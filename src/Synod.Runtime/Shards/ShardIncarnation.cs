@@ -47,8 +47,8 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
         _mailbox = new Mailbox(options.MaxWaitingCommands, onAnswered: () => _deadline!.ForgetAnswered());
         _acceptors = new ShardAcceptors(key, ports, options);
 
-        // A leader signs its own checkpoints, so this is null for it. A read replica gets the signatures from its source, and a consortium
-        // member from the members' decisions.
+        // Where the signatures of checkpoints come from, if this process does not sign them. A read replica gets them from its source, and
+        // a consortium member from the members' decisions. A leader signs its own checkpoints, so for a leader this is null.
         var signatureOf = identity.Members is null ? ports.CopiedSignature : FindMembersDecision;
         var isWarm = standby is { IsSound: true };
         if (isWarm)

@@ -2,20 +2,25 @@ using Microsoft.Extensions.Logging;
 
 namespace Synod.Runtime;
 
-/// <content>Ends an incarnation that has run out of memory, and makes the next one wait until there is memory to load.</content>
+/// <content>
+/// Handles a shard's running out of memory. It ends the current incarnation (one loading of the shard's state), and makes the next one wait
+/// until there is enough memory to load.
+/// </content>
 internal sealed partial class ShardLife
 {
-    // Set by a drain, to interrupt the wait for free memory. Null in the first incarnation, which does not wait.
+    // Set by a graceful shutdown, to interrupt the wait for free memory before the state is reloaded. Null when the shard loads for the
+    // first time, since it does not wait then.
     private readonly TaskCompletionSource? _drainSignal =
         lineage.Refusal is null ? null : new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // True while an incarnation that replaces one that ran out of memory is waiting or loading. Written by the loop, read by any thread.
+    // True while the shard, after running out of memory, waits for free memory or reloads its state. Written by the loop, read by any
+    // thread.
     private volatile bool _isReopening = lineage.Refusal is not null;
 
     /// <inheritdoc cref="Shard.IsOutOfMemory"/>
     public bool IsOutOfMemory => (_isReopening || chain.IsOutOfMemory) && !_hasFinalEnd;
 
-    /// <summary>True if this incarnation has run out of memory, and another is to follow it.</summary>
+    /// <summary>True if the shard has run out of memory, and is to load its state again in a new incarnation.</summary>
     public bool NeedsSuccessor => chain.IsOutOfMemory && !_hasFinalEnd;
 
     /// <summary>

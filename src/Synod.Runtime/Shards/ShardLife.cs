@@ -24,7 +24,8 @@ internal sealed partial class ShardLife(
 
     private volatile bool _draining;
 
-    // The loop writes these three flags, and any thread reads them. Once _hasFinalEnd is set, no new incarnation replaces this one.
+    // The loop writes these three flags, and any thread reads them. Once _hasFinalEnd is set, the shard has ended permanently, and does not
+    // reload its state even if it has run out of memory.
     private volatile bool _hasRecovered;
     private volatile bool _hasFinalEnd;
     private volatile bool _isStopped;
@@ -155,8 +156,8 @@ internal sealed partial class ShardLife(
             _snapshotHeight!.Value, state.Height, state.TreeSize, state.AccountCount, ports.Time.GetElapsedTime(_start));
         if (!_hasRecovered)
         {
-            // Silos that start together may depose each other. Forget those failures, or a failure of the first command, however much
-            // later, would count as a repeated one.
+            // Reset the failure count, since silos that start together may have deposed each other. Otherwise a failure of the first
+            // command, however much later, would count as a repeated failure.
             _failures = 0;
             _hasRecovered = true;
         }
@@ -192,7 +193,10 @@ internal sealed partial class ShardLife(
         LogSuspended(log, isNews ? LogLevel.Warning : LogLevel.Debug, key, why.Message);
     }
 
-    /// <summary>Suspends the shard after a failure that is <see cref="VoteDamage"/>, and waits before the next recovery.</summary>
+    /// <summary>
+    /// Suspends the shard after a failure that a damaged vote has caused (see <see cref="VoteDamage"/>), and waits before the next
+    /// recovery.
+    /// </summary>
     public async ValueTask AwaitRepairAsync(Exception why, ReadOnlyHead? readOnly, CancellationToken cancellationToken)
     {
         var message = $"The ledger '{key.Ledger}' is unavailable until a damaged vote is repaired, such as with 'synod mend'. "

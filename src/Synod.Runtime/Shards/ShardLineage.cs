@@ -30,12 +30,14 @@ internal sealed class ShardLineage(ShardPorts ports)
     /// <summary>When the next incarnation may load.</summary>
     public ReopeningSchedule Reopening => _reopening ??= new ReopeningSchedule(ports.Memory, ports.Time, ports.Entropy);
 
-    /// <summary>Identifies the ballots and blocks of the shard's earlier incarnations; null if none of them was a leader.</summary>
+    /// <summary>
+    /// Identifies the ballots and blocks that this shard made before it ran out of memory and reloaded; null if it was not a leader then.
+    /// </summary>
     public EarlierLeadership? Leadership => _ledHeight is { } height ? new EarlierLeadership(_firstProposer!.Value, height) : null;
 
     /// <summary>
-    /// Returns a new Paxos proposer id for an incarnation. The ids of one shard are consecutive, so that a leader can tell the ballots of
-    /// its earlier incarnations from those of another process.
+    /// Returns a new Paxos proposer id for an incarnation (one loading of the shard's state). The ids of one shard are consecutive, so that
+    /// a leader that has reloaded can tell its own earlier ballots from those of another process.
     /// </summary>
     public ProposerId NextProposer()
     {
@@ -55,7 +57,10 @@ internal sealed class ShardLineage(ShardPorts ports)
         _reopening?.NoteLoaded();
     }
 
-    /// <summary>Records the block height of an incarnation that ran out of memory after it had completed its recovery.</summary>
+    /// <summary>
+    /// Records the height of the newest block that the shard had when it ran out of memory. Call it only if the shard had completed its
+    /// recovery.
+    /// </summary>
     public void NoteLedUpTo(ulong height) => _ledHeight = height;
 
     /// <summary>Completes <see cref="Recovered"/> and <see cref="Started"/>; false if that was done before.</summary>
@@ -82,8 +87,8 @@ internal sealed class ShardLineage(ShardPorts ports)
 }
 
 /// <summary>
-/// Identifies the ballots and blocks of a shard's earlier incarnations, which ran out of memory, so that the current one does not mistake
-/// them for those of another leader.
+/// Identifies the ballots and blocks that a shard made before it ran out of memory, so that after reloading it does not mistake them for
+/// those of another leader. Each loading of the shard's state is called an incarnation.
 /// </summary>
 /// <param name="FirstProposer">The proposer id of the first incarnation. The later ones have the ids that follow it.</param>
 /// <param name="Height">The height of the newest block that an earlier incarnation had as the leader.</param>

@@ -17,13 +17,14 @@ internal sealed class ShardProposer(ProposerId self, ShardAcceptors acceptors, S
     public ProposerId Self => self;
 
     /// <summary>
-    /// Identifies the ballots and blocks of this shard's earlier incarnations, so that they are not mistaken for those of a newer leader;
-    /// null if no earlier incarnation was a leader.
+    /// Identifies the ballots and blocks that this shard made before it ran out of memory and reloaded, so that they are not mistaken for
+    /// those of a newer leader; null if it was not a leader then.
     /// </summary>
     public EarlierLeadership? Earlier { get; init; }
 
     /// <summary>
-    /// Stores an alarm row with each prepare, so that the ledger is woken after a crash; null if the shard keeps no alarms.
+    /// Stores a row on the acceptors with each Paxos prepare (an alarm), so that the ledger is opened again after a crash; null if the
+    /// shard keeps no alarms.
     /// </summary>
     public ShardAlarm? Alarm => alarm;
 
@@ -35,8 +36,8 @@ internal sealed class ShardProposer(ProposerId self, ShardAcceptors acceptors, S
     public bool MayHideBlock => CurrentSlot().Phase == ProposerPhase.Prepared && _set!.Count > 1;
 
     /// <summary>
-    /// Completes and applies all blocks that may have been chosen after our last one. It ends at the tip: a prepared slot in which a
-    /// majority has accepted nothing.
+    /// Completes and applies all blocks that may have been chosen after our last one. It stops at the first free slot: one for which Paxos
+    /// phase 1 has succeeded, and in which a majority has accepted nothing.
     /// </summary>
     /// <param name="yields">
     /// True to give up on finding a newer leader's block or higher ballot. Otherwise, after a failure at the wrong moment, the older of two
@@ -55,8 +56,8 @@ internal sealed class ShardProposer(ProposerId self, ShardAcceptors acceptors, S
 
         if (Earlier is not null && !_hasReachedTip)
         {
-            // Look for another leader's blocks from the previous incarnation's height on, since the snapshot that this incarnation has
-            // loaded may already contain such blocks.
+            // This shard was the leader before it ran out of memory and reloaded. Look for another leader's blocks from the height that it
+            // had then, since the snapshot that it has now loaded may already contain such blocks.
             start = Earlier.Height;
         }
 
@@ -151,7 +152,7 @@ internal sealed class ShardProposer(ProposerId self, ShardAcceptors acceptors, S
     }
 
     // Switches the current slot to a newer acceptor set, if a change of acceptors has moved the slot there meanwhile. Only a recovery may
-    // do this, because a recovery always prepares first, and never proposes in round 0.
+    // do this, because it always runs Paxos phase 1 first. It never uses round 0, in which a leader proposes without that phase.
     private async ValueTask RenewSetAsync(CancellationToken cancellationToken)
     {
         var set = await acceptors.FindAsync(chain.State, cancellationToken);

@@ -7,7 +7,8 @@ namespace Synod.Runtime;
 public sealed class ShardSleep
 {
     /// <summary>
-    /// How long before its timed work a ledger is woken or kept awake. It exceeds the interval at which timers are polled.
+    /// How long before its next timed work, such as an expiry, a ledger is woken or kept awake. It is longer than the interval at which the
+    /// stored wake-up times of sleeping ledgers are polled.
     /// </summary>
     internal static readonly TimeSpan Lookahead = TimeSpan.FromMinutes(2);
 
@@ -40,7 +41,9 @@ public sealed class ShardSleep
     /// </summary>
     public bool IsClosed => _isClosed;
 
-    /// <summary>True if the shard has fallen asleep cleanly: it has stored its head, and a wake-up for any timed work.</summary>
+    /// <summary>
+    /// True if the shard has fallen asleep cleanly: it has stored its newest block's height and hash, and a wake-up for any timed work.
+    /// </summary>
     internal bool HasFallenAsleep { get; set; }
 
     /// <summary>True if the shard woke so recently that a standby silo cannot be expected to have loaded it yet.</summary>
@@ -53,8 +56,8 @@ public sealed class ShardSleep
     internal Func<Task<bool>>? KeepCheckpointAsync { get; set; }
 
     /// <summary>
-    /// The shard's number of entries when it was last kept awake because it had webhook work or its chain was too long. While the number is
-    /// unchanged, that check is not repeated.
+    /// The shard's number of entries when a check last kept it awake, because it had webhook work or its chain was too long. That check is
+    /// not repeated until the shard has more entries.
     /// </summary>
     internal ulong? BusyAtTreeSize { get; set; }
 

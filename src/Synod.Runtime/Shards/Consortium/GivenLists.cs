@@ -4,9 +4,10 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// The member lists that this server's operator has given it for one consortium ledger (its <see cref="Runtime.Membership"/>): the current
-/// list, and during a change also the next one. It owns the member's journal, and a <see cref="MemberContext"/> with network connections
-/// for each of those lists that includes this member.
+/// Holds the lists of a consortium's members that the operator has approved for this server (its <see cref="Runtime.Membership"/>): the
+/// current list, and during a change of the members also the next one. For each list that includes this member, it owns a
+/// <see cref="MemberContext"/>, which has the network connections to the others. It also owns the member's journal, the file of its own
+/// ballots.
 /// </summary>
 internal sealed class GivenLists : IDisposable
 {
@@ -35,8 +36,8 @@ internal sealed class GivenLists : IDisposable
     public MemberSignal Signal { get; } = new();
 
     /// <summary>
-    /// This member's context for its current member list, followed by its context for the next list, if there is one that includes this
-    /// member. Any thread may read it.
+    /// This member's connections to the other members, as one context for each member list. The context for the current list comes first.
+    /// The context for the next list follows, if there is such a list and it includes this member. Any thread may read it.
     /// </summary>
     public IReadOnlyList<MemberContext> Contexts => _contexts;
 
@@ -46,15 +47,18 @@ internal sealed class GivenLists : IDisposable
     /// </summary>
     public MemberContext? Under(MemberList? list) => Array.Find(_contexts, context => context.List.Hash == list?.Hash);
 
-    /// <summary>Saves a changed membership. It takes effect at the next <see cref="Load"/>.</summary>
+    /// <summary>
+    /// Saves changes to the member lists that the operator has approved for this server. They take effect at the next <see cref="Load"/>.
+    /// </summary>
     public void Save(Membership membership) => _store.Save(_ledger, membership);
 
     /// <summary>
-    /// Reads the saved membership, and opens and closes connections to match its member lists. Call it after the journal is recovered.
+    /// Reads the saved member lists that the operator has approved for this server, and opens and closes connections to match them. Call it
+    /// after the member's journal is recovered.
     /// </summary>
     /// <param name="signers">
-    /// The member lists that the chain has recorded. If they include the membership's next list, the change is complete, and that list
-    /// becomes the membership's current list.
+    /// The member lists that the chain has recorded. If the operator's next list is among them, the change of the members is complete, and
+    /// that list is saved as the current one.
     /// </param>
     public void Load(SignerHistory signers)
     {
@@ -72,8 +76,8 @@ internal sealed class GivenLists : IDisposable
     }
 
     /// <summary>
-    /// Returns true if the saved membership must be updated: the chain has already switched to the next member list, and that list includes
-    /// this member.
+    /// Returns true if this server's saved member lists must be updated: the chain has already switched to the list that is saved as the
+    /// next one, and that list includes this member.
     /// </summary>
     public bool IsOutdated(SignerHistory signers) => Membership.Next is { } next && next.NumberOf(Name) >= 0 && signers.HasNamed(next.Key);
 

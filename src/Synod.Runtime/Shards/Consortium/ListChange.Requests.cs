@@ -49,11 +49,11 @@ internal sealed partial class ListChange
     }
 
     /// <summary>
-    /// Cancels a planned change of the members by forgetting the next list. The member's loop then withdraws its request for that list from
-    /// the chain.
+    /// Cancels a planned change of the members by forgetting the next member list. If this member has already requested that list in the
+    /// chain, the member's loop later withdraws the request.
     /// </summary>
     /// <exception cref="RefusedException">
-    /// The change can no longer be cancelled: it is agreed or signed, or it is a change after a stop.
+    /// The change can no longer be cancelled: it is agreed or signed, or it is the rescue of a stalled ledger (a "change after a stop").
     /// </exception>
     public void Cancel()
     {
@@ -71,8 +71,8 @@ internal sealed partial class ListChange
     }
 
     /// <summary>
-    /// Begins a change of the members by saving the next member list. For a change after a stop, which rescues a stalled ledger, this
-    /// member also stops voting under the old list permanently.
+    /// Begins a change of the members by saving the next member list. If the change is to rescue a stalled ledger (a "change after a
+    /// stop"), this member also stops voting under the old list permanently.
     /// </summary>
     /// <exception cref="RefusedException">The member cannot change to that list.</exception>
     public async ValueTask BeginAsync(MemberList next, bool isAfterStop, IFormatGate? format)
@@ -120,8 +120,9 @@ internal sealed partial class ListChange
             return problem;
         }
 
-        // Enough members must be in both lists, because only they are connected to both. At least one of them must be honest, to pass the
-        // old blocks on to the new members. After a stop only they can sign the change, so they must be a quorum.
+        // Enough members must be in both the old and the new list, because only they are connected to both groups. At least one of them
+        // must be honest, to pass the old blocks on to the new members. If the change rescues a stalled ledger, only they can sign it, so
+        // they must then be a quorum.
         var staying = Present.Members.Count(member => next.NumberOf(member.Name) >= 0);
         var willSign = isAfterStop || (_isStopped && State.Signers.ProblemOf(next, isAfterStop: true) is null);
         var needed = willSign ? Present.Quorum : new Committee(Present.Members.Count).MaxFaulty + 1;

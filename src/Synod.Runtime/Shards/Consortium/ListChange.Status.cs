@@ -19,15 +19,16 @@ internal sealed partial class ListChange
     public IEnumerable<string> Warnings => HasLeft ? [] : MemberWarnings.Of(chain.Observe(state => state.Key.Ledger), View, _progress.Wait);
 
     /// <summary>
-    /// The names of the next list's members that have reported the same newest block as this member has, including this member.
+    /// The names of those members of the next member list whose reported newest block is the same as this member's. This member counts too.
     /// </summary>
     private IEnumerable<string> Reporting => Awaited?.List.Members
         .Where((_, number) => number == Awaited.Self || Awaited.Reports.GetValueOrDefault(number) == OwnReport)
         .Select(member => member.Name) ?? [];
 
     /// <summary>
-    /// The names of the next list's members that the change still waits for. After a stop, they have not reported this member's newest
-    /// block. In a planned change, they are not ready (see <see cref="IsReady"/>).
+    /// The names of those members of the next member list that the change of members still waits for. In a planned change, these are the
+    /// members that could not vote yet (see <see cref="IsReady"/>). In the rescue of a stalled ledger, they are those that have not
+    /// reported the same newest block as this member has.
     /// </summary>
     private IEnumerable<string> Missing
     {
@@ -44,9 +45,9 @@ internal sealed partial class ListChange
         }
     }
 
-    // Returns true if a member of the next list is connected and could vote right after a planned change. Without this check, the ledger
-    // would stall while new members fetch the chain. It would stall permanently if too many members that keep their keys were not allowed
-    // to vote.
+    // Returns true if a member of the next member list is connected and could vote right after a planned change of the members. The change
+    // waits for this, for two reasons. The ledger would otherwise stall while new members fetch the chain. And it would stall permanently
+    // if too many of the members that keep their keys were not allowed to vote.
     private bool IsReady(MemberView view)
     {
         if (!view.IsConnected || !Rules.IsOpen || given.Under(Present) is not { } present)

@@ -13,8 +13,8 @@ namespace Synod.Runtime;
 /// </summary>
 internal sealed partial class ListChange(GivenLists given, ShardChain chain)
 {
-    // Names of files in the member's journal. Stopped has the hash of the member list under which this member has stopped voting. Kept has
-    // the encoded value of _kept.
+    // Names of two files in the member's journal. The file Stopped has the hash of the member list under which this member has stopped
+    // voting. The file Kept has the change of the members that this member is bound to (_kept).
     private const string Stopped = "stopped";
     private const string Kept = "change";
 
@@ -31,14 +31,15 @@ internal sealed partial class ListChange(GivenLists given, ShardChain chain)
     // it. This member is bound to that change.
     private MemberMessage.Change? _kept;
 
-    // The chain's height when the next member list was loaded. New members must reach this height before this member requests the change.
+    // The chain's height when the next member list was loaded. This member requests the change to that list only once the new members have
+    // fetched the chain up to this height.
     private ulong _heightToReach;
 
     public GivenLists Given => given;
 
     /// <summary>
-    /// True if this object matches the saved membership and journal. It is false before <see cref="Load"/>, and after a failure, when the
-    /// files' contents are unknown and must be loaded again.
+    /// True if this object matches the files that store the member lists and the member's journal. It is false before <see cref="Load"/>.
+    /// It is also false after a failure, when the files' contents are unknown and must be loaded again.
     /// </summary>
     public bool IsLoaded { get; set; }
 
@@ -119,8 +120,8 @@ internal sealed partial class ListChange(GivenLists given, ShardChain chain)
     }
 
     /// <summary>
-    /// Returns the command that records or withdraws this member's request for the next member list in the chain; null if the chain is up
-    /// to date. The request is made only while all members of that list are ready.
+    /// Returns the command that writes this member's request for the next member list into the chain, or that withdraws the request; null
+    /// if the chain needs neither. The request is made only while all members of that list are connected and could vote.
     /// </summary>
     public ChangeSetting? FindRequest()
     {
@@ -129,14 +130,14 @@ internal sealed partial class ListChange(GivenLists given, ShardChain chain)
     }
 
     /// <summary>
-    /// Returns true if another member has reported its newest block for the pending change of members. Only reports received under the next
-    /// list count, since those under the current list belong to the previous change.
+    /// Returns true if another member has reported its newest block for the pending change of members. A report counts only if it arrived
+    /// on the connections of the next member list. Reports on those of the current list belong to the previous change.
     /// </summary>
     public bool HasReported(MemberContext context, int member) => context == Awaited && context.Reports.ContainsKey(member);
 
     /// <summary>
     /// Returns true if this member may accept a decided block that it has fetched from another member. During a change of the members, it
-    /// must not accept blocks beyond the old list's end.
+    /// must not accept a block of the old member list that lies beyond that list's last block.
     /// </summary>
     /// <param name="next">The new member list if the block changes the members; null for an ordinary block of the current list.</param>
     /// <param name="hasReported">
@@ -144,8 +145,9 @@ internal sealed partial class ListChange(GivenLists given, ShardChain chain)
     /// </param>
     public bool MayFetch(ulong treeSize, MemberList? next, bool hasReported)
     {
-        // The membership's trusted key history may say where the current list ends and which list follows. That protects a member that is
-        // catching up: it accepts no block that was lost in a change after a stop, and no competing change signed by former members.
+        // The trusted history of the ledger's keys, which is saved with the member lists, may say at which block the current list ends and
+        // which list follows. That protects a member that is catching up. It accepts no block that was dropped when a stalled ledger was
+        // rescued, and no competing change of the members that former members have signed.
         var known = _history.FirstOrDefault(key => key.Members!.Hash == Present.Hash)?.Replacement;
         if (next is not null)
         {
@@ -168,8 +170,8 @@ internal sealed partial class ListChange(GivenLists given, ShardChain chain)
         }
         else if (report.Height < State.Height)
         {
-            // The sender is still in a change that this member has completed. It may fetch blocks only from members that have reported to
-            // it, so send it a report.
+            // The sender is still in a change of the members that this member has completed. During a change, the sender may fetch blocks
+            // only from members that have reported their newest block to it. So send it this member's report.
             context.Send(sender, OwnReport);
         }
     }

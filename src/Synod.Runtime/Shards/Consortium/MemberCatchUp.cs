@@ -18,11 +18,12 @@ internal sealed class MemberCatchUp(MemberContext context, MemberChain chain, Li
     private ulong _askedUpTo;
     private int _source;
 
-    /// <summary>True if some member claims to be ahead.</summary>
+    /// <summary>True if another member claims to have blocks that this member lacks.</summary>
     public bool IsActive => _due is not null;
 
     /// <summary>
-    /// True if more members claim to be over two blocks ahead than can be faulty, so that at least one honest member really is.
+    /// True if this member is certainly more than two blocks behind. That is so if the members that claim such a lead are too many to all
+    /// be faulty.
     /// </summary>
     public bool IsFarBehind =>
         context.Others.Count(member => context.HeightOf(member) > chain.State.Height + 2) > context.Committee.MaxFaulty;
@@ -112,8 +113,8 @@ internal sealed class MemberCatchUp(MemberContext context, MemberChain chain, Li
             context.NoteFirstBlock(sender, isOther: header.Previous != state.HeadHash);
         }
 
-        // Ignore a block that this member already has. Also ignore a conflicting block from the time of an earlier member list, because
-        // former members must not be able to halt this member by signing a fork with their old keys.
+        // Ignore a block that this member already has. Also ignore a conflicting block at a height that an earlier member list decided.
+        // Otherwise former members could halt this member by signing a fork with their old keys.
         if (own == header || own?.TreeSize <= state.Signers.Newest!.Position)
         {
             return null;

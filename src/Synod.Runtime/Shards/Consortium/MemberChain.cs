@@ -8,7 +8,7 @@ namespace Synod.Runtime;
 /// <param name="blocks">Reads stored blocks.</param>
 /// <param name="earlier">Looks up the earlier transactions that commands refer to.</param>
 /// <param name="writer">
-/// A proposer id that was never used before, for the Paxos ballots with which blocks are written to the member's own acceptors.
+/// The proposer id in the Paxos ballots with which blocks are written to the member's own acceptors. It must never have been used before.
 /// </param>
 /// <param name="storing">Held while a block is stored and applied, so that a change of the acceptors misses no block.</param>
 /// <param name="format">Raises the store format when a block needs a newer one; null if the store declares no format.</param>
@@ -110,7 +110,10 @@ internal sealed class MemberChain(
 /// <param name="Bytes">Its bytes, without metadata.</param>
 internal sealed record Candidate(BlockDraft Draft, ReadOnlyMemory<byte> Bytes)
 {
-    /// <summary>See <see cref="ExecutedOrders.Outcomes"/>; null for a block that was replayed.</summary>
+    /// <summary>
+    /// The outcomes of the commands in each of the block's signed batches, by the batch's hash (see <see cref="ExecutedOrders.Outcomes"/>).
+    /// Null if the block was replayed from its bytes, and not built from the batches.
+    /// </summary>
     public IReadOnlyDictionary<Hash256, IReadOnlyList<(ulong Index, Outcome? Other)>>? Outcomes { get; init; }
 
     /// <summary>The result of looking up the block's transaction ids in the index; null if no look-up was made.</summary>

@@ -70,7 +70,9 @@ internal static class MemberCodec
         .Aggregate(new Writer().U64((ulong)block.Time.Microseconds), (writer, order) => writer.Hash(order))
         .Bytes(block.Change.Span).ToArray();
 
-    /// <summary>Reads the content of a proposal; null if it is malformed, or has more orders than there are members.</summary>
+    /// <summary>
+    /// Decodes the content of a proposal. Returns null if it is malformed, or names more signed batches than there are members.
+    /// </summary>
     public static NewBlock? DecodeNewBlock(ReadOnlyMemory<byte> bytes, int members, bool isChange)
     {
         // A proposal that changes the members has no hashes of signed batches. The bytes after its time are the old members' signature

@@ -162,7 +162,7 @@ internal sealed partial class MemberContext(MemberPorts ports, IMemberJournal jo
         }
     }
 
-    /// <summary>Sends all evidence to the others.</summary>
+    /// <summary>Sends all saved evidence of members' misbehavior to the other members.</summary>
     public void RemindOfConvictions()
     {
         for (var member = 0; member < _views.Length; member++)

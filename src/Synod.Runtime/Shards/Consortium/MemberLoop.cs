@@ -17,8 +17,8 @@ internal sealed partial class MemberLoop(
     ShardKey shard, ListChange change, MemberChain chain, Mailbox mailbox, OwnOrders orders, Func<MemberContext, MemberProbes> newProbes,
     Func<MetadataErased, ValueTask> erase, ILogger log)
 {
-    // A warning is logged only after it has lasted this many reminder periods (seconds). Every start and every change of the members causes
-    // brief warnings, which are not worth logging.
+    // A warning is logged only after it has lasted this many seconds, counted in the loop's once-a-second reminders. Every start and every
+    // change of the members causes brief warnings, which are not worth logging.
     private const int QuietReminders = 3;
 
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(25);
@@ -38,9 +38,9 @@ internal sealed partial class MemberLoop(
         var next = chain.State.Height + 1;
         if (records.Any(record => MemberCodec.DecodeRecord(record).Slot > next) || _journal.FindDecision(next + 1) is not null)
         {
-            // The journal is ahead of the stored chain, so this member's acceptors have lost blocks. The member has voted in those slots,
-            // and the journal no longer has those ballots. So treat the journal as new, which makes the member abstain until voting is
-            // safe.
+            // The journal has records of later slots than the stored chain has reached, so this member's acceptors have lost blocks. The
+            // member has voted on the lost blocks, but its journal no longer has those ballots, so voting again could contradict them. So
+            // mark the journal as new, which makes the member abstain until voting is safe.
             _journal.Write(IMemberJournal.FirstSlot, null);
         }
 
@@ -83,7 +83,9 @@ internal sealed partial class MemberLoop(
         return isBusy ? Tick : ReminderPeriod / 4;
     }
 
-    /// <summary>Ends this loop, and returns the strong reads that are not confirmed yet to the mailbox, for the next loop.</summary>
+    /// <summary>
+    /// Ends this loop. Strong reads that are not confirmed yet go back into the shard's work queue, for the loop that replaces this one.
+    /// </summary>
     public void End()
     {
         change.IsLoaded = false;
@@ -109,8 +111,9 @@ internal sealed partial class MemberLoop(
 
     private async ValueTask CommitAsync(Candidate block, byte[] signature, CancellationToken cancellationToken)
     {
-        // Normally the caller that requested an erasure carries it out once it gets its result. If no such caller is waiting, erase here.
-        // For example, this member may be catching up after a restore from a backup that still has the metadata.
+        // Remove the metadata that this block records as erased. Normally the caller that requested the erasure does that once it gets its
+        // result, so it is done here only if no such caller is waiting. For example, this member may be catching up after a restore from a
+        // backup that still has the metadata.
         foreach (var erased in block.ErasuresOf(change.Given.Name).Where(_ => !orders.AnswersAll(block)))
         {
             await erase(erased);

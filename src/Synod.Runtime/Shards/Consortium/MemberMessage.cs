@@ -28,8 +28,8 @@ internal abstract record MemberMessage
     public sealed record Proposed(Proposal Proposal) : MemberMessage;
 
     /// <summary>
-    /// A ballot that the sender has cast. <c>Votes</c> is empty, except in the journal's record of a final ballot, where it has the quorum
-    /// of votes that justified that ballot.
+    /// A ballot that the sender has cast. <c>Votes</c> is normally empty. It is filled only in the journal's record of a "final" ballot (a
+    /// member's promise never to skip the round), where it has the quorum of votes that justified that ballot.
     /// </summary>
     public sealed record Cast(MemberVote Ballot, IReadOnlyList<MemberVote> Votes) : MemberMessage;
 
@@ -51,7 +51,7 @@ internal abstract record MemberMessage
     /// <summary>Asks for a batch of decided blocks, starting at this height.</summary>
     public sealed record AskFrom(ulong Height) : MemberMessage;
 
-    /// <summary>Asks for a <see cref="Status"/>.</summary>
+    /// <summary>Asks another member how far its chain and voting have progressed. The response is a <see cref="Status"/>.</summary>
     public sealed record Probe(ulong Number) : MemberMessage;
 
     /// <summary>How far the sender's chain and voting have progressed.</summary>

@@ -1,9 +1,9 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Asks the other consortium members for the newest slot that they have voted in. A strong read waits until this member's chain has caught
-/// up with a quorum of the responses, so that it sees every decided block. A member with a new journal uses the responses to learn from
-/// which slot it can vote safely.
+/// Sends probes, which ask the other consortium members for the newest slot that they have voted in. The responses have two uses. A strong
+/// read waits until this member's chain has caught up with a quorum of them, so that it sees every decided block. And a member whose
+/// journal of ballots is new, and so may have forgotten earlier ballots, learns from which slot on it can vote safely.
 /// </summary>
 /// <param name="context">The member.</param>
 /// <param name="first">
@@ -25,7 +25,9 @@ internal sealed class MemberProbes(MemberContext context, ulong first, TimeSpan 
         return waiting;
     }
 
-    /// <summary>Sends a probe to all other members. A response to it also counts as a response to all earlier probes.</summary>
+    /// <summary>
+    /// Sends a probe (a request for their status) to all other members. A response to it also counts as a response to all earlier probes.
+    /// </summary>
     public void Send()
     {
         _sentAt = context.Now;
@@ -33,7 +35,10 @@ internal sealed class MemberProbes(MemberContext context, ulong first, TimeSpan 
         context.Broadcast(new MemberMessage.Probe(_newest));
     }
 
-    /// <summary>Sends a probe for a group of strong reads. <see cref="Confirm"/> later releases them.</summary>
+    /// <summary>
+    /// Asks the other members for their status, on behalf of a group of strong reads. <see cref="Confirm"/> releases the reads once this
+    /// member has caught up with the responses.
+    /// </summary>
     /// <param name="own">This member's own status, which counts towards the quorum.</param>
     public void Begin(List<Confirmation> reads, MemberMessage.Status own)
     {
@@ -83,8 +88,8 @@ internal sealed class MemberProbes(MemberContext context, ulong first, TimeSpan 
     /// null until enough other members have responded and this member has caught up with them.
     /// </summary>
     /// <remarks>
-    /// The forgotten ballots are at most one slot beyond the newest decided slot, so the member abstains for two blocks. The exception is a
-    /// member list that has decided nothing yet: all its members' journals are new, so they must vote at once.
+    /// A member abstains for two blocks, because a ballot that it has forgotten is at most one slot beyond the newest decided slot. The
+    /// exception is a member list that has decided nothing yet. All its members have new journals, so they must vote at once.
     /// </remarks>
     /// <param name="state">The member's state.</param>
     /// <param name="isFounder">

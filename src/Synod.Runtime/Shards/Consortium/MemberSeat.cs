@@ -14,11 +14,12 @@ internal sealed class MemberSeat(
     private const ulong SlotsAhead = 8;
     private const int EarlyBytes = 8 << 20;
 
-    // The longest time spent reading messages before the slot's own work runs. A faulty member may ask for much work.
+    // The longest time that the loop spends on received messages before it turns to the voting on the next block. The limit is needed
+    // because a faulty member can send requests that cause much work.
     private static readonly TimeSpan ReadingTime = TimeSpan.FromMilliseconds(5);
 
-    // The shortest interval between empty signed batches, which serve only to force a new block. Without it, a reader whose clock is far
-    // ahead would cause a flood of blocks while it waits for a block of its time.
+    // The shortest interval between empty signed batches, which serve only to force a new block. A read as of a future time waits for a
+    // block of that time. Without this interval, a reader whose clock is far ahead would cause a flood of blocks.
     private static readonly TimeSpan EmptyOrderPeriod = TimeSpan.FromMilliseconds(100);
 
     private readonly MemberCatchUp _catchUp = new(context, chain, change);
@@ -33,8 +34,8 @@ internal sealed class MemberSeat(
     private MemberSlot? _slot;
     private MemberSlot? _before;
 
-    // The first slot in which this member may cast ballots. It is null while the journal is new and too few other members have answered a
-    // probe, and while this seat's member list does not decide the next slot.
+    // The first slot in which this member may cast ballots. It is null in two cases: while this seat's member list does not decide the next
+    // slot, and while the member's journal is new and too few other members have said how far they have voted.
     private ulong? _firstSlot;
     private bool _decides;
     private (Candidate, byte[])? _fetched;
@@ -49,8 +50,9 @@ internal sealed class MemberSeat(
 
     private bool IsBeforeChange => chain.State.Signers.Members!.Hash != context.List.Hash;
 
-    // True if the next slot is this member list's first, and this member's key is new in the list, so that it may vote at once. A key from
-    // the previous list does not qualify: it may have voted in that slot and lost its journal since.
+    // True if this member may vote at once, even with a new journal: the next slot is the first that this member list decides, and this
+    // member's key was not in the previous list. A member with a key from the previous list may already have voted in that slot, and lost
+    // its journal since.
     private bool IsFounder => IsBeforeChange ? !chain.State.Signers.Members!.HasKeyOf(context.List.Members[context.Self]) : Height == 1;
 
     /// <summary>Starts voting if this seat's member list now decides the next slot, and stops voting if it no longer does.</summary>
@@ -171,8 +173,8 @@ internal sealed class MemberSeat(
     }
 
     /// <summary>
-    /// Probes the other members, and resends the messages that they may have missed: this member's signed batch, its messages for the
-    /// current slot, and any evidence.
+    /// Asks the other members for their status, and resends the messages that they may have missed: this member's signed batch, its
+    /// messages for the current slot, and any evidence of a member's misbehavior.
     /// </summary>
     public void Remind()
     {

@@ -29,13 +29,13 @@ internal sealed class MemberSlot
     private readonly Dictionary<BlockId, Candidate> _candidates = [];
     private readonly HashSet<BlockId> _inJournal = [];
 
-    // The signed batches that this slot's proposals name. They are kept here as well as in the pool, because a faulty member could evict
-    // its own batch from the pool before the others have fetched it, and so make every round fail.
+    // The signed batches that this slot's proposals name. They are kept here as well as in the pool of waiting batches. Otherwise a faulty
+    // member could push its own batch out of the pool before the others have fetched it, and so make every round fail.
     private readonly Dictionary<Hash256, Order> _proposed = [];
     private readonly List<(TimeSpan Due, MemberEffect.StartTimer Timer)> _timers = [];
 
-    // A proposal that cannot be voted on yet, because this member lacks one of its signed batches, or the block that its round certificate
-    // demands.
+    // A proposal that this member cannot vote on yet, because it lacks data: one of the proposal's signed batches, or the block that must
+    // be proposed again according to the ballots that started the round (the round certificate).
     private MemberEffect.Judge? _pendingProposal;
     private Proposal? _own;
     private TimeSpan? _askAt;
@@ -85,7 +85,8 @@ internal sealed class MemberSlot
         : null;
 
     /// <summary>
-    /// The id of a block that this member must fetch, because it was decided or a round certificate demands it; null if there is none.
+    /// The id of a block that this member lacks and must fetch; null if there is none. Either the block was decided, or the ballots that
+    /// started the round (the round certificate) demand that it is proposed again.
     /// </summary>
     private BlockId? Wanted =>
         (_rules.Decision?[0].Block ?? _pendingProposal?.Demanded) is { } id && id != BlockId.None && Find(id) is null ? id : null;
@@ -139,8 +140,8 @@ internal sealed class MemberSlot
     }
 
     /// <summary>
-    /// Records evidence against a member if its late ballot contradicts one of its known ballots. The late ballot's signature is verified
-    /// only if there is a contradiction.
+    /// Checks a ballot that has arrived too late to count. If it contradicts a known ballot of the same member, records the two as evidence
+    /// against that member. The late ballot's signature is verified only in that case.
     /// </summary>
     public void Witness(MemberMessage message)
     {
@@ -223,7 +224,8 @@ internal sealed class MemberSlot
                 MissingOrders().Select(_pool.Find).OfType<Order>().ToList().ForEach(Receive);
                 break;
             case not null when _rules.Decision is not null:
-                // The slot is already decided, so skip the remaining effects. That often saves flushing a final ballot to the journal.
+                // The slot is already decided, so skip the remaining actions that the protocol has requested. That often saves flushing
+                // this member's "final" ballot to the journal.
                 break;
             case MemberEffect.Say say:
                 await SayAsync(say, cancellationToken);
@@ -251,7 +253,8 @@ internal sealed class MemberSlot
         var ballot = await _context.Ballots.SignAsync(say.Ballot, block?.Draft.Block.Header, _context.Key, cancellationToken);
         var record = MemberCodec.Encode(new MemberMessage.Cast(ballot, say.Votes));
 
-        // The block is journaled with the ballot: a later round may demand that block, and only its voters have it.
+        // Save the block in the journal along with the ballot. A later round may have to propose that block again, and only the members
+        // that voted for it have it.
         if (block is not null && _inJournal.Add(ballot.Block))
         {
             _context.Journal.Append([MemberCodec.Encode(new MemberMessage.Offered(block.Bytes)), record]);

@@ -120,8 +120,8 @@ internal sealed class OwnOrders(
         }
         else
         {
-            // The block was fetched and replayed, and not built from the batches here. A block does not record why a command produced no
-            // entry, so the results are unknown.
+            // The results of the commands are unknown. This member fetched the finished block instead of executing the signed batches
+            // itself, and a block does not record why a command produced no entry.
             var unknown = new CommandResult.Failed(new OutcomeUnknownException(
                 "The command was decided while this member was behind the others: repeat it with the same id to learn the outcome."));
             foreach (var (source, first, count) in taken)
@@ -156,8 +156,8 @@ internal sealed class OwnOrders(
     /// Adds as many of one caller's commands to the signed batch as possible, in order, and requeues the rest for the next batch.
     /// </summary>
     /// <remarks>
-    /// A caller's commands in a batch must be consecutive. So a refused command is answered only if none of the caller's commands were
-    /// added before it. Otherwise it is requeued, with all that follow it.
+    /// The commands of one caller in a batch must be consecutive. So a command is refused here only if no earlier command of that caller is
+    /// in this batch. Otherwise the command is requeued, with all that follow it.
     /// </remarks>
     private TakenCommands Add(OrderWriter writer, TakenCommands piece, Member self, History history)
     {

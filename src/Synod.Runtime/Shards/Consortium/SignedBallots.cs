@@ -9,8 +9,8 @@ namespace Synod.Runtime;
 /// contradicting ballots into evidence.
 /// </summary>
 /// <remarks>
-/// A ballot's <c>Proof</c> is its signature, followed for a vote or a final by the block's header. The signed checkpoint text is built from
-/// that header, so all ballots for one block hash sign the same checkpoint.
+/// A ballot's <c>Proof</c> is its signature. In a ballot for a block (of the kind "vote" or "final"), the block's header follows the
+/// signature. The checkpoint text that is signed is built from that header, so all ballots for one block hash sign the same checkpoint.
 /// </remarks>
 internal sealed class SignedBallots(MemberList list)
 {
@@ -21,7 +21,7 @@ internal sealed class SignedBallots(MemberList list)
         [.. decision.OrderBy(ballot => ballot.Member).Select(ballot => (ballot.Member, ballot.Proof[..Member.SignatureSize]))]).Encode();
 
     /// <summary>Signs a ballot.</summary>
-    /// <param name="header">The header of its block; null for a skip.</param>
+    /// <param name="header">The header of the block that the ballot is for; null for a ballot to skip the round.</param>
     /// <param name="key">Its member's key.</param>
     /// <param name="cancellationToken">Stops the signing.</param>
     public async ValueTask<MemberVote> SignAsync(

@@ -58,8 +58,8 @@ internal sealed class AccountSearch(
                 continue;
             }
 
-            // Read the collected candidates as soon as the likely ones could fill the page. The threshold doubles each time, because each
-            // round may read the same blocks again.
+            // Read the metadata of the collected candidates as soon as the likely matches among them could fill the page. The number of
+            // likely matches to wait for doubles after each such read, because each one may load the same blocks again.
             likely++;
             if (likely == enough)
             {

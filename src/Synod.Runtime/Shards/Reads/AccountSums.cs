@@ -44,8 +44,8 @@ internal sealed class AccountSums(ShardReads shard, ILeadership leadership, Shar
     }
 
     /// <summary>
-    /// Step 2 of adding up all shards at one instant: ends the pause of step 1, and adds up the accounts. Returns null if the shard has
-    /// grown since step 1.
+    /// Step 2 of adding up all shards at one instant. Step 1 (<see cref="MeasureAsync"/>) has measured the shard's size and paused its
+    /// writes. This step ends the pause, and adds up the accounts. Returns null if the shard has grown since step 1.
     /// </summary>
     public async ValueTask<ShardSums?> SumIfUnchangedAsync(SumFilter filter, ShardSize size, CancellationToken cancellationToken)
     {
@@ -55,12 +55,13 @@ internal sealed class AccountSums(ShardReads shard, ILeadership leadership, Shar
     }
 
     /// <summary>
-    /// Fixes the newest block as the point of the sum. If the filter can use the current totals in memory, also adds those up.
+    /// Chooses the newest block as the block as of which the sum is computed. If the accounts' current totals in memory can answer the
+    /// filter, also adds those up.
     /// </summary>
     /// <param name="filter">Which accounts and postings to add up.</param>
     /// <param name="expected">
-    /// The result of step 1, or null if there was no such step. The totals are added up only if the shard still has this size. The pause of
-    /// step 1 ends as soon as the totals are copied.
+    /// The shard's size as <see cref="MeasureAsync"/> has returned it, or null if that was not called. The totals are added up only if the
+    /// shard still has this size. The pause of writes that began with that call ends as soon as the totals are copied.
     /// </param>
     /// <param name="cancellationToken">Stops the wait for other readers.</param>
     private async ValueTask<Cut> CutAsync(SumFilter filter, ShardSize? expected, CancellationToken cancellationToken)
@@ -129,8 +130,8 @@ internal sealed class AccountSums(ShardReads shard, ILeadership leadership, Shar
             sum => sum with { Accounts = 0, Opening = sum.Balance, Debits = -sum.Debits, Credits = -sum.Credits });
         return closing with { Sums = AccountSum.Merge(closing.Sums.Concat(earlier)) };
 
-        // The current totals can be used if no posting is effective on or after the date. The newest block's time alone does not show that,
-        // because a leg from another shard can have a later date.
+        // The current totals can be used if no posting is effective on or after the date. A newest block that is older than the date does
+        // not prove that, because this shard's part of a transaction that another shard decided can have a later date than its block.
         async ValueTask<ShardSums> BeforeAsync(Timestamp date)
         {
             if (newest is not null && moment.Time < date)
@@ -220,8 +221,8 @@ internal sealed class AccountSums(ShardReads shard, ILeadership leadership, Shar
 
     private async ValueTask<ShardSums> LookUpRecordedAsync(SumFilter filter, Timestamp time, CancellationToken cancellationToken)
     {
-        // Check this before looking up the block. If the time was already past, no later block can fall before it, so the sums can be
-        // cached.
+        // Check whether the time is already past, and do so before looking up the block of that time. If it is past, no later block can
+        // fall before it, so the sums can be cached.
         var isPast = shard.Read(s => time <= s.HeadTimestamp);
         var end = await shard.Index.BlockAtAsync(shard.Key, time, cancellationToken) is { } block ? ShardReads.EndOf(block) : 0;
         var accounts = shard.Read(s => s.AccountNames);

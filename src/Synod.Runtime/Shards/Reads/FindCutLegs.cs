@@ -3,8 +3,9 @@ using System.Runtime.CompilerServices;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Finds the legs for which cross-shard sums must be corrected (docs/internals/cross-shard.md, "Sums"). The sums include each shard's chain
-/// up to some position, called the cut. This query returns the legs of one shard that were posted before the cut but decided after it, or
+/// Finds the cross-shard transactions that a sum over all shards counts only in part, so that the sum can be corrected
+/// (docs/internals/cross-shard.md, "Sums"). The sum includes each shard's chain up to some position, called the cut. This query returns the
+/// legs (this shard's parts of such transactions) that were posted before this shard's cut but decided after the deciding shard's cut, or
 /// the reverse.
 /// </summary>
 /// <param name="Sizes">The cut: for each shard, how many of its entries the sums include.</param>
@@ -12,8 +13,9 @@ namespace Synod.Runtime;
 /// <param name="Before">Only legs that were posted before this position; null for the end of the chain.</param>
 internal sealed record FindCutLegs(ulong[] Sizes, ulong? From = null, ulong? Before = null) : ShardQuestion<PostedLeg[]>
 {
-    // The size of the search window around the cut. A leg is posted moments after its decision, so the window is larger than what a shard
-    // writes in that time, or within the clock skew between shards.
+    // The size of the window that is searched around the cut, the position up to which a sum includes this shard's chain. A shard posts its
+    // part of a cross-shard transaction moments after the decision. The window is larger than what a shard writes in that time, or within
+    // the clock skew between shards.
     private const ulong BlocksBefore = 64;
     private const ulong BlocksAfter = 4_096;
     private const ulong EntriesAfter = 65_536;
@@ -50,7 +52,10 @@ internal sealed record FindCutLegs(ulong[] Sizes, ulong? From = null, ulong? Bef
         return isPostedBeforeCut != isDecidedBeforeCut;
     }
 
-    /// <summary>The legs that a range of blocks has posted for other shards' decisions.</summary>
+    /// <summary>
+    /// Returns the legs that are posted in a range of blocks: this shard's parts of cross-shard transactions that other shards have
+    /// decided.
+    /// </summary>
     /// <param name="first">The height of the first block.</param>
     /// <param name="last">The height of the last block.</param>
     /// <param name="end">Only legs posted before this position in the tree.</param>
@@ -58,7 +63,8 @@ internal sealed record FindCutLegs(ulong[] Sizes, ulong? From = null, ulong? Bef
     private static async IAsyncEnumerable<PostedLeg> LegsAsync(
         ChosenBlocks blocks, ulong first, ulong last, ulong end, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        // Remembers the prepared legs seen so far. A leg is usually prepared a few blocks before it is posted, so this saves most lookups.
+        // Remembers the legs (this shard's parts of cross-shard transactions) whose preparing entry the scan has passed. A leg is usually
+        // prepared a few blocks before it is posted, so this saves most lookups of that entry.
         var held = new Dictionary<ulong, (int Home, ValueList<Asset> Assets)>();
         for (var height = first; height <= last && await blocks.AtAsync(height, cancellationToken) is { } block; height++)
         {

@@ -1,8 +1,8 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Reads what a batch of cross-shard transactions needs from one shard before it prepares any leg: the asset of each leg, and each
-/// transaction's last aborted attempt.
+/// Reads what the router needs from one shard before it starts a batch of cross-shard transactions: the asset of each leg (the shard's part
+/// of a transaction), and the number of each transaction's last aborted attempt.
 /// </summary>
 /// <param name="Transfers">The shard's legs: first those of the transactions that it coordinates, then the others.</param>
 /// <param name="Decided">How many of the legs belong to transactions that this shard coordinates.</param>

@@ -1,17 +1,17 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Finds the reference of the original transaction behind a capture or a refund. It follows the links to the very first transaction, so the
-/// refund of a capture gets the reference of the pending transaction. All these transactions are on the same shard. An instance serves one
-/// request, and caches each reference that it has read.
+/// Finds the reference of the original transaction behind a refund or a capture (a partial posting of a pending transaction). It follows
+/// the links to the very first transaction, so the refund of a capture gets the reference of the pending transaction. All these
+/// transactions are on the same shard. An instance serves one request, and caches each reference that it has read.
 /// </summary>
 internal sealed class OriginalReferences(ShardReads shard)
 {
     private readonly Dictionary<TransactionId, Reference> _earlier = [];
 
     /// <summary>
-    /// Prefetches the transactions that the entries capture or refund, and their parents too, since the refund of a capture is two steps
-    /// from its original.
+    /// Prefetches the transactions that the entries refund or capture (post in part). It also prefetches the transactions behind those,
+    /// since the refund of a capture is two steps from its original.
     /// </summary>
     public async ValueTask PrefetchAsync(IEnumerable<TransactionEntry?> entries, CancellationToken cancellationToken)
     {
@@ -31,8 +31,8 @@ internal sealed class OriginalReferences(ShardReads shard)
     }
 
     /// <summary>
-    /// Returns the reference to show on each transaction's journal or statement lines: its own reference, or the original's for a capture
-    /// that has none.
+    /// Returns the reference to show on each transaction's journal or statement lines. That is normally its own reference. A capture (a
+    /// partial posting of a pending transaction) that has none shows the pending transaction's.
     /// </summary>
     public async ValueTask<Dictionary<TransactionId, Reference>> ForLinesAsync(
         IReadOnlyCollection<TransactionEntry> entries, CancellationToken cancellationToken)

@@ -12,7 +12,8 @@ namespace Synod.Runtime;
 /// <param name="Limit">The maximum number of results.</param>
 /// <param name="MostLookedAt">The maximum number of entries to read.</param>
 /// <param name="Timeline">
-/// The timeline in which the reader read the entry before <paramref name="From"/>. It is used to detect lost history.
+/// The timeline in which the reader read the entry before <paramref name="From"/>. Each recovery with data loss begins a new timeline, so
+/// this reveals whether the reader has seen entries that are now lost.
 /// </param>
 internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit, int MostLookedAt, Timeline Timeline = default)
     : ShardQuestion<ShardEvents>
@@ -57,8 +58,9 @@ internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit
                 {
                     candidates.Add(found);
 
-                    // An entry about an earlier transaction also loads that transaction, whose size is not known yet. Charge enough for it
-                    // that a round loads at most one prefetch batch of such transactions.
+                    // An entry about an earlier transaction also loads that transaction, whose size is not known yet. So count an estimate
+                    // against the page's room. The estimate is large enough that one round of this loop loads no more such transactions
+                    // than are prefetched at once.
                     held += Footprint.Of(found.Entry) + (found.Transaction is null ? 0 : (room / ChosenBlocks.ReadAhead) + 1);
                 }
 
@@ -104,7 +106,8 @@ internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit
                 OriginalReference = creation.Parent is null ? null : await originals.OfAsync(creation, cancellationToken),
             },
 
-            // Each transfer of a leg has an account on this shard, which gives its asset. Only the coordinator shard has the metadata.
+            // This entry is this shard's part of a cross-shard transaction. Each of its transfers has an account on this shard, which gives
+            // the transfer's asset. Only the shard that decided the transaction has the metadata.
             { Entry: HoldCommitted leg } => happened with
             {
                 Assets = new([.. leg.Transfers.Select(one => (shard.AssetOf(one.Debit) ?? shard.AssetOf(one.Credit))!.Value)]),
@@ -113,8 +116,8 @@ internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit
             _ => happened,
         };
 
-    // Computes the uncaptured amounts, which the entry of a void or an expiry does not store. That entry links to the last capture, and
-    // each capture links to the previous one.
+    // Computes the amounts of a pending transaction that were never captured (posted in part), since the entry that voids or expires it
+    // does not store them. That entry links to the last capture, and each capture links to the previous one.
     private static async ValueTask<TransferList> RestAsync(
         TransferList reserved, ulong? capture, ShardReads shard, CancellationToken cancellationToken)
     {

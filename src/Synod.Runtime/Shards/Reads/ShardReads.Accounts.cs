@@ -52,7 +52,10 @@ internal sealed partial class ShardReads
         return versions;
     }
 
-    /// <summary>Builds the view of an account's current state, including its prepared legs, grants and debit limits.</summary>
+    /// <summary>
+    /// Builds the view of an account's current state. It includes the amounts set aside for undecided cross-shard transactions, the grants
+    /// (credits that expire) and the debit limits.
+    /// </summary>
     public async ValueTask<AccountView> ViewAsync(PresentAccount present, Seen seen, CancellationToken cancellationToken)
     {
         var limits = UsageOf(present.Limits);
@@ -101,7 +104,7 @@ internal sealed partial class ShardReads
 
     /// <summary>
     /// Returns the account with the overdraft, status and metadata position that it had when the tree had <paramref name="size"/> entries.
-    /// It follows the account's changes backwards. The totals are not changed.
+    /// It finds them by following the account's changes backwards. The totals of the result are still the current ones.
     /// </summary>
     private async ValueTask<Account> AsItWasAsync(Account account, ulong size, CancellationToken cancellationToken)
     {

@@ -3,11 +3,12 @@ using System.Runtime.CompilerServices;
 namespace Synod.Runtime;
 
 /// <content>
-/// The captures of a pending transaction, and the amounts that remain. Each capture links to the previous one, so captures need no index.
+/// Reads the captures of a pending transaction, which each post a part of it, and the amounts that remain. Each capture links to the
+/// previous one, so captures need no index.
 /// </content>
 internal sealed partial class ShardReads
 {
-    /// <summary>Returns the positions of a pending transaction's captures, newest first.</summary>
+    /// <summary>Returns the positions of a pending transaction's captures (the transactions that post parts of it), newest first.</summary>
     /// <param name="pending">The transaction.</param>
     /// <param name="before">Only entries before this position.</param>
     /// <param name="size">The size of the tree that is read.</param>
@@ -36,8 +37,8 @@ internal sealed partial class ShardReads
     }
 
     /// <summary>
-    /// Returns two positions: that of a transaction's newest capture, and that of its newest refund, each null if there is none. The array
-    /// is empty if the entry at <paramref name="creation"/> is not a transaction.
+    /// Returns two positions: that of a transaction's newest capture (partial posting), and that of its newest refund, each null if there
+    /// is none. The array is empty if the entry at <paramref name="creation"/> is not a transaction.
     /// </summary>
     public async ValueTask<ulong?[]> NewestChildrenAsync(ulong creation, CancellationToken cancellationToken)
     {
@@ -51,7 +52,8 @@ internal sealed partial class ShardReads
         var place = await PlaceOfAsync(id, cancellationToken);
         if (place?.Resolution is { } end)
         {
-            // If the entry that ended the pending transaction is a capture, it is the newest one. Otherwise it links to the newest.
+            // Find the newest capture (partial posting). If the entry that ended the pending transaction is a capture, it is the newest
+            // one. Otherwise that entry links to the newest.
             var entry = (await _blocks.OfEntryAsync(end, cancellationToken)).Entry(end);
             capture = entry is TransactionEntry ? end : entry.Additions?.Capture?.Previous;
         }
@@ -60,8 +62,8 @@ internal sealed partial class ShardReads
     }
 
     /// <summary>
-    /// Returns the uncaptured amount of each transfer when the tree had <paramref name="size"/> entries. The transaction must have been
-    /// pending then.
+    /// Returns the amount of each transfer of a pending transaction that was not yet captured (posted) when the tree had
+    /// <paramref name="size"/> entries. The transaction must have been pending then.
     /// </summary>
     private async ValueTask<ValueList<Amount>> RemainingAsync(TransactionEntry pending, ulong size, CancellationToken cancellationToken)
     {

@@ -64,8 +64,8 @@ internal sealed partial class ShardReads
         }
         catch (StoreException)
         {
-            // The key vault is unreachable, or has disabled a former key. Ignore that: the stored checkpoints are enough for a read
-            // replica.
+            // A checkpoint could not be signed, because the key vault is unreachable or has disabled a former key. Ignore that: the stored
+            // checkpoints are enough for a read replica.
         }
 
         var lastSigned = page.FindLastIndex(block => block.Checkpoint.Length > 0);
@@ -95,8 +95,8 @@ internal sealed partial class ShardReads
     }
 
     /// <summary>
-    /// Returns a block's index row with its checkpoint, and signs the checkpoint if none is stored. Returns null if that is needed and this
-    /// process lacks the key.
+    /// Returns a block's index row with its checkpoint, and signs a checkpoint if none is stored. Returns null if none is stored and this
+    /// process lacks the signing key.
     /// </summary>
     private async ValueTask<BlockRow?> SignAsync(BlockRow row, CancellationToken cancellationToken)
     {
@@ -118,9 +118,9 @@ internal sealed partial class ShardReads
     }
 
     /// <summary>
-    /// Finds a checkpoint that covers a block whose own checkpoint is not available. It tries the next stored checkpoint under the block's
-    /// signing key, then the first checkpoint of the current key, and then the newest checkpoint. Earlier checkpoints are preferred,
-    /// because a recovery with data loss is more likely to lose a later one.
+    /// Finds a later checkpoint that covers a block whose own checkpoint is not available. It tries three, in this order: the next stored
+    /// checkpoint that is signed with the block's key, the first checkpoint of the current key, and the newest checkpoint. Earlier
+    /// checkpoints are preferred, because a recovery with data loss is more likely to lose a later one.
     /// </summary>
     private async ValueTask<BlockRow> FindCoveringRowAsync(BlockRow row, CancellationToken cancellationToken)
     {
@@ -170,8 +170,8 @@ internal sealed partial class ShardReads
             UnavailableReason.NoQuorum, $"This store has no signature of the members under block {row.Height} of {Key}, its newest one.");
     }
 
-    // Returns the signer of a block's checkpoint; null if this process lacks the key. The index may be ahead of the state, and for such a
-    // block the key is not known yet.
+    // Returns the signer of a block's checkpoint; null if this process lacks the key. It is also null for a block that is in the index but
+    // not yet applied to the state, since that block's key is not known yet.
     private ICheckpointSigner? KeyOf(BlockRow row)
     {
         var signer = _chain.Read(s => row.Height <= s.Height ? s.Signers.Of(EndOf(row)) : null);

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Synod.Runtime;
 
-/// <content>The journal: the postings that this shard has decided, the oldest date first.</content>
+/// <content>Reads the journal, a report of the posted transactions that this shard has decided, the oldest effective date first.</content>
 internal sealed partial class ShardReads
 {
     // A page ends with the transaction that brings its transfers to this number. Transfers are limited because each becomes two journal
@@ -85,8 +85,8 @@ internal sealed partial class ShardReads
     }
 
     /// <summary>
-    /// Returns the entries whose time of recording is in a range, oldest first, each placed at that time. This finds the postings that have
-    /// no explicit effective date.
+    /// Returns the entries that were recorded in a range of time, oldest first, each as its time of recording and its position. This finds
+    /// the postings without an explicit effective date, which are effective when they are recorded.
     /// </summary>
     private async IAsyncEnumerable<DatedPlace> RecordedFromAsync(
         DatedPlace from, DatedPlace before, ulong size, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -120,8 +120,8 @@ internal sealed partial class ShardReads
     }
 
     /// <summary>
-    /// Finds the end of the next window by bisection: a place such that at most <see cref="JournalWindow"/> postings with an explicit
-    /// effective date lie between <paramref name="from"/> and that place.
+    /// Finds where the next window (batch) of postings with an explicit effective date ends. It uses bisection to find a date and position
+    /// such that at most <see cref="JournalWindow"/> of those postings lie between <paramref name="from"/> and there.
     /// </summary>
     private async ValueTask<DatedPlace> EndOfWindowAsync(
         DatedPlace from, DatedPlace before, ulong size, CancellationToken cancellationToken)
@@ -152,7 +152,8 @@ internal sealed partial class ShardReads
 
         return PlaceAt(low);
 
-        // Counts over the whole chain, which is faster than counting up to a size. Counting newer postings too can only make the window
+        // Counts the postings with an explicit effective date that sort before the given place. It counts over the whole chain, which is
+        // faster than stopping at the tree size of this read. Including newer postings is harmless, since it can only make the window
         // smaller.
         async ValueTask<UInt128> CountAsync(DatedPlace place) =>
             (await _chain.Index.CorrectionsAsync(Key, AllDated, place, ulong.MaxValue, limit: 0, cancellationToken)).Debits;
@@ -163,7 +164,8 @@ internal sealed partial class ShardReads
     }
 
     /// <summary>
-    /// Converts a cursor of the ledger's journal, which may come from another shard, to the place where this shard continues.
+    /// Converts a cursor of the ledger's journal report, which may point to an entry of another shard, to the date and position at which
+    /// this shard's part of the report continues.
     /// </summary>
     private DatedPlace DatedAfter(ChainPlace place)
     {
@@ -179,8 +181,8 @@ internal sealed partial class ShardReads
     private readonly record struct Posting(ChainPlace Place, TransactionId Id, TransferList Transfers)
     {
         /// <summary>
-        /// Returns the posting that an entry makes at the place's date. Returns null if the entry is effective at another date, posts
-        /// nothing, or is a leg of a transaction that another shard decided.
+        /// Returns the posting that an entry makes, if it is effective at the date in <paramref name="place"/>. Returns null if the entry
+        /// is effective at another date, posts nothing, or is only this shard's part of a transaction that another shard decided.
         /// </summary>
         public static Posting? At(ChainPlace place, Entry entry) => entry switch
         {

@@ -8,12 +8,12 @@ namespace Synod.Runtime;
 /// </content>
 internal sealed partial class ShardReads
 {
-    // A scan in the order of recording cannot use entries with an explicit effective date. After this many of them in a row, it skips the
-    // rest of them with the help of the index.
+    // A scan for postings that are effective when recorded has no use for entries with an explicit effective date. After this many such
+    // entries in a row, the scan uses the index to jump over the rest of the run.
     public const int MaxPassed = 100;
 
-    // A pseudo-account under which the index stores one correction for every posting with an explicit effective date. It is used to list
-    // and count those postings across all accounts.
+    // A pseudo-account under which the index stores one row for every posting with an explicit effective date. It is used to list and count
+    // those postings across all accounts.
     public static readonly AccountRef AllDated = new(default, Correction.OfNoAccount);
 
     /// <summary>
@@ -28,7 +28,7 @@ internal sealed partial class ShardReads
         _leadership.ThrowIfUnreadable();
         if (_chain.Read(s => s.TreeSize) < size)
         {
-            // Another leader may have written the missing entries.
+            // This process lacks the requested entries, but another leader may have written them. So confirm leadership first.
             await _leadership.ConfirmAsync(cancellationToken);
         }
 
@@ -108,7 +108,10 @@ internal sealed partial class ShardReads
         return dates == default ? page : page with { Period = await PeriodAsync(head, dates, cancellationToken) };
     }
 
-    /// <summary>Returns an account's totals of the postings that come before a place in the order of effective dates.</summary>
+    /// <summary>
+    /// Returns an account's totals of the postings that sort before the given place. Postings sort by effective date, and then by position
+    /// in the tree.
+    /// </summary>
     public async ValueTask<Totals> TotalsBeforeAsync(StatementHead head, DatedPlace before, CancellationToken cancellationToken) =>
         (await BeforeAsync(head.Named, before, head.Size, limit: 0, cancellationToken)).Totals;
 
@@ -120,15 +123,16 @@ internal sealed partial class ShardReads
     }
 
     /// <summary>
-    /// Computes an account's totals before a place in the order of effective dates. It takes the totals that were recorded by that time,
-    /// and corrects them for the postings with an explicit effective date.
+    /// Computes an account's totals of the postings that sort before a place (an effective date and a position in the tree). It starts from
+    /// the totals that were recorded by that date, and corrects them for the postings whose effective date differs from their time of
+    /// recording.
     /// </summary>
     /// <param name="size">Only entries before this position in the tree count.</param>
     /// <param name="limit">The maximum number of postings with an explicit effective date to return.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     /// <returns>
-    /// The totals; the position in the tree before which entries were recorded by that time; and the newest postings with an explicit
-    /// effective date before the place.
+    /// Three values: the totals; the number of entries that were recorded before the place; and the newest of the postings with an explicit
+    /// effective date that sort before the place.
     /// </returns>
     private async ValueTask<(Totals Totals, ulong Recorded, IReadOnlyList<Correction> Dated)> BeforeAsync(
         AccountRef account, DatedPlace place, ulong size, int limit, CancellationToken cancellationToken)
@@ -140,8 +144,8 @@ internal sealed partial class ShardReads
     }
 
     /// <summary>
-    /// Converts a place in the order of effective dates to a position in the tree: the number of entries that were recorded before it, and
-    /// at most <paramref name="size"/>.
+    /// Returns the number of entries that were recorded before a place (a time and a position in the tree), but at most
+    /// <paramref name="size"/>.
     /// </summary>
     public async ValueTask<ulong> RecordedBeforeAsync(DatedPlace place, ulong size, CancellationToken cancellationToken)
     {
@@ -219,7 +223,8 @@ internal sealed partial class ShardReads
     }
 
     /// <summary>
-    /// Merges two sorted sequences of places into one. Both must be sorted in the direction that <paramref name="isOldestFirst"/> gives.
+    /// Merges two sorted sequences of entries' dates and positions into one. Both must be sorted in the direction that
+    /// <paramref name="isOldestFirst"/> gives.
     /// </summary>
     public static async IAsyncEnumerable<DatedPlace> MergeAsync(
         IAsyncEnumerable<DatedPlace> one, IAsyncEnumerable<DatedPlace> other, bool isOldestFirst,

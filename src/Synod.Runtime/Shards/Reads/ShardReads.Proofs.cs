@@ -5,7 +5,7 @@ namespace Synod.Runtime;
 /// <content>Proofs: receipts of entries, and the entries that record balances.</content>
 internal sealed partial class ShardReads
 {
-    /// <summary>The receipt of an entry, a tlog-proof.</summary>
+    /// <summary>Builds the receipt of an entry: a proof, in the tlog-proof format, that a signed checkpoint includes the entry.</summary>
     /// <param name="isOneOfMany">
     /// True if the caller needs many receipts. The method then avoids a call to a remote signing key, and uses the checkpoint of a later
     /// block instead.
@@ -15,8 +15,9 @@ internal sealed partial class ShardReads
     {
         var block = await _blocks.OfEntryAsync(entry, cancellationToken);
 
-        // All proofs in one file must name the same log (origin), and each timeline has its own. So an entry of an earlier timeline is
-        // proved against a checkpoint of the current timeline. A consortium ledger never changes its origin.
+        // An entry from before a recovery with data loss is proved against a checkpoint from after the latest such recovery. The reason is
+        // that each such recovery gives the log a new name (origin), and all proofs in one file must name the same log. A consortium ledger
+        // never changes its origin.
         var isEarlier = _chain.Read(s => s.Signers.Members is null && s.Signers.TimelineOf(entry + 1) != s.Signers.Newest!.Timeline);
         var row = isEarlier ? await FirstOfPresentKeyAsync(cancellationToken) : block.Row;
         var signed = await FindProvingRowAsync(row, isOneOfMany, cancellationToken);
@@ -30,7 +31,7 @@ internal sealed partial class ShardReads
     public async ValueTask<IReadOnlyList<Hash256>> ProveGrowthAsync(ulong oldSize, ulong size, CancellationToken cancellationToken) =>
         ConsistencyProof.Build(oldSize, size, await TilesAsync(ConsistencyProof.TilesFor(oldSize, size), cancellationToken));
 
-    /// <summary>Loads the tiles that a proof is built from.</summary>
+    /// <summary>Loads the tiles (fixed-size groups of Merkle tree hashes) that a proof is built from.</summary>
     public async ValueTask<Func<TileId, IReadOnlyList<Hash256>?>> TilesAsync(IEnumerable<TileId> ids, CancellationToken cancellationToken)
     {
         var tiles = new Dictionary<TileId, IReadOnlyList<Hash256>?>();
@@ -61,7 +62,8 @@ internal sealed partial class ShardReads
     }
 
     /// <summary>
-    /// Returns the position of the newest entry that records an account's balance at a date with closed books; null for none.
+    /// Returns the position of the newest entry that records an account's balance as of a date up to which the books are closed; null if
+    /// there is none.
     /// </summary>
     public async ValueTask<ulong?> ClosedBalanceAsync(AccountId id, Timestamp before, CancellationToken cancellationToken)
     {

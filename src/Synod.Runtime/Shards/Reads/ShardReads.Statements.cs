@@ -199,7 +199,7 @@ internal sealed partial class ShardReads
 /// <param name="Named">The account's id and number, by which the index finds it.</param>
 /// <param name="Seen">The newest block.</param>
 /// <param name="Size">How many entries the tree had.</param>
-/// <param name="Holds">The account's prepared legs.</param>
+/// <param name="Holds">The account's parts of cross-shard transactions that are set aside until the decision.</param>
 internal sealed record StatementHead(Account Account, AccountRef Named, Seen Seen, ulong Size, IReadOnlyList<Hold> Holds)
 {
     /// <summary>Builds a page of this account's statement from the given lines.</summary>

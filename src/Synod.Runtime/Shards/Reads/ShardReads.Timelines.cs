@@ -2,10 +2,16 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <content>Whether the history that a reader knows is still the shard's (docs/operate/timelines.md).</content>
+/// <content>
+/// Checks whether a reader has seen entries that the shard has since lost. Each recovery with data loss begins a new timeline, so a
+/// reader's position also names its timeline (docs/operate/timelines.md).
+/// </content>
 internal sealed partial class ShardReads
 {
-    /// <summary>Returns the position after the given number of entries, with its timeline in the shard's current history.</summary>
+    /// <summary>
+    /// Returns the position after the given number of entries, along with the timeline that those entries end in. Each recovery with data
+    /// loss begins a new timeline.
+    /// </summary>
     public ShardPosition PositionAfter(ulong entries) => new(entries, _chain.Read(state => state.Signers).TimelineOf(entries));
 
     /// <summary>
@@ -13,8 +19,8 @@ internal sealed partial class ShardReads
     /// that the reader's history shares with the shard's.
     /// </summary>
     /// <remarks>
-    /// Timelines work like terms in Raft: if two histories have an entry of the same timeline at the same position, they are identical up
-    /// to that position.
+    /// Each recovery with data loss begins a new timeline. Timelines work like terms in Raft: if two histories have an entry of the same
+    /// timeline at the same position, they are identical up to that position.
     /// </remarks>
     public ShardPosition? FindFork(ShardPosition known)
     {
@@ -24,7 +30,8 @@ internal sealed partial class ShardReads
             return null;
         }
 
-        // A read replica may not have reached the reader's timeline yet.
+        // Find where the reader's timeline ends. Each recovery with data loss begins a new timeline, and a read replica may not have
+        // replicated as far as the reader's yet.
         var end = signers.EndOf(known.Timeline);
         if (_leadership.Role is ReplicaRole && known.Entries > size && end == 0)
         {
@@ -47,12 +54,15 @@ internal sealed partial class ShardReads
             return false;
         }
 
-        // Another leader may have written the missing blocks.
+        // The position is beyond this process's chain, but another leader may have written more blocks. So confirm leadership first.
         await _leadership.ConfirmAsync(cancellationToken);
         return _chain.Read(isAfter);
     }
 
-    /// <summary>Throws if a timeline has ended and its log does not contain the data that a reader asks for.</summary>
+    /// <summary>
+    /// Throws if a reader asks for data that its timeline will never have. A timeline is a stretch of the shard's history with its own log,
+    /// and stops growing when a recovery with data loss begins the next one.
+    /// </summary>
     /// <param name="timeline">The timeline whose log the reader is reading.</param>
     /// <param name="isIn">Returns true if a tree of the given size contains the requested data.</param>
     /// <exception cref="HistoryLostException">The timeline's log will never contain the requested data.</exception>

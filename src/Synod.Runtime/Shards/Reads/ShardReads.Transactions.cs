@@ -113,8 +113,8 @@ internal sealed partial class ShardReads
     }
 
     /// <summary>
-    /// Returns the positions of a transaction's entries as they were when the tree had <paramref name="size"/> entries. Later resolutions,
-    /// refunds and metadata updates are left out.
+    /// Returns the positions of a transaction's entries as they were when the tree had <paramref name="size"/> entries. Entries that later
+    /// posted, voided, expired or refunded the transaction, or updated its metadata, are left out.
     /// </summary>
     public async ValueTask<TransactionPlace> AsItWasAsync(TransactionPlace place, ulong size, CancellationToken cancellationToken)
     {
@@ -180,8 +180,8 @@ internal sealed partial class ShardReads
     }
 
     /// <summary>
-    /// Returns the asset of each transfer of a transaction. For a capture with accounts on other shards, the assets are taken from the
-    /// pending transaction.
+    /// Returns the asset of each transfer of a transaction. If it is a capture (a partial posting of a pending transaction) with accounts
+    /// on other shards, the assets are taken from the pending transaction.
     /// </summary>
     public async ValueTask<ValueList<Asset>> AssetsOfAsync(TransactionEntry creation, CancellationToken cancellationToken)
     {

@@ -64,7 +64,7 @@ internal sealed partial class ShardReads
     public async ValueTask<TransactionPlace?> PlaceOfAsync(TransactionId id, CancellationToken cancellationToken) =>
         (await PlacesOfAsync([id], cancellationToken)).GetValueOrDefault(id);
 
-    /// <summary>The places of several transactions' entries, in one lookup.</summary>
+    /// <summary>Finds where the entries of several transactions are in the chain, with one index lookup.</summary>
     public ValueTask<IReadOnlyDictionary<TransactionId, TransactionPlace>> PlacesOfAsync(
         IReadOnlyCollection<TransactionId> ids, CancellationToken cancellationToken) =>
         _chain.Index.FindTransactionsAsync(Key, ids, cancellationToken);
@@ -189,8 +189,9 @@ internal interface ILeadership
     ValueTask ReachAsync(AsOf asOf, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Moves the shard to the next set of acceptors by recording that set in its chain, if the store's plan of acceptors is binding. The
-    /// plan is reloaded first if this process knows only a revision older than <paramref name="revision"/>.
+    /// Takes part in a change of the store's acceptors: moves the shard to the next set of acceptors, by recording that set in its chain.
+    /// It does so only once the change can no longer be cancelled. The store's plan, its record of the change, is reloaded first if this
+    /// process has a revision older than <paramref name="revision"/>.
     /// </summary>
     /// <returns>
     /// The height and hash of the last block that a set of acceptors older than <paramref name="set"/> decided; height 0 if there is none.

@@ -1,8 +1,9 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Caches the results of recent queries for past sums, and evicts the least recently used. It holds at most 100 results. Together they have
-/// at most 100 sums plus one for every 16 accounts of the shard, which takes about a tenth of the accounts' own memory.
+/// Caches the results of recent queries for past sums, and evicts the least recently used. It holds at most 100 results. A result can have
+/// many sums, so their total is limited too: to 100, plus one for every 16 accounts of the shard. That takes about a tenth of the memory
+/// that the accounts themselves need.
 /// </summary>
 internal sealed class SumCache
 {

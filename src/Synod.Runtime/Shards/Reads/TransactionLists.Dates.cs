@@ -41,7 +41,8 @@ internal sealed partial class TransactionLists
                 yield break;
             }
 
-            // Candidates found by their time of recording may have a different effective date. Such a candidate is no match at this place.
+            // An entry that was found by its time of recording may be effective at another date. It then does not belong at this date of
+            // the list.
             var entry = (await shard.Blocks.OfEntryAsync(place.Index, cancellationToken)).Entry(place.Index);
             yield return (new ChainPlace(place.Time, shard.Key.Number, place.Index), entry switch
             {
@@ -54,8 +55,9 @@ internal sealed partial class TransactionLists
     }
 
     /// <summary>
-    /// A shortcut for a filter that selects few transactions by id, by original or by search term: reads them all, and sorts them by
-    /// effective date. Returns null if the filter has no such condition, or selects too many transactions.
+    /// A shortcut for a filter that selects few transactions by id, by the original transaction that they capture or refund, or by an
+    /// indexed search term. It reads them all, and sorts them by effective date. Returns null if the filter has no such condition, or
+    /// selects too many transactions.
     /// </summary>
     private async ValueTask<IEnumerable<DatedPlace>?> FewByDateAsync(
         TransactionFilter filter, DatedPlace before, ulong size, CancellationToken cancellationToken)
@@ -90,7 +92,8 @@ internal sealed partial class TransactionLists
         var ends = (await shard.PlacesOfAsync(reserved, cancellationToken)).Values.Select(place => place.Resolution).OfType<ulong>();
         await foreach (var end in shard.Blocks.ReadAheadAsync(ends.Where(end => end < size).Order(), end => end, cancellationToken))
         {
-            // A final capture also ends a pending transaction, but it is a transaction of its own, so it is not added here.
+            // Add the entry that ended the pending transaction only if it posted that transaction itself. A final capture (the last partial
+            // posting) also ends it, but is a transaction of its own.
             if ((await shard.Blocks.OfEntryAsync(end, cancellationToken)).Entry(end) is PendingPosted posted)
             {
                 places.Add(new DatedPlace(posted.EffectiveAt, end));
@@ -101,8 +104,8 @@ internal sealed partial class TransactionLists
     }
 
     /// <summary>
-    /// Returns the places of all entries, or of one account's entries, the newest effective date first. It merges the entries in the order
-    /// of recording with the postings that have an explicit effective date.
+    /// Returns the dates and positions of all entries, or of one account's entries, the newest effective date first. It merges two sources:
+    /// the entries in the order of recording, and the postings that have an explicit effective date.
     /// </summary>
     private IAsyncEnumerable<DatedPlace> ByDateAsync(
         AccountId? account, DatedPlace before, ulong size, int expected, CancellationToken cancellationToken) => ShardReads.MergeAsync(
@@ -161,8 +164,8 @@ internal sealed partial class TransactionLists
     }
 
     /// <summary>
-    /// Converts a list's cursor, which may come from another shard, to a place in this shard's order of effective dates. The list is newest
-    /// first, so it continues with the entries before the returned place.
+    /// Converts a list's cursor, which may point to an entry of another shard, to an effective date and a position in this shard. The list
+    /// is newest first, so it continues with the entries that sort before the result.
     /// </summary>
     private DatedPlace DatedBefore(ChainPlace place)
     {

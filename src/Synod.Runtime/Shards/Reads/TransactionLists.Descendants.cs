@@ -1,14 +1,15 @@
 namespace Synod.Runtime;
 
 /// <content>
-/// Finds the captures and refunds of the transactions with a given reference. Each capture or refund links to the previous one, so they
-/// need no index.
+/// Finds the captures (partial postings) and refunds of the transactions with a given reference. Each capture or refund links to the
+/// previous one, so they need no index.
 /// </content>
 internal sealed partial class TransactionLists
 {
     /// <summary>
-    /// Returns the positions of the captures and refunds that descend from transactions with the filter's original reference, newest first.
-    /// Returns null if the filter has no such reference, or if there are so many that the list must scan the chain instead.
+    /// Serves a filter that asks for the captures (partial postings) and refunds of the transactions with a given reference. Returns their
+    /// positions, newest first. Returns null if the filter has no such condition, or if there are so many that the list must scan the chain
+    /// instead.
     /// </summary>
     private async ValueTask<IReadOnlyList<ulong>?> FewDescendantsAsync(
         TransactionFilter filter, ulong size, CancellationToken cancellationToken)
@@ -52,7 +53,9 @@ internal sealed partial class TransactionLists
         return [.. descendants.Where(index => index < size).OrderDescending()];
     }
 
-    /// <summary>Returns the positions of a transaction's captures, newest first; null if there are too many to sort.</summary>
+    /// <summary>
+    /// Returns the positions of a pending transaction's captures (partial postings), newest first; null if there are too many to sort.
+    /// </summary>
     private async ValueTask<IReadOnlyList<ulong>?> FewCapturesAsync(TransactionId pending, ulong size, CancellationToken cancellationToken)
     {
         var captures = new List<ulong>();

@@ -9,15 +9,16 @@ namespace Synod.Runtime;
 /// </summary>
 internal sealed partial class TransactionLists(ShardReads shard)
 {
-    // How many places the index is asked for at a time.
+    // How many positions of entries are fetched from the index at a time.
     private const int PlacesAtOnce = 256;
 
-    // A list by effective date reads and sorts all transactions of a search term for each page, if there are at most this many. If there
-    // are more, it scans the range of dates instead.
+    // The most transactions that are sorted in memory for a list by effective date. If a search term has at most this many, each page reads
+    // and sorts them all. If it has more, the list scans the range of dates instead.
     private const int MaxSorted = 1_000;
 
-    // Later pages of a list of pending transactions must include those that have ended since the first page. They are found by scanning the
-    // newer entries. If there are more newer entries than this, the ended transactions are left out.
+    // The most entries that a later page of a list of pending transactions scans. Such a page must include the transactions that have ended
+    // since the first page, and finds them in the entries written since then. If there are more of those entries than this, the ended
+    // transactions are left out.
     private const ulong MaxNewerEntries = 100_000;
 
     /// <summary>
@@ -37,7 +38,7 @@ internal sealed partial class TransactionLists(ShardReads shard)
             return new TransactionList([], null) { Heights = new([seen.Height]) };
         }
 
-        // The shards of a ledger share one request's budget of entries.
+        // One request may look at a limited number of entries, so each shard of the ledger gets an equal part of that limit.
         var mostLookedAt = shard.Read(s => Math.Max(1, ShardReads.MaxLookedAt / s.Shards));
         var originals = new OriginalReferences(shard);
         var found = new List<TransactionView>();
@@ -259,8 +260,9 @@ internal sealed partial class TransactionLists(ShardReads shard)
     }
 
     /// <summary>
-    /// Returns the positions of the transactions that the filter selects by id or by their original transaction, newest first. Returns null
-    /// if the filter has no such condition, or if an original has too many captures and refunds.
+    /// Returns the positions of the transactions that the filter selects by id, or as the captures (partial postings) and refunds of an
+    /// original transaction, newest first. Returns null if the filter has no such condition, or if an original has too many captures and
+    /// refunds.
     /// </summary>
     private async ValueTask<IReadOnlyList<ulong>?> FewNamedAsync(TransactionFilter filter, ulong size, CancellationToken cancellationToken)
     {
@@ -312,8 +314,8 @@ internal sealed partial class TransactionLists(ShardReads shard)
     }
 
     /// <summary>
-    /// Returns the search term by which the index finds the filter's transactions; null if there is none. An account of this shard is not
-    /// used as a term, because its statement lists its entries. An account of another shard is.
+    /// Returns the search term by which the index finds the filter's transactions; null if there is none. The filter's account is used as a
+    /// term only if it belongs to another shard. For an account of this shard, its statement already lists the entries.
     /// </summary>
     private SearchTerm? TermOf(TransactionFilter filter) =>
         filter.Term ?? (filter.Account is { } account && !IsHere(account) ? SearchTerm.Of(account) : null);

@@ -6,8 +6,8 @@ namespace Synod.Runtime;
 /// <remarks>
 /// An attempt that got no response may have been executed, or may still be in transit. So if a later attempt is refused, the outcome of the
 /// command is unknown. To bound that doubt, each attempt has an expiry, after which the shard does not execute it. The sender reports
-/// "outcome unknown" only once the unanswered attempts have expired, or the term in which their ids were claimed has ended. A client that
-/// then retries gets a final answer.
+/// "outcome unknown" only once the unanswered attempts can no longer take effect: they have expired, or the claim that reserved their
+/// transaction ids across shards has ended. A client that then retries gets a final answer.
 /// </remarks>
 /// <param name="shard">The shard, which is asked for its time.</param>
 /// <param name="send">Makes one attempt to send the commands. It returns null if the request or its response was lost.</param>
@@ -18,12 +18,13 @@ internal sealed class CommandSender(
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
-    // How long a reading of the shard's time is used. Ledger time may run at 90% of real time, so an estimate from a reading of this age is
-    // at most one second ahead.
+    // How long a reading of the shard's clock is used to estimate the shard's current time. That clock may run at only 90% of real time, so
+    // after this long the estimate is at most one second ahead.
     private static readonly TimeSpan ReadingLifetime = TimeSpan.FromSeconds(10);
 
-    // How long a time reading from another shard of the same leader process is used. It can be longer than ReadingLifetime, because the
-    // shard verifies such a reading. Only the drift between the two hosts' monotonic clocks limits it.
+    // How long a clock reading is used that came from another shard in the process that leads this shard. This can be longer than
+    // ReadingLifetime, because the receiving shard verifies such a reading. Only the drift between the monotonic clocks of the sending and
+    // the receiving host limits it.
     private static readonly TimeSpan BorrowedLifetime = TimeSpan.FromMinutes(1);
 
     // The last reading of the shard's ledger time, which may differ from this host's clock by hours. Expiries are computed from this
@@ -54,8 +55,8 @@ internal sealed class CommandSender(
             }
         }
 
-        // Wait for the unanswered attempts to expire, unless the shard reports that the term of the commands' id claims has ended. All
-        // attempts carry the same term, so none of them can take effect then.
+        // Wait for the unanswered attempts to expire. That is not needed if the shard reports that the claim on the commands' transaction
+        // ids, which reserves them across shards, has ended. All attempts depend on that same claim, so none of them can take effect then.
         if (!results.All(IsTermOver))
         {
             await WaitUntilExpiredAsync(lost, cancellationToken);
@@ -73,7 +74,7 @@ internal sealed class CommandSender(
         // These updates have no idempotency id, so a delayed attempt could be executed again and overwrite a later update.
         CommandResult.Done => command is not (ChangeAccount or ChangeMetadata or ChangeGrant),
 
-        // A refused commit or release means that the prepared leg has ended permanently.
+        // If a shard refuses to commit or release its prepared part of a cross-shard transaction, that part has already ended permanently.
         CommandResult.Refused => command is CommitHold or ReleaseHold,
         _ => false,
     };
@@ -119,8 +120,8 @@ internal sealed class CommandSender(
                 return (AllFailed(commands, new UnavailableException(UnavailableReason.Starting, why)), lost);
             }
 
-            // Pause before the next attempt, unless the shard refused an attempt whose expiry came from another shard's time. The next
-            // attempt uses the shard's own time, so it can follow at once.
+            // Pause before the next attempt, with one exception. If the shard refused an attempt whose expiry was computed from another
+            // shard's clock, retry at once, since the next attempt uses this shard's own clock.
             if (copy.Borrowed is null || results is null)
             {
                 await Task.Delay(Pause, time, cancellationToken);
@@ -129,8 +130,8 @@ internal sealed class CommandSender(
     }
 
     /// <summary>
-    /// True if the coordinator shard did not execute a command because its transaction id was claimed in an earlier term of the register of
-    /// ids (docs/internals/cross-shard.md, "Unique ids").
+    /// True if a command was not executed because the claim on its transaction id is outdated. The register of ids grants such claims to
+    /// keep ids unique across shards, and all of them end when it begins a new term (docs/internals/cross-shard.md, "Unique ids").
     /// </summary>
     internal static bool IsTermOver(CommandResult result) =>
         result is CommandResult.Failed { Why: UnavailableException { Reason: UnavailableReason.TermOver } };
@@ -187,7 +188,8 @@ internal sealed class CommandSender(
             await Task.Delay(left, time, cancellationToken);
         }
 
-        // The ledger directory's refusals are final in any case, so it needs no block that confirms the expiry.
+        // A refusal from the ledger directory (the list of ledgers) is final in any case. So there is no need to have that shard write a
+        // block that proves the expiry has passed.
         if (shard.Key == ShardKey.Directory)
         {
             return;
@@ -203,13 +205,13 @@ internal sealed class CommandSender(
             }
             catch (NotYetException)
             {
-                // This expiry is far in the shard's future, so it came from another clock, such as another shard's time that this shard
-                // rejects. Go on with the next earlier expiry, which must still pass.
+                // This expiry is far in the shard's future, so it was computed from another clock, such as that of another shard, which
+                // this shard rejects. Skip it, and wait for the next earlier expiry instead.
             }
             catch (UnavailableException)
             {
-                // Without such a block, the next leader's clock decides when the attempt expires. The caller gets "outcome unknown" either
-                // way.
+                // The shard could not write a block after the expiry, so the next leader's clock decides when the attempt expires. The
+                // caller gets "outcome unknown" either way.
                 return;
             }
         }

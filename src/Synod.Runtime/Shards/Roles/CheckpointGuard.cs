@@ -16,7 +16,10 @@ internal sealed partial class CheckpointGuard(ShardKey shard, string origin, Sha
     private bool _isDone;
     private string? _logged;
 
-    /// <summary>Reads the checkpoint. Call it before the recovery: afterwards, another leader may have stored a newer one.</summary>
+    /// <summary>
+    /// Reads the shard's last signed checkpoint from the store. Call it before the chain is recovered, since another leader may store a
+    /// newer checkpoint afterwards.
+    /// </summary>
     public async ValueTask ReadAsync(CancellationToken cancellationToken)
     {
         if (_isDone || _stored is not null)
@@ -34,8 +37,8 @@ internal sealed partial class CheckpointGuard(ShardKey shard, string origin, Sha
     }
 
     /// <summary>
-    /// Checks that the recovered chain reaches the stored checkpoint. A damaged or foreign checkpoint that is not older than the chain is
-    /// deleted, since it would prevent the chain's own checkpoint from being stored.
+    /// Checks that the recovered chain reaches the stored checkpoint. If that checkpoint is damaged or is not this store's, and is at least
+    /// as far as the chain, it is deleted. It would otherwise prevent the chain's own checkpoint from being stored.
     /// </summary>
     /// <exception cref="CorruptRecordException">The store has signed a block that the chain lacks.</exception>
     /// <exception cref="StoreException">The recovery must be repeated.</exception>
@@ -95,8 +98,8 @@ internal sealed partial class CheckpointGuard(ShardKey shard, string origin, Sha
         return note.Verify(keys.Select(key => VerifierKey.For(origin, key))) ? checkpoint : null;
     }
 
-    // Failures are only logged. The checkpoints may be kept in the primary storage account alone, and the shard must keep working without
-    // that account as long as a majority of acceptors responds.
+    // Runs an operation on the stored checkpoints, and only logs a failure. The checkpoints may be kept in a single storage account, and
+    // the shard must keep working without that account as long as a majority of acceptors responds.
     private async Task TryAsync(Func<ICheckpointLog, CancellationToken, Task> use, string failure, CancellationToken cancellationToken)
     {
         if (ports.Checkpoints is not { } checkpoints)

@@ -6,8 +6,8 @@ namespace Synod.Runtime;
 /// </summary>
 internal sealed class ExpiryBacklog(ShardIncarnation shard)
 {
-    // The warning needs work to be overdue by this much, and to stay so for this long. That ignores the short backlog of a few blocks after
-    // a start, or after a refund to an expired grant.
+    // The warning is raised only if timed work is overdue by this much, and has stayed that overdue for this long. That ignores the short
+    // backlog of a few blocks after a start, or after a refund to a grant (a credit with an expiry) that has already expired.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private DateTimeOffset? _lateSince;

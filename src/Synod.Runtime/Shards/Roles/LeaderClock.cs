@@ -3,12 +3,14 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Runtime;
 
 /// <summary>
-/// The ledger time of a shard's leader. It starts a <see cref="ShardClock"/> from the time of the <see cref="ProcessClock"/>, and refuses
-/// writes for as long as the system clock is too far ahead to be trusted for that start. Any thread may read it.
+/// Keeps the ledger time, the clock that stamps a shard's blocks, for the shard's leader. It starts a <see cref="ShardClock"/> from the
+/// time of the <see cref="ProcessClock"/>. While the system clock is too far ahead to be trusted, it puts off that start and refuses
+/// writes. Any thread may read it.
 /// </summary>
 internal sealed partial class LeaderClock(ShardKey key, ShardChain chain, ProcessClock process, ILogger log)
 {
-    // A clock jump at startup may expire pending transactions and grants that had at most this long left. That counts as harmless.
+    // If the clock jumps ahead at startup, pending transactions and grants (credits with an expiry) may expire early. That counts as
+    // harmless if they had at most this long left.
     private static readonly TimeSpan HarmlessEarlyExpiry = TimeSpan.FromDays(1);
 
     private readonly Lock _lock = new();
@@ -64,8 +66,8 @@ internal sealed partial class LeaderClock(ShardKey key, ShardChain chain, Proces
             return null;
         }
 
-        // The distrust is logged only when it refuses a write. While a process starts, a long-idle shard distrusts the system clock until a
-        // shard with newer blocks has recovered, and that is not worth a warning.
+        // Log that the system clock is not trusted only when a write is refused for that reason. While a process starts, a long-idle shard
+        // distrusts the system clock until a shard with newer blocks has recovered, and that is not worth a warning.
         lock (_lock)
         {
             Log(reading);

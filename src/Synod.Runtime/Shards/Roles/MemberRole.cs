@@ -156,7 +156,8 @@ internal sealed partial class MemberRole : IShardRole
     {
         await _chain.Index.DrainAsync();
 
-        // Completes a block that only some acceptors have. A member stores only decided blocks, so that is safe.
+        // Run Paxos recovery, which completes a block that only some of this member's acceptors have. That is safe, because a member stores
+        // only blocks that the consortium has decided.
         await _proposer.RecoverAsync(yields: false, cancellationToken);
         _chain.CheckIndexIsNotAhead();
         if (_chain.State.Height == 0 && _member is not null)
@@ -291,7 +292,7 @@ internal sealed partial class MemberRole : IShardRole
         _ports.Memberships!.Save(Key.Ledger, joining);
         _member = OpenMember();
 
-        // Until it is a member, the loop waits on the mailbox for reads. Queue a dummy read to wake it.
+        // Until this process is a member, the shard's loop sleeps until a read arrives. Queue a dummy read to wake it.
         _ = _mailbox.AddConfirmation(default);
         return new(true);
     });

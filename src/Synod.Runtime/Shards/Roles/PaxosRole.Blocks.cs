@@ -56,8 +56,9 @@ internal sealed partial class PaxosRole
     private bool NeedsBlock(PendingBlock pending, List<Confirmation> confirmations) =>
         !pending.Draft.Stage.HasEnded && (confirmations.Exists(c => c.Time > _chain.State.HeadTimestamp) || MayBeContradicted(pending));
 
-    // True if a refusal could still turn out wrong: a block that recovery did not see (see MayHideBlock) may contain an earlier submission
-    // of the refused command. The ledger directory's refusals are final in any case.
+    // True if the block refuses a command, and the refusal could still turn out wrong. An acceptor that recovery did not reach may have a
+    // block with an earlier submission of that command (see MayHideBlock). This does not apply to the ledger directory (the list of
+    // ledgers), whose refusals are final in any case.
     private bool MayBeContradicted(PendingBlock pending) => _proposer.MayHideBlock && pending.HasRefusal && Key != ShardKey.Directory;
 
     // Executes the waiting commands. If the stored transactions that they refer to do not fit into memory, retries with fewer commands.
@@ -110,7 +111,8 @@ internal sealed partial class PaxosRole
     }
 
     // Reads the stored transactions that the commands refer to. If the index's blob storage fails, only the commands that need it are
-    // refused. Failing the whole loop would demote this silo, and then each silo that takes over the shard.
+    // refused. If the whole loop failed instead, the cluster would take all shards away from this silo, and then from each silo that takes
+    // over this shard.
     private async ValueTask<History> ReadHistoryAsync(PendingBlock pending, LookAhead? ahead, CancellationToken cancellationToken)
     {
         var isIndivisible = pending.Taken is [{ Source.Validity.IsIndivisible: true }];
@@ -169,7 +171,8 @@ internal sealed partial class PaxosRole
     // True if the commands are numerous enough for speculative execution. A part of a batch counts with the size of the whole batch.
     private bool AreMany(IReadOnlyList<TakenCommands> commands) => commands.Sum(c => c.Source.Count) >= _options.ManyCommands;
 
-    // Only plain postings are executed speculatively. Pending transactions and formulas must wait until the previous block is decided.
+    // True if the commands are worth executing speculatively: they are many, and all are plain postings. Pending transactions and formulas
+    // must wait until the previous block is decided.
     private bool AreManyTransactions(List<TakenCommands> commands) =>
         AreMany(commands) && commands.TrueForAll(c => c.Source.Transactions is { ArePostings: true });
 
@@ -285,7 +288,8 @@ internal sealed partial class PaxosRole
     {
         if (AreMany(pending.Taken))
         {
-            // Callers of large batches often have the next one ready, which is worth waiting for until the block is decided.
+            // Wait for more commands, at most until the current block is decided. Callers that send large batches often have the next batch
+            // ready.
             await Task.WhenAny(_mailbox.MoreAsync(), speculation.Ended);
         }
 

@@ -4,15 +4,17 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <content>The blocks that change the signing key, the timeline or the acceptors.</content>
+/// <content>
+/// Writes the blocks that change the signing key or the acceptors, or that begin a new timeline after a recovery with data loss.
+/// </content>
 internal sealed partial class PaxosRole
 {
     /// <summary>True if the store has a new signing key that the chain has not recorded yet.</summary>
     private bool IsSignerDue => !_chain.State.Stage.HasEnded && !_chain.State.Signers.HasNamed(_ports.Signer.Keys.Current.PublicKey);
 
     /// <summary>
-    /// True if the store was recovered with data loss, and the chain has not yet recorded the new timeline (a new origin for its
-    /// checkpoints) that this requires.
+    /// True if the chain has yet to record a new timeline. A store that was recovered with data loss must begin one, which gives its
+    /// checkpoints a new log name (origin).
     /// </summary>
     private bool IsTimelineDue => !_chain.State.Stage.HasEnded && _chain.State.Signers.IsNewTimeline(_identity.Origin);
 
@@ -31,8 +33,8 @@ internal sealed partial class PaxosRole
     }
 
     /// <summary>
-    /// Records the store's new signing key or timeline in the chain. The entry gets its own block, which is the first to be signed with the
-    /// new key or origin.
+    /// Records in the chain that the store has a new signing key, or a new timeline (a new log name, or origin, after a recovery with data
+    /// loss). The entry gets its own block, which is the first to be signed with the new key or origin.
     /// </summary>
     private async ValueTask ChangeSignerAsync(CancellationToken cancellationToken)
     {
@@ -41,13 +43,14 @@ internal sealed partial class PaxosRole
         var before = signers.Newest!;
         var signer = keys.Find(before.Key)?.Signer;
 
-        // If both the timeline and the key are new, begin the timeline with the old key, and change the key in a later block. Changing both
-        // in one signed statement would make the new key trusted under the old origin, where it may have signed blocks that were lost.
+        // The store may have both a new key and, after a recovery with data loss, a new log name (origin). Then change only the origin now,
+        // and the key in a later block. One signed statement for both would make the new key trusted under the old origin, where it may
+        // have signed blocks that were lost.
         var next = IsTimelineDue && signer is not null ? before.Key : keys.Current.PublicKey;
         var draft = _chain.State.Draft(Now(), _proposer.Self.Value);
 
-        // The old key signs the change, except in a store that was cloned under another origin. Clients that trust the original store must
-        // not come to trust the clone.
+        // The old key signs the change, which tells clients to trust what follows. A store that was cloned under another log name (origin)
+        // omits that signature, because clients that trust the original store must not come to trust the clone.
         var signature = (before.Origin == _identity.Origin || IsTimelineDue) && signer is not null
             ? await signer.SignAsync(Encoding.UTF8.GetBytes(signers.ChangeTo(next, draft.FirstIndex).ToText()), cancellationToken)
             : default;
@@ -67,7 +70,8 @@ internal sealed partial class PaxosRole
     /// <summary>Switches the shard to the next acceptor set, with an entry whose block the old set still decides.</summary>
     private async ValueTask ChangeAcceptorsAsync(CancellationToken cancellationToken)
     {
-        // If the change of acceptors has finished meanwhile, another leader has written the entry. The next proposal will discover that.
+        // If the change of acceptors has finished meanwhile, write nothing: another leader has already recorded the next acceptor set in
+        // this chain. This leader's next proposal will discover that.
         if (_acceptors.Store.Plan is not { Stage: ChangeStage.Binding } plan)
         {
             return;

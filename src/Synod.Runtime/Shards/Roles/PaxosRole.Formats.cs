@@ -24,8 +24,9 @@ internal sealed partial class PaxosRole
         return pending;
     }
 
-    // Check the previews first. Their check does not raise the store format, and if it fails, the block is executed again and may no longer
-    // need a raise.
+    // Returns a format limit if the store cannot get the format that the block or its previews (dry runs) need. The previews are checked
+    // first, since their check does not raise the store format. If it fails, the block is executed again, and may then no longer need a
+    // raise.
     private async ValueTask<FormatLimit?> FindLimitAsync(IFormatGate gate, PendingBlock pending, CancellationToken cancellationToken) =>
         await TryPassAsync(gate, pending.PreviewedFeature, isPreview: true, cancellationToken)
         ?? await TryPassAsync(gate, pending.Draft.Feature, isPreview: false, cancellationToken);

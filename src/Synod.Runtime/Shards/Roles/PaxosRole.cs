@@ -13,7 +13,8 @@ namespace Synod.Runtime;
 /// </remarks>
 internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts, ShardProposer proposer, ShardPauses pauses) : IShardRole
 {
-    // The clock is read at least this often, to notice a wrong clock, and reservations and grants that have expired.
+    // The loop reads the clock at least this often, to notice a wrong clock, and to find pending transactions and credits that have
+    // expired.
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MinWait = TimeSpan.FromMilliseconds(1);
 
@@ -54,8 +55,8 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
     private bool _expectsNew = true;
     private bool _hasLed;
 
-    // Blocks of other proposers up to this height are from earlier leaders, or were reported already. One above it shows that another
-    // process is leading the shard too.
+    // The height up to which another proposer's blocks are no news: they are from earlier leaders, or were reported already. Such a block
+    // above this height shows that another process is leading the shard too.
     private ulong _inheritedHeight;
 
     // The number of entries that the shard had when it began to fall asleep; null if it has not begun.
@@ -145,8 +146,8 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
             await RecordErasuresAsync(cancellationToken);
         }
 
-        // The ledger directory is ahead of this chain in the ledger's deletion. A restore can lose an acknowledged step (sealing the ledger
-        // against writes, or undoing that), so write the step again.
+        // The ledger directory (the list of ledgers) records a step of this ledger's deletion that this chain lacks: stopping the ledger's
+        // writes, or allowing them again. A restore can lose such a step after it was acknowledged, so write the step again.
         if (_ports.Deletion is { IsDeleted: false } deletion && _chain.State.Stage.Step < deletion.Step)
         {
             var draft = _chain.State.Draft(Now(), _proposer.Self.Value);
@@ -202,7 +203,8 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
     {
         if (_chain.State.Settings.ContainsKey(MetadataErased.SettingName))
         {
-            // Another leader may have erased metadata that is still in this cache. A later metadata change would copy the erased pairs.
+            // Clear the block cache, since it may still have metadata that another leader has erased. A later metadata change would copy
+            // the erased key-value pairs into a new entry.
             _blocks.Forget();
         }
     }
@@ -328,15 +330,17 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
     }
 
     /// <summary>
-    /// Completes a graceful shutdown in which every proposal has a known outcome: saves a snapshot and, if the shard is falling asleep,
-    /// replaces its alarm. After any other kind of end the alarm remains, so the ledger is opened again (see <see cref="ShardAlarm"/>).
+    /// Completes a graceful shutdown in which every proposal has a known outcome. It saves a snapshot. If the shard is falling asleep, it
+    /// also removes its alarm, the stored row that says "open this ledger now", and leaves a wake-up for any timed work. After any other
+    /// kind of end the alarm remains, so the ledger is opened again (see <see cref="ShardAlarm"/>).
     /// </summary>
     private async ValueTask EndCleanlyAsync(CancellationToken cancellationToken)
     {
         _life.EndTurn();
         await _chain.SnapshotAsync(cancellationToken);
 
-        // Fall asleep only if no entry was added since that was decided. A newer entry may be an event that webhooks still have to deliver.
+        // Fall asleep only if no entry was added since the decision to sleep. A newer entry may be an event that webhooks still have to
+        // deliver.
         if (_sleepTreeSize == _chain.State.TreeSize)
         {
             await _proposer.Alarm!.FallAsleepAsync(_chain.State, cancellationToken);
@@ -355,7 +359,8 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
 
         if (_mailbox.Waiting < _options.ManyCommands)
         {
-            // Yield once, so that running submitters can join this block. Without any, this causes no delay.
+            // Yield once, so that callers that are about to submit commands get them into this block. If there are no such callers,
+            // yielding causes no delay.
             await Task.Yield();
         }
     }

@@ -89,8 +89,8 @@ internal sealed class ReplicaRole(ShardIncarnation shard, ShardParts parts) : IS
     }
 
     /// <summary>
-    /// Waits until these commits and releases of prepared legs have been replicated from the source. A read of cross-shard data needs them,
-    /// and a read replica cannot execute them itself.
+    /// Waits until the entries for these steps have been replicated from the source. Each step commits or releases this shard's prepared
+    /// part of a cross-shard transaction. A read of cross-shard data needs the steps, and a read replica cannot execute them itself.
     /// </summary>
     /// <exception cref="UnavailableException">The entries do not arrive in time.</exception>
     public async ValueTask AwaitCopiedAsync(IReadOnlyList<Command> steps, CancellationToken cancellationToken)

@@ -13,8 +13,8 @@ internal sealed partial class WitnessCollector(ShardReads shard, IWitnesses port
 {
     private const long Never = long.MinValue;
 
-    // Period is the usual time between two checkpoints offered to the witnesses, and the longest pause after a witness has failed. While a
-    // request for a receipt waits for cosignatures, Pace and UrgentPause replace it for these two purposes.
+    // Period is the usual time between two checkpoints offered to the witnesses, and also the longest pause after a witness has failed.
+    // While a request for a receipt waits for cosignatures, shorter times apply: Pace between checkpoints, and UrgentPause after a failure.
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Pace = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan UrgentPause = TimeSpan.FromSeconds(4);
@@ -35,8 +35,8 @@ internal sealed partial class WitnessCollector(ShardReads shard, IWitnesses port
     private volatile bool _hasPolicy;
     private long _behindSince = Never;
 
-    // _waiting counts the requests for receipts that wait for cosignatures. They set _wake to wake the loop. The loop signals them when a
-    // checkpoint reaches a quorum, when the policy changes, and when it ends.
+    // _waiting counts the requests for receipts that wait for cosignatures. Such a request sets _wake to wake the collector's loop. The
+    // loop in turn signals the requests when a checkpoint reaches a quorum, when the witness policy changes, and when the loop ends.
     private int _waiting;
     private Signal _wake = new();
     private Signal _progress = new();
@@ -199,8 +199,9 @@ internal sealed partial class WitnessCollector(ShardReads shard, IWitnesses port
         }
     }
 
-    // Applies the current witness policy and signing key. A new key discards the checkpoint that is being offered. A new policy keeps it,
-    // with the cosignatures that still count, since most policy changes only add another ledger.
+    // Applies the current witness policy and signing key. If the key is new, the checkpoint that is being offered to the witnesses is
+    // discarded. If only the policy is new, that checkpoint is kept with the cosignatures that still count, since most policy changes only
+    // add another ledger.
     private WitnessPolicy Adopt()
     {
         var policy = port.Policy;
