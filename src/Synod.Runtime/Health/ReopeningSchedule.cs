@@ -9,18 +9,18 @@ namespace Synod.Runtime;
 /// <param name="entropy">Spreads the pauses, so that shards that have failed together do not load together.</param>
 internal sealed class ReopeningSchedule(StateMemory? memory, TimeProvider time, IEntropy entropy)
 {
-    // The estimate of the state's size may be too low. So each further consecutive failure requires 25% more free memory before the next
-    // load, up to twice the estimate.
+    // Each time that a shard runs out of memory again in a row, its next load requires 25% more free memory, up to twice the estimated size
+    // of its state. The reason is that the estimate may be too low.
     private const double RoomPerFailure = 0.25;
     private const double MaxRoomFactor = 2;
 
-    // The bounds of the base pause, which doubles each time. The actual pause is 1 to 2 times the base, at random. So a shard reloads
-    // within a minute after memory has become free.
+    // The bounds of the base pause before a shard that ran out of memory is loaded again. The base doubles each time, and the actual pause
+    // is 1 to 2 times the base, at random. So a shard reloads within a minute after memory has become free.
     private static readonly TimeSpan MinPause = TimeSpan.FromSeconds(0.5);
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(16);
 
-    // The estimate of the state's size may be too high. So after a wait, which doubles within these bounds, a load is tried even though
-    // memory seems short. Such a load aborts itself before the heap is full.
+    // The bounds of the wait after which a shard is loaded even though the heap seems too full for it, since the estimate of its state's
+    // size may be too high. The wait doubles each time. Such a load aborts itself before the heap is full.
     private static readonly TimeSpan MinForcedLoadDelay = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan MaxForcedLoadDelay = TimeSpan.FromHours(1);
 
@@ -36,7 +36,9 @@ internal sealed class ReopeningSchedule(StateMemory? memory, TimeProvider time, 
     private long _stateBytes;
     private int _failures;
 
-    /// <summary>The rest of the present pause. It is rounded up, since timers count whole milliseconds.</summary>
+    /// <summary>
+    /// The time left of the pause before the shard may try to load again. It is rounded up, since timers count whole milliseconds.
+    /// </summary>
     public TimeSpan Wait =>
         TimeSpan.FromMilliseconds(Math.Ceiling(Math.Max(0, (_pause - time.GetElapsedTime(_pausedAt)).TotalMilliseconds)));
 

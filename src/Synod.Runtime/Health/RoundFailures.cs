@@ -7,8 +7,8 @@ namespace Synod.Runtime;
 /// may use it.
 /// </summary>
 /// <remarks>
-/// Only the first of consecutive failures is logged: an outage as a warning, and any other exception as critical, with its stack trace. A
-/// critical log entry fails a simulation test, even if the task's next run succeeds.
+/// Only the first of consecutive failures is logged: an outage (such as an unreachable store) as a warning, and any other exception as
+/// critical, with its stack trace. A critical log entry fails a simulation test, even if the task's next run succeeds.
 /// </remarks>
 /// <param name="shard">The shard that all these tasks work for, to be named in the log; null if they belong to no single shard.</param>
 internal sealed partial class RoundFailures(ILogger log, ShardKey? shard = null)
@@ -18,7 +18,7 @@ internal sealed partial class RoundFailures(ILogger log, ShardKey? shard = null)
     // Guarded by _lock.
     private readonly Dictionary<object, (Trouble Trouble, bool HadBug)> _failing = [];
 
-    /// <summary>The failures, sorted by their texts.</summary>
+    /// <summary>A health warning for each background task that is failing now, sorted by text.</summary>
     public Trouble[] Troubles
     {
         get

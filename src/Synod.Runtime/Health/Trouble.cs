@@ -21,7 +21,7 @@ public enum BackgroundWork
     /// <summary>Saving each shard's newest signed checkpoint in the store.</summary>
     Checkpoints,
 
-    /// <summary>Committing or releasing the prepared legs of cross-shard transactions.</summary>
+    /// <summary>Committing or releasing the parts of cross-shard transactions that shards have prepared.</summary>
     Holds,
 
     /// <summary>Replicating blocks, either to a read replica or to a standby silo.</summary>
@@ -42,16 +42,20 @@ public enum BackgroundWork
     /// <summary>Collecting cosignatures from witnesses, or cosigning checkpoints on a read replica that acts as a witness.</summary>
     Witnesses,
 
-    /// <summary>Completing the deletion of a ledger, and purging it.</summary>
+    /// <summary>Completing the deletion of a ledger, and destroying its blocks.</summary>
     Deletion,
 
     /// <summary>The runs of <c>synod backup</c>: saving the keys, and removing erased data.</summary>
     Backup,
 
-    /// <summary>Waking sleeping ledgers: those whose timed work is due, and all of them once in a sweep, such as after a restore.</summary>
+    /// <summary>
+    /// Reopening ledgers that were closed as idle: those whose timed work is due, and sometimes every ledger once, such as after a restore.
+    /// </summary>
     Sleep,
 
-    /// <summary>Timed work: expiring grants and pending transactions, and posting scheduled transactions.</summary>
+    /// <summary>
+    /// Timed work: ending expired grants (credits with a time limit) and pending transactions, and posting scheduled transactions.
+    /// </summary>
     Expiry,
 
     /// <summary>Sampling the free disk space, the age of the backup, and the state of the index.</summary>
@@ -73,8 +77,8 @@ public enum BackgroundWork
 public sealed record Trouble(BackgroundWork Work, string Text)
 {
     /// <summary>
-    /// A key for the kind of failure, which is the same in every shard. The status merges warnings that have the same task and cause, so
-    /// different causes keep one warning from hiding another.
+    /// Identifies the kind of failure, with the same value in every shard. The service's status merges warnings that have the same task and
+    /// cause into one. Warnings with different causes are shown separately, so that one does not hide another.
     /// </summary>
     internal string? Cause { get; init; }
 

@@ -7,14 +7,14 @@ namespace Synod.Runtime;
 /// <remarks>
 /// A ledger's share is half of the memory that the other ledgers leave free, so there is always room for one more ledger. One lease at a
 /// time, the oversized lease, may exceed its ledger's share by any amount. So a request of any size can be served, and leases that wait to
-/// grow cannot deadlock. A lease stops being the oversized one when its response begins, because the client decides how long reading the
-/// response takes.
+/// grow cannot deadlock. A lease normally gives up that privilege when its response begins, because a client may take any time to read the
+/// response.
 /// </remarks>
 /// <param name="limit">The bytes to divide.</param>
 /// <param name="time">The clock that times out waits for memory.</param>
 public sealed class MemoryBudget(long limit, TimeProvider time)
 {
-    /// <summary>A lease of up to this many bytes is not counted, and never waits.</summary>
+    /// <summary>A request that reserves up to this many bytes is not counted against the budget, and never waits for memory.</summary>
     public const int Uncounted = 16 << 10;
 
     /// <summary>
@@ -40,8 +40,8 @@ public sealed class MemoryBudget(long limit, TimeProvider time)
         $"Large requests of this or other ledgers leave too small a share of {limit >> 20} MiB of memory. Try again, or send fewer items.");
 
     /// <summary>
-    /// A lease of up to this many bytes may use four fifths of the memory that other ledgers leave free, instead of half, as in
-    /// <see cref="MemoryLease.TryGrowPastShareTo"/>.
+    /// A request that reserves up to this many bytes counts as small. For a small request, its ledger may use four fifths of the memory
+    /// that other ledgers leave free, instead of the usual half. <see cref="MemoryLease.TryGrowPastShareTo"/> grants the same larger share.
     /// </summary>
     private long MaxSmallLease { get; init; }
 
@@ -49,13 +49,13 @@ public sealed class MemoryBudget(long limit, TimeProvider time)
     public static MemoryBudget ForWrites(long heap, TimeProvider time) => ForCommands(new HeapPlan(heap).Writes, time);
 
     /// <summary>
-    /// Creates a budget for commands. Small requests, such as a single capture or refund, may exceed their ledger's normal share, so that
-    /// large batches cannot crowd them out.
+    /// Creates a memory budget for commands. Small requests, such as a single capture or refund, may exceed their ledger's normal share of
+    /// the budget, so that large batches cannot crowd them out.
     /// </summary>
     internal static MemoryBudget ForCommands(long limit, TimeProvider time) =>
         new(limit, time) { MaxSmallLease = MemoryCosts.OfSingleAction };
 
-    /// <summary>Creates an empty lease.</summary>
+    /// <summary>Creates a lease, through which one request of a ledger reserves memory. It starts with no bytes.</summary>
     public MemoryLease Lease(LedgerName ledger) => new(this, ledger);
 
     internal bool TryGrow(MemoryLease lease, long bytes, bool isPastShare = false)
@@ -65,13 +65,14 @@ public sealed class MemoryBudget(long limit, TimeProvider time)
             var own = _countedByLedger.GetValueOrDefault(lease.Ledger);
             var left = limit - (_total - own);
 
-            // A ledger's normal share (half) and the oversized lease (counted as a quarter) together take three quarters. So the larger
-            // share is four fifths, which still leaves room.
+            // A ledger may normally use half of the memory that other ledgers leave. Small requests, and those with isPastShare, may use
+            // four fifths, so that they fit even while large requests take three quarters: the normal half, plus a quarter for the one
+            // request that may exceed its share.
             var share = isPastShare || bytes <= MaxSmallLease ? left / 5 * 4 : left / 2;
             if (own - lease.Counted + bytes > share)
             {
-                // A ledger gets the oversized lease only while its clients have few unread response bytes. Otherwise it could fill the
-                // budget with one large unread response after another.
+                // One request at a time (_oversized) may exceed its ledger's share. It may do so only if that ledger's clients have few
+                // response bytes left to read. Otherwise the ledger could fill the budget with one large unread response after another.
                 if (_unreadByLedger.GetValueOrDefault(lease.Ledger) <= limit / 8)
                 {
                     _oversized ??= lease;
@@ -129,7 +130,8 @@ public sealed class MemoryBudget(long limit, TimeProvider time)
     {
         lock (_lock)
         {
-            // The oversized lease is counted as at most a quarter of the budget. Its full size could shut out all other requests.
+            // The one request that may exceed its ledger's share (_oversized) is counted as at most a quarter of the budget. Counting its
+            // full size could shut out all other requests.
             var counted = lease == _oversized ? Math.Min(bytes, limit / 4) : bytes;
             Add(_countedByLedger, lease.Ledger, counted - lease.Counted);
             _total += counted - lease.Counted;
@@ -142,8 +144,8 @@ public sealed class MemoryBudget(long limit, TimeProvider time)
     {
         lock (_lock)
         {
-            // Free the oversized role, unless the response is too large for the budget. Such a response keeps the role, so that only one of
-            // them exists at a time.
+            // Only one request at a time (_oversized) may exceed its ledger's share. This request gives up that privilege here, unless its
+            // response does not fit into the budget. In that case it keeps the privilege, so that only one such response exists at a time.
             if (_oversized == lease && (unread == 0 || _total - lease.Counted + unread <= limit))
             {
                 _oversized = null;
@@ -153,7 +155,8 @@ public sealed class MemoryBudget(long limit, TimeProvider time)
             Add(_unreadByLedger, lease.Ledger, unread - lease.Unread);
             lease.Unread = unread;
 
-            // Admit the waiters of other ledgers first, so that one ledger cannot get the oversized lease again and again.
+            // Admit the waiters of other ledgers first, so that the right to exceed a ledger's share, which only one request has at a time,
+            // does not keep going to the same ledger.
             AdmitWaiters(except: lease.Ledger);
             AdmitWaiters(except: null);
         }
@@ -168,9 +171,9 @@ public sealed class MemoryBudget(long limit, TimeProvider time)
         }
     }
 
-    // Limits the waiting requests whose content is already in memory. The budget does not count that content, which takes up to a quarter
-    // of the bytes that the request asks for. Each ledger may always have one such waiter. Further ones may wait only while all together
-    // ask for at most twice the budget.
+    // True if a request whose content is already in memory may wait for its reservation. Such waiting must be limited, because the budget
+    // does not count the content, which takes up to a quarter of the bytes requested. Each ledger may always have one such waiting request.
+    // A further one may wait only if all such requests together ask for at most twice the budget.
     private bool MayWaitLoaded(LedgerName ledger, long bytes)
     {
         var loaded = _waiters.Where(waiter => waiter.IsLoaded).ToArray();

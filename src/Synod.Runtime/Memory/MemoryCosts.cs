@@ -6,7 +6,8 @@ namespace Synod.Runtime;
 public static class MemoryCosts
 {
     /// <summary>
-    /// The most bytes of cross-shard work, as <see cref="AcrossShards"/> estimates them, that one request may have in progress at a time.
+    /// The most memory that one request may use at a time for its cross-shard transactions in progress, as estimated by
+    /// <see cref="AcrossShards"/>.
     /// </summary>
     internal const long MaxAcrossShards = 32 << 20;
 
@@ -31,7 +32,8 @@ public static class MemoryCosts
     // 1,000 transfers.
     private const int PerEarlierTransaction = 256 << 10;
 
-    // The extra bytes for each transfer in a ledger with several shards, where any transfer may become a leg with its own steps and tasks.
+    // The extra bytes for each transfer in a ledger with several shards. Any transfer there may become a leg (one shard's part of a
+    // cross-shard transaction), which has its own steps and tasks.
     private const int PerLeg = 2 << 10;
 
     /// <summary>The memory for parsing a body, whose items are not known yet.</summary>

@@ -16,7 +16,7 @@ public sealed class MemoryLease : IDisposable
     /// <summary>The bytes that the request may use.</summary>
     internal long Bytes { get; set; }
 
-    /// <summary>The bytes that count against its ledger's share.</summary>
+    /// <summary>The reserved bytes that count against the ledger's share of the memory budget.</summary>
     internal long Counted { get; set; }
 
     /// <summary>
@@ -24,7 +24,9 @@ public sealed class MemoryLease : IDisposable
     /// </summary>
     internal long Unread { get; set; }
 
-    /// <summary>Grows to at least this many bytes; false, with no change, if they do not fit now.</summary>
+    /// <summary>
+    /// Raises the reserved memory to at least this many bytes. Returns false, and changes nothing, if they do not fit into the budget now.
+    /// </summary>
     public bool TryGrowTo(long bytes) => bytes <= Math.Max(Bytes, MemoryBudget.Uncounted) || _budget.TryGrow(this, bytes);
 
     /// <summary>
@@ -34,7 +36,7 @@ public sealed class MemoryLease : IDisposable
     public bool TryGrowPastShareTo(long bytes) =>
         bytes <= Math.Max(Bytes, MemoryBudget.Uncounted) || _budget.TryGrow(this, bytes, isPastShare: true);
 
-    /// <summary>Grows to at least this many bytes without waiting.</summary>
+    /// <summary>Raises the reserved memory to at least this many bytes without waiting.</summary>
     /// <exception cref="UnavailableException">They do not fit now.</exception>
     public void GrowTo(long bytes)
     {
@@ -44,20 +46,22 @@ public sealed class MemoryLease : IDisposable
         }
     }
 
-    /// <summary>Grows to at least this many bytes, as soon as they fit.</summary>
+    /// <summary>Raises the reserved memory to at least this many bytes, as soon as they fit.</summary>
     /// <exception cref="UnavailableException">They did not fit within <see cref="MemoryBudget.MaxWait"/>.</exception>
     public Task GrowToAsync(long bytes, CancellationToken cancellationToken) =>
         TryGrowTo(bytes) ? Task.CompletedTask : _budget.GrowAsync(this, bytes, isLoaded: false, cancellationToken);
 
     /// <summary>
-    /// Like <see cref="GrowToAsync"/>, for a request whose content is already in memory. Such requests use memory while they wait, so the
-    /// budget lets only a limited amount of them wait.
+    /// Like <see cref="GrowToAsync"/>, for a request whose content is already in memory. Such requests use memory while they wait for the
+    /// reservation, so the budget limits how many of them may wait.
     /// </summary>
     /// <exception cref="UnavailableException">They did not fit in time, or too many such requests wait.</exception>
     public Task GrowLoadedToAsync(long bytes, CancellationToken cancellationToken) =>
         TryGrowTo(bytes) ? Task.CompletedTask : _budget.GrowAsync(this, bytes, isLoaded: true, cancellationToken);
 
-    /// <summary>Grows to at least this many bytes even if they do not fit, for a response that must not be refused.</summary>
+    /// <summary>
+    /// Raises the reserved memory to at least this many bytes even if they do not fit, for a response that must not be refused.
+    /// </summary>
     public void ForceTo(long bytes)
     {
         if (!TryGrowTo(bytes))
@@ -66,7 +70,7 @@ public sealed class MemoryLease : IDisposable
         }
     }
 
-    /// <summary>Shrinks the lease to the size of the response, which stays in memory until the client has read it.</summary>
+    /// <summary>Shrinks the reserved memory to the size of the response, which stays in memory until the client has read it.</summary>
     public void ShrinkToResponse(long bytes)
     {
         if (Bytes > 0)

@@ -4,7 +4,7 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>The number and the location of one acceptor of a store.</summary>
-/// <param name="Number">Its number, from 1. No other acceptor of the store ever has it.</param>
+/// <param name="Number">The acceptor's number, from 1. The store never gives it to another acceptor.</param>
 /// <param name="At">
 /// The acceptor's directory, node or table service. Empty means the location that the store itself was opened with.
 /// </param>
@@ -17,10 +17,10 @@ public enum ChangeStage
     /// <summary>No change is under way.</summary>
     None,
 
-    /// <summary>An operator has requested the change, and the new acceptors have been created.</summary>
+    /// <summary>An operator has requested a change of the acceptors, and the new acceptors have been created.</summary>
     Wished,
 
-    /// <summary>The service copies the blocks to the new acceptors. The change can still be cancelled.</summary>
+    /// <summary>The service is copying the blocks to the new acceptors. The change of the acceptors can still be cancelled.</summary>
     Copying,
 
     /// <summary>Some chains may already have switched to the next set of acceptors, so the change can no longer be cancelled.</summary>
@@ -32,24 +32,24 @@ public enum ChangeStage
 /// (docs/operate/acceptors.md). A change goes through the stages of <see cref="ChangeStage"/>, and each step writes a new revision of the
 /// plan.
 /// </summary>
-/// <param name="Revision">Rises by one with each plan that is written; 0 for the one that a store begins with.</param>
+/// <param name="Revision">The version of this record: 0 for the one that a store begins with, and one more with each write.</param>
 /// <param name="Set">
-/// The sequence number of the base set, which rises with each completed change. A majority of the base set has every block that an earlier
-/// set chose.
+/// The sequence number of the current set of acceptors, which rises with each completed change. A majority of the current set has every
+/// block that an earlier set chose.
 /// </param>
 /// <param name="Acceptors">The base set, that is, the current acceptors, sorted by number.</param>
 /// <param name="Highest">The highest number that an acceptor of the store has had.</param>
 public sealed record AcceptorPlan(int Revision, int Set, IReadOnlyList<AcceptorPlace> Acceptors, int Highest)
 {
-    /// <summary>The stage of the change.</summary>
+    /// <summary>How far the change of the acceptors has come, if one is in progress.</summary>
     public ChangeStage Stage { get; init; }
 
     /// <summary>The acceptors that the store will have after the change in progress; empty if there is no change.</summary>
     public IReadOnlyList<AcceptorPlace> Next { get; init; } = [];
 
     /// <summary>
-    /// The serialized form of <see cref="Retired"/>. It is null if that list can be derived from the acceptor numbers, and in plans that
-    /// older versions wrote.
+    /// The list of retired acceptors as it is serialized. It is null if the list can be derived from the acceptor numbers, or if an older
+    /// version wrote this record.
     /// </summary>
     [JsonPropertyName("retired")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -78,13 +78,15 @@ public sealed record AcceptorPlan(int Revision, int Set, IReadOnlyList<AcceptorP
     public IReadOnlyList<AcceptorPlace> Incoming => [.. Next.Except(Acceptors)];
 
     /// <summary>
-    /// The newest set of acceptors that any chain may be using: the next set once the change is binding, and otherwise the current set.
+    /// The newest set of acceptors that any chain may be using: the next set once a change of the acceptors can no longer be cancelled, and
+    /// otherwise the current set.
     /// </summary>
     [JsonIgnore]
     public IReadOnlyList<AcceptorPlace> Newest => Stage == ChangeStage.Binding ? Next : Acceptors;
 
     /// <summary>
-    /// True if the plan's fields are consistent. Synod writes only such plans, so false points to damage or a manual edit.
+    /// True if the fields of this record of the acceptors are consistent. Synod writes only consistent records, so false points to damage
+    /// or a manual edit.
     /// </summary>
     [JsonIgnore]
     public bool IsPlausible => Revision >= Set && Set >= 0 && Highest <= ushort.MaxValue && IsSet(Acceptors) && Enum.IsDefined(Stage)
@@ -93,14 +95,16 @@ public sealed record AcceptorPlan(int Revision, int Set, IReadOnlyList<AcceptorP
 
     internal string IsChanging => $"The acceptors are changing to {NumbersOf(Next)}. Wait until that is done, or cancel it.";
 
-    /// <summary>Creates a store's initial plan, with one acceptor at each location, numbered from 1.</summary>
+    /// <summary>Creates a store's first record of its acceptors, with one acceptor at each location, numbered from 1.</summary>
     public static AcceptorPlan First(IEnumerable<string> places)
     {
         AcceptorPlace[] all = [.. places.Select((at, i) => new AcceptorPlace(i + 1, at))];
         return new AcceptorPlan(0, 0, all, all.Length);
     }
 
-    /// <summary>Creates a store's initial plan, with this many acceptors that are all at the store's own location.</summary>
+    /// <summary>
+    /// Creates a store's first record of its acceptors, with this many acceptors that are all at the store's own location.
+    /// </summary>
     public static AcceptorPlan First(int count) => First(Enumerable.Repeat("", count));
 
     /// <summary>Finds an acceptor by its number in the current or the next set; null if neither set has it.</summary>
@@ -115,8 +119,8 @@ public sealed record AcceptorPlan(int Revision, int Set, IReadOnlyList<AcceptorP
             : $"Acceptor {number}";
 
     /// <summary>
-    /// Returns the next revision of the plan, in which a change of the acceptors is requested. The new acceptors get numbers that were
-    /// never used.
+    /// Requests a change of the acceptors, and returns the resulting revision of this record. The new acceptors get numbers that were never
+    /// used.
     /// </summary>
     /// <param name="removed">The numbers of the acceptors to remove.</param>
     /// <param name="added">The locations of the acceptors to add.</param>
@@ -143,10 +147,10 @@ public sealed record AcceptorPlan(int Revision, int Set, IReadOnlyList<AcceptorP
     }
 
     /// <summary>
-    /// Returns the next revision of the plan, in which the change is cancelled. The acceptors that it added are retired, and their numbers
-    /// are never reused.
+    /// Cancels the change of the acceptors, and returns the resulting revision of this record. The acceptors that the change added are
+    /// retired, and their numbers are never reused.
     /// </summary>
-    /// <exception cref="AcceptorChangeException">There is no change, or it is binding.</exception>
+    /// <exception cref="AcceptorChangeException">No change is in progress, or it has gone too far to be cancelled.</exception>
     public AcceptorPlan Cancel() => Stage is ChangeStage.Wished or ChangeStage.Copying
         ? new AcceptorPlan(Revision + 1, Set, Acceptors, Highest).WithRetired(Retired.Concat(Incoming))
         : throw new AcceptorChangeException(Stage == ChangeStage.None
@@ -154,16 +158,16 @@ public sealed record AcceptorPlan(int Revision, int Set, IReadOnlyList<AcceptorP
             : $"It is too late to cancel: acceptors {NumbersOf(Next)} may have decided blocks. Wait until the change is done.");
 
     /// <summary>
-    /// Returns the next revision of the plan, in which the change has moved on by one stage. After the last stage, the next set becomes the
-    /// current set.
+    /// Moves the change of the acceptors on by one stage, and returns the resulting revision of this record. After the last stage, the next
+    /// set of acceptors becomes the current set.
     /// </summary>
     public AcceptorPlan Advance() => Stage == ChangeStage.Binding
         ? new AcceptorPlan(Revision + 1, Set + 1, Next, Highest).WithRetired(Retired.Concat(Acceptors.Except(Next)))
         : this with { Revision = Revision + 1, Stage = Stage + 1 };
 
     /// <summary>
-    /// Returns the next revision of the plan, which no longer lists the given retired acceptors. It is for acceptors whose files an
-    /// operator has destroyed.
+    /// Removes the given acceptors from the list of retired (former) acceptors, and returns the resulting revision of this record. It is
+    /// for acceptors whose files an operator has destroyed.
     /// </summary>
     /// <exception cref="AcceptorChangeException">
     /// One of the numbers is not that of a retired acceptor, or a change is in progress.
@@ -175,8 +179,8 @@ public sealed record AcceptorPlan(int Revision, int Set, IReadOnlyList<AcceptorP
         : (this with { Revision = Revision + 1, NotedRetired = null }).WithRetired(Retired.Where(place => !numbers.Contains(place.Number)));
 
     /// <summary>
-    /// Returns the next revision of the plan, in which the given acceptors have new locations. A retired acceptor that had the same
-    /// location as one of them gets the new location too.
+    /// Gives acceptors new locations, and returns the resulting revision of this record. If a retired acceptor shared its location with one
+    /// of them, it gets the new location too.
     /// </summary>
     /// <exception cref="AcceptorChangeException">
     /// One of the acceptors does not exist, or two acceptors would have the same location.

@@ -10,7 +10,7 @@ namespace Synod.Runtime;
 /// <remarks>Reads and writes count separately, since an acceptor with a full disk still answers reads.</remarks>
 internal sealed partial class AcceptorPresence
 {
-    /// <summary>After this many failures in a row an acceptor is absent.</summary>
+    /// <summary>After this many failed requests in a row, an acceptor counts as absent: its circuit breaker opens.</summary>
     public const int MaxFailures = 3;
 
     // An acceptor that keeps leaving and returning is logged no more often than this.
@@ -34,8 +34,8 @@ internal sealed partial class AcceptorPresence
     public bool IsAbsent(int number, bool isWrite) => BreakerOf(number).Of(isWrite).Failures == MaxFailures;
 
     /// <summary>
-    /// Claims the right to probe an absent acceptor. Only one probe may be in flight, so it returns false during another. After true, the
-    /// caller must call <see cref="EndProbe"/>.
+    /// Claims the right to send a trial request (a probe) to an acceptor that keeps failing. Returns false if another probe is in flight.
+    /// After true, the caller must call <see cref="EndProbe"/>.
     /// </summary>
     public bool TryBeginProbe(int number, bool isWrite) => Interlocked.Exchange(ref BreakerOf(number).Of(isWrite).Probes, 1) == 0;
 
@@ -58,8 +58,8 @@ internal sealed partial class AcceptorPresence
                 return;
             }
 
-            // The acceptor is back, so reset the failures of the other kind of request too. An idle process only reads, so its reads must
-            // be able to end an outage of both reads and writes.
+            // The acceptor answers again, so reset its failure counts for both reads and writes. An idle process sends only reads, so a
+            // successful read must be able to end an outage of writes too.
             breaker.Of(!isWrite).Failures = 0;
             if (breaker.IsLoggedAbsent)
             {

@@ -2,7 +2,7 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// Tracks which caller is the author of the current request. The gateway sets the author once, when it admits the caller. The value then
-/// flows with the async call to the shards, like a trace context, so no command can be submitted without it.
+/// flows with the async call to the shards, like a trace context, so every submitted command carries the author.
 /// </summary>
 public static class Authorship
 {
@@ -16,9 +16,9 @@ public static class Authorship
     }
 
     /// <summary>
-    /// Returns the author to record for these commands. The internal steps of a cross-shard transaction get none, because its decision
-    /// already records the author. Otherwise an unrelated caller that happens to resolve an old prepared leg would be recorded as the
-    /// author.
+    /// Returns the author to record for these commands. The internal steps of a cross-shard transaction get no author, because the entry
+    /// that decides the transaction already records one. Otherwise an unrelated caller could be recorded as the author, just because it
+    /// happened to finish one shard's part of an old transaction.
     /// </summary>
     internal static AuthorId Of(IReadOnlyList<Command> commands) =>
         Current is var author && author != AuthorId.None

@@ -19,8 +19,8 @@ public sealed class BlockCache(long maxBytes)
     private BlockCache? _outlines;
 
     /// <summary>
-    /// Creates a cache of up to 64 MiB. It is smaller in a small heap, so that it fits into <see cref="HeapPlan.BlockCache"/> together with
-    /// its <see cref="Outlines"/>.
+    /// Creates a cache of up to 64 MiB. In a small heap it is smaller, so that this cache and its secondary cache (<see cref="Outlines"/>)
+    /// together fit into the budget <see cref="HeapPlan.BlockCache"/>.
     /// </summary>
     public BlockCache()
         : this(Math.Min(MaxDefaultBytes, HeapPlan.OfProcess.BlockCache / 4 * 3))
@@ -49,8 +49,8 @@ public sealed class BlockCache(long maxBytes)
     internal SemaphoreSlim Prefetches { get; } = new(MaxPrefetches);
 
     /// <summary>
-    /// A second cache, a third as large, for outlines: the offsets of the parts of large blocks. They are cached separately because one
-    /// scan of whole blocks would evict them from the main cache.
+    /// A second cache, a third as large, for outlines. An outline lists the offsets at which the parts of a large block begin. Outlines
+    /// have their own cache because one scan of whole blocks would evict them from the main cache.
     /// </summary>
     internal BlockCache Outlines => LazyInitializer.EnsureInitialized(ref _outlines, () => new BlockCache(maxBytes / 3));
 

@@ -9,8 +9,8 @@ namespace Synod.Runtime;
 /// </summary>
 /// <remarks>
 /// The blocks of all shards become durable in the order in which they were added, and before any later write. So the store always holds a
-/// state that the replica once had. A shard stops if its index has blocks that the votes lack, so the host must flush a block before the
-/// index saves that block.
+/// state that the replica once had. The host must flush a block before the index saves that block, because a shard stops if its index has a
+/// block that the vote store lacks.
 /// </remarks>
 /// <param name="store">The durable votes.</param>
 [SuppressMessage(
@@ -23,7 +23,7 @@ public sealed class BufferedVotes(ISlotStore store) : ISlotStore
     private readonly SemaphoreSlim _flushing = new(1);
     private readonly Lock _lock = new();
 
-    // Guarded by _lock: at most a batch of blocks for each shard. A block is removed only when it is durable.
+    // Guarded by _lock: the blocks that wait to be written, at most one batch for each shard. A block is removed only when it is durable.
     private readonly List<NewSlot> _buffer = [];
 
     /// <inheritdoc/>
@@ -104,7 +104,7 @@ public sealed class BufferedVotes(ISlotStore store) : ISlotStore
         }
         catch (StoreException)
         {
-            // The blocks stay in the buffer. The next flush that is awaited reports a lasting failure.
+            // The blocks stay in the buffer. If the failure persists, the next flush that a caller awaits reports it.
         }
         finally
         {

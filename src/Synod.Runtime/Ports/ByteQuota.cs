@@ -1,7 +1,7 @@
 namespace Synod.Runtime;
 
 /// <summary>A limit on the memory that all shards of a process together use for optional data. It is thread-safe.</summary>
-/// <param name="limit">The most bytes.</param>
+/// <param name="limit">The maximum number of bytes that may be taken at a time.</param>
 internal sealed class ByteQuota(long limit)
 {
     private long _used;

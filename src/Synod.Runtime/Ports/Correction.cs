@@ -6,7 +6,8 @@ namespace Synod.Runtime;
 /// subtracts them at the time of recording. So the pair changes only the totals between those two times.
 /// </summary>
 /// <param name="Place">
-/// The account's number in the order in which the shard's accounts were opened, from 0; or <see cref="OfNoAccount"/>.
+/// The account's number in the order in which the shard's accounts were opened, from 0; or the number of a pseudo-account, such as
+/// <see cref="OfNoAccount"/>.
 /// </param>
 /// <param name="At">The time from which the correction applies, and the position of the posting's entry.</param>
 /// <param name="IsTakenBack">True if this correction subtracts the amounts; false if it adds them.</param>
@@ -15,15 +16,16 @@ namespace Synod.Runtime;
 public readonly record struct Correction(int Place, DatedPlace At, bool IsTakenBack, Amount Debits, Amount Credits)
 {
     /// <summary>
-    /// A pseudo-account that tracks dated postings, that is, those with their own effective date. Each adds one correction with a debit of
-    /// 1. The index uses these corrections to find transactions by date, and their sum is the number of dated postings before a date.
+    /// The number of a pseudo-account under which the index lists the postings that have their own effective date. For each such posting it
+    /// stores one correction (a dated row with amounts) with a debit of 1. These rows find transactions by date, and their sum before a
+    /// date is the number of such postings before that date.
     /// </summary>
     public const int OfNoAccount = int.MaxValue;
 
     /// <summary>
-    /// A pseudo-account that counts the entries of postings whose effective date differs from their time of recording. Each such entry adds
-    /// one correction at time 0 with a debit of 1. From the sums, a read by date can skip a long run of such entries, such as an import, in
-    /// one step.
+    /// The number of a pseudo-account under which the index counts the entries whose effective date differs from their time of recording.
+    /// For each such entry it stores one correction (a dated row with amounts) at time 0 with a debit of 1. The counts let a read by date
+    /// skip a long run of such entries, such as an import, in one step.
     /// </summary>
     public const int OfPassedEntry = int.MaxValue - 1;
 }
@@ -42,17 +44,20 @@ public readonly record struct DatedPlace(Timestamp Time, ulong Index)
     public bool IsBefore(DatedPlace other) => Time != other.Time ? Time < other.Time : Index < other.Index;
 }
 
-/// <summary>The sums of an account's <see cref="Correction"/>s before some <see cref="DatedPlace"/>, and the newest of them.</summary>
-/// <param name="Debits">The sum of their debits, modulo 2^128.</param>
-/// <param name="Credits">The sum of their credits, modulo 2^128.</param>
+/// <summary>
+/// The result of a query for an account's corrections before some date: their sums, and the newest of them. A <see cref="Correction"/>
+/// moves a posting's amounts from its time of recording to its effective date.
+/// </summary>
+/// <param name="Debits">The sum of the corrections' debits, modulo 2^128.</param>
+/// <param name="Credits">The sum of the corrections' credits, modulo 2^128.</param>
 /// <param name="Newest">
-/// The corrections that add amounts (see <see cref="Correction.IsTakenBack"/>), the newest date first, up to the requested limit.
+/// The newest corrections by date, newest first, up to the requested limit. Corrections that subtract amounts are left out.
 /// </param>
 public sealed record PastCorrections(UInt128 Debits, UInt128 Credits, IReadOnlyList<Correction> Newest)
 {
     /// <summary>
-    /// Converts an account's totals as recorded up to a time into its totals by effective date at that time, by adding the corrections. The
-    /// result's pending amounts are zero.
+    /// Converts an account's totals by time of recording into its totals by effective date, both as of the same time. It adds the summed
+    /// corrections, which move each posting's amounts to its effective date. The result's pending amounts are zero.
     /// </summary>
     public Totals Correct(Totals recorded) => new(
         new Amount(unchecked(recorded.DebitsPosted.Value + Debits)), new Amount(unchecked(recorded.CreditsPosted.Value + Credits)),

@@ -10,7 +10,8 @@ public sealed record DamagedRecord(ShardKey Shard, Slot Slot, SlotVersion Versio
 /// <remarks>Any thread may use it.</remarks>
 public sealed class DamagedRecords
 {
-    // Bounds the set's memory, because an audit never calls Take. A service finds any damage beyond this limit in its scrub of all records.
+    // The most damaged records to remember. The limit is needed because an audit never calls Take, which empties the set. A service finds
+    // any further damage in its scrub, the weekly verification of all records.
     private const int MaxRecords = 4 * VoteDigests.MaxSpan;
 
     private readonly Lock _lock = new();

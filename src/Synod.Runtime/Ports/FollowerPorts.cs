@@ -28,25 +28,32 @@ public sealed record FollowerPorts(
     internal StateMemory? Memory { get; init; }
 
     /// <summary>
-    /// With up to this many shards, each shard long-polls the source for its next block. With more, the replica polls the source's list of
-    /// heads instead. A source reserves room for this many waiting requests.
+    /// A read replica with up to this many shards long-polls its source for each shard's next block. With more shards, it polls the
+    /// source's list of all shards' heights instead. A source reserves room for this many waiting long polls.
     /// </summary>
     internal int MaxPolledShards { get; init; } = 64;
 
     /// <summary>
-    /// With more than <see cref="MaxPolledShards"/> shards, each shard is still fetched from the source and compared at least this often.
+    /// The longest time between two comparisons of a shard with the source's. It applies if the read replica has too many shards to poll
+    /// each one (see <see cref="MaxPolledShards"/>).
     /// </summary>
     internal TimeSpan MaxUncompared { get; init; } = TimeSpan.FromHours(1);
 
-    /// <summary>If the source lets ledgers sleep, the replica compares the heads of all ledgers with the source's this often.</summary>
+    /// <summary>
+    /// How often the read replica compares the height and newest block hash of every ledger with the source's. It applies if the source
+    /// closes idle ledgers (lets them sleep).
+    /// </summary>
     internal TimeSpan MaxUncomparedAsleep { get; init; } = TimeSpan.FromDays(7);
 
     /// <summary>
-    /// If the source lets ledgers sleep and the replica has more than this many ledgers open, it closes the longest idle ones early.
+    /// If the read replica has more than this many ledgers open, it closes the longest idle ones early. It applies only if the source
+    /// closes idle ledgers too (lets them sleep).
     /// </summary>
     internal int MaxOpen { get; init; } = 1_000;
 
-    /// <summary>The store's declared format; null for a store that declares none.</summary>
+    /// <summary>
+    /// Reads and raises the store's format number, which says which versions can open the store; null if the store declares none.
+    /// </summary>
     public IStoreFormat? Format { get; init; }
 
     /// <summary>
@@ -70,7 +77,7 @@ public sealed record FollowerPorts(
 /// <summary>A service that a read replica reads: the original, or another read replica. None of its answers is trusted.</summary>
 public interface IBlockSource
 {
-    /// <summary>Its address, for operators and in evidence.</summary>
+    /// <summary>The source's address, as it is shown to operators and recorded in evidence that the source has lied.</summary>
     string Name { get; }
 
     /// <summary>Reads a page of blocks with their checkpoints (docs/reference/formats.md, "Page of blocks").</summary>
@@ -79,7 +86,7 @@ public interface IBlockSource
     /// <exception cref="SourceException">The source does not answer, or refuses the request.</exception>
     ValueTask<ReadOnlyMemory<byte>> ReadBlocksAsync(ShardKey shard, ulong from, TimeSpan wait, CancellationToken cancellationToken);
 
-    /// <summary>Reads a checkpoint with the proof that its tree continues an earlier one, as a file.</summary>
+    /// <summary>Reads a proof file: a checkpoint, and the proof that its Merkle tree extends an earlier tree.</summary>
     /// <param name="oldSize">How many entries the earlier tree has.</param>
     /// <param name="height">The block whose checkpoint is wanted; null for the newest.</param>
     /// <exception cref="SourceException">The source does not answer, or refuses the request.</exception>
@@ -91,20 +98,25 @@ public interface IBlockSource
     ValueTask<ShardHeights?> ReadHeadsAsync(Timestamp? since, CancellationToken cancellationToken) => default;
 
     /// <summary>
-    /// Reads the heads of the shards that were awake after a time. A source that cannot list those returns the shards that have new blocks.
+    /// Reads the heads (height and newest block hash) of the shards that were open at any moment after the given time. A source that cannot
+    /// list those shards returns the ones that have new blocks.
     /// </summary>
     /// <exception cref="SourceException">The source does not answer, or refuses the request.</exception>
     ValueTask<ShardHeights?> ReadChangedHeadsAsync(Timestamp since, CancellationToken cancellationToken) =>
         ReadHeadsAsync(since, cancellationToken);
 
     /// <summary>
-    /// Reads one page of the heads of all ledgers. The page starts after the given ledger, or at the first ledger if that is null.
+    /// Reads one page of the heads (height and newest block hash) of all ledgers. The page starts after the given ledger, or at the first
+    /// ledger if that is null.
     /// </summary>
     /// <exception cref="SourceException">The source does not answer, or refuses the request.</exception>
     ValueTask<ShardHeights?> ReadHeadPageAsync(LedgerName? after, CancellationToken cancellationToken) =>
         ReadHeadsAsync(null, cancellationToken);
 
-    /// <summary>Reads the heads of one ledger's shards without waking the ledger. The result may include other ledgers.</summary>
+    /// <summary>
+    /// Reads the heads (height and newest block hash) of one ledger's shards, without making the source open the ledger if it is closed as
+    /// idle. The result may include other ledgers.
+    /// </summary>
     /// <exception cref="SourceException">The source does not answer, or refuses the request.</exception>
     ValueTask<ShardHeights?> ReadHeadsOfAsync(LedgerName ledger, CancellationToken cancellationToken) =>
         ReadHeadsAsync(null, cancellationToken);
@@ -115,15 +127,17 @@ public interface IBlockSource
 /// <param name="Heights">The height of each shard's newest block.</param>
 public sealed record ShardHeights(Timestamp Now, IReadOnlyDictionary<ShardKey, ulong> Heights)
 {
-    /// <summary>True if the service lets idle ledgers sleep, so that a request for a shard may wake it.</summary>
+    /// <summary>
+    /// True if the service closes idle ledgers (lets them sleep). A request for a shard may then make the service open that shard again.
+    /// </summary>
     public bool Sleeps { get; init; }
 
     /// <summary>The hash of each shard's newest block. Version 1.5 neither lists nor stores these hashes, so some may be missing.</summary>
     public IReadOnlyDictionary<ShardKey, Hash256> Hashes { get; init; } = new Dictionary<ShardKey, Hash256>();
 
     /// <summary>
-    /// True if <see cref="Heights"/> includes every shard that was awake since the requested time, even if the shard's newest block is
-    /// older.
+    /// True if <see cref="Heights"/> includes every shard that was open at any moment since the requested time, even a shard that has had
+    /// no new block since then.
     /// </summary>
     public bool HasAllChanges { get; init; }
 
@@ -132,8 +146,8 @@ public sealed record ShardHeights(Timestamp Now, IReadOnlyDictionary<ShardKey, u
 }
 
 /// <summary>
-/// A read replica cannot use its source at the moment. Unlike a <see cref="Discrepancy"/>, this does not show that the source has lied. The
-/// message is written for an operator.
+/// A read replica cannot use its source at the moment. This is no evidence that the source has lied, which would be a
+/// <see cref="Discrepancy"/>. The message is written for an operator.
 /// </summary>
 internal sealed class SourceException(string message, Exception? inner = null) : Exception(message, inner);
 
@@ -143,7 +157,7 @@ internal sealed class SourceException(string message, Exception? inner = null) :
 /// </summary>
 public interface IFollowerNotes
 {
-    /// <summary>The evidence against sources that this process or an earlier one has stored.</summary>
+    /// <summary>The stored evidence that sources have lied or have a different history, including evidence from earlier runs.</summary>
     IReadOnlyList<Discrepancy> Evidence { get; }
 
     /// <summary>
@@ -159,7 +173,10 @@ public interface IFollowerNotes
     /// <exception cref="StoreException">It may or may not have been noted.</exception>
     ValueTask KeepCaughtUpAsync() => default;
 
-    /// <summary>Stores evidence against a source. The discrepancy appears in <see cref="Evidence"/> even if the write throws.</summary>
+    /// <summary>
+    /// Stores evidence that a source has lied or has a different history. The discrepancy appears in <see cref="Evidence"/> even if the
+    /// write throws.
+    /// </summary>
     /// <exception cref="StoreException">The evidence may not be durable.</exception>
     ValueTask KeepEvidenceAsync(Discrepancy discrepancy);
 
@@ -175,7 +192,7 @@ public interface IFollowerNotes
 /// <summary>Durably stores the newest checkpoint of each shard that a read replica has cosigned as a witness.</summary>
 public interface ICosignedNotes
 {
-    /// <summary>The checkpoint of a shard that the read replica has cosigned last; null for none.</summary>
+    /// <summary>Reads the last checkpoint of a shard that the read replica has cosigned as a witness; null if there is none.</summary>
     /// <exception cref="StoreException">It cannot be read.</exception>
     ValueTask<SignedNote?> ReadCosignedAsync(ShardKey shard);
 

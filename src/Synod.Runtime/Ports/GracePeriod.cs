@@ -1,6 +1,8 @@
 namespace Synod.Runtime;
 
-/// <summary>How long a deleted ledger stays sealed before it can be purged.</summary>
+/// <summary>
+/// The time between the two steps of deleting a ledger: stopping its writes (the seal), and destroying its blocks (the purge).
+/// </summary>
 public static class GracePeriod
 {
     /// <summary>The valid periods, for messages.</summary>

@@ -1,8 +1,8 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Divides a process's heap among its budgets (docs/reference/limits.md, "Memory"). All of them can be full at once, and the garbage
-/// collector still has more than an eighth of the heap.
+/// Divides a process's heap into memory budgets, one for each purpose (docs/reference/limits.md, "Memory"). Even if all budgets are used up
+/// at once, more than an eighth of the heap is left for the garbage collector.
 /// </summary>
 /// <param name="Heap">The heap's maximum size in bytes.</param>
 public readonly record struct HeapPlan(long Heap)
@@ -12,7 +12,9 @@ public readonly record struct HeapPlan(long Heap)
     /// </summary>
     public static HeapPlan OfProcess { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
 
-    /// <summary>The default limit on the bytes of in-memory state: accounts, pending transactions, grants, ledgers and API keys.</summary>
+    /// <summary>
+    /// The default limit on the bytes of in-memory state: accounts, pending transactions, grants (expiring credits), ledgers and API keys.
+    /// </summary>
     public long State => Percent(50);
 
     /// <summary>The bytes for write requests that this process has admitted and not yet answered.</summary>
@@ -32,7 +34,9 @@ public readonly record struct HeapPlan(long Heap)
     /// <summary>The bytes for commands that any silo has sent to the shards that this silo leads.</summary>
     public long LeaderCommands => Percent(4);
 
-    /// <summary>The bytes for pages of query results that the shards led by this silo are reading, for any silo.</summary>
+    /// <summary>
+    /// The bytes for pages of query results that this silo is reading from the shards that it leads, whichever silo asked for them.
+    /// </summary>
     public long LeaderPages => Percent(4);
 
     /// <summary>The bytes for the memtables of all shards' indexes, and for the pool of their buffers.</summary>
@@ -47,17 +51,17 @@ public readonly record struct HeapPlan(long Heap)
     /// <summary>The bytes for blocks that are queued for an acceptor that lags behind the majority.</summary>
     public long QueuedVotes => Percent(1);
 
-    /// <summary>The bytes for blocks that shard leaders have pushed to this silo as their standby.</summary>
+    /// <summary>The bytes for blocks that this silo, as a standby, has received from the shards' leaders.</summary>
     public long PushedBlocks => Percent(1);
 
     /// <summary>
-    /// The bytes for large request and response bodies. These are allocated outside the heap, where a container has further memory equal to
-    /// a third of the heap.
+    /// The bytes for large request and response bodies. They are allocated outside the heap. A container has room for them there, since its
+    /// memory exceeds the heap by a third.
     /// </summary>
     public long Bodies => Heap / 8;
 
     /// <summary>
-    /// The bytes for the Bloom filters of the indexes' runs. Like <see cref="Bodies"/>, they are allocated outside the heap.
+    /// The bytes for the Bloom filters of the indexes' sorted files (runs). Like <see cref="Bodies"/>, they are allocated outside the heap.
     /// </summary>
     public long Filters => Heap / 8;
 

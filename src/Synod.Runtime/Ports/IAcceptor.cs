@@ -19,8 +19,8 @@ public interface IAcceptor
     ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Sends the accept requests for consecutive slots in one call. The acceptor accepts only a prefix of them, which may be empty: it
-    /// stops no later than at the first slot that already has a record.
+    /// Sends the accept requests for consecutive slots in one call. The acceptor accepts them in order, and stops at the first slot that
+    /// already has a record. It may also stop earlier, or accept none.
     /// </summary>
     /// <param name="votes">The ballot and value of each request.</param>
     /// <returns>The number of requests that were accepted, counted from the first.</returns>
@@ -46,7 +46,7 @@ public interface IAcceptor
     ValueTask DestroyReplacedAsync(CancellationToken cancellationToken) => default;
 }
 
-/// <summary>Two byte ranges to read, one after the other, from the value that an acceptor has voted for in a slot.</summary>
+/// <summary>Names two byte ranges of the value that an acceptor has voted for in a slot. They are read one after the other.</summary>
 /// <param name="First">The first part.</param>
 /// <param name="Second">The second part.</param>
 public readonly record struct ValueParts(Slot Slot, Range First, Range Second);
@@ -72,10 +72,12 @@ public sealed class NoQuorumException(IReadOnlyList<Exception> failures)
     /// <summary>True if a damaged record is among the causes, so that waiting may not help.</summary>
     public bool HasDamage { get; } = failures.Any(failure => failure is CorruptRecordException);
 
-    /// <summary>True if the request that failed was a read of a majority's votes.</summary>
+    /// <summary>True if the failed request only tried to read votes from a majority of the acceptors.</summary>
     internal bool IsOfRead { get; init; }
 
-    /// <summary>The error for a damaged record, if damage alone prevented a majority; otherwise null.</summary>
+    /// <summary>
+    /// The error of a damaged record, if a majority of the acceptors would have answered but for damaged records; otherwise null.
+    /// </summary>
     internal CorruptRecordException? Damage { get; init; }
 
     private static string Describe(IReadOnlyList<Exception> failures) =>

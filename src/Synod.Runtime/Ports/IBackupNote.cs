@@ -1,6 +1,6 @@
 namespace Synod.Runtime;
 
-/// <summary>A store's note of its last complete backup. <c>synod backup</c> writes it, and the service shows it in its status.</summary>
+/// <summary>A store's record of its last complete backup. <c>synod backup</c> writes it, and the service shows it in its status.</summary>
 public interface IBackupNote
 {
     /// <summary>When the last complete backup began; null if none is noted.</summary>
@@ -14,8 +14,8 @@ public interface IBackupNote
     ValueTask WriteAsync(Timestamp began, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Reads the warning of the last backup run that saved the ledgers, which says what that run left unfinished; null if there is no
-    /// warning.
+    /// Reads the warning about work that a backup run left unfinished; null if there is none. It comes from the last run that saved the
+    /// ledgers.
     /// </summary>
     /// <exception cref="StoreException">It cannot be read now.</exception>
     ValueTask<string?> ReadWarningAsync(CancellationToken cancellationToken) => default;

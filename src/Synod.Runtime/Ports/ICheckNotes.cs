@@ -6,7 +6,10 @@ namespace Synod.Runtime;
 /// </summary>
 public interface ICheckNotes
 {
-    /// <summary>Reads each shard's progress. The result is empty if none is stored, or if it cannot be read.</summary>
+    /// <summary>
+    /// Reads how far the weekly verification of votes has come in each shard. The result is empty if no progress is stored, or if it cannot
+    /// be read.
+    /// </summary>
     ValueTask<IReadOnlyDictionary<ShardKey, CheckNote>> ReadAsync();
 
     /// <summary>Replaces the stored progress of all shards.</summary>
@@ -14,7 +17,7 @@ public interface ICheckNotes
     ValueTask WriteAsync(IReadOnlyDictionary<ShardKey, CheckNote> notes);
 }
 
-/// <summary>The progress of the newest scrub of a shard's stored votes.</summary>
+/// <summary>The progress of a shard's newest scrub, which is the weekly verification of its stored votes.</summary>
 /// <param name="Began">When the scrub began.</param>
 /// <param name="Last">The last slot that was known to be decided when the scrub began.</param>
 /// <param name="Checked">The slot up to which the scrub has read the records.</param>

@@ -26,7 +26,9 @@ public interface ICheckpointLog
     ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken);
 }
 
-/// <summary>A checkpoint as an <see cref="ICheckpointLog"/> has it. Neither field is verified.</summary>
+/// <summary>
+/// A checkpoint that was read from an <see cref="ICheckpointLog"/>. Neither its height nor its signed text has been verified.
+/// </summary>
 /// <param name="Height">The height of the checkpoint's block. Only a checkpoint with a greater height replaces this one.</param>
 /// <param name="Note">The signed checkpoint, as text.</param>
 public sealed record StoredCheckpoint(ulong Height, string Note);

@@ -19,7 +19,7 @@ public interface ICheckpointSigner
     /// </summary>
     byte[] SecretFor(string purpose);
 
-    /// <summary>This key, and the store's former and future keys. The result may change between calls.</summary>
+    /// <summary>This signing key, together with the store's former and future signing keys. The result may change between calls.</summary>
     SigningKeys Keys => new(this, []);
 }
 
@@ -56,8 +56,9 @@ public sealed class SigningKeys(ICheckpointSigner current, IReadOnlyList<Signing
     }
 
     /// <summary>
-    /// Derives the secret for a purpose (<see cref="ICheckpointSigner.SecretFor"/>) from each available private key, the current key's
-    /// first. All are returned because other processes may still use the previous key's secret during a key change.
+    /// Derives one secret for the given purpose from each available private key (see <see cref="ICheckpointSigner.SecretFor"/>). The
+    /// current key's secret comes first. The others are needed during a key change, when other processes may still use the previous key's
+    /// secret.
     /// </summary>
     public IReadOnlyList<byte[]> SecretsFor(string purpose) =>
         [.. All.Select(key => key.Signer?.SecretFor(purpose)).OfType<byte[]>().DistinctBy(Convert.ToHexString)];

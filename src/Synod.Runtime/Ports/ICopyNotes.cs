@@ -16,7 +16,8 @@ public interface ICopyNotes
 {
     /// <summary>
     /// Reads, for each chain, the slot up to which the blocks were copied to the next set of acceptors. The result is empty if the saved
-    /// progress is missing or damaged, or belongs to another change or another origin.
+    /// progress is missing or damaged, or belongs to another change of the acceptors, or to chains with another origin (the name in their
+    /// checkpoints).
     /// </summary>
     ValueTask<IReadOnlyDictionary<ShardKey, ulong>> ReadAsync(string change);
 

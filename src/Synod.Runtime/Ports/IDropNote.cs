@@ -1,21 +1,22 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Implemented by a local <see cref="IShardIndex"/> that records up to which point it has removed the data of deleted ledgers, so that a
-/// restart does not repeat that work. The record is lost together with the index, and it never survives a crash that undoes one of the
-/// removals.
+/// Lets a local <see cref="IShardIndex"/> record how far it has got with removing the data of deleted ledgers, so that a restart does not
+/// repeat that work. The record never overstates the progress: it is lost if the index is lost, or if a crash undoes one of the removals.
 /// </summary>
 public interface IDropNote
 {
     /// <summary>
-    /// Reads the position in the ledger directory's Merkle tree up to which this index has removed all deleted ledgers; 0 if none is
-    /// recorded for this origin.
+    /// Reads how far this index has got with removing deleted ledgers. The result is a position in the ledger directory, the chain that
+    /// records the creation and deletion of ledgers. It is 0 if no position is recorded for this origin (the chain's name in its
+    /// checkpoints).
     /// </summary>
     /// <exception cref="StoreException">The index cannot be read.</exception>
     ValueTask<ulong> ReadDroppedAsync(string origin, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Records the position in the ledger directory's Merkle tree up to which this index has removed all deleted ledgers.
+    /// Records how far this index has got with removing deleted ledgers, as a position in the ledger directory: the chain that records the
+    /// creation and deletion of ledgers.
     /// </summary>
     /// <exception cref="StoreException">It may or may not have been written.</exception>
     ValueTask NoteDroppedAsync(string origin, ulong position, CancellationToken cancellationToken);

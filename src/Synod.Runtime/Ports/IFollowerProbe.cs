@@ -9,28 +9,36 @@ namespace Synod.Runtime;
 public interface IFollowerProbe
 {
     /// <summary>
-    /// Requests the role of the process at an address. A timeout or a failure is reported in the result: the call throws only if it is
-    /// cancelled. A server waits at most <see cref="Timeouts.FollowerProbe"/>.
+    /// Asks the process at an address for its role: whether it is a read replica or takes writes. A timeout or a failure is reported in the
+    /// result: the call throws only if it is cancelled. A server waits for the response no longer than
+    /// <see cref="Timeouts.FollowerProbe"/>.
     /// </summary>
     Task<FollowerAnswer> AskAsync(string address, CancellationToken cancellationToken);
 }
 
-/// <summary>The answer from a read replica's address.</summary>
+/// <summary>The response of the process at a read replica's address, when it was asked whether it is still a read replica.</summary>
 /// <param name="Address">The address.</param>
 /// <param name="Role">The role that the process reports; null if it does not answer, or runs an older version.</param>
 /// <param name="KeyChanges">
-/// The signed history of changes to the key that signs the process's ledger directory; null if the process does not answer.
+/// The signed history of the changes of the process's signing key, as recorded for its list of ledgers; null if the process does not
+/// answer.
 /// </param>
 public sealed record FollowerAnswer(string Address, ServiceRole? Role, string? KeyChanges);
 
 /// <summary>A process's public description of itself: whether it is a read replica, and which history it has.</summary>
 /// <param name="IsFollower">False for a service, which takes writes.</param>
-/// <param name="Origin">The prefix of its shards' origins, with the timeline.</param>
+/// <param name="Origin">
+/// The common prefix of the names (origins) in its shards' checkpoints. It includes the timeline, which identifies the history after a
+/// recovery with data loss.
+/// </param>
 /// <param name="Key">The id of the key that signs its list of ledgers, in hex.</param>
 /// <param name="NewestBlock">The time of the newest block that it holds.</param>
 public sealed record ServiceRole(bool IsFollower, string Origin, string Key, Timestamp NewestBlock)
 {
-    /// <summary>Builds a process's role from the chains that it has open; null if the ledger directory is not yet among them.</summary>
+    /// <summary>
+    /// Builds a process's description of itself from the chains that it has open; null if the ledger directory (the chain that lists all
+    /// ledgers) is not open yet.
+    /// </summary>
     internal static ServiceRole? Of(bool isFollower, IEnumerable<ChainSummary> held)
     {
         var chains = held.ToArray();
@@ -49,7 +57,8 @@ internal readonly record struct ChainSummary(
     public static ChainSummary Of(ShardState state) => new(state.Key, state.HeadTimestamp, state.Signers, state.Settings);
 
     /// <summary>
-    /// Returns the key that currently signs the ledger directory; null if the directory is not among the chains, or has no block.
+    /// Returns the key that currently signs the ledger directory, the chain that lists all ledgers; null if that chain is not among the
+    /// given ones, or has no block.
     /// </summary>
     public static VerifierKey? KeyOfDirectory(IEnumerable<ChainSummary> chains) =>
         chains.FirstOrDefault(chain => chain.Shard == ShardKey.Directory).Signers?.Newest is { } signer

@@ -8,8 +8,8 @@ public interface IFormatGate
 {
     /// <summary>
     /// Raises the store format to the one that a feature needs, if every process can read that format and allows it. If the store already
-    /// has the format, no other process is contacted: payments and background work must not fail because a node is down or a standby server
-    /// exists.
+    /// has the format, no other process is contacted: payments and background work must not fail because a node is down or because a
+    /// standby server exists.
     /// </summary>
     /// <exception cref="UpgradeIncompleteException">A process may be too old for the format, or forbids it.</exception>
     /// <exception cref="UnavailableException">The store does not answer. The format may have been raised.</exception>
@@ -21,8 +21,8 @@ public interface IFormatGate
     ValueTask CheckAsync(int format, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Throws if the given store format is above this process's <see cref="ShardOptions.MaxFormat"/>, unless the process has seen that the
-    /// store already has that format. It makes no request.
+    /// Throws if this process's limit (<see cref="ShardOptions.MaxFormat"/>) forbids raising the store to the given format. It does not
+    /// throw if the process has seen that the store already has that format. It sends no request.
     /// </summary>
     /// <exception cref="UpgradeIncompleteException">The limit forbids it.</exception>
     void CheckKnownLimit(int format);

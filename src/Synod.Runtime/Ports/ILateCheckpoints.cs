@@ -1,14 +1,14 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// An <see cref="IShardIndex"/> that can add a checkpoint to a block after its append. A shard with such an index and a local key signs
-/// most small blocks only when a reader asks.
+/// An <see cref="IShardIndex"/> that can store a block's checkpoint later than the block itself. If a shard has such an index and a local
+/// signing key, it postpones signing the checkpoints of most small blocks until a reader asks for one.
 /// </summary>
 public interface ILateCheckpoints
 {
     /// <summary>
-    /// A leader signs a block's checkpoint right away if the block's height is a multiple of this. An index that saves block rows in
-    /// batches should end each batch at such a height.
+    /// The interval, in blocks, at which a leader never postpones signing: if a block's height is a multiple of this, its checkpoint is
+    /// signed right away. An index that saves block rows in batches should end each batch at such a height.
     /// </summary>
     const int SignedEvery = 64;
 

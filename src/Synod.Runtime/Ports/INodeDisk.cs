@@ -7,10 +7,10 @@ namespace Synod.Runtime;
 /// <remarks>A write is durable when it returns. Any call may fail with a <see cref="StoreException"/>.</remarks>
 public interface INodeDisk
 {
-    /// <summary>Replaces the node's description.</summary>
+    /// <summary>Replaces the node's description, which is its <c>synod.json</c>.</summary>
     ValueTask DescribeAsync(NodeDescription description);
 
-    /// <summary>Creates the vote file of the acceptor that the description names, unless the file exists.</summary>
+    /// <summary>Creates the vote file of the acceptor that the given node description names, unless the file exists.</summary>
     ValueTask CreateVotesAsync(NodeDescription description, CancellationToken cancellationToken);
 
     /// <summary>
@@ -23,10 +23,10 @@ public interface INodeDisk
     /// <summary>Deletes the files of a former acceptor, if this node has any.</summary>
     ValueTask DeleteVotesAsync(int acceptor) => default;
 
-    /// <summary>Reads the notes; null if there are none.</summary>
+    /// <summary>Reads what this node has saved about how far each acceptor has voted; null if it has saved nothing.</summary>
     ValueTask<NodeNotes?> ReadNotesAsync();
 
-    /// <summary>Replaces the notes.</summary>
+    /// <summary>Replaces what this node has saved about how far each acceptor has voted.</summary>
     ValueTask WriteNotesAsync(NodeNotes notes);
 }
 
@@ -45,20 +45,20 @@ public interface INodePeers
 /// <remarks>Any call may fail with a <see cref="StoreException"/>. A call may never return, so callers set a limit.</remarks>
 public interface INodePeer
 {
-    /// <summary>Reads its description.</summary>
+    /// <summary>Reads the node's description, which is the content of its <c>synod.json</c>.</summary>
     ValueTask<NodeDescription> DescribeAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// Asks this peer how far it has seen the given acceptor vote: the acceptor's newest known record in each shard. A node compares the
-    /// response with its own file to detect that it has lost votes.
+    /// Asks this peer how far it has seen the given acceptor vote: the acceptor's newest known record in each shard. A node asks this about
+    /// its own acceptor, and compares the response with its vote file to find out whether it has lost votes.
     /// </summary>
     ValueTask<IReadOnlyDictionary<ShardKey, VoteMark>> HeardAsync(string store, int acceptor, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Like <see cref="HeardAsync"/>, but incremental: the peer may omit the shards whose <see cref="VoteMark"/> it already sent in an
-    /// earlier response.
+    /// Asks this peer how far it has seen the given acceptor vote in each shard. Unlike <see cref="HeardAsync"/>, it is incremental: the
+    /// peer may omit the shards for which it has nothing new since an earlier response.
     /// </summary>
-    /// <param name="position">The <see cref="HeardChanges.Position"/> of the earlier response; null to get the marks of all shards.</param>
+    /// <param name="position">The <see cref="HeardChanges.Position"/> of the earlier response; null to get all shards.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     async ValueTask<HeardChanges> HeardAfterAsync(string store, int acceptor, string? position, CancellationToken cancellationToken) =>
         new(await HeardAsync(store, acceptor, cancellationToken), null);
@@ -72,12 +72,12 @@ public interface INodePeer
     ISlotStore VotesOf(string store, int acceptor);
 
     /// <summary>
-    /// Tells the peer to save a decided plan in its <see cref="NodeDescription"/>, and to delete its former acceptors that the plan has
-    /// retired.
+    /// Tells the peer to save a decided plan (the store's record of its acceptors) in its <see cref="NodeDescription"/>. The peer also
+    /// deletes the acceptors that it hosted and that the plan has retired.
     /// </summary>
     ValueTask KeepPlanAsync(string store, AcceptorPlan plan, CancellationToken cancellationToken);
 
-    /// <summary>Tells the peer to create an empty acceptor for a requested plan that is not decided yet.</summary>
+    /// <summary>Tells the peer to create an empty acceptor for a change of the acceptors that is requested but not decided yet.</summary>
     ValueTask CreateAcceptorAsync(string store, int acceptor, AcceptorPlan requested, CancellationToken cancellationToken);
 }
 
@@ -87,8 +87,8 @@ public interface INodePeer
 public sealed record NodeDescription
 {
     /// <summary>
-    /// A placeholder for <see cref="Timeline"/>, which means that a new timeline begins with this store. All nodes derive that timeline's
-    /// id from the store's id.
+    /// A placeholder value for <see cref="Timeline"/>. It means that this store begins a new timeline, that is, a new history after a
+    /// recovery with data loss. All nodes derive the timeline's real id from the store's id.
     /// </summary>
     public const string NewTimeline = "new";
 
@@ -107,11 +107,14 @@ public sealed record NodeDescription
     /// <summary>The hash of the backup that the store began with, in hex; null if it began empty.</summary>
     public string? Backup { get; init; }
 
-    /// <summary>The prefix of the shards' origins; null for the one that follows from the store's id.</summary>
+    /// <summary>
+    /// The common prefix of the shards' origins, which are their names in checkpoints; null to derive the prefix from the store's id.
+    /// </summary>
     public string? Origin { get; init; }
 
     /// <summary>
-    /// The id of the store's timeline, or <see cref="NewTimeline"/>; null if the store has never been through a recovery with data loss.
+    /// The id of the store's timeline, which is its history since a recovery with data loss; null if there has been no such recovery. The
+    /// value <see cref="NewTimeline"/> means that the id is derived from the store's id.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Timeline { get; init; }
@@ -132,27 +135,28 @@ public sealed record NodeDescription
     public IReadOnlyList<string>? Founders { get; init; }
 
     /// <summary>
-    /// If the store was converted from a single server's: the number of acceptors that it began with, which its vote files still record.
-    /// Otherwise null.
+    /// The number of acceptors that the store began with, if it was converted from a single server's store; otherwise null. The vote files
+    /// of such a store still record that number.
     /// </summary>
     public int? FirstCount { get; init; }
 
     /// <summary>
-    /// The newest plan that this node knows to be decided; null while the store still has its initial acceptors, one on each of the
-    /// <see cref="Machines"/>.
+    /// The newest plan (the store's record of its acceptors) that this node knows to be decided; null while the store still has its initial
+    /// acceptors, one on each of the <see cref="Machines"/>.
     /// </summary>
     public AcceptorPlan? Plan { get; init; }
 
     /// <summary>
-    /// The plan in effect: <see cref="Plan"/>, or else the initial plan with one acceptor on each of the <see cref="Machines"/>.
+    /// The store's current record of its acceptors: <see cref="Plan"/>, or else the initial record with one acceptor on each of the
+    /// <see cref="Machines"/>.
     /// </summary>
     [JsonIgnore]
     public AcceptorPlan Acceptors => Plan ?? AcceptorPlan.First(Machines);
 }
 
 /// <summary>
-/// An acceptor's progress in one shard: the slot and ballot of its newest record. This only moves forward, so a mark that goes back shows
-/// that the acceptor has lost records.
+/// An acceptor's progress in one shard: the slot and ballot of its newest record. Progress only moves forward, so an acceptor whose
+/// progress has gone back has lost records.
 /// </summary>
 /// <param name="Slot">The slot of its newest record.</param>
 /// <param name="Round">The round of the ballot that it promised there.</param>
@@ -175,14 +179,14 @@ public readonly record struct VoteMark(ulong Slot, uint Round, UInt128 Proposer,
 /// A node's response to <see cref="INodePeer.HeardAfterAsync"/>: the progress of an acceptor that the node has seen since its earlier
 /// response.
 /// </summary>
-/// <param name="Position">The cursor to pass in the next request; null from a node that always sends the marks of all shards.</param>
+/// <param name="Position">The cursor to pass in the next request; null from a node that always reports all shards.</param>
 public sealed record HeardChanges(IReadOnlyDictionary<ShardKey, VoteMark> Marks, string? Position);
 
 /// <summary>
 /// What a node knows about the progress of all acceptors, saved across restarts. The saved values may be up to a minute out of date.
 /// </summary>
 /// <param name="Heard">
-/// One item for each acceptor number ever used, starting with 1: that acceptor's newest known record in each shard.
+/// For each acceptor, its newest known record in each shard. The list has one item for every acceptor number ever used, starting with 1.
 /// </param>
 /// <param name="Whole">For each shard, the slot up to which this node's acceptor has every vote.</param>
 public sealed record NodeNotes(

@@ -8,9 +8,9 @@ namespace Synod.Runtime;
 /// </summary>
 /// <remarks>
 /// Blocks are appended in order. Appending a block that is there already changes nothing, so two processes may append the same chosen
-/// block; appending across a gap is an error of the caller. Reads may run while an append runs, and see the index before or after it.
-/// After an <see cref="OutOfMemoryException"/> of a write, the caller closes the shard. An index that may be left with half a change fails
-/// all calls for that shard with <see cref="InsufficientMemoryException"/> until then.
+/// block; appending across a gap is an error of the caller. Reads may run while an append runs, and see the index before or after it. If a
+/// write throws <see cref="OutOfMemoryException"/>, the caller closes the shard. If that write may be half applied, the index fails all
+/// calls for the shard with <see cref="InsufficientMemoryException"/> until the shard is closed.
 /// </remarks>
 public interface IShardIndex
 {
@@ -56,14 +56,17 @@ public interface IShardIndex
     }
 
     /// <summary>
-    /// Looks up the entries of the transactions in <paramref name="ids"/>, which may contain duplicates. Unknown ids are omitted. The
-    /// caller may pass the result back with the block that creates the transactions (<see cref="IndexedBlock.LookUp"/>), so that the append
-    /// reuses the lookup's work. Otherwise the caller may dispose of a disposable result, which stays readable afterwards.
+    /// Looks up the entries of the transactions in <paramref name="ids"/>, which may contain duplicates. Unknown ids are omitted. If the
+    /// caller then appends a block that creates these transactions, it may pass the result in <see cref="IndexedBlock.LookUp"/>, so that
+    /// the append reuses the lookup's work. If it does not, and the result is disposable, it may dispose of the result, which stays
+    /// readable afterwards.
     /// </summary>
     ValueTask<IReadOnlyDictionary<TransactionId, TransactionPlace>> FindTransactionsAsync(
         ShardKey shard, IReadOnlyCollection<TransactionId> ids, CancellationToken cancellationToken);
 
-    /// <summary>Finds the shard of each of <paramref name="ids"/> among several shards, in one lookup.</summary>
+    /// <summary>
+    /// Finds which of several shards holds each of the transactions in <paramref name="ids"/>, in one lookup. Unknown ids are omitted.
+    /// </summary>
     async ValueTask<IReadOnlyList<KeyValuePair<TransactionId, ShardKey>>> FindHoldersAsync(
         IReadOnlyList<ShardKey> shards, IReadOnlyList<TransactionId> ids, CancellationToken cancellationToken)
     {
@@ -79,8 +82,8 @@ public interface IShardIndex
     }
 
     /// <summary>
-    /// For each of <paramref name="ids"/> that has an aborted attempt, finds the tree position of the newest
-    /// <see cref="TransactionFactKind.Aborted"/> entry. <see cref="FindTransactionsAsync"/> may or may not know such a transaction.
+    /// Finds, for each transaction in <paramref name="ids"/>, the tree position of the newest entry that aborted an attempt to execute it.
+    /// Transactions without such an entry are omitted. <see cref="FindTransactionsAsync"/> may or may not find an aborted transaction.
     /// </summary>
     ValueTask<IReadOnlyDictionary<TransactionId, ulong>> FindAbortsAsync(
         ShardKey shard, IReadOnlyCollection<TransactionId> ids, CancellationToken cancellationToken);
@@ -88,7 +91,7 @@ public interface IShardIndex
     /// <summary>
     /// Finds the newest entries that have a search term. An entry is returned once, even if the term was added to it several times.
     /// </summary>
-    /// <param name="before">Only entries before this position, which is not after the end of the tree.</param>
+    /// <param name="before">Only entries before this tree position are returned. It must not be beyond the end of the tree.</param>
     /// <param name="limit">The maximum number of results.</param>
     /// <param name="cancellationToken">Stops the reading.</param>
     ValueTask<FoundEntries> FindEntriesAsync(
@@ -111,15 +114,16 @@ public interface IShardIndex
     ValueTask EraseTermsAsync(ShardKey shard, IReadOnlyList<TermFact> terms, CancellationToken cancellationToken) => default;
 
     /// <summary>
-    /// An account's statement lines, newest first, at most <paramref name="limit"/>, only those of entries before
-    /// position <paramref name="before"/>.
+    /// Reads up to <paramref name="limit"/> lines of an account's statement, newest first. Only entries before tree position
+    /// <paramref name="before"/> are included.
     /// </summary>
     ValueTask<IReadOnlyList<StatementLine>> StatementAsync(
         ShardKey shard, AccountRef account, ulong before, int limit, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Sums and lists an account's <see cref="Correction"/>s before a point in date order. They turn totals by time of recording into
-    /// totals by effective date (docs/reference/formats.md, "Additions").
+    /// Sums and lists an account's corrections before a given date and position. A <see cref="Correction"/> moves a posting's amounts from
+    /// its time of recording to its effective date, so the sums are needed for totals by effective date (docs/reference/formats.md,
+    /// "Additions").
     /// </summary>
     /// <param name="before">Only corrections that sort before this date and position are included.</param>
     /// <param name="size">Only corrections made by entries before this position in the tree.</param>
@@ -129,8 +133,8 @@ public interface IShardIndex
         ShardKey shard, AccountRef account, DatedPlace before, ulong size, int limit, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Sums the <see cref="Correction"/>s of each account, and returns the sums in the order of <paramref name="accounts"/>, which must
-    /// have no duplicates.
+    /// Sums each account's corrections, which move postings' amounts from their time of recording to their effective date. The sums are in
+    /// the order of <paramref name="accounts"/>, which must have no duplicates.
     /// </summary>
     async ValueTask<IReadOnlyList<PastCorrections>> SumCorrectionsAsync(
         ShardKey shard, IReadOnlyList<AccountRef> accounts, DatedPlace before, ulong size, CancellationToken cancellationToken)
@@ -198,8 +202,8 @@ public interface IShardIndex
     ValueTask<BlockRow?> BlockAtAsync(ShardKey shard, Timestamp time, CancellationToken cancellationToken);
 
     /// <summary>
-    /// The hashes of a tile, as many as the index has (1 to 256); null if it has none. It may include hashes of a larger tree than the
-    /// caller's, which is harmless, since hashes never change.
+    /// Reads a tile, a group of up to 256 hashes of the Merkle tree; null if the index has none of them. The result may include hashes that
+    /// were added after the caller's version of the tree. That is harmless, since hashes never change.
     /// </summary>
     ValueTask<IReadOnlyList<Hash256>?> TileAsync(ShardKey shard, TileId tile, CancellationToken cancellationToken);
 
@@ -234,20 +238,29 @@ public interface IShardIndex
 /// <summary>The records that one chosen block adds to the index.</summary>
 /// <param name="Row">The block itself.</param>
 /// <param name="Transactions">
-/// What the block's entries did to transactions. A later item with the same transaction id adds to the earlier items.
+/// What the block's entries did to transactions. Several items may have the same transaction id. A later one then supplements the earlier
+/// ones.
 /// </param>
 /// <param name="Lines">The statement lines, in the order of their entries.</param>
-/// <param name="Tiles">The Merkle hashes that the block completes, as runs to be written into tiles.</param>
+/// <param name="Tiles">
+/// The Merkle tree's new hashes, as runs of consecutive hashes. The index stores them in tiles, which are groups of up to 256 hashes.
+/// </param>
 public sealed record IndexedBlock(
     BlockRow Row,
     IReadOnlyList<TransactionFact> Transactions,
     IReadOnlyList<EntryLines> Lines,
     IReadOnlyList<TileRun> Tiles)
 {
-    /// <summary>The <see cref="Correction"/>s for the block's postings whose effective date differs from their time of recording.</summary>
+    /// <summary>
+    /// The adjustments that move the amounts of the block's postings from their time of recording to their effective date, where the two
+    /// differ.
+    /// </summary>
     public IReadOnlyList<Correction> Corrections { get; init; } = [];
 
-    /// <summary>The result of <see cref="IShardIndex.FindTransactionsAsync"/> for the transactions; null if it was not called.</summary>
+    /// <summary>
+    /// The result of an earlier <see cref="IShardIndex.FindTransactionsAsync"/> for the block's transactions, which the append may reuse;
+    /// null if there was no such lookup.
+    /// </summary>
     public IReadOnlyDictionary<TransactionId, TransactionPlace>? LookUp { get; init; }
 
     /// <summary>The search terms of the block's transactions. Most transactions have none.</summary>
@@ -260,23 +273,27 @@ public sealed record IndexedBlock(
     public bool IsUntrusted { get; init; }
 
     /// <summary>
-    /// True if the index may discard this block's checkpoint. It may do so only if the next block's checkpoint is optional too.
+    /// True if the index may discard this block's checkpoint. The index may do so only if the next block has this flag too.
     /// </summary>
     public bool IsCheckpointOptional { get; init; }
 
     /// <summary>
-    /// True if signing this block's checkpoint was postponed, although the block is the shard's newest: see <see cref="ILateCheckpoints"/>.
+    /// True if this block has no checkpoint yet, although it is the shard's newest block. The checkpoint is signed when it is needed: see
+    /// <see cref="ILateCheckpoints"/>.
     /// </summary>
     public bool IsCheckpointDeferred { get; init; }
 
     /// <summary>
-    /// Signs the block's postponed checkpoint, and may be called on any thread. An <see cref="ISharedIndex"/> calls it if the block is the
-    /// last one that it publishes, or the last one under its signing key. It returns an empty string if the key is no longer available, and
-    /// may throw <see cref="StoreException"/>.
+    /// A callback that signs the block's checkpoint, if signing was postponed. An <see cref="ISharedIndex"/> calls it for the last block
+    /// that the index publishes, and for the last block before the signing key changes. The callback may run on any thread. It returns an
+    /// empty string if the key is no longer available, and may throw <see cref="StoreException"/>.
     /// </summary>
     public Func<ValueTask<string>>? SignLater { get; init; }
 
-    /// <summary>True for the first block of a signing key, or of a timeline.</summary>
+    /// <summary>
+    /// True if this is the first block under a new signing key, or the first block of a timeline (the history after a recovery with data
+    /// loss).
+    /// </summary>
     public bool BeginsSigner { get; init; }
 
     /// <summary>The statement lines one by one, each with its account.</summary>
@@ -336,20 +353,23 @@ public enum TransactionFactKind
 }
 
 /// <summary>One line of an account's statement.</summary>
-/// <param name="Index">The position in the tree of the entry that made it.</param>
-/// <param name="Totals">The account's totals after it.</param>
+/// <param name="Index">The tree position of the entry that caused this line.</param>
+/// <param name="Totals">The account's totals after that entry.</param>
 public readonly record struct StatementLine(ulong Index, Totals Totals);
 
-/// <summary>The statement lines of one entry. The totals are not copied: they stay where the block's execution stored them.</summary>
+/// <summary>
+/// The lines that one entry adds to the statements of its accounts. The accounts' totals are not copied: they stay in the array that the
+/// block's execution filled.
+/// </summary>
 /// <param name="Index">The position in the tree of the entry.</param>
-/// <param name="Accounts">The accounts that it touched, each once, and their totals after it.</param>
+/// <param name="Accounts">Each account that the entry touched, once, with its totals after the entry.</param>
 public readonly record struct EntryLines(ulong Index, ArraySegment<AccountTotals> Accounts);
 
 /// <summary>A statement line with its account.</summary>
 public readonly record struct AccountLine(AccountRef Account, StatementLine Line);
 
 /// <summary>
-/// Identifies an account both by its id and by its number, with which an index finds the account without a search. The chain determines
+/// Identifies an account both by its id and by its number. The number lets an index find the account without a search. The chain determines
 /// both, so they are the same in every replica.
 /// </summary>
 /// <param name="Place">Its number in the order in which the shard's accounts were opened, from 0.</param>

@@ -10,17 +10,21 @@ namespace Synod.Runtime;
 /// </remarks>
 public interface ISharedIndex : IShardIndex
 {
-    /// <summary>A new process replays at most this many blocks after a crash, unless the shard has many accounts or ledgers.</summary>
+    /// <summary>
+    /// A snapshot is due after this many new blocks. So a new process replays at most this many blocks after a crash, unless the shard has
+    /// many accounts or ledgers.
+    /// </summary>
     const int SnapshotEveryBlocks = 1_024;
 
     /// <summary>
-    /// If this instance is a new index that a rebuild is writing: the metadata erasures that the rebuild has found. It is null for the
-    /// index in use.
+    /// The erasures of metadata that a rebuild has found in the chain, if this instance is the new index that the rebuild is writing. It is
+    /// null for the index in use.
     /// </summary>
     RebuildErasures? Erasures { get; }
 
     /// <summary>
-    /// Tells the index whether this process is a shard's standby. A standby does not publish the shard's index as long as the leader does.
+    /// Tells the index whether this process is a shard's standby. A standby does not publish the shard's index to blob storage as long as
+    /// the leader publishes it.
     /// </summary>
     void SetRole(ShardKey shard, bool isStandby);
 
@@ -38,7 +42,7 @@ public interface ISharedIndex : IShardIndex
     /// <summary>Returns what this process last learned about a shard's index in blob storage. It sends no request.</summary>
     SharedShard StateOf(ShardKey shard);
 
-    /// <summary>Returns the time since a call for the shard last waited for blob storage; zero while a call is waiting.</summary>
+    /// <summary>Returns how long ago a call for this shard was last waiting for blob storage; zero if a call is waiting now.</summary>
     TimeSpan TimeSinceWait(ShardKey shard);
 }
 

@@ -22,7 +22,8 @@ namespace Synod.Runtime;
 public interface ISlotStore
 {
     /// <summary>
-    /// The store for the rows that wake sleeping ledgers; null if this acceptor has none, in which case ledgers cannot sleep.
+    /// The store for the rows that say when to reopen ledgers that were closed as idle (that sleep). It is null if this acceptor has no
+    /// such store, in which case ledgers cannot sleep.
     /// </summary>
     IAlarmStore? Alarms => null;
 
@@ -48,8 +49,8 @@ public interface ISlotStore
         ShardKey shard, IReadOnlyList<ValueParts> parts, CancellationToken cancellationToken) => new(Array.Empty<byte[]>());
 
     /// <summary>
-    /// Writes a slot's record if its version is still <paramref name="expected"/>; <see cref="SlotVersion.None"/> says
-    /// that there must be no record yet, and the write is an insert.
+    /// Writes a slot's record if its version is still <paramref name="expected"/>. To insert a record, pass <see cref="SlotVersion.None"/>:
+    /// the write then succeeds only if the slot has no record yet.
     /// </summary>
     /// <exception cref="StoreException">The outcome is unknown, or the store is full or gone.</exception>
     ValueTask<SlotWrite> WriteAsync(
@@ -90,16 +91,16 @@ public interface ISlotStore
     ValueTask DestroyReplacedAsync(CancellationToken cancellationToken) => default;
 
     /// <summary>
-    /// Counts the consecutive records from <paramref name="first"/> on, without reading their contents if the store can avoid it. The count
-    /// may fall short of the first unwritten slot, but it is 0 only if the first record is missing or damaged.
+    /// Counts the consecutive records from <paramref name="first"/> on, without reading their contents if the store can avoid it. Counting
+    /// may stop before the first unwritten slot, but the result is 0 only if the first record is missing or damaged.
     /// </summary>
     /// <exception cref="StoreException">The store cannot be read now.</exception>
     async ValueTask<int> CountAsync(ShardKey shard, Slot first, int limit, CancellationToken cancellationToken) =>
         (await VoteDigests.ReadSoundAsync(this, shard, first, limit, cancellationToken)).Count;
 
     /// <summary>
-    /// Computes the <see cref="VoteDigests"/> of a span of slots. If the store is on another node, that node computes them, so the votes
-    /// are not transferred.
+    /// Computes hashes of the votes in a span of slots, by which acceptors are compared (see <see cref="VoteDigests"/>). If the store is on
+    /// another node, that node computes the hashes, so the votes are not transferred.
     /// </summary>
     /// <exception cref="StoreException">The store cannot be read now.</exception>
     ValueTask<byte[]> DigestsAsync(ShardKey shard, Slot first, int span, CancellationToken cancellationToken) =>

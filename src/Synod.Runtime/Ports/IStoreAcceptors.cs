@@ -9,18 +9,18 @@ public interface IStoreAcceptors
     /// <summary>The store's id.</summary>
     UInt128 Store { get; }
 
-    /// <summary>The newest plan that this process has read. Its revision never goes back.</summary>
+    /// <summary>The newest plan (the store's record of its acceptors) that this process has read. Its revision never goes back.</summary>
     AcceptorPlan Plan { get; }
 
     /// <summary>
-    /// True if the acceptors can store the <see cref="Alarm"/> rows that wake sleeping ledgers. Leaders then write alarms even if their own
-    /// process does not let ledgers sleep.
+    /// True if the acceptors can store alarms, the rows that get a ledger reopened after its leader has crashed. Leaders then write alarms
+    /// even if their own process never closes idle ledgers.
     /// </summary>
     bool KeepsAlarms => false;
 
     /// <summary>
-    /// True if the plan and the API key document are stored only in the primary storage account, and the acceptors in other accounts can
-    /// keep working while that account is down.
+    /// True if the acceptors in other storage accounts can keep working while the store's primary account is down. In such a store, only
+    /// the primary account holds the record of the acceptors and the list of API keys.
     /// </summary>
     bool OutlivesHome => false;
 
@@ -29,22 +29,26 @@ public interface IStoreAcceptors
     /// </summary>
     internal AcceptorPresence? Presence => null;
 
-    /// <summary>Returns the alarm store of the acceptor with this number; null if the acceptor is lost.</summary>
+    /// <summary>
+    /// Returns the store in which the given acceptor keeps the rows that say when to reopen idle ledgers; null if the acceptor is lost.
+    /// </summary>
     IAlarmStore? AlarmsOf(int number) => null;
 
-    /// <summary>Opens an acceptor of the plan for a shard; null if it is lost.</summary>
+    /// <summary>Opens the acceptor with this number for a shard; null if the acceptor is lost.</summary>
     IAcceptor? Open(int number, ShardKey shard);
 
     /// <summary>
-    /// Reloads the plan from the store. Afterwards <see cref="Plan"/> has every change that was made before this call began.
+    /// Reloads the plan, which is the store's record of its acceptors. Afterwards <see cref="Plan"/> has every change that was made before
+    /// this call began.
     /// </summary>
     /// <exception cref="StoreException">It cannot be read now.</exception>
-    /// <exception cref="NoQuorumException">The plan is stored on the acceptors, and too few of them answer.</exception>
+    /// <exception cref="NoQuorumException">The record is stored on the acceptors themselves, and too few of them answer.</exception>
     ValueTask RefreshAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// True if the given set of acceptors is still the store's base set, and no chain can have switched to a newer one. The set then has
-    /// every slot that was decided before this call, because it either decided the slot or received it in a change.
+    /// True if the given set of acceptors is certain to have every slot that was decided before this call. That is so if it is still the
+    /// store's current set, and no chain can have switched to a newer set. Each slot was then either decided by this set, or copied to it
+    /// when it replaced an earlier set.
     /// </summary>
     /// <inheritdoc cref="RefreshAsync" path="/exception"/>
     async ValueTask<bool> HasDecidedAllAsync(int set, CancellationToken cancellationToken)
@@ -53,17 +57,18 @@ public interface IStoreAcceptors
         return Plan is { Stage: not ChangeStage.Binding } plan && plan.Set == set;
     }
 
-    /// <summary>Erases bytes from a chain's votes in the retired acceptors that can be reached.</summary>
+    /// <summary>Erases bytes from a chain's votes on the store's former (retired) acceptors, as far as those can be reached.</summary>
     /// <returns>A warning for each retired acceptor that may still hold the bytes.</returns>
     ValueTask<IReadOnlyList<string>> EraseRetiredAsync(ShardKey chain, IReadOnlyList<SlotErasure> slots) => new(Array.Empty<string>());
 }
 
-/// <summary>An erasure in one slot.</summary>
+/// <summary>Describes how to erase data from the votes in one slot.</summary>
 /// <param name="Erase">Returns a vote's value without the erased bytes.</param>
 public sealed record SlotErasure(Slot Slot, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> Erase)
 {
     /// <summary>
-    /// The ballot with which the erasure rewrote this slot in the current acceptors; the default if it ran no Paxos round in the slot.
+    /// The ballot of the Paxos round with which the erasure rewrote this slot on the current acceptors; the default value if there was no
+    /// such round.
     /// </summary>
     internal Ballot Ballot { get; init; }
 }
@@ -133,11 +138,12 @@ public interface IMovingChain
     ShardKey Key { get; }
 
     /// <summary>
-    /// Finds the last slot that the plan's base set has decided, which is how far the chain must be copied. If the change is binding, the
-    /// chain first switches to the next set of acceptors.
+    /// Finds the last slot that the current set of acceptors has decided. The chain must be copied to the new acceptors up to that slot. If
+    /// the change of the acceptors can no longer be cancelled, the chain first switches to the next set.
     /// </summary>
     /// <returns>
-    /// The last slot that the base set has decided, or 0; and the hash of that slot's block, or null if the chain's values are not blocks.
+    /// The last slot that the current set of acceptors has decided, or 0; and the hash of that slot's block, or null if the chain's values
+    /// are not blocks.
     /// </returns>
     ValueTask<(ulong Slot, Hash256? Hash)> MoveAsync(AcceptorPlan plan, CancellationToken cancellationToken);
 }

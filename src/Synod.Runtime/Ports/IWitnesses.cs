@@ -9,7 +9,9 @@ namespace Synod.Runtime;
 /// </summary>
 public interface IWitnesses
 {
-    /// <summary>The current witness policy. The same instance is returned until the policy changes.</summary>
+    /// <summary>
+    /// The current witness policy, which names the witnesses to ask. The same instance is returned until the policy changes.
+    /// </summary>
     WitnessPolicy Policy { get; }
 
     /// <summary>If the policy was changed and the change could not be applied: the reason, for operators. Otherwise null.</summary>
@@ -18,7 +20,10 @@ public interface IWitnesses
     /// <summary>The clock that times the waits for witnesses. It keeps running even if a test has stopped the ledger's clock.</summary>
     TimeProvider Time { get; }
 
-    /// <summary>Calls <c>add-checkpoint</c> of C2SP tlog-witness, for ten seconds at most. It never throws.</summary>
+    /// <summary>
+    /// Asks a witness to cosign a checkpoint, with the <c>add-checkpoint</c> call of the protocol C2SP tlog-witness. It waits for ten
+    /// seconds at most, and never throws.
+    /// </summary>
     Task<WitnessAnswer> AddCheckpointAsync(Witness witness, CheckpointProof request, CancellationToken cancellationToken);
 }
 

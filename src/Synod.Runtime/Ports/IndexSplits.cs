@@ -13,13 +13,18 @@ public sealed class IndexSplits
     /// <summary>True once the store is known to have the format that <see cref="StoreFeature.SplitIndex"/> needs.</summary>
     public bool AreAllowed => _areAllowed;
 
-    /// <summary>Completes when the first shard has grown large enough to need a split.</summary>
+    /// <summary>Completes as soon as any shard has grown so large that its index should split its sorted files.</summary>
     public Task Due => _due.Task;
 
-    /// <summary>Advice for the operator while splits are due and not allowed; otherwise null.</summary>
+    /// <summary>
+    /// Advice for the operator while a large shard's index needs to split its sorted files and the store format does not allow that;
+    /// otherwise null.
+    /// </summary>
     public string? Advice { get => _areAllowed ? null : _advice; set => _advice = value; }
 
-    /// <summary>Takes note of the store's format, and allows splits from now on if that format supports them.</summary>
+    /// <summary>
+    /// Takes note of the store's format, and from now on lets large indexes split their sorted files if that format supports it.
+    /// </summary>
     public void NoteFormat(int? format)
     {
         if (format >= StoreFeature.SplitIndex.Format)
@@ -28,7 +33,9 @@ public sealed class IndexSplits
         }
     }
 
-    /// <summary>Signals that a shard has grown large enough to need a split, and returns whether splits are allowed.</summary>
+    /// <summary>
+    /// Signals that a shard has grown so large that its index should split its sorted files. Returns whether the store format allows that.
+    /// </summary>
     public bool Request()
     {
         _due.TrySetResult();

@@ -5,21 +5,24 @@ namespace Synod.Runtime;
 /// <summary>The consortia that a store is a member of (docs/operate/consortium.md).</summary>
 public interface IMemberships
 {
-    /// <summary>Durably replaces this store's membership in a ledger.</summary>
+    /// <summary>Durably replaces the record of this store's membership in the consortium that runs a ledger.</summary>
     /// <exception cref="RefusedException">
     /// The host lacks the signing key that the current or the next member list names for this member.
     /// </exception>
     /// <exception cref="StoreException">It cannot be written.</exception>
     void Save(LedgerName ledger, Membership membership);
 
-    /// <summary>This store's membership in a ledger; null for none.</summary>
+    /// <summary>Reads the record of this store's membership in the consortium that runs a ledger; null if there is none.</summary>
     /// <exception cref="StoreException">It cannot be read.</exception>
     Membership? Read(LedgerName ledger);
 
-    /// <summary>Opens this member's journal for a ledger whose membership was saved. The caller disposes of the journal.</summary>
+    /// <summary>
+    /// Opens the journal in which this consortium member records its own ballots for a ledger. The ledger's membership must have been saved
+    /// before. The caller disposes of the journal.
+    /// </summary>
     IMemberJournal OpenJournal(LedgerName ledger);
 
-    /// <summary>Returns the key and the network with which the named member takes part under a member list.</summary>
+    /// <summary>Returns the signing key and the network that the named member uses in a consortium with the given member list.</summary>
     /// <exception cref="StoreException">Its key cannot be read.</exception>
     MemberPorts Open(MemberList list, string name);
 }
@@ -37,7 +40,10 @@ public sealed record Membership(string Name, MemberList List)
     /// </summary>
     public MemberList? Next { get; init; }
 
-    /// <summary>The ledger's key history, as a file of trusted keys; null if <see cref="List"/> is the first list.</summary>
+    /// <summary>
+    /// The history of the keys that have signed the ledger, as the text of a file of trusted keys; null if <see cref="List"/> is the
+    /// ledger's first member list.
+    /// </summary>
     public string? Trust { get; init; }
 
     /// <summary>
@@ -46,7 +52,8 @@ public sealed record Membership(string Name, MemberList List)
     public IEnumerable<MemberList> OwnLists => Next?.NumberOf(Name) >= 0 ? [List, Next] : [List];
 
     /// <summary>
-    /// Returns the ledger's successive member lists, each as a verifier key, beginning with the list that signed block 1.
+    /// Returns the ledger's successive member lists, each in the form of the public key that verifies the members' signatures, beginning
+    /// with the list that signed block 1.
     /// </summary>
     /// <exception cref="FormatException">The history is malformed, or of another ledger.</exception>
     public IReadOnlyList<VerifierKey> ReadHistory()
@@ -58,7 +65,7 @@ public sealed record Membership(string Name, MemberList List)
     }
 }
 
-/// <summary>What a consortium member needs to take part under one member list.</summary>
+/// <summary>Everything that a member needs to take part in a consortium while one member list is in force.</summary>
 /// <param name="List">The members, with their addresses.</param>
 /// <param name="Self">This member's number.</param>
 /// <param name="Key">This member's key.</param>
@@ -90,10 +97,13 @@ public interface IMemberJournal : IDisposable
     /// <summary>Deletes all records. The deletion need not be durable: the records may reappear after a crash.</summary>
     void Clear();
 
-    /// <summary>Durably keeps the members' signature of a block.</summary>
+    /// <summary>Durably stores the consortium members' joint signature of a decided block.</summary>
     void KeepDecision(ulong height, byte[] signature);
 
-    /// <summary>The members' signature of a block; null if it is not there, or damaged. Any thread may call it at any time.</summary>
+    /// <summary>
+    /// Reads the consortium members' joint signature of a decided block; null if it is not there, or damaged. Any thread may call it at any
+    /// time.
+    /// </summary>
     byte[]? FindDecision(ulong height);
 
     /// <summary>Reads a named document; null if there is none.</summary>

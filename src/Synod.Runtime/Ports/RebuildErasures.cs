@@ -2,10 +2,10 @@ namespace Synod.Runtime;
 
 /// <summary>Keeps the search terms of erased metadata out of a rebuilt index, although the votes may still have that metadata.</summary>
 /// <remarks>
-/// An erasure is recorded in the chain before any vote is rewritten, but that record comes after the entries that it names. So a rebuild
-/// may find that it has already indexed erased metadata. It then starts a new pass, which omits the terms of those entries. A large block
-/// is indexed in the background while the rebuild goes on with the next small blocks, so two threads may call this class at once, and out
-/// of chain order.
+/// An erasure is recorded in the chain before any vote is rewritten. That record comes later in the chain than the entries whose metadata
+/// it erases, so a rebuild may reach it after it has already indexed that metadata. The rebuild then starts a new pass over the chain,
+/// which omits the terms of those entries. Two threads may call this class at once, and out of chain order, because a large block is
+/// indexed in the background while the rebuild goes on with the next small blocks.
 /// </remarks>
 public sealed class RebuildErasures
 {
@@ -13,16 +13,19 @@ public sealed class RebuildErasures
 
     private readonly Lock _lock = new();
 
-    // The positions of all entries whose metadata an erasure record names. The set is kept from one pass to the next.
+    // The positions of all entries whose metadata is known to be erased. The set is kept when the index rebuild starts over.
     private readonly HashSet<ulong> _erased = [];
 
     // One bit for each entry whose metadata this pass has indexed.
     private readonly List<ulong> _indexed = [];
 
-    /// <summary>True if this pass has indexed erased metadata. Its index must not be used.</summary>
+    /// <summary>
+    /// True if the current pass of the index rebuild has indexed metadata that turned out to be erased. The index that this pass wrote must
+    /// not be used.
+    /// </summary>
     public bool HasErasedTerms { get; private set; }
 
-    /// <summary>Begins a pass over the chain, into an empty index.</summary>
+    /// <summary>Begins a pass of the index rebuild, which reads the chain from its start into an empty index.</summary>
     public void BeginPass()
     {
         _indexed.Clear();
@@ -30,8 +33,8 @@ public sealed class RebuildErasures
     }
 
     /// <summary>
-    /// Marks an entry's metadata as indexed in this pass. Returns false instead if the metadata is known to be erased, and must not be
-    /// indexed.
+    /// Marks an entry's metadata as indexed in the current pass of the index rebuild. Returns false instead if the metadata is known to be
+    /// erased, and must not be indexed.
     /// </summary>
     internal bool TryIndex(ulong entry)
     {
@@ -54,8 +57,8 @@ public sealed class RebuildErasures
     }
 
     /// <summary>
-    /// Remembers the entries that an erasure record names, and sets <see cref="HasErasedTerms"/> if this pass has already indexed one of
-    /// them.
+    /// Remembers the entries whose metadata the given record erases. Sets <see cref="HasErasedTerms"/> if the current pass of the index
+    /// rebuild has already indexed one of them.
     /// </summary>
     internal void Add(MetadataErased record)
     {

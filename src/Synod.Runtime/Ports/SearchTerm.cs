@@ -18,24 +18,24 @@ public readonly record struct SearchTerm(ReadOnlyMemory<byte> Utf8)
     /// <summary>Its text.</summary>
     public string Text => Encoding.UTF8.GetString(Utf8.Span);
 
-    /// <summary>Returns the term that finds transactions by the reference that the client gave them.</summary>
+    /// <summary>Returns the search term that finds transactions by the reference that the client gave them.</summary>
     public static SearchTerm Of(Reference reference) => new TermTexts().OfReference(Encoding.UTF8.GetBytes(reference.Value));
 
-    /// <summary>Returns the term that finds transactions by one key and value of their metadata.</summary>
+    /// <summary>Returns the search term that finds transactions by one key and value of their metadata.</summary>
     public static SearchTerm Of(KeyValuePair<string, string> pair) =>
         new TermTexts().OfPair(Encoding.UTF8.GetBytes(pair.Key), Encoding.UTF8.GetBytes(pair.Value));
 
     /// <summary>
-    /// Returns the term that finds entries that involve an account of another shard. The shard's own accounts need no term, because their
-    /// statements list their entries.
+    /// Returns the search term that finds entries that involve an account of another shard. The shard's own accounts need no term, because
+    /// their statements list their entries.
     /// </summary>
     public static SearchTerm Of(AccountId account) => new((byte[])[.. "account "u8, .. account.AsSpan()]);
 
-    /// <summary>Returns the term that finds the entries that record an account's balance.</summary>
+    /// <summary>Returns the search term that finds the entries that record an account's balance.</summary>
     public static SearchTerm OfBalance(AccountId account) => new("balance " + account.Value);
 
     /// <summary>
-    /// Returns the term that finds the entry that records an account's balance at a date up to which the books are closed.
+    /// Returns the search term that finds the entry that records an account's balance at a date up to which the books are closed.
     /// </summary>
     public static SearchTerm OfClosedBalance(AccountId account, Timestamp before) => new($"closed {account} {before}");
 

@@ -13,12 +13,12 @@ public sealed record ShardOptions
     public TimeSpan ReadTimeout { get; init; } = Timeouts.HistoryRead;
 
     /// <summary>
-    /// The shortest pause after a failed leader recovery. Each pause is random, between a base and twice the base. The base doubles with
-    /// each failure.
+    /// The shortest pause after a failed attempt to become a shard's leader. Each pause is random, between a base and twice the base. The
+    /// base starts at this value, and doubles with each failure.
     /// </summary>
     public TimeSpan BackoffMin { get; init; } = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>The upper limit for the pause after a failed leader recovery (see <see cref="BackoffMin"/>).</summary>
+    /// <summary>The upper limit for the pause after a failed attempt to become a shard's leader (see <see cref="BackoffMin"/>).</summary>
     public TimeSpan BackoffMax { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>
@@ -36,21 +36,22 @@ public sealed record ShardOptions
     internal long MaxBytesTogether { get; init; } = HeapPlan.OfProcess.Heap / 2;
 
     /// <summary>
-    /// How many due grants and pending transactions may expire at the start of a block. The same number of further pending transactions may
-    /// expire if the block's commands need that. In a block with more commands than this, the limit is the number of commands, up to half a
-    /// block, so that expiry keeps up with creation.
+    /// The limit on expiries in one block. At the start of a block, up to this many due grants (expiring credits) and pending transactions
+    /// expire. Up to as many pending transactions again may expire if the block's commands need that. If a block has more commands than
+    /// this value, the limit rises to the number of commands, at most half a block, so that expiry keeps up with creation.
     /// </summary>
     public int ExpiriesPerBlock { get; init; } = Block.MaxEntries / 8;
 
     /// <summary>
-    /// Once this many commands are queued, the leader starts a block without waiting for more. If they are transactions without options, it
-    /// executes them while the previous block is still being decided.
+    /// Once this many commands are queued, the leader starts a block without waiting for more. If the commands are plain transactions
+    /// without options, the leader executes them while the previous block is still being decided.
     /// </summary>
     public int ManyCommands { get; init; } = Block.MaxEntries / 4;
 
     /// <summary>
-    /// A snapshot is taken after this many new entries, or after a quarter of the number of accounts, reservations and grants if that is
-    /// more. So snapshots cost a bounded share of the work, and a start replays little more than one interval.
+    /// The minimum number of new entries between two snapshots. For a large state, the interval is longer: a quarter of the number of
+    /// accounts, pending transactions and grants (expiring credits). So snapshots cost a bounded share of the work, and a start replays
+    /// little more than one interval.
     /// </summary>
     public int SnapshotEveryEntries { get; init; } = 100_000;
 
@@ -61,12 +62,16 @@ public sealed record ShardOptions
     public long CatchUpBytes { get; init; } = 4 << 20;
 
     /// <summary>
-    /// How long a prepared leg of a cross-shard transaction may wait for the coordinator shard's decision. After that, any process that
-    /// finds the leg aborts the attempt, even if the router that drives it is alive. This must be longer than a transaction takes.
+    /// How long one shard's prepared part (leg) of a cross-shard transaction may wait for the decision to commit or abort. After that, any
+    /// process that finds the leg aborts the attempt, even if the process that runs the transaction is alive. This must be longer than a
+    /// transaction takes.
     /// </summary>
     public TimeSpan HoldTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How often a shard checks its prepared legs of cross-shard transactions against <see cref="HoldTimeout"/>.</summary>
+    /// <summary>
+    /// How often a shard looks for its prepared parts of cross-shard transactions that have waited longer than <see cref="HoldTimeout"/>
+    /// for a decision.
+    /// </summary>
     public TimeSpan HoldCheckPeriod { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
@@ -76,16 +81,18 @@ public sealed record ShardOptions
     public TimeSpan CommandLifetime { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// How long a transaction id may stay claimed for a coordinator shard in the register that keeps ids unique across shards. After that,
-    /// the register starts a new term (a fencing epoch), which ends all claims.
+    /// How long a transaction id may stay claimed, that is, reserved for one shard in the register that keeps ids unique across shards. If
+    /// a claim lasts longer, the register starts a new term (a fencing epoch), which ends all claims.
     /// </summary>
     public TimeSpan ClaimTimeout { get; init; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>One page of a search by metadata scans at most this many entries, which corresponds to 256 keys of the index.</summary>
+    /// <summary>
+    /// One page of a search by metadata covers at most this many entries of the chain. That range corresponds to 256 keys of the index.
+    /// </summary>
     internal ulong EntriesPerSearch { get; init; } = 1 << 26;
 
     /// <summary>
-    /// In a ledger with several shards, a single payment is batched with others once its author has this many other payments in progress.
+    /// In a ledger with several shards, a single payment is batched with others once its caller has this many other payments in progress.
     /// </summary>
     internal int MaxLonePayments { get; init; } = 8;
 
@@ -95,7 +102,9 @@ public sealed record ShardOptions
     /// </summary>
     public TimeSpan DeletionGrace { get; init; } = GracePeriod.Default;
 
-    /// <summary>How long after its last call a ledger falls asleep (docs/internals/sleeping.md); null if all ledgers stay awake.</summary>
+    /// <summary>
+    /// How long after its last call an idle ledger is closed, or falls asleep (docs/internals/sleeping.md); null if all ledgers stay open.
+    /// </summary>
     public TimeSpan? SleepAfter { get; init; }
 
     /// <summary>
@@ -119,10 +128,13 @@ public sealed record ShardOptions
     /// <summary>Applies a chosen block to the state. Tests replace it to run out of memory there.</summary>
     internal Action<ShardState, BlockDraft> CommitToState { get; init; } = (state, draft) => state.Commit(draft);
 
-    /// <summary>True to refuse ambiguous requests (docs/reference/api/strict.md). Otherwise the log warns once of each kind.</summary>
+    /// <summary>
+    /// True to refuse ambiguous requests (docs/reference/api/strict.md). If false, they are served, and each kind of ambiguity is logged
+    /// once as a warning.
+    /// </summary>
     public bool Strict { get; init; }
 
-    /// <summary>The reaction when another proposer has taken over.</summary>
+    /// <summary>What a shard's leader does when another proposer has taken over the shard.</summary>
     public WhenDeposed WhenDeposed { get; init; } = WhenDeposed.Retire;
 
     /// <summary>Checks the options that every host lets its user set.</summary>
@@ -157,7 +169,9 @@ public enum WhenDeposed
     /// <summary>Stop permanently. This suits a single machine, where the newer process is meant to take over.</summary>
     Retire,
 
-    /// <summary>Run leader recovery again after a pause: in a cluster, the silo that serves a shard must lead it.</summary>
+    /// <summary>
+    /// Try to become the leader again after a pause. This suits a cluster, where the silo that serves a shard must lead it.
+    /// </summary>
     WalkAgain,
 
     /// <summary>Stop until the host reopens the ledgers, which it does once the process that took over has ended.</summary>

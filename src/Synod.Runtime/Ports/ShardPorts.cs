@@ -52,8 +52,8 @@ public sealed record ShardPorts(
     public AcceptorSetId FirstSet { get; init; }
 
     /// <summary>
-    /// The newest deletion step that the ledger directory records for this shard's ledger; null if there is none. The shard applies that
-    /// step before it executes any command.
+    /// The latest step in the deletion of this shard's ledger, as recorded in the list of ledgers; null if there is none. The shard applies
+    /// that step before it executes any command.
     /// </summary>
     public LedgerDeletion? Deletion { get; init; }
 
@@ -78,20 +78,26 @@ public sealed record ShardPorts(
     public StateMemory? Memory { get; init; }
 
     /// <summary>
-    /// The process's clock, from which each shard's ledger time starts. A host gives all its shards and standbys the same instance.
+    /// The process's clock, which gives each shard's own clock its starting time. A host gives all its shards and standbys the same
+    /// instance.
     /// </summary>
     public ProcessClock Clock { get; init; } = new(Time);
 
     /// <summary>
-    /// The clock that limits how long a rider waits; null to use <see cref="Time"/>. A rider is a cross-shard commit that waits to share a
-    /// block with other commands. A host sets this clock if a user's test may stop <see cref="Time"/>.
+    /// The clock that limits how long the commit of a cross-shard transaction (a "rider") waits to share a block with other commands; null
+    /// to use <see cref="Time"/>. A host sets this clock if a user's test may stop <see cref="Time"/>.
     /// </summary>
     public TimeProvider? RiderTime { get; init; }
 
-    /// <summary>In a read replica, finds the source's signature of a block's checkpoint by its height; otherwise null.</summary>
+    /// <summary>
+    /// Given a block's height, returns the signature of its checkpoint that a read replica has copied from its source. This property is
+    /// null unless the shard is in a read replica.
+    /// </summary>
     internal Func<ulong, byte[]?>? CopiedSignature { get; init; }
 
-    /// <summary>The memory for blocks that leaders have pushed. A host gives all its standbys the same one.</summary>
+    /// <summary>
+    /// Limits the memory for blocks that leaders have sent to this process's standbys. A host gives all its standbys the same instance.
+    /// </summary>
     internal ByteQuota PushedBlocks { get; init; } = new(HeapPlan.OfProcess.PushedBlocks);
 
     /// <summary>
@@ -100,7 +106,7 @@ public sealed record ShardPorts(
     internal CountedState? CountStateOf(ShardKey shard) => Memory is null ? null : new CountedState(Memory, shard);
 }
 
-/// <summary>The only source of randomness: a host's is cryptographic, the simulator's a seed.</summary>
+/// <summary>The only source of randomness. A real host uses a cryptographic generator, and the simulator a seeded one.</summary>
 public interface IEntropy
 {
     /// <summary>Fills <paramref name="buffer"/> with unpredictable bytes.</summary>
@@ -123,8 +129,8 @@ public interface IStoreFormat
     int KnownFormat => FormatAtOpening;
 
     /// <summary>
-    /// The newest format that the version of Synod which created the store supported. It is 0 if that version predates format 10, and for a
-    /// restored store.
+    /// Shows which version of Synod created the store: it is the newest store format which that version supported. It is 0 if that version
+    /// predates format 10, and for a restored store.
     /// </summary>
     int CreatorFormat => 0;
 
@@ -145,15 +151,16 @@ public interface IStoreFormat
 
 /// <summary>The contents of a shard's first block, and its ledger's time zone.</summary>
 /// <param name="Shards">How many shards its ledger has.</param>
-/// <param name="Origin">The first line of its checkpoints.</param>
+/// <param name="Origin">The shard's name in its checkpoints, where it is the first line.</param>
 public sealed record ShardIdentity(int Shards, string Origin)
 {
     /// <summary>
-    /// Says whether the ledger keeps accounts with the same id prefix on one shard: see <see cref="ShardLayout.Together"/>.
+    /// Set if the ledger keeps accounts whose ids have the same first part on one shard; null if the whole id decides the shard. See
+    /// <see cref="ShardLayout.Together"/>.
     /// </summary>
     public int? Together { get; init; }
 
-    /// <summary>The hash of its first member list, if a consortium decides its blocks; otherwise null.</summary>
+    /// <summary>The hash of the ledger's first member list, if a consortium decides the ledger's blocks; otherwise null.</summary>
     public Proofs.Hash256? Members { get; init; }
 
     /// <summary>The time zone in which the ledger's days begin and end.</summary>

@@ -8,8 +8,8 @@ namespace Synod.Runtime;
 /// Creates a shard's tracing spans: one for the block that contains a request's commands, and one for each acceptor's vote on that block.
 /// </summary>
 /// <remarks>
-/// A shard's loop runs outside of any request, so commands carry their caller's activity. A block's span is a child of the first traced
-/// command, and has links to the others.
+/// A shard's loop runs outside of any request, so each command carries its caller's activity. A block's span is a child of the activity of
+/// the first traced command, and has links to the activities of the others.
 /// </remarks>
 public static class ShardTracing
 {
@@ -22,8 +22,8 @@ public static class ShardTracing
     internal static Activity? Caller => Source.HasListeners() ? Activity.Current : null;
 
     /// <summary>
-    /// Starts the span for one caller's commands that arrived in a batched message with those of other callers; null if that caller is not
-    /// traced.
+    /// Starts the tracing span for one caller's commands, when they arrive in a message that batches the commands of several callers; null
+    /// if that caller is not traced.
     /// </summary>
     /// <param name="caller">The id of the caller's activity; null for none.</param>
     /// <param name="state">Its trace state.</param>
@@ -95,7 +95,10 @@ internal static class ShardMetrics
     private static readonly Counter<long> Gathered = Meter.CreateCounter<long>(
         "synod.payments.gathered", "{payment}", "Single payments that shared their steps with others, in ledgers of several shards.");
 
-    /// <summary>Counts the single payments that were batched into one group. A group of one payment is not counted.</summary>
+    /// <summary>
+    /// Adds to the metric of payments that were submitted separately and then batched into a group. A group of only one payment adds
+    /// nothing.
+    /// </summary>
     public static void CountGroup(int payments) => Gathered.Add(payments > 1 ? payments : 0);
 
     /// <summary>Counts a block that was decided.</summary>

@@ -6,18 +6,18 @@ namespace Synod.Runtime;
 /// </content>
 public sealed partial class StateMemory
 {
-    // The most free heap that loading a small ledger requires beyond its state. That is room for a few large requests, and does not grow
-    // with the heap.
+    // A small ledger may be loaded if the heap has room for its state plus a reserve, and this value caps that reserve. It is room for a
+    // few large requests, and does not grow with the heap.
     private const long MaxHeadroomOfSmallLedger = 32 << 20;
 
-    // After a measurement has found too little free heap for one shard, its result is reused for shards that need up to this many bytes
-    // less.
+    // If a measurement has found too little free heap for one shard, other shards are refused without a new measurement, unless they need
+    // over this many bytes less.
     private const long SimilarBytes = 1 << 20;
 
     private static readonly TimeSpan MeasurementLifetime = TimeSpan.FromSeconds(5);
 
-    // Guarded by _lock: the total of counted state bytes at which a loading shard next measures the heap. Null until a shard has run out of
-    // memory.
+    // Guarded by _lock. When the estimated size of all state reaches this value, a shard that is being loaded measures the heap again. Null
+    // until a shard has run out of memory.
     private long? _loadMeasureAt;
 
     // Guarded by _lock: the bytes that were needed at the last measurement that found too little free heap, and the time of that
@@ -30,8 +30,8 @@ public sealed partial class StateMemory
         + "If this lasts, give the process more memory, and restart it.";
 
     /// <summary>
-    /// Records that a shard has run out of memory. From then on, loading ledgers measure the heap even while the counted state is below the
-    /// default limit.
+    /// Records that a shard has run out of memory. From then on, the heap is measured while ledgers are loaded, even if the estimated size
+    /// of all state is below its default limit.
     /// </summary>
     internal void NoteShortage()
     {
@@ -42,7 +42,8 @@ public sealed partial class StateMemory
     }
 
     /// <summary>
-    /// True if loading a ledger must stop because the heap is nearly full. Small ledgers and the ledger directory are never stopped.
+    /// True if loading a ledger must stop because the heap is nearly full. Small ledgers are never stopped, and neither is the ledger
+    /// directory, which lists all ledgers.
     /// </summary>
     internal bool MustStopLoading(LedgerName ledger)
     {
@@ -88,7 +89,8 @@ public sealed partial class StateMemory
         return false;
     }
 
-    // Measures the heap only each time that the counted state has grown by Step bytes, and returns false in between.
+    // True if the heap is nearly full. It is used once a shard has run out of memory. It measures the heap only each time that the
+    // estimated state has grown by Step bytes, and returns false in between.
     private bool FindsHeapFullAfterShortage()
     {
         _loadMeasureAt = Math.Min(_loadMeasureAt!.Value, _bytes + Step);

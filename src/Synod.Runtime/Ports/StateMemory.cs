@@ -3,9 +3,9 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Adds up the memory that the state of a process's shards takes, and limits it, so that growing ledgers are refused before the process
-/// runs out of memory (docs/reference/limits.md, "State in memory"). The limit applies to the estimates of <see cref="StateSize"/>, so the
-/// memory of a hosting application does not count against it. The class is thread-safe.
+/// Adds up the memory that the state of a process's shards takes, and limits it, so that commands that would grow a ledger are refused
+/// before the process runs out of memory (docs/reference/limits.md, "State in memory"). The limit applies to the estimates of
+/// <see cref="StateSize"/>, so the memory of a hosting application does not count against it. The class is thread-safe.
 /// </summary>
 public sealed partial class StateMemory(ShardOptions options, ILogger log)
 {
@@ -14,8 +14,8 @@ public sealed partial class StateMemory(ShardOptions options, ILogger log)
     // The store format of version 1.9, which is the first version that limits state in memory.
     private const int FirstLimitedFormat = 10;
 
-    // A ledger may grow only while one byte stays free for every 8 bytes of its own state. So the largest ledger is refused first, and
-    // smaller ledgers can still grow.
+    // A ledger may grow only while the free bytes under the state limit are at least an eighth of the ledger's own state. So the largest
+    // ledger is refused first, and smaller ledgers can still grow.
     private const int OwnBytesPerFreeByte = 8;
 
     private const string Remedy = "End pending transactions or grants, give the process more memory, or raise --state-limit-mib "
@@ -57,8 +57,8 @@ public sealed partial class StateMemory(ShardOptions options, ILogger log)
 
     private long DefaultLimit => new HeapPlan(options.Heap).State;
 
-    // True if the default limit is not enforced. Releases before 1.9 had no limit, so their stores may already exceed it when they are
-    // loaded. Such a store must keep working until an operator sets a limit.
+    // True if the default limit on state in memory only causes a warning. Releases before 1.9 had no limit, so a store that they created
+    // may already exceed it when it is loaded. Such a store must keep working until an operator sets a limit.
     private bool OnlyWarns => options.StateLimitMib is null && !_wasAlwaysLimited && _loadedBytes > DefaultLimit;
 
     private long Scale => options.StateLimitMib switch
@@ -166,8 +166,9 @@ public sealed partial class StateMemory(ShardOptions options, ILogger log)
 
     private static string Mib(long bytes) => bytes < 1 << 20 ? "less than 1 MiB" : $"{bytes >> 20} MiB";
 
-    // Measures the real heap, because an estimate alone must not stop a ledger that fits. A measurement may force a full garbage
-    // collection, so it is made only above the default limit, and only once for every Step bytes of growth.
+    // True if a measurement shows that the heap is nearly full. The estimated size of the state is not enough here, because a wrong
+    // estimate must not stop a ledger that fits. A measurement may force a full garbage collection, so it is made only while the state is
+    // above its default limit, and only once for every Step bytes of growth.
     private bool FindsHeapFull()
     {
         if (_bytes < _measureAt)
@@ -208,13 +209,13 @@ public sealed partial class StateMemory(ShardOptions options, ILogger log)
 internal sealed record MemoryReport(string Silo, long Limit, long Bytes)
 {
     /// <summary>
-    /// Returns the bytes that the standby silo has left under its limit. The report and the standby may both be out of date, so the
-    /// standby's use is taken to be at least the shard's current size on the leader.
+    /// Returns the bytes that the standby silo has left under its limit on state. This report may be old, and the standby may lag behind
+    /// the leader. So the standby is assumed to use at least <paramref name="shardBytes"/>, the shard's current size on the leader.
     /// </summary>
     public long FreeBeside(long shardBytes) => Limit - Math.Max(Bytes, shardBytes);
 
     /// <summary>
-    /// True while a shard that the silo leads or stands by for has run out of memory. A silo of version 1.9 never sets this.
+    /// True while a shard on this silo, as leader or as standby, is out of memory. A silo of version 1.9 never sets this.
     /// </summary>
     public bool IsShort { get; init; }
 }

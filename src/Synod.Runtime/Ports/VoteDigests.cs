@@ -11,7 +11,7 @@ namespace Synod.Runtime;
 /// </summary>
 public static class VoteDigests
 {
-    /// <summary>The most slots of a span.</summary>
+    /// <summary>The maximum number of slots that one request for digests may cover.</summary>
     public const int MaxSpan = 1024;
 
     private const int Parts = 16;
@@ -38,7 +38,7 @@ public static class VoteDigests
         return digests.Bytes;
     }
 
-    /// <summary>The digests of records that were read already.</summary>
+    /// <summary>Computes the digests, by which acceptors' votes are compared, from records that are already in memory.</summary>
     internal static byte[] Of(IReadOnlyList<StoredSlot> records)
     {
         using var digests = new Builder(records.Count);
@@ -72,7 +72,7 @@ public static class VoteDigests
         return [];
     }
 
-    /// <summary>The parts of a span in which the digests of several acceptors are not all equal.</summary>
+    /// <summary>Compares several acceptors' digests of a span of slots, and returns the ranges of slots in which they differ.</summary>
     internal static IEnumerable<(Slot First, int Span)> Differences(Slot first, int span, IReadOnlyList<byte[]> digests)
     {
         var width = WidthOf(span);
@@ -86,7 +86,7 @@ public static class VoteDigests
         }
     }
 
-    /// <summary>How many bytes the digests of a span have.</summary>
+    /// <summary>Returns the total length in bytes of the digests for a span of this many slots.</summary>
     public static int LengthOf(int span) => (span + WidthOf(span) - 1) / WidthOf(span) * SHA256.HashSizeInBytes;
 
     private static int WidthOf(int span) => (span + Parts - 1) / Parts;

@@ -10,8 +10,8 @@ public sealed class ProcessClock(TimeProvider time)
 {
     private readonly Lock _lock = new();
 
-    // All guarded by _lock. _clock stays null while the wall clock is more than ShardClock.FarAhead past the newest block, until an
-    // operator accepts it.
+    // All guarded by _lock. If the wall clock is more than ShardClock.FarAhead past the newest block, _clock stays null until an operator
+    // confirms that the wall clock is right.
     private ShardClock? _clock;
     private TimeSpan _settlesAt;
     private DateTimeOffset? _firstWall;
@@ -22,7 +22,7 @@ public sealed class ProcessClock(TimeProvider time)
     /// <summary>Identifies this process, so that readings of its monotonic clock are never compared with those of another silo.</summary>
     public Guid Id { get; init; }
 
-    /// <summary>The time of the newest block that was noted; the default before the first.</summary>
+    /// <summary>The time of the newest block that any shard has reported to this clock; the default value if none has.</summary>
     public Timestamp NewestBlock
     {
         get
@@ -43,7 +43,7 @@ public sealed class ProcessClock(TimeProvider time)
         }
     }
 
-    /// <summary>Trusts the wall clock from now on, however far it is ahead of the blocks that are recorded later.</summary>
+    /// <summary>Trusts the wall clock from now on, even if shards later report blocks whose times are far behind it.</summary>
     public void Accept() => Read(default, accepts: true);
 
     /// <summary>Notes the time of a shard's newest block, and reads the clocks.</summary>
@@ -97,8 +97,8 @@ public sealed class ProcessClock(TimeProvider time)
 /// confirm it.
 /// </param>
 /// <param name="IsSettled">
-/// True once the process has run for <see cref="ShardClock.CorrectionTimeout"/>, in which a wall clock that was wrong at startup is usually
-/// corrected, or once an operator has accepted the clock.
+/// True once an operator has confirmed the wall clock, or the process has run for <see cref="ShardClock.CorrectionTimeout"/>. A wall clock
+/// that was wrong at startup is usually corrected within that time.
 /// </param>
 internal readonly record struct ProcessTime(
     DateTimeOffset Wall, TimeSpan Steady, DateTimeOffset Certain, DateTimeOffset? Trusted, bool IsSettled);

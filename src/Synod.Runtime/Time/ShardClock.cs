@@ -8,17 +8,18 @@ namespace Synod.Runtime;
 /// <param name="start">A time that is known to be right (<see cref="ProcessClock"/>).</param>
 internal sealed class ShardClock(DateTimeOffset start)
 {
-    /// <summary>The wall clock is followed at once if it is at most this far ahead.</summary>
+    /// <summary>If the wall clock is at most this far ahead of the shard's time, the shard's time jumps to it at once.</summary>
     public static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// How long the shard waits before it follows a forward jump of the wall clock. Most accidental jumps are reverted within this time.
+    /// After the wall clock has jumped forward, the shard waits this long before it moves its own time forward too. Most accidental jumps
+    /// are reverted within this time.
     /// </summary>
     public static readonly TimeSpan CorrectionTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// A forward jump of the wall clock beyond this is followed only after an operator confirms it, because a block's time can never be
-    /// taken back.
+    /// If the wall clock jumps forward by more than this, the shard adopts the new time only after an operator confirms it, because a
+    /// block's time can never be taken back.
     /// </summary>
     public static readonly TimeSpan FarAhead = TimeSpan.FromDays(365);
 
@@ -77,10 +78,10 @@ internal sealed class ShardClock(DateTimeOffset start)
 /// <summary>A reading of a shard's clock.</summary>
 /// <param name="Time">The shard's time.</param>
 /// <param name="Ahead">How far the shard's time is ahead of the wall clock; negative if it is behind.</param>
-/// <param name="State">How the clock handles that offset.</param>
+/// <param name="State">How the shard's clock handles its offset from the wall clock.</param>
 /// <param name="RefusesWrites">
-/// True if the shard must refuse writes because the right time is in doubt after a start. Following a wrong wall clock, or ignoring a right
-/// one, could then make a pending transaction expire at the wrong time.
+/// True if the shard must refuse writes because the right time is in doubt after a start. The wall clock may be right or wrong, and a wrong
+/// guess could make a pending transaction expire at the wrong time.
 /// </param>
 internal readonly record struct ClockReading(Timestamp Time, TimeSpan Ahead, ClockState State, bool RefusesWrites)
 {

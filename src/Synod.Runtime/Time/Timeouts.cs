@@ -21,7 +21,8 @@ public static class Timeouts
     public static TimeSpan HistoryRead => Seconds(25);
 
     /// <summary>
-    /// The timeout for reading a page or a manifest of an index in blob storage. It is short because payments may be waiting for the read.
+    /// The timeout for reading a page or a manifest (list of files) of an index in blob storage. It is short because payments may be
+    /// waiting for the read.
     /// </summary>
     public static TimeSpan IndexPage => Seconds(2);
 
@@ -30,7 +31,9 @@ public static class Timeouts
     /// </summary>
     public static TimeSpan IndexChange => Seconds(10);
 
-    /// <summary>The timeout for the second attempt at a request for index blobs. It equals Blob Storage's own limit.</summary>
+    /// <summary>
+    /// The timeout for the second attempt at a request for the index's files in blob storage. It equals Azure Blob Storage's own limit.
+    /// </summary>
     public static TimeSpan IndexTransfer => Seconds(30);
 
     /// <summary>
@@ -40,8 +43,8 @@ public static class Timeouts
     public static TimeSpan BucketRequest => Seconds(30);
 
     /// <summary>
-    /// How long a new leader waits for the shard's stored checkpoint, if the store has several acceptors. It is short because it delays a
-    /// failover.
+    /// How long a new leader waits to read the checkpoint that is stored next to the shard's votes, if the store has several acceptors. It
+    /// is short because the wait delays a failover.
     /// </summary>
     public static TimeSpan StoredCheckpoint => Seconds(1);
 
@@ -91,8 +94,8 @@ public static class Timeouts
     public static TimeSpan Rehearsal => Seconds(30);
 
     /// <summary>
-    /// How long a joining silo waits to exchange the list of demoted silos with the others. A silo that misses the exchange gets the list
-    /// with a later heartbeat.
+    /// How long a joining silo waits to exchange with the other silos the list of demoted silos, which may not lead shards. A silo that
+    /// misses the exchange gets the list with a later heartbeat.
     /// </summary>
     public static TimeSpan Announcement => Seconds(1);
 
@@ -109,12 +112,12 @@ public static class Timeouts
     /// </summary>
     public static TimeSpan BackupNote => Seconds(5);
 
-    /// <summary>How long a server waits when it asks a read replica for its role.</summary>
+    /// <summary>How long a server waits when it asks a read replica whether it has been promoted to take writes.</summary>
     public static TimeSpan FollowerProbe => Seconds(3);
 
     /// <summary>
-    /// How long a CLI command waits when it asks a read replica for its role. This is longer than <see cref="FollowerProbe"/>, because a
-    /// command asks only once.
+    /// How long a CLI command waits when it asks a read replica whether it has been promoted to take writes. This is longer than
+    /// <see cref="FollowerProbe"/>, because a command asks only once.
     /// </summary>
     public static TimeSpan CommandFollowerProbe => Seconds(10);
 

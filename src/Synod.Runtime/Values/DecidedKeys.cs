@@ -14,8 +14,8 @@ public sealed class DecidedKeys(ReplicatedValue keys) : IAccessStore
     /// <inheritdoc/>
     public IStoreAcceptors Acceptors => keys.Store;
 
-    // With a single acceptor, losing the newest row would bring back revoked API keys, or open the service to everybody. So reads and
-    // writes then take extra steps to detect a lost row.
+    // True if the store has only one acceptor. Reads and writes of the API keys then take extra steps to detect a lost row, because losing
+    // the row with their newest version would bring back revoked keys, or open the service to everybody.
     private bool HasSingleAcceptor => Acceptors.Plan.Acceptors.Count == 1;
 
     /// <inheritdoc/>

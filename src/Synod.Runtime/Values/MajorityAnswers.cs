@@ -7,8 +7,8 @@ public static class MajorityAnswers
 {
     /// <summary>Asks all at once, and returns when a majority has answered, or all have answered or failed.</summary>
     /// <returns>
-    /// The responses so far, and the failures' messages if those responses are not a majority. The failure is null if a majority has
-    /// responded.
+    /// The responses so far, and a failure text. That text is null if a majority has responded, and otherwise has the messages of the
+    /// failures.
     /// </returns>
     public static async Task<(IReadOnlyList<T> Answers, string? Failure)> AskAsync<T>(
         IReadOnlyList<AcceptorPlace> places, Func<AcceptorPlace, Task<T>> ask)

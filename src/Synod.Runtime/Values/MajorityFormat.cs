@@ -1,14 +1,15 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Reads and raises the store format where each acceptor's description records it separately. An increase must reach a majority, and a read
-/// takes the highest format among a majority, so every read sees every completed increase.
+/// Reads and raises the store format (the number that says which versions can open a store), for a store in which each acceptor records
+/// that number separately. An increase must reach a majority of the acceptors, and a read takes the highest number among a majority. So
+/// every read sees every completed increase.
 /// </summary>
 /// <param name="set">Returns the newest set of acceptors.</param>
-/// <param name="first">The initial store format. No acceptor's description has a lower one.</param>
+/// <param name="first">The initial store format. No acceptor records a lower one.</param>
 /// <param name="holders">The word for the acceptors' hosts in error messages: "nodes" or "accounts".</param>
-/// <param name="read">Reads the store format from one acceptor's description.</param>
-/// <param name="raise">Raises the store format in one acceptor's description.</param>
+/// <param name="read">Reads the store format that one acceptor records.</param>
+/// <param name="raise">Raises the store format that one acceptor records.</param>
 public sealed class MajorityFormat(
     Func<IReadOnlyList<AcceptorPlace>> set, int first, string holders, Func<AcceptorPlace, CancellationToken, Task<int>> read,
     Func<AcceptorPlace, int, CancellationToken, Task> raise)

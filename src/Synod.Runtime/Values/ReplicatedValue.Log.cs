@@ -3,7 +3,10 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <content>Uses the value as an append-only log, such as the key log: readers need every version, and not only the newest.</content>
+/// <content>
+/// Lets the value serve as an append-only log, such as the log of changes to the API keys. Readers of a log need every version, and not
+/// only the newest.
+/// </content>
 public sealed partial class ReplicatedValue
 {
     private const int SlotsAtOnce = 512;
@@ -12,8 +15,8 @@ public sealed partial class ReplicatedValue
     internal static ShardKey KeyLog { get; } = new(LedgerName.Directory, 104);
 
     /// <summary>
-    /// The slots to probe beyond the apparent end of the chain, as distances from the first slot without a vote. A record in any of them
-    /// shows that this slot was lost, and is not the end.
+    /// The slots to check when the chain seems to end, as distances from the first slot without a vote. If any of them has a record, the
+    /// chain does not end there: the slot without a vote has lost its record.
     /// </summary>
     internal static IReadOnlyList<ulong> GapProbes { get; } = [1, 2, 3, 4, 8, 16, 32, 64];
 
@@ -45,8 +48,8 @@ public sealed partial class ReplicatedValue
             return last;
         }
 
-        // A slot is written only after all earlier slots are decided, so the later record suggests a loss. But other writers may have
-        // filled those slots since the first read, so read again before reporting it.
+        // A record beyond an empty slot suggests that the empty slot was lost, because a slot is written only after all earlier slots are
+        // decided. But other writers may have filled the empty slot since the first read, so read again before reporting a loss.
         last = await ReadAfterAsync(last, take, cancellationToken);
         var (name, remedy) = chain == KeyLog ? ("key log", "Run 'synod mend'") : ("key document", "Put its row back, or restore a backup");
         return last.Number + 1 >= later ? last : throw new CorruptRecordException(
@@ -54,8 +57,8 @@ public sealed partial class ReplicatedValue
     }
 
     /// <summary>
-    /// Writes a Paxos promise into the slot after the newest version. If that version is later lost, <see cref="ReadWholeAsync"/> finds a
-    /// record after an empty slot, and reports the loss instead of returning an older version.
+    /// Makes a later loss of the newest version detectable, by writing a Paxos promise into the slot after it. If the version is lost,
+    /// <see cref="ReadWholeAsync"/> then finds a record after an empty slot, and reports the loss instead of returning an older version.
     /// </summary>
     internal async Task MarkEndAsync(TextVersion newest, CancellationToken cancellationToken)
     {
@@ -99,8 +102,8 @@ public sealed partial class ReplicatedValue
             TextOf(value) is { } text ? (byte[])[.. value.Span[..HeadBytes], .. Encoding.UTF8.GetBytes(erase(text))] : value;
     }
 
-    // Probes the GapProbes slots beyond the apparent end of the chain. Returns the highest one in which an acceptor has a record; null if
-    // all are empty.
+    // Looks for records beyond the apparent end of the chain, at the distances in GapProbes. Returns the highest such slot in which an
+    // acceptor has a record; null if all are empty.
     private async Task<ulong?> FindLaterRecordAsync(TextVersion last, CancellationToken cancellationToken)
     {
         var acceptors = await SetAfterAsync(last, cancellationToken);

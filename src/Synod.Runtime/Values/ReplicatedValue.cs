@@ -10,20 +10,23 @@ namespace Synod.Runtime;
 /// <param name="Text">The version's text; null if it is empty or erased, or if there is no version yet.</param>
 public sealed record TextVersion(ulong Number, string? Text)
 {
-    /// <summary>The number of the set of acceptors that decides the next version, unless the store's base set is newer.</summary>
+    /// <summary>
+    /// The number of the set of acceptors that decides the next version. If the store's current set is newer, the current set decides
+    /// instead.
+    /// </summary>
     internal int Set { get; init; }
 
     /// <summary>
     /// The number of the version that switched the chain to the acceptor set <see cref="Set"/>. It matters only while that set is newer
-    /// than the store's base set.
+    /// than the store's current set.
     /// </summary>
     internal ulong Since { get; init; }
 }
 
 /// <summary>
-/// A text that is replicated on the acceptors, for data outside the ledgers that all processes must agree on, such as the membership table
-/// and the API keys. It has no leader: version n is slot n of a dedicated chain, and any process may propose it. Reads and replacements are
-/// linearizable, from any number of processes and threads.
+/// A text that is replicated on the acceptors, for data outside the ledgers that all processes must agree on, such as Orleans' membership
+/// table and the API keys. It has no leader: version n is slot n of a dedicated chain, and any process may propose it. Reads and
+/// replacements are linearizable, from any number of processes and threads.
 /// </summary>
 /// <remarks>
 /// Each slot is decided by single-decree Paxos. A writer proposes version n + 1 only after it has read version n, so a vote in a slot
@@ -96,7 +99,8 @@ public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors stor
 
         if (chain == KeyLog)
         {
-            // Check the key log for a lost slot now. The caller may write the next version into that slot, which would hide the loss.
+            // If this chain is the log of API key changes, check now that the slot after the newest version is really unused, and not lost.
+            // The caller may write the next version into that slot, which would hide a loss.
             newest = await ReadWholeAsync(newest, _ => { }, cancellationToken);
         }
 
@@ -146,8 +150,8 @@ public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors stor
         var newest = await ReadAsync(cancellationToken);
         while (plan.Stage == ChangeStage.Binding && newest.Set <= plan.Set && store.Plan.Set == plan.Set)
         {
-            // Write a version that switches to the next set of acceptors. It repeats the current text, except in the key log, where that
-            // would duplicate the last record.
+            // Write a version that switches to the next set of acceptors. It repeats the current text. In the log of API key changes it is
+            // empty instead, since repeating the text would duplicate the last record.
             await TryReplaceAsync(newest, chain == KeyLog ? "" : newest.Text ?? "", plan.Set + 1, cancellationToken);
             newest = await ReadAsync(cancellationToken);
         }
@@ -183,8 +187,8 @@ public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors stor
     {
         var ballots = new SortedDictionary<ulong, Ballot>();
 
-        // Repeat if the refreshed plan has new acceptors: a change of the acceptors that this process did not know of may have copied the
-        // unerased texts to them.
+        // Repeat the erasure if the store turns out to have new acceptors. A change of the acceptors that this process did not know of may
+        // have copied the unerased texts to them.
         for (var highest = 0; highest < store.Plan.Highest; await store.RefreshAsync(cancellationToken))
         {
             highest = store.Plan.Highest;
@@ -220,8 +224,9 @@ public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors stor
         return decided!.Value.Span[..HeadBytes].SequenceEqual(own.AsSpan(..HeadBytes));
     }
 
-    // Lets the first read skip old versions. An exponential search finds the last slot with a vote that does not name a newer acceptor set.
-    // That slot may be undecided, so the result is two less (or 0): the version after the result is then certainly decided.
+    // Returns a recent version number from which the first read can start, so that it skips the old versions. An exponential search finds
+    // the last slot that has a vote, ignoring votes that switch to a newer set of acceptors. That slot may be undecided, but the one before
+    // it is certainly decided. The result is two less than the slot found (or 0), so that the read begins with a decided version.
     private async Task<ulong> SkipOldVersionsAsync(CancellationToken cancellationToken)
     {
         var acceptors = _acceptors.Of(0);
