@@ -32,8 +32,8 @@ public sealed class AcceptorCheck(IStoreAcceptors store, TimeSpan timeout, TimeP
     }
 
     /// <summary>
-    /// Returns null if a majority of the acceptors answers, and otherwise an exception that says why not. It checks the set that
-    /// <see cref="AcceptorPlan.Newest"/> names.
+    /// Returns null if a majority of the acceptors answers, and otherwise an exception that says why not. It checks the newest set of
+    /// acceptors that is deciding blocks (<see cref="AcceptorPlan.Newest"/>).
     /// </summary>
     public ValueTask<UnavailableException?> FindProblemAsync(CancellationToken cancellationToken) =>
         Current.Newest.FindProblemAsync(cancellationToken);

@@ -101,8 +101,8 @@ internal sealed partial class AcceptorSet
         var start = time.GetTimestamp();
         T? answer = null;
 
-        // One source for both the timeout and the caller's token. A linked source would be one more allocation for each block and
-        // acceptor.
+        // One token source serves both the timeout and the caller's cancellation. A linked source would be one more allocation for each
+        // block and acceptor.
         using var limit = new CancellationTokenSource(timeout, time);
         using var caller = cancellationToken.UnsafeRegister(static limit => ((CancellationTokenSource)limit!).Cancel(), limit);
         Requests?.Begin();
@@ -137,8 +137,8 @@ internal sealed partial class AcceptorSet
     }
 
     /// <summary>
-    /// Waits for the next acceptor's response or failure. Before that, it sends the request to the skipped acceptors if a healthy acceptor
-    /// has failed or is late, or if all healthy acceptors have already responded.
+    /// Waits for the next acceptor's response or failure. Acceptors that keep failing were skipped at first. They now get the request too
+    /// if a healthy acceptor has failed or is late, or if all healthy acceptors have already responded.
     /// </summary>
     private async ValueTask<(int Position, T? Answer)> NextAsync<T>(Call<T> call, List<Exception> failures)
         where T : class
@@ -186,8 +186,8 @@ internal sealed partial class AcceptorSet
         public Func<Task<(int Position, T? Answer, Exception? Failure)>>[] Skipped { get; set; } = [];
 
         /// <summary>
-        /// A bit mask, by position, of the healthy acceptors whose responses are still awaited. Once it is 0, the skipped acceptors get the
-        /// request too.
+        /// A bit mask, by position, of the healthy acceptors whose responses are still awaited. Once it is 0, the failing acceptors that
+        /// were skipped at first get the request too.
         /// </summary>
         public int Expected { get; set; }
 

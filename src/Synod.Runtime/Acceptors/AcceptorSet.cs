@@ -37,8 +37,9 @@ internal sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, T
     internal Func<CancellationToken, ValueTask<bool>>? IsInUse { get; init; }
 
     /// <summary>
-    /// True if a single rejection ends a Paxos attempt as preempted, which suits proposers that retry in a higher round. If false, the
-    /// attempt waits for the other acceptors: with one of three rejecting and one silent, it times out and fails for lack of a quorum.
+    /// Decides whether one acceptor's rejection ends a Paxos attempt. If true, the attempt ends at once as preempted, which suits proposers
+    /// that retry in a higher round. If false, it waits for the other acceptors. For example, if one of three rejects and one is silent, it
+    /// then times out and fails for lack of a quorum.
     /// </summary>
     internal bool YieldsAtOnce { get; init; }
 
@@ -134,8 +135,8 @@ internal sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, T
     }
 
     /// <summary>
-    /// Sends <see cref="IAcceptor.AcceptRangeAsync"/> to every acceptor, and returns how many of the leading votes every acceptor has
-    /// stored. That is 0 if any acceptor fails.
+    /// Asks every acceptor to store these votes in consecutive slots (<see cref="IAcceptor.AcceptRangeAsync"/>). Returns how many of the
+    /// votes, counted from the first, all acceptors have stored. That is 0 if any acceptor fails.
     /// </summary>
     internal async ValueTask<int> AcceptRangeAsync(Slot first, IReadOnlyList<Vote> votes, CancellationToken cancellationToken)
     {
@@ -153,12 +154,12 @@ internal sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, T
     }
 
     /// <summary>
-    /// Sends an accept request for an already decided value to every acceptor of this set, and to the <see cref="Incoming"/> ones. The
-    /// ballots of any rejections are reported to the proposer, so that its next attempt uses a higher one.
+    /// Sends an accept request for an already decided value to every acceptor of this set, and to any new acceptors that are being added
+    /// (<see cref="Incoming"/>). The ballots of any rejections are reported to the proposer, so that its next attempt uses a higher ballot.
     /// </summary>
     /// <param name="missing">
-    /// The numbers of the acceptors that failed to answer earlier calls. This call adds its own silent acceptors, so that a series of calls
-    /// waits for each of them only once.
+    /// The numbers of the acceptors that failed to answer earlier calls. Acceptors that do not answer this call are added, so that a series
+    /// of calls waits for each of them only once.
     /// </param>
     /// <returns>The answers by the acceptors' numbers. At least a majority of this set answered.</returns>
     /// <exception cref="RetiredSetException">A completed change has replaced this set. The value was sent to no acceptor.</exception>
@@ -166,9 +167,9 @@ internal sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, T
     internal async ValueTask<Dictionary<int, SlotAnswer>> AcceptEverywhereAsync(
         SlotProposer proposer, AcceptRequest request, ISet<int> missing, CancellationToken cancellationToken)
     {
-        // Erasures skip a set once a change has replaced it, so a value from such a set could bring erased metadata back. We therefore
-        // check that the set is still in use, and do so after the promises: an erasure that begins later then uses a higher ballot than
-        // ours.
+        // Check that this set of acceptors is still in use. Erasures of metadata skip a replaced set, so a value from such a set could
+        // bring erased metadata back. The check comes after the new acceptors' promises: an erasure that begins after the check then uses a
+        // higher ballot than ours.
         var promises = await OfferToIncomingAsync(new PrepareRequest(request.Slot, request.Ballot), _ => true);
         if (IsInUse is not null && !await IsInUse(cancellationToken))
         {
@@ -264,7 +265,8 @@ internal sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, T
     }
 
     /// <summary>
-    /// Looks for a vote that matches a predicate; null if no acceptor has it. One acceptor is enough if the caller checks the block's hash.
+    /// Looks on all acceptors for a vote that matches a predicate; null if none has it. No majority is required, since one acceptor's vote
+    /// is enough if the caller checks the block's hash.
     /// </summary>
     /// <exception cref="NoQuorumException">The vote was not found, and at least one acceptor did not answer.</exception>
     /// <exception cref="CorruptRecordException">The vote was not found, and an acceptor has a damaged record in its slot.</exception>
@@ -292,9 +294,9 @@ internal sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, T
     }
 
     /// <summary>
-    /// Reads the votes of consecutive slots from any one acceptor. <paramref name="isWanted"/> gets each vote and its offset from
-    /// <paramref name="first"/>. The first acceptor whose answer begins with a wanted vote supplies the result, which ends before its first
-    /// unwanted vote. The result is empty if no acceptor has such a vote, or none answers.
+    /// Reads the votes of consecutive slots from any one acceptor. <paramref name="isWanted"/> tests each vote, given its offset from
+    /// <paramref name="first"/>. The first answer whose first vote passes the test is returned, cut off before the first vote that fails.
+    /// The result is empty if there is no such answer.
     /// </summary>
     internal async ValueTask<Vote[]> FindVotesAsync(Slot first, int limit, Func<Vote, int, bool> isWanted)
     {
@@ -307,8 +309,8 @@ internal sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, T
     }
 
     /// <summary>
-    /// Reads parts of stored values from any one acceptor whose parts satisfy <paramref name="areWanted"/>. Returns null if no acceptor has
-    /// all of them, or if reading parts is no cheaper than reading whole values.
+    /// Reads byte ranges of stored blocks from any one acceptor whose bytes pass the test <paramref name="areWanted"/>. Returns null if no
+    /// acceptor has all the ranges, or if reading ranges is no cheaper than reading whole blocks.
     /// </summary>
     public ValueTask<IReadOnlyList<byte[]>?> FindPartsAsync(
         IReadOnlyList<ValueParts> parts, Func<IReadOnlyList<byte[]>, bool> areWanted, CancellationToken cancellationToken) =>

@@ -30,8 +30,8 @@ internal sealed class ErasureNotes(IStoreAcceptors store, TimeProvider time)
     private readonly StoreAlarms _rows = new(store, Timeouts.Acceptor, time);
 
     /// <summary>
-    /// True if this store records missed erasures. It is false on cluster nodes, which have no table for such records, and in a store that
-    /// has only ever had one acceptor.
+    /// True if this store keeps a record of each erasure of metadata that did not reach an acceptor. It is false on cluster nodes, which
+    /// have no table for such records, and in a store that has only ever had one acceptor.
     /// </summary>
     public bool AreKept => store.KeepsAlarms && store.Plan.Highest > 1;
 
@@ -54,7 +54,8 @@ internal sealed class ErasureNotes(IStoreAcceptors store, TimeProvider time)
     }
 
     /// <summary>
-    /// Reads all records of missed erasures, each with its name. The erasure is null if the record is damaged or belongs to another store.
+    /// Reads all stored records of erasures that did not reach an acceptor, each with the record's name. <c>Erasure</c> is null if the
+    /// record is damaged or belongs to another store.
     /// </summary>
     public async Task<List<(string Name, MissedErasure? Erasure)>> ReadAsync(CancellationToken stop)
     {

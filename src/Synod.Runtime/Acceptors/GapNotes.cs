@@ -15,9 +15,9 @@ internal sealed record GapNote(string Name, LedgerName? Ledger, ulong Height);
 /// missing. Both are kept on a majority of the acceptors, and the methods throw <see cref="NoQuorumException"/> if too few answer.
 /// </summary>
 /// <remarks>
-/// The records need no conditional writes. A verified height stays true, so a late write of an older height only causes repeated work. The
-/// name of a <see cref="GapNote"/> includes the ledger's height, so deleting it cannot remove the record from a later time that the ledger
-/// fell asleep.
+/// The records need no conditional writes. A verified height stays true, so a late write of an older height only causes repeated work. A
+/// <see cref="GapNote"/> has the ledger's height in its name. So if the ledger grows and falls asleep again, it gets a separate record,
+/// which deleting the old record cannot remove.
 /// </remarks>
 internal sealed class GapNotes(IStoreAcceptors store, StoreAlarms rows)
 {
@@ -32,8 +32,9 @@ internal sealed class GapNotes(IStoreAcceptors store, StoreAlarms rows)
     public bool IsWhole(VerifiedVotes votes, ulong last) => store.Plan.Acceptors.All(place => votes.HeightOf(place.Number) >= last);
 
     /// <summary>
-    /// Stores the verified heights of a ledger that is falling asleep, and a <see cref="GapNote"/> if an acceptor may lack votes. The
-    /// leader must not delete its <see cref="Alarm"/> before this has completed, or a crash could leave the missing votes unnoticed.
+    /// For a ledger that is falling asleep, stores the slot up to which each acceptor has every vote. If an acceptor may lack votes, it
+    /// also stores a reminder for repair (<see cref="GapNote"/>). Until this has completed, the leader must keep its <see cref="Alarm"/>,
+    /// the row that wakes the ledger after a crash. Otherwise a crash could leave the missing votes unnoticed.
     /// </summary>
     public async Task RecordBeforeSleepAsync(SleepingHead head, VerifiedVotes votes, CancellationToken cancellationToken)
     {
@@ -52,7 +53,10 @@ internal sealed class GapNotes(IStoreAcceptors store, StoreAlarms rows)
         await SaveAsync(chain, votes, head.Height, cancellationToken);
     }
 
-    /// <summary>Loads a chain's stored verified heights into <paramref name="votes"/>, unless they are loaded already.</summary>
+    /// <summary>
+    /// Loads into <paramref name="votes"/> the stored slot up to which each acceptor has every vote of the chain. Does nothing if these
+    /// slots are loaded already.
+    /// </summary>
     public async Task LoadAsync(ShardKey chain, VerifiedVotes votes, CancellationToken cancellationToken)
     {
         if (!votes.IsLoaded)
@@ -62,7 +66,8 @@ internal sealed class GapNotes(IStoreAcceptors store, StoreAlarms rows)
     }
 
     /// <summary>
-    /// Stores a chain's verified heights, capped at the slot <paramref name="decided"/>, if any has risen since it was last stored.
+    /// Stores each acceptor's verified height in a chain: the slot up to which it has every vote, capped at <paramref name="decided"/>.
+    /// Writes only if a height has risen since it was last stored.
     /// </summary>
     public async Task SaveAsync(ShardKey chain, VerifiedVotes votes, ulong decided, CancellationToken cancellationToken)
     {
@@ -80,7 +85,8 @@ internal sealed class GapNotes(IStoreAcceptors store, StoreAlarms rows)
         cancellationToken);
 
     /// <summary>
-    /// Reads one page of <see cref="GapNote"/> records in the order of their names. The result is empty after the last page.
+    /// Reads one page of the reminders that sleeping ledgers may have votes missing, in the order of their names. The result is empty after
+    /// the last page.
     /// </summary>
     public async Task<GapNote[]> ReadGapsAsync(string? after, CancellationToken cancellationToken) =>
         Array.ConvertAll(await rows.ReadNotesAsync(Gap, after, cancellationToken), GapIn);
@@ -88,7 +94,8 @@ internal sealed class GapNotes(IStoreAcceptors store, StoreAlarms rows)
     public Task DeleteAsync(GapNote gap, CancellationToken cancellationToken) => rows.DeleteNoteAsync(gap.Name, cancellationToken);
 
     /// <summary>
-    /// Deletes the verified heights of a deleted ledger. Its <see cref="GapNote"/> records are left for repair to delete.
+    /// Deletes a deleted ledger's record of how far each acceptor has every vote. Any reminders of its missing votes
+    /// (<see cref="GapNote"/>) are left for repair to delete.
     /// </summary>
     public async Task DropAsync(LedgerName ledger, CancellationToken cancellationToken)
     {
@@ -116,7 +123,7 @@ internal sealed class GapNotes(IStoreAcceptors store, StoreAlarms rows)
         }
         catch (JsonException)
         {
-            // Ignore the damaged record. Either another acceptor has an intact one, or repair verifies the chain again.
+            // Ignore the damaged record of heights. Either another acceptor has an intact one, or repair verifies the chain's votes again.
             return [];
         }
     }

@@ -5,11 +5,13 @@ using Synod.Proofs;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Destroys the blocks of a deleted ledger, by overwriting each vote on each acceptor with a <see cref="SlotStub"/>
-/// (docs/internals/deletion.md, "Stubs"). Simply removing the votes would let a stale leader commit new blocks in the emptied slots,
-/// whereas a stub rejects every proposal. Calls on one instance must not overlap.
+/// Destroys the blocks of a deleted ledger, by overwriting each vote on each acceptor with a stub: a fixed value that rejects every
+/// proposal (<see cref="SlotStub"/>; docs/internals/deletion.md, "Stubs"). Simply removing the votes would let a stale leader commit new
+/// blocks in the emptied slots. Calls on one instance must not overlap.
 /// </summary>
-/// <remarks>Several processes may purge at once. The progress is in memory only: after a restart, the stubs are read again.</remarks>
+/// <remarks>
+/// Several processes may purge at once. The progress is in memory only, so after a restart the overwritten slots are read again.
+/// </remarks>
 /// <param name="deletion">The ledger's deletion. Its tombstone, the entry that makes the deletion final, must already be committed.</param>
 /// <param name="store">The store's acceptors.</param>
 /// <param name="timeout">How long one acceptor may take for one request.</param>
@@ -22,9 +24,12 @@ internal sealed class LedgerPurge(LedgerDeletion deletion, IStoreAcceptors store
 
     public ShardKey Key => new(deletion.Name, 0);
 
-    /// <summary>Purges the ledger on all acceptors, including the new ones of a change in progress and the retired ones.</summary>
+    /// <summary>
+    /// Destroys the deleted ledger's blocks on all acceptors. That includes new acceptors that are being added, and retired ones that were
+    /// removed from the store.
+    /// </summary>
     /// <exception cref="StoreException">Some acceptors have not confirmed the purge. The others are purged.</exception>
-    /// <exception cref="NoQuorumException">The plan cannot be read.</exception>
+    /// <exception cref="NoQuorumException">The store's list of acceptors cannot be read.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         AcceptorPlan plan;
@@ -45,16 +50,17 @@ internal sealed class LedgerPurge(LedgerDeletion deletion, IStoreAcceptors store
     }
 
     /// <summary>
-    /// Takes the deleted ledger through a change of the acceptors, by writing stubs to the next set. Returns slot 0, since there are no
-    /// blocks to copy.
+    /// Handles the deleted ledger when the store's acceptors change: writes the stubs, which replace the ledger's votes, to the next set of
+    /// acceptors. Returns slot 0, since there are no blocks to copy.
     /// </summary>
     public async ValueTask<(ulong Slot, Hash256? Hash)> MoveAsync(AcceptorPlan plan, CancellationToken cancellationToken)
     {
-        // Write to the acceptors that stay as well as to the new ones, because in a restored store they have no stubs either.
+        // Write the stubs that replace the votes to the acceptors that stay as well as to the new ones. In a restored store, even the
+        // acceptors that stay have no stubs.
         var failures = await TryEachAsync(plan.Next, place => WriterOf(place).WriteAsync(shard => Open(place, shard), cancellationToken));
 
-        // The rule is the same as for copying blocks. A majority of the next set must succeed, and before the binding stage so must every
-        // new acceptor.
+        // As when blocks are copied, a majority of the next set of acceptors must succeed. Until the chains begin to switch to that set
+        // (the binding stage), every new acceptor must succeed too.
         var lacksMajority = plan.Next.Count - failures.Count < Quorum.Majority(plan.Next.Count);
         if (lacksMajority || (plan.Stage != ChangeStage.Binding && plan.Incoming.Any(place => failures.ContainsKey(place.Number))))
         {
@@ -65,7 +71,8 @@ internal sealed class LedgerPurge(LedgerDeletion deletion, IStoreAcceptors store
     }
 
     /// <summary>
-    /// Returns the numbers of the acceptors in use on which the stub of the ledger's last slot cannot be found. It writes nothing.
+    /// Returns the numbers of the acceptors in use that may not be purged yet: in the deleted ledger's last slot, they do not show the stub
+    /// that replaces the vote. It writes nothing.
     /// </summary>
     public async Task<int[]> FindMissingAsync(CancellationToken cancellationToken)
     {

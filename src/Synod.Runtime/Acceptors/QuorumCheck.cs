@@ -6,8 +6,8 @@ namespace Synod.Runtime;
 /// Checks whether the acceptors answer, for health and status. An idle shard does not notice by itself that they are gone.
 /// </summary>
 /// <remarks>
-/// An acceptor has the votes of all shards, so reading one small vote checks it for all of them. Each acceptor is asked through a
-/// <see cref="CachedCall{T}"/>, so that a hanging disk does not block a thread for every check.
+/// Each acceptor stores the votes of all shards, so reading one small vote checks that acceptor for all shards. Concurrent checks share one
+/// read through a <see cref="CachedCall{T}"/>, so that a hanging disk does not block a thread for every check.
 /// </remarks>
 internal sealed class QuorumCheck
 {

@@ -7,9 +7,9 @@ namespace Synod.Runtime;
 /// (docs/internals/acceptors.md, "Changing the set"). It is thread-safe.
 /// </summary>
 /// <remarks>
-/// A chain switches to a new set with an entry that names the set. So a slot is decided by the newest set that is named in earlier slots,
-/// or by the store's base set (<see cref="AcceptorPlan.Acceptors"/>) if that is newer. A proposer works on a slot only after it has applied
-/// the previous one, so all proposers of an open slot use the same set.
+/// A chain switches to a new set of acceptors with an entry that names the set. So a slot is decided by the newest set that the earlier
+/// slots name, or by the store's current set (<see cref="AcceptorPlan.Acceptors"/>) if that is newer. All proposers of an undecided slot
+/// use the same set, because each has applied the previous slot first.
 /// </remarks>
 /// <param name="store">The acceptors of its store.</param>
 /// <param name="timeout">How long one acceptor may take for one request.</param>
@@ -46,12 +46,12 @@ internal sealed class ShardAcceptors(ShardKey chain, IStoreAcceptors store, Time
     public AcceptorSet Holders => Current.Holders;
 
     /// <summary>
-    /// The sets that may be deciding slots now: the store's current set, and also the next set once a change has reached
-    /// <see cref="ChangeStage.Binding"/>.
+    /// The sets of acceptors that may be deciding slots now: the store's current set, and also the next set once chains have begun to
+    /// switch to it (<see cref="ChangeStage.Binding"/>).
     /// </summary>
     public IReadOnlyList<AcceptorSet> InUse => Current.InUse;
 
-    /// <summary>The last of the sets <see cref="InUse"/>.</summary>
+    /// <summary>The newest of the sets of acceptors that may be deciding slots now (<see cref="InUse"/>).</summary>
     public AcceptorSet Newest => Current.Newest;
 
     private AcceptorSetId FirstSet { get; }
@@ -75,12 +75,15 @@ internal sealed class ShardAcceptors(ShardKey chain, IStoreAcceptors store, Time
     /// <summary>
     /// Returns the set of acceptors that decides a slot, given the number of the newest set that the chain names before that slot.
     /// </summary>
-    /// <exception cref="StoreException">The plan that this process has read does not have that set.</exception>
+    /// <exception cref="StoreException">That set is not in this process's cached record of the store's acceptors.</exception>
     public AcceptorSet Of(int named) => Find(named) ?? throw new StoreException(
         $"{chain} names set {named} of the acceptors, and the store's description has set {store.Plan.Set}. If the description was "
         + "restored, put its newest copy back.");
 
-    /// <summary>Like <see cref="Of"/>, but first reloads the store's <see cref="AcceptorPlan"/> if the cached one lacks the set.</summary>
+    /// <summary>
+    /// Returns the set of acceptors that decides a slot, like <see cref="Of"/>. If the cached record of the store's acceptors lacks that
+    /// set, it reloads the record first.
+    /// </summary>
     public async ValueTask<AcceptorSet> FindAsync(int named, CancellationToken cancellationToken)
     {
         if (Find(named) is null)
@@ -92,9 +95,12 @@ internal sealed class ShardAcceptors(ShardKey chain, IStoreAcceptors store, Time
     }
 
     /// <summary>
-    /// Like <see cref="After"/>, but first reloads the store's <see cref="AcceptorPlan"/> if the cached one lacks the set.
+    /// Returns the set of acceptors that decides the slot after the state's newest block. If the cached record of the store's acceptors
+    /// lacks that set, it reloads the record first.
     /// </summary>
-    /// <exception cref="CorruptRecordException">The chain and the plan disagree on which acceptors that set has.</exception>
+    /// <exception cref="CorruptRecordException">
+    /// The chain and the store's record of its acceptors disagree on that set's members.
+    /// </exception>
     public async ValueTask<AcceptorSet> FindAsync(ShardState state, CancellationToken cancellationToken)
     {
         var set = await FindAsync(NamedIn(state), cancellationToken);
@@ -109,7 +115,10 @@ internal sealed class ShardAcceptors(ShardKey chain, IStoreAcceptors store, Time
         return set;
     }
 
-    /// <summary>Like <see cref="Of"/>, but returns null if the cached <see cref="AcceptorPlan"/> lacks the set.</summary>
+    /// <summary>
+    /// Returns the set of acceptors that decides a slot, like <see cref="Of"/>; null if the cached record of the store's acceptors lacks
+    /// that set.
+    /// </summary>
     public AcceptorSet? Find(int named)
     {
         var sets = Current;
@@ -135,7 +144,7 @@ internal sealed class ShardAcceptors(ShardKey chain, IStoreAcceptors store, Time
             }
             catch (RetiredSetException)
             {
-                // The plan was reloaded before this was thrown, so the next iteration uses the new set.
+                // The record of the store's acceptors was reloaded before this was thrown, so the next iteration uses the new set.
             }
         }
     }

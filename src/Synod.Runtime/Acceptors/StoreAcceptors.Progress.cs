@@ -18,7 +18,10 @@ public abstract partial class StoreAcceptors
     /// </summary>
     public CopyNote? Copied => Watched?.Newest;
 
-    /// <summary><see cref="Copied"/> as a sentence for operators, with the time left at the speed that this process has observed.</summary>
+    /// <summary>
+    /// The progress of the running change of the acceptors (<see cref="Copied"/>) as a sentence for operators. It includes the time left,
+    /// at the speed that this process has observed.
+    /// </summary>
     internal string? Progress
     {
         get
@@ -41,19 +44,22 @@ public abstract partial class StoreAcceptors
     internal void NoteProgress(AcceptorPlan plan, ulong copied, ulong total) =>
         NoteProgress(new CopyNote(ChangeOf(plan), Math.Min(copied, total), total));
 
-    /// <summary>Reads the progress of the running change into <see cref="Copied"/>, so that a CLI command can show it.</summary>
+    /// <summary>
+    /// Reads the progress of the running change of the acceptors into <see cref="Copied"/>, so that a CLI command can show it.
+    /// </summary>
     internal virtual Task ReadProgressAsync(CancellationToken cancellationToken) =>
         ShareProgressAsync(isInCharge: false, cancellationToken);
 
     /// <summary>
-    /// Publishes the progress of the running change in the store if this process carries out the change, and otherwise reads the published
-    /// progress.
+    /// Shares the progress of a change of the acceptors between processes. The process that carries out the change writes its progress to
+    /// the store, and any other process reads it from there.
     /// </summary>
     internal async Task ShareProgressAsync(bool isInCharge, CancellationToken cancellationToken)
     {
         if (!KeepsAlarms || Plan.Stage == ChangeStage.None)
         {
-            // Drop any progress that is left from an earlier time when this process carried out the change.
+            // If another process now carries out the change of the acceptors, drop the progress that this process recorded while it was in
+            // charge.
             if (!isInCharge)
             {
                 _copy = null;
@@ -80,7 +86,8 @@ public abstract partial class StoreAcceptors
         }
     }
 
-    // Records the latest progress. The measurement of the speed restarts if this is another change, or if the copying has started over.
+    // Records how far the change of the acceptors has copied. The measurement of the speed restarts if this is another change, or if the
+    // copying has started over.
     private protected void NoteProgress(CopyNote? note)
     {
         if (_copy is { } copy && copy.Newest.Change == note?.Change && copy.Newest.Copied <= note.Copied)

@@ -10,7 +10,9 @@ public abstract partial class StoreAcceptors
 {
     private volatile IReadOnlyList<string> _unreached = [];
 
-    /// <summary>A warning for each retired acceptor that may still exist but that erasures cannot reach, as of the last check.</summary>
+    /// <summary>
+    /// A warning for each retired (removed) acceptor that may still exist but that erasures of metadata cannot reach, as of the last check.
+    /// </summary>
     internal IReadOnlyList<string> Unreached => _unreached;
 
     /// <summary>Returns advice for an operator on what to do with the data that a retired acceptor has left behind.</summary>
@@ -92,9 +94,9 @@ public abstract partial class StoreAcceptors
         }
     }
 
-    // Rewrites a retired acceptor's vote in place. No Paxos round is needed, because the acceptor decides nothing any more, and its vote
-    // keeps the same ballot and block hash. A delayed request with the erased bytes may still arrive. To reject it, the new record promises
-    // a round above both the old promise and the erasure's ballot.
+    // Erases metadata from a retired (removed) acceptor's vote by rewriting the vote in place. No Paxos round is needed, because the
+    // acceptor decides nothing any more, and its vote keeps the same ballot and block hash. A delayed request with the erased bytes may
+    // still arrive. To reject that request, the new record promises a round above both the old promise and the erasure's ballot.
     private async Task EraseAsync(ISlotStore votes, ShardKey chain, SlotErasure erasure)
     {
         using var limit = new CancellationTokenSource(AnswerTimeout, Time);

@@ -10,7 +10,7 @@ namespace Synod.Runtime;
 /// carries it out. Each kind of store has a subclass. It is thread-safe.
 /// </summary>
 /// <param name="store">The store's id: 32 hex digits.</param>
-/// <param name="plan">The plan that was read when the store was opened.</param>
+/// <param name="plan">The store's record of its acceptors, as read when the store was opened.</param>
 public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : IStoreAcceptors
 {
     private readonly Lock _lock = new();
@@ -36,14 +36,14 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
     public virtual TimeSpan PollInterval { get; } = TimeSpan.FromSeconds(0.5);
 
     /// <summary>
-    /// A longer <see cref="PollInterval"/> for use while no change is in progress, in stores where reading the plan costs network messages;
-    /// null to always use the normal interval.
+    /// A longer <see cref="PollInterval"/> for use while the acceptors are not being changed. It is for stores where reading the record of
+    /// the acceptors costs network messages. Null to always use the normal interval.
     /// </summary>
     public TimeSpan? QuietPollInterval { get; set; }
 
     /// <summary>
-    /// The time until the plan is next reloaded: <see cref="QuietPollInterval"/> if it is set and no change is in progress, and otherwise
-    /// <see cref="PollInterval"/>.
+    /// The time until the store's record of its acceptors is next reloaded: <see cref="QuietPollInterval"/> if that is set and no change is
+    /// in progress, and otherwise <see cref="PollInterval"/>.
     /// </summary>
     internal TimeSpan NextPollInterval => Plan.Stage == ChangeStage.None ? QuietPollInterval ?? PollInterval : PollInterval;
 
@@ -70,12 +70,12 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
     /// <summary>The memory quota for blocks that are queued for a slow acceptor. All shards share it.</summary>
     internal ByteQuota QueuedVotes { get; } = new(HeapPlan.OfProcess.QueuedVotes);
 
-    /// <summary>Why the change that this process carries out is stalled; null if it is not.</summary>
+    /// <summary>Why the change of the acceptors that this process carries out is stalled; null if it is not.</summary>
     internal string? Trouble { get; set; }
 
     /// <summary>
-    /// The last slot that this process has read of the key log, the chain of API key changes; 0 for none. Repair checks the key log's votes
-    /// up to this slot.
+    /// How far this process has read the key log, the chain of API key changes: the last slot read, or 0 for none. Repair checks the key
+    /// log's votes up to this slot.
     /// </summary>
     internal ulong KeyLogEnd { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
@@ -115,19 +115,19 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
     public async ValueTask RefreshAsync(CancellationToken cancellationToken) => await AdoptAsync(await ReadPlanAsync(cancellationToken));
 
     /// <summary>
-    /// Requests a change of the acceptors: creates the new, empty acceptors, and records the request in the store's plan. A running service
-    /// then carries out the change.
+    /// Requests a change of the acceptors: creates the new, empty acceptors, and writes the request into the plan, the store's record of
+    /// its acceptors. A running service then carries out the change.
     /// </summary>
     /// <param name="removed">The numbers of the acceptors to remove.</param>
     /// <param name="added">
     /// The location of each new acceptor, as the operator typed it. A null item means the location of the acceptor at the same index in
     /// <paramref name="removed"/>.
     /// </param>
-    /// <param name="cancellationToken">Cancels the call. The plan may be written all the same.</param>
-    /// <returns>The requested plan.</returns>
+    /// <param name="cancellationToken">Cancels the call. The request may be stored all the same.</param>
+    /// <returns>The store's record of its acceptors, with the requested change.</returns>
     /// <exception cref="AcceptorChangeException">The change is refused.</exception>
-    /// <exception cref="StoreException">The plan cannot be read or written.</exception>
-    /// <exception cref="NoQuorumException">The plan is stored on the acceptors, and too few of them answer.</exception>
+    /// <exception cref="StoreException">The store's record of its acceptors cannot be read or written.</exception>
+    /// <exception cref="NoQuorumException">That record is stored on the acceptors themselves, and too few of them answer.</exception>
     public async Task<AcceptorPlan> RequestChangeAsync(
         IReadOnlyList<int> removed, IReadOnlyList<string?> added, CancellationToken cancellationToken)
     {
@@ -150,7 +150,7 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
         }
     }
 
-    /// <summary>Cancels the change that is under way.</summary>
+    /// <summary>Cancels the change of the acceptors that is under way.</summary>
     /// <returns>The new acceptors that had been created for the change.</returns>
     /// <inheritdoc cref="RequestChangeAsync" path="/exception"/>
     public async Task<IReadOnlyList<AcceptorPlace>> CancelAsync(CancellationToken cancellationToken)
@@ -162,8 +162,8 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
     }
 
     /// <summary>
-    /// Replaces the stored plan by compare-and-swap. Returns false unless the stored plan has the revision just before that of
-    /// <paramref name="next"/>.
+    /// Replaces the store's record of its acceptors with <paramref name="next"/>, by compare-and-swap. Returns false unless the stored
+    /// record has the immediately preceding revision.
     /// </summary>
     internal async ValueTask<bool> TryReplaceAsync(AcceptorPlan next, CancellationToken cancellationToken)
     {
@@ -177,8 +177,8 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
     }
 
     /// <summary>
-    /// Caches a plan that may have been only proposed, and not decided. A different plan with the same revision can therefore replace it
-    /// later.
+    /// Caches a plan (the store's record of its acceptors) that may have been only proposed, and not decided. A different plan with the
+    /// same revision can therefore replace it later.
     /// </summary>
     internal void Assume(AcceptorPlan read)
     {
@@ -191,7 +191,9 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
         }
     }
 
-    /// <summary>Caches a plan that is known to be committed, unless the cached plan is at least as new.</summary>
+    /// <summary>
+    /// Caches a plan (the store's record of its acceptors) that is known to be committed, unless the cached plan is at least as new.
+    /// </summary>
     protected internal async ValueTask AdoptAsync(AcceptorPlan read)
     {
         lock (_lock)
@@ -210,16 +212,16 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
     /// <summary>Called when <see cref="Plan"/> has changed.</summary>
     protected virtual ValueTask AdoptedAsync() => default;
 
-    /// <summary>Reads the newest plan.</summary>
+    /// <summary>Reads the newest version of the store's record of its acceptors.</summary>
     protected abstract ValueTask<AcceptorPlan> ReadPlanAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// Durably replaces the stored plan by compare-and-swap. Returns false unless the stored plan has the revision just before that of
-    /// <paramref name="plan"/>. After an exception, the outcome is unknown.
+    /// Durably replaces the store's record of its acceptors with <paramref name="plan"/>, by compare-and-swap. Returns false unless the
+    /// stored record has the immediately preceding revision. After an exception, the outcome is unknown.
     /// </summary>
     protected abstract ValueTask<bool> TryWritePlanAsync(AcceptorPlan plan, CancellationToken cancellationToken);
 
-    /// <summary>Parses an acceptor's location as an operator typed it, and returns it in the form that a plan stores.</summary>
+    /// <summary>Parses an acceptor's location as an operator typed it, and returns it in the form in which it is stored.</summary>
     /// <exception cref="AcceptorChangeException">The text is not a valid location.</exception>
     protected abstract string ReadPlace(string typed);
 
@@ -230,13 +232,14 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
     }
 
     /// <summary>
-    /// Creates the new, empty acceptors of a requested change, before its plan is written. It refuses an acceptor number that an earlier
-    /// written plan has used.
+    /// Creates the new, empty acceptors of a requested change, before the request is stored. It refuses an acceptor number that an earlier
+    /// stored request has used.
     /// </summary>
     /// <exception cref="AcceptorChangeException">An acceptor cannot be created.</exception>
     protected abstract Task CreateAsync(AcceptorPlan requested, CancellationToken cancellationToken);
 
-    // Refuses a change that cannot be carried out now. It would otherwise take effect unattended, whenever the silent acceptors return.
+    // Refuses a change of the acceptors if too few of them answer to carry it out now. The change would otherwise take effect unattended,
+    // whenever the silent acceptors return.
     private async Task RequireMajoritiesAsync(AcceptorPlan requested, CancellationToken cancellationToken)
     {
         // The acceptors to be removed are often dead, so they are probed only if there is no majority without them.

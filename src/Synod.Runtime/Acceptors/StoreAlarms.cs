@@ -19,11 +19,15 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
 {
     public const int HeadsPerPage = 1_000;
 
-    /// <summary>How many timers or change rows one request reads from an acceptor.</summary>
+    /// <summary>
+    /// How many rows one request reads from an acceptor. It applies to timers (when to wake a ledger) and to change rows (which ledgers
+    /// have grown).
+    /// </summary>
     public const int RowsPerPage = 1_000;
 
     /// <summary>
-    /// The timeout for listing alarms or heads. It is long because one listing may take many requests, each of several seconds.
+    /// The timeout for listing the sleeping ledgers' wake-up rows (alarms) or newest blocks (heads). It is long because one listing may
+    /// take many requests, each of several seconds.
     /// </summary>
     public static readonly TimeSpan ListTimeout = TimeSpan.FromSeconds(65);
 
@@ -41,8 +45,8 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
     /// <inheritdoc cref="AcceptorSet.Requests"/>
     public WorkCount? Requests { get; init; }
 
-    // In the binding stage of a change, ledgers switch to the next set of acceptors one by one. Their rows may be in either set, so a
-    // request needs a majority of both.
+    // The sets of acceptors of which a request needs a majority. In the binding stage of a change, ledgers switch to the next set one by
+    // one. Their rows may then be in either set, so both sets count.
     private int[][] SetsInUse
     {
         get
@@ -59,7 +63,8 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
         WriteAsync([[.. set.Numbers]], (rows, token) => rows.DeleteAsync(alarm, token), cancellationToken);
 
     /// <summary>
-    /// Deletes a ledger's alarms that are older than <paramref name="alarm"/>, that is, those with a lower slot and ballot.
+    /// Deletes a ledger's alarms (stored requests to wake it) that are older than <paramref name="alarm"/>, that is, those with a lower
+    /// slot and ballot.
     /// </summary>
     /// <param name="alarm">The alarm that stays.</param>
     /// <param name="set">The acceptors.</param>
@@ -85,7 +90,8 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
         WriteAsync([[.. set.Numbers]], (rows, token) => rows.SetTimerAsync(timer, token), cancellationToken);
 
     /// <summary>
-    /// Deletes a ledger's timers for the time <paramref name="due"/> that have a lower slot and ballot than <paramref name="alarm"/>.
+    /// Deletes a ledger's outdated timers (stored requests to wake it for timed work): those for the time <paramref name="due"/> that have
+    /// a lower slot and ballot than <paramref name="alarm"/>.
     /// </summary>
     public Task DeleteTimersBelowAsync(Alarm alarm, Timestamp due, AcceptorSet set, CancellationToken cancellationToken) => WriteAsync(
         [[.. set.Numbers]],
@@ -98,12 +104,17 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
     public Task AddChangeAsync(ChangeRow change, AcceptorSet set, CancellationToken cancellationToken) =>
         WriteAsync([[.. set.Numbers]], (rows, token) => rows.AddChangeAsync(change, token), cancellationToken);
 
-    /// <summary>Deletes up to one page of the change rows that were written before the given time.</summary>
+    /// <summary>
+    /// Deletes up to one page of the change rows, which record that a ledger has grown, that were written before the given time.
+    /// </summary>
     /// <returns>The largest number of rows that any one acceptor deleted.</returns>
     public async Task<int> DeleteChangesAsync(Timestamp before, CancellationToken cancellationToken) =>
         (await AskAsync(SetsInUse, [], (rows, token) => rows.DeleteChangesAsync(before, RowsPerPage, token), cancellationToken)).Max();
 
-    /// <summary>Writes the head of a restored ledger that has no leader yet, and optionally an alarm or a timer to wake it.</summary>
+    /// <summary>
+    /// Stores the head (newest block's height and hash) of a restored ledger that has no leader yet. Optionally also stores a request to
+    /// wake the ledger, as an alarm or as a timer.
+    /// </summary>
     public Task RestoreAsync(SleepingHead head, bool withAlarm, bool asTimer, CancellationToken cancellationToken) => WriteAsync(
         SetsInUse,
         async (rows, token) =>
@@ -113,34 +124,46 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
             await rows.RaiseHeadAsync(head, token);
             if (withAlarm)
             {
-                // This slot and ballot sort below those of any future leader's alarm, so the first leader's clean-up deletes this row.
+                // Give this wake-up row a slot and ballot below those of any future leader's row, so that the first leader's clean-up
+                // deletes it.
                 var alarm = new Alarm(head.Ledger, new Slot(head.Height), Ballot.None, head.Due);
                 await (asTimer ? rows.SetTimerAsync(alarm, token) : rows.SetAsync(alarm, token));
             }
         },
         cancellationToken);
 
-    /// <summary>Deletes a deleted ledger's alarms and head, and its timers for the due time that the head records.</summary>
+    /// <summary>
+    /// Deletes the rows of a deleted ledger: the record of its newest block (head), and its requests to be woken. Those are all its alarms,
+    /// and its timers for the due time that the head records.
+    /// </summary>
     public Task DropAsync(LedgerName ledger, CancellationToken cancellationToken) =>
         WriteAsync(SetsInUse, (rows, token) => DropAsync(rows, ledger, token), cancellationToken);
 
-    /// <summary>Deletes a deleted ledger's timers for one due time. The key gives the ledger and the time.</summary>
+    /// <summary>
+    /// Deletes a deleted ledger's timers (stored requests to wake it) for one due time. The key gives the ledger and the time.
+    /// </summary>
     public Task DropTimersAsync(TimeKey key, CancellationToken cancellationToken) =>
         WriteAsync(SetsInUse, (rows, token) => DeleteTimersAsync(rows, key, timers => timers, token), cancellationToken);
 
-    /// <summary>True if the key's ledger has a timer for the key's due time.</summary>
+    /// <summary>True if the key's ledger has a timer, a stored request to wake it, for the key's due time.</summary>
     public async Task<bool> HasTimerAsync(TimeKey key, CancellationToken cancellationToken) =>
         (await ReadAsync((rows, token) => rows.ReadTimersAsync(key, token), cancellationToken)).Any(timers => timers.Count > 0);
 
-    /// <summary>Reads one page of the timers that sort after <paramref name="after"/> and are due by <paramref name="until"/>.</summary>
+    /// <summary>
+    /// Reads one page of the timers (stored requests to wake a ledger) that sort after <paramref name="after"/> and are due by
+    /// <paramref name="until"/>.
+    /// </summary>
     public async Task<RowPage<Alarm>> ReadDueTimersAsync(TimeKey after, Timestamp until, CancellationToken cancellationToken) => Merge(
         await ReadAsync((rows, token) => rows.ReadDueTimersAsync(after, until, RowsPerPage, token), cancellationToken), timer => timer.Key);
 
-    /// <summary>A page of the change rows after a key.</summary>
+    /// <summary>Reads the next page of the change rows, each of which records that a ledger may have got new blocks.</summary>
     public async Task<RowPage<ChangeRow>> ReadChangesAsync(TimeKey after, CancellationToken cancellationToken) =>
         Merge(await ReadAsync((rows, token) => rows.ReadChangesAsync(after, RowsPerPage, token), cancellationToken), row => row.Key);
 
-    /// <summary>Returns the earliest alarm of each ledger that has an alarm due by <paramref name="until"/>, ordered by due time.</summary>
+    /// <summary>
+    /// Finds the ledgers that must be woken by <paramref name="until"/>, and returns the earliest alarm (stored request to wake it) of
+    /// each, ordered by due time.
+    /// </summary>
     public async Task<Alarm[]> ReadDueAsync(Timestamp until, CancellationToken cancellationToken)
     {
         var answers = await ReadAsync((rows, token) => rows.ReadDueAsync(until, token), cancellationToken);
@@ -149,8 +172,8 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
     }
 
     /// <summary>
-    /// Returns those of the given ledgers that have an alarm that is due immediately, as an awake or crashed leader leaves it. The ledgers
-    /// must be consecutive in the order of names.
+    /// Returns those of the given ledgers that have a stored request (alarm) to be woken immediately. A ledger has one while its leader is
+    /// awake, and after its leader has crashed. The ledgers must be consecutive in the order of names.
     /// </summary>
     public async Task<IEnumerable<LedgerName>> FindArmedAsync(IReadOnlyList<LedgerName> ledgers, CancellationToken cancellationToken)
     {
@@ -158,7 +181,7 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
         return answers.SelectMany(alarms => alarms).Where(alarm => alarm.Due == default).Select(alarm => alarm.Ledger).Intersect(ledgers);
     }
 
-    /// <summary>The time of a ledger's earliest alarm; null if it has none.</summary>
+    /// <summary>The due time of a ledger's earliest alarm, a stored request to wake it; null if it has none.</summary>
     public async Task<Timestamp?> FindDueAsync(LedgerName ledger, CancellationToken cancellationToken)
     {
         var answers = await ReadAsync((rows, token) => rows.ReadAsync(ledger, token), cancellationToken);
@@ -166,14 +189,15 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
     }
 
     /// <summary>
-    /// True if every acceptor of some majority still has a matching alarm of the ledger. One acceptor would prove nothing, since it may
-    /// have missed the alarm's deletion.
+    /// True if a majority of the acceptors still has a matching alarm (stored request to wake the ledger). Finding the alarm on one
+    /// acceptor would prove nothing, since that acceptor may have missed the alarm's deletion.
     /// </summary>
     public async Task<bool> IsUndeletedAsync(LedgerName ledger, Func<Alarm, bool> matches, CancellationToken cancellationToken)
     {
         try
         {
-            // Treat an acceptor without the alarm as failed, so that the read waits for the others. It may just have missed the write.
+            // Treat an acceptor that lacks the wake-up row as failed, so that the read waits for the other acceptors. This one may just
+            // have missed the write.
             await ReadAsync<bool>(
                 async (rows, token) => (await rows.ReadAsync(ledger, token)).Any(matches) ? true : throw new StoreException("No alarm."),
                 cancellationToken);
@@ -185,13 +209,17 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
         }
     }
 
-    /// <summary>A ledger's head when it last fell asleep; null if it never has. It may have woken and grown since.</summary>
+    /// <summary>
+    /// Returns the height and hash of a ledger's newest block when the ledger last fell asleep; null if it never has. The ledger may have
+    /// woken and grown since.
+    /// </summary>
     public async Task<SleepingHead?> FindHeadAsync(LedgerName ledger, CancellationToken cancellationToken) =>
         (await ReadAsync((rows, token) => rows.FindHeadAsync(ledger, token), cancellationToken))
             .MaxBy(head => (head?.Height, head?.Due));
 
     /// <summary>
-    /// Reads one page of the sleeping ledgers' heads, in the order of the ledgers' names. The result is empty after the last page.
+    /// Reads one page of the records of the sleeping ledgers' newest blocks, in the order of the ledgers' names. The result is empty after
+    /// the last page.
     /// </summary>
     public async Task<SleepingHead[]> ReadHeadsAsync(LedgerName? after, CancellationToken cancellationToken)
     {
@@ -301,8 +329,8 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
         }
     }
 
-    // Merges the acceptors' pages, and cuts the result at the lowest last key of any full page. That acceptor may have unread rows beyond
-    // the key, so the union could be incomplete there.
+    // Merges the acceptors' pages of rows into one. An acceptor whose page is full may have more rows after its last key, so the union is
+    // complete only up to that key. The result therefore ends at the lowest such key.
     private static RowPage<T> Merge<T>(List<IReadOnlyList<T>> pages, Func<T, TimeKey> keyOf)
     {
         var rows = pages.SelectMany(page => page).Distinct().OrderBy(keyOf, TimeKey.Order);
@@ -314,7 +342,7 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
 
     private void ReportDamage(IAlarmStore rows, long countBefore)
     {
-        // Compare the counter instead of checking TakeDamage, because a concurrent reader may already have taken the descriptions.
+        // Detect damaged rows by the counter, and not through TakeDamage: a concurrent reader may already have taken their descriptions.
         if (rows.CountDamage() != countBefore)
         {
             HasSkipped = true;
@@ -415,7 +443,9 @@ internal sealed class StoreAlarms(IStoreAcceptors store, TimeSpan timeout, TimeP
     }
 }
 
-/// <summary>Timers or change rows, in the order of their keys.</summary>
+/// <summary>
+/// One page of rows in the order of their keys: timers (when to wake a ledger) or change rows (which ledgers have grown).
+/// </summary>
 /// <param name="Rows">The rows.</param>
 /// <param name="Next">The key after which the next page begins; null after the last page.</param>
 internal sealed record RowPage<T>(IReadOnlyList<T> Rows, TimeKey? Next);

@@ -9,8 +9,8 @@ namespace Synod.Runtime;
 /// that it wrote, and drops that cache when a write fails.
 /// </summary>
 /// <remarks>
-/// In the steady state a block costs one insert. Round 0 is proposed into an untouched slot, so the acceptor assumes that the slot is
-/// empty. The conditional write fails if it is not.
+/// In the steady state a block costs one insert and no read. A leader uses round 0 only in a slot that it believes untouched, so for such a
+/// request the acceptor assumes that the slot is empty. The conditional write fails if it is not.
 /// </remarks>
 [SuppressMessage(
     "Reliability", "CA1001", Justification = "A SemaphoreSlim holds nothing to dispose of unless its wait handle is used.")]
@@ -19,8 +19,8 @@ public sealed class StoredAcceptor(ShardKey shard, ISlotStore store) : IAcceptor
     // Larger votes are not cached. An idle shard would keep them in memory, and a slot seldom gets another request after its vote.
     private const int MaxCachedBytes = 4 << 10;
 
-    // Serializes the requests, so that none runs between another's decision and its write. The store's conditional write would also catch
-    // such an overlap, but at the cost of reading the slot again.
+    // Serializes the requests, so that no request runs while another has computed its answer but not yet written it. The store's
+    // conditional write would also catch such an overlap, but at the cost of reading the slot again.
     private readonly SemaphoreSlim _gate = new(1);
 
     // The cached state of the last slot written. Guarded by _gate, and null whenever it might differ from the store.
@@ -79,8 +79,8 @@ public sealed class StoredAcceptor(ShardKey shard, ISlotStore store) : IAcceptor
 
     /// <inheritdoc/>
     /// <remarks>
-    /// This does not wait for other requests or update the cache. An insert succeeds only in a slot that has no record, and the cache never
-    /// holds such a slot.
+    /// This does not wait for other requests or update the cached slot. That is safe: an insert succeeds only in a slot that has no record,
+    /// whereas the cached slot always has one.
     /// </remarks>
     public ValueTask<int> AcceptRangeAsync(Slot first, IReadOnlyList<Vote> votes, CancellationToken cancellationToken) =>
         store.InsertRangeAsync(
@@ -137,8 +137,8 @@ public sealed class StoredAcceptor(ShardKey shard, ISlotStore store) : IAcceptor
         }
     }
 
-    // Returns the slot's state from the cache, by assumption or from the store. A wrong guess is safe, because the conditional write then
-    // fails.
+    // Returns the slot's state: the cached one, an empty one if the slot is presumably untouched, or else the stored one. A wrong guess is
+    // safe, because the conditional write then fails.
     private ValueTask<StoredSlot> RecallOrReadAsync(SlotRequest request, CancellationToken cancellationToken)
     {
         if (_memory is { } memory && memory.Slot == request.Slot)
@@ -162,8 +162,8 @@ public sealed class StoredAcceptor(ShardKey shard, ISlotStore store) : IAcceptor
     private async ValueTask<StoredSlot> ReadOneAsync(Slot slot, CancellationToken cancellationToken) =>
         await store.ReadAsync(shard, slot, cancellationToken) ?? Untouched;
 
-    // Treats a damaged record as empty, so that a purge can overwrite it. This is safe because the purge's stub has the highest ballot,
-    // above any promise that the record may have held.
+    // Reads a deleted ledger's slot, and treats a damaged record as empty so that the purge can overwrite it. This is safe because the stub
+    // that the purge writes has the highest ballot, above any promise that the record may have held.
     private async ValueTask<StoredSlot> ReadForStubAsync(Slot slot, CancellationToken cancellationToken)
     {
         try

@@ -3,8 +3,8 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Overwrites every slot of a deleted ledger on one acceptor with a <see cref="SlotStub"/>, whatever the slot holds. After a failure, the
-/// next call resumes where the last one stopped.
+/// Overwrites every slot of a deleted ledger on one acceptor, whatever the slot holds, with a stub: a fixed value that rejects every
+/// proposal (<see cref="SlotStub"/>). After a failure, the next call resumes where the last one stopped.
 /// </summary>
 /// <param name="deletion">The ledger's deletion. Its tombstone, the entry that makes the deletion final, must already be committed.</param>
 /// <param name="timeout">How long the acceptor may take for one batch of slots.</param>
@@ -17,7 +17,10 @@ internal sealed class StubWriter(LedgerDeletion deletion, TimeSpan timeout, Time
 
     private readonly ulong[] _written = new ulong[deletion.Ends.Count];
 
-    /// <summary>Writes the missing stubs in the order of shards and slots. The first one is durable before any other.</summary>
+    /// <summary>
+    /// Writes the stubs, which replace a deleted ledger's votes, that are still missing, in the order of shards and slots. The first stub
+    /// is durable before any other.
+    /// </summary>
     /// <param name="open">
     /// Creates a new <see cref="IAcceptor"/> instance. Each slot gets its own, because one instance would write the slots one at a time.
     /// </param>

@@ -13,13 +13,16 @@ internal sealed class VerifiedVotes
 
     private readonly Lock _lock = new();
 
-    // Guarded by _lock, and keyed by acceptor number. A run is a range of verified slots. An acceptor's runs are sorted and have gaps
-    // between them, and the first begins at slot 0.
+    // For each acceptor number, the ranges of slots ("runs") in which that acceptor is known to have its votes. The ranges are sorted and
+    // have gaps between them, and the first begins at slot 0. Guarded by _lock.
     private readonly Dictionary<int, List<(ulong First, ulong Last)>> _runs = [];
     private Dictionary<int, ulong>? _stored;
     private ulong _inDoubt;
 
-    /// <summary>True once the verified heights that are saved in the store have been loaded with <see cref="AddStored"/>.</summary>
+    /// <summary>
+    /// True once <see cref="AddStored"/> has been given the heights saved in the store, which say up to which slot each acceptor has every
+    /// vote.
+    /// </summary>
     public bool IsLoaded => Read(() => _stored is not null);
 
     /// <summary>The slot up to which an acceptor has every vote.</summary>
@@ -32,8 +35,8 @@ internal sealed class VerifiedVotes
         (long)last + 1 - RunsOf(acceptor).Where(run => run.First <= last).Sum(run => (long)(Math.Min(run.Last, last) - run.First + 1)));
 
     /// <summary>
-    /// Returns how far the verified heights saved in the store lag behind those in memory: the largest difference of any acceptor, in
-    /// slots.
+    /// Returns how many slots of progress are not saved yet. For each acceptor, it compares the slot up to which the acceptor has every
+    /// vote with the slot saved in the store, and it returns the largest difference.
     /// </summary>
     /// <param name="decided">
     /// A slot that is known to be decided. Heights are capped at it, because a vote in a later slot may be for a block that is never
@@ -42,12 +45,15 @@ internal sealed class VerifiedVotes
     public ulong CountUnstored(ulong decided) =>
         Read(() => HeightsUpTo(decided).Select(one => one.Value - StoredOf(one.Key)).DefaultIfEmpty().Max());
 
-    /// <summary>Returns each acceptor's verified height, by acceptor number, as it should be saved in the store.</summary>
+    /// <summary>Returns the heights to save in the store: by acceptor number, the slot up to which each acceptor has every vote.</summary>
     /// <inheritdoc cref="CountUnstored" path="/param"/>
     public Dictionary<int, ulong> HeightsUpTo(ulong decided) =>
         Read(() => _runs.ToDictionary(one => one.Key, one => Math.Max(StoredOf(one.Key), Math.Min(one.Value[0].Last, decided))));
 
-    /// <summary>Merges in verified heights, by acceptor number, that were loaded from the store or have just been saved there.</summary>
+    /// <summary>
+    /// Merges in heights that were loaded from the store or have just been saved there. Each gives, by acceptor number, the slot up to
+    /// which that acceptor has every vote.
+    /// </summary>
     public void AddStored(IEnumerable<KeyValuePair<int, ulong>> heights)
     {
         lock (_lock)
@@ -62,7 +68,8 @@ internal sealed class VerifiedVotes
     }
 
     /// <summary>
-    /// Records that an acceptor has accepted this leader's proposal for a slot, unless <see cref="Doubt"/> has ruled out that slot.
+    /// Records that an acceptor has accepted this leader's proposal for a slot. Does nothing if <see cref="Doubt"/> has said that a
+    /// different block may be chosen there.
     /// </summary>
     public void AddAccepted(int acceptor, ulong slot)
     {

@@ -43,8 +43,8 @@ internal sealed class VoteErasure(ProposerId self, SortedSet<int>? missed = null
         value => BlockCodec.TryReadHash(value, out var found) && found == hash ? BlockErasure.Without(value, positions) : value);
 
     /// <summary>
-    /// Erases the metadata on all acceptors of a chain, including the new ones of a change in progress and the retired ones. Returns the
-    /// acceptors that it could not reach.
+    /// Erases the metadata on all acceptors of a chain. That includes new acceptors that are being added, and retired ones that were
+    /// removed from the store. Returns the acceptors that it could not reach.
     /// </summary>
     /// <inheritdoc cref="EraseAsync" path="/exception"/>
     public static async Task<Unerased> EraseEverywhereAsync(
@@ -127,7 +127,7 @@ internal sealed class VoteErasure(ProposerId self, SortedSet<int>? missed = null
 /// <summary>The part of an erasure that is in one block.</summary>
 /// <param name="Height">The block's height.</param>
 /// <param name="Hash">The block's hash.</param>
-/// <param name="NamedSet">The number of the newest set of acceptors that the chain names below the block.</param>
+/// <param name="NamedSet">The number of the newest set of acceptors that the chain had switched to before this block.</param>
 /// <param name="Positions">The positions of the entries in the block, from 0.</param>
 internal sealed record ErasedBlock(ulong Height, Hash256 Hash, int NamedSet, IReadOnlySet<int> Positions);
 

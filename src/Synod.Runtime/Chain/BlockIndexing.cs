@@ -20,8 +20,8 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
     private Signed?[]? _recent;
 
     /// <summary>
-    /// True if a block's checkpoint can be added to the index after the block itself. That needs an index that supports it, and a process
-    /// that can sign the block later, which read replicas and consortium members cannot.
+    /// True if a block's checkpoint can be added to the index after the block itself. The index must support that, and the process must be
+    /// able to sign the block later. Read replicas and consortium members cannot sign later.
     /// </summary>
     public bool TakesLateCheckpoints => decisionOf is null && index is ILateCheckpoints;
 

@@ -3,16 +3,17 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Caches the <see cref="BlockOutline"/> of each large block that a shard has read. A query for transactions in many different blocks can
-/// then fetch only the needed part of each block, instead of the whole block.
+/// For each large block that a shard has read, caches its outline: the byte ranges of the block's parts (<see cref="BlockOutline"/>). A
+/// query for transactions in many different blocks can then fetch only the needed part of each block.
 /// </summary>
-/// <param name="cache">The cache that limits the memory of all shards' outlines.</param>
+/// <param name="cache">The cache that limits the memory that all shards use for this.</param>
 internal sealed class BlockOutlines(BlockCache cache)
 {
-    // Smaller blocks get no outline, because reading such a block whole is as quick as reading a part of it.
+    // Smaller blocks are not divided into parts, because reading such a block whole is as quick as reading a part of it.
     private const int LargeBytes = 64 << 10;
 
-    // Memory estimates: the fixed overhead of an outline, including the checkpoint in its row, and the size of each part.
+    // Memory estimates for a block's outline (its table of parts): the fixed overhead, including the checkpoint in the block's index row,
+    // and the size for each part.
     private const int BytesPerOutline = 1_024;
     private const int BytesPerPart = 32;
 
@@ -22,7 +23,9 @@ internal sealed class BlockOutlines(BlockCache cache)
     // Guarded by the cache's lock. The height of the block from which PartsOf last returned a part.
     private ulong _lastHeight;
 
-    /// <summary>Caches the outline of a block that was read whole, if the block is large.</summary>
+    /// <summary>
+    /// If a block that was read whole is large, caches the byte ranges of its parts, so that a part can later be read alone.
+    /// </summary>
     public void Add(ReadBlock block)
     {
         if (block.Bytes.Length < LargeBytes)
@@ -42,7 +45,7 @@ internal sealed class BlockOutlines(BlockCache cache)
         }
     }
 
-    /// <summary>Removes all outlines of this shard from the cache.</summary>
+    /// <summary>Removes the byte ranges of all this shard's blocks from the cache.</summary>
     public void Clear()
     {
         lock (cache.Lock)
@@ -55,8 +58,8 @@ internal sealed class BlockOutlines(BlockCache cache)
     }
 
     /// <summary>
-    /// Returns the block parts that contain the given entries, as far as their blocks have a cached outline. An entry is skipped if the
-    /// previously returned part was in the same block: the caller is then probably scanning that block, and should read it whole.
+    /// Returns the block parts that contain the given entries, for those blocks whose parts' byte ranges are cached. An entry is skipped if
+    /// the previously returned part was in the same block: the caller is then probably scanning that block, and should read it whole.
     /// </summary>
     public IReadOnlyList<OutlinedPart> PartsOf(IReadOnlyList<ulong> entries)
     {
@@ -84,7 +87,7 @@ internal sealed class BlockOutlines(BlockCache cache)
         return parts;
     }
 
-    // Returns the list index of the last outline whose block begins at or before this entry; -1 if there is none.
+    // Returns the position in _outlines of the last block that begins at or before this entry; -1 if there is none.
     private int IndexOf(ulong entry)
     {
         var from = 0;
@@ -133,7 +136,7 @@ internal sealed record BlockOutline(BlockRow Row, (BlockPart Part, int Sum)[] Pa
 {
     private const int EntriesInPart = 64;
 
-    /// <summary>Computes the outline of a block that was read whole.</summary>
+    /// <summary>Divides a block that was read whole into parts, and computes each part's byte ranges and checksum.</summary>
     public static BlockOutline Of(ReadBlock block) => new(
         block.Row,
         Array.ConvertAll(

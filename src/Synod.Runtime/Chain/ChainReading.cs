@@ -8,11 +8,11 @@ namespace Synod.Runtime;
 /// <param name="cancellationToken">Ends the reading.</param>
 internal sealed class ChainReading(AcceptorSet acceptors, Slot first, ShardOptions options, CancellationToken cancellationToken)
 {
-    // Limits the slots of one request, because blocks of the maximum size may follow many small ones. Including the read-ahead, this many
-    // such blocks take a quarter of a gigabyte.
+    // The most slots in one request. It is low because blocks of the maximum size may follow many small ones. Even at this limit, such
+    // blocks take a quarter of a gigabyte, including the read-ahead.
     private const int MaxSlotsAtOnce = 128;
 
-    // The higher limit for stores that cut a response short once it has too many bytes.
+    // The most slots in one request to a store that cuts a response short once it has too many bytes. That makes a higher limit safe.
     private const int MaxSlotsOfBoundedRange = 1_000;
 
     // The number of requests that are sent ahead: typically one has been answered, and the next is in flight.
@@ -22,7 +22,7 @@ internal sealed class ChainReading(AcceptorSet acceptors, Slot first, ShardOptio
     private ulong _next = first.Number;
     private int _limit = options.CatchUpSlots;
 
-    // The first slot after the requested range, for the last request that returned fewer slots than it asked for.
+    // Set when a request returns fewer slots than it asked for: the first slot after the range that it asked for.
     private ulong _afterShortRange;
 
     /// <summary>

@@ -13,8 +13,8 @@ internal sealed partial class ChosenBlocks
     private const int MaxRangeEntries = 1_024;
     private const int MaxRangeBytes = 1 << 20;
 
-    // A cached block within this distance suggests that the reader is scanning the chain. An export has this many requests in flight, so
-    // the block that it requests can be this far from the last one that it received.
+    // A cached block at most this many heights away suggests that the reader is scanning the chain. An export has this many requests in
+    // flight, so the block that it requests can be this far from the last one that it received.
     private const int ScanDistance = 8;
 
     private readonly Lock _lock = new();
@@ -80,9 +80,9 @@ internal sealed partial class ChosenBlocks
         return _cached.At(row.Height);
     }
 
-    // Returns the height at which a range that begins at this block should end; null if no nearby block is cached. A scan is assumed to
-    // move away from the nearest cached block, and its ranges grow as it goes on. The index does not store block sizes, so the size of that
-    // cached block serves as the estimate.
+    // Returns the height at which a range read that begins at this block should end; null if no nearby block is cached. The reader is
+    // assumed to scan away from the nearest cached block, and the ranges grow as the scan goes on. The index does not store block sizes, so
+    // that cached block's size serves as the estimate for the others.
     private ulong? EndOfScan(ulong height)
     {
         for (var distance = 1UL; distance <= ScanDistance; distance++)

@@ -102,8 +102,8 @@ internal sealed partial class ChosenBlocks(
         await index.BlockOfEntryAsync(shard, entry, cancellationToken)
             ?? throw new CorruptRecordException($"The index of {shard} names entry {entry} and has no block for it.");
 
-    // Caches just the block parts that contain these entries. That works only for large blocks whose outline is cached from an earlier
-    // read. The caller reads any other block whole.
+    // Reads and caches just the block parts that contain these entries. That works only for large blocks whose parts' byte ranges are known
+    // from an earlier read. The caller reads any other block whole.
     private async ValueTask ReadPartsAsync(IReadOnlyList<ulong> entries, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();

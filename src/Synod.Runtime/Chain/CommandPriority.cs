@@ -3,7 +3,8 @@ namespace Synod.Runtime;
 /// <summary>Classifies commands for an overloaded process: which ones it must still accept, and which ones it may drop.</summary>
 internal static class CommandPriority
 {
-    // A larger batch of posts and voids counts as bulk work, and gets no priority.
+    // The largest batch of commands that end pending transactions and still get priority under overload. A larger batch counts as bulk
+    // work.
     private const int MaxPriorityCommands = 16;
 
     /// <summary>

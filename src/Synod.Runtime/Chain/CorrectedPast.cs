@@ -1,12 +1,15 @@
 namespace Synod.Runtime;
 
-/// <summary>Collects the <see cref="Correction"/>s for a block's postings whose effective date differs from the block's time.</summary>
+/// <summary>
+/// Collects a block's corrections (<see cref="Correction"/>): the index records that make totals by date count a posting at its effective
+/// date. Only postings whose effective date differs from the block's time need them.
+/// </summary>
 /// <param name="recordedAt">The time of the block.</param>
 /// <param name="dated">How many of the block's entries have an effective date. It only sizes the list.</param>
 internal sealed class CorrectedPast(Timestamp recordedAt, int dated)
 {
-    // The number of corrections that a committed cross-shard leg with one account produces. The list is sized with it, since a block may
-    // have thousands of such legs.
+    // The number of corrections (index records for totals by date) that one shard's part of a committed cross-shard transaction produces,
+    // if it has one account. The list of corrections is sized with it, since a block may have thousands of such parts.
     private const int CorrectionsPerLeg = 5;
 
     private static readonly Amount One = new(1);
@@ -14,13 +17,17 @@ internal sealed class CorrectedPast(Timestamp recordedAt, int dated)
     private readonly List<Correction> _corrections = new(CorrectionsPerLeg * dated);
     private readonly Dictionary<AccountId, (UInt128 Debits, UInt128 Credits)> _sums = [];
 
-    /// <summary>The corrections of the entries so far.</summary>
+    /// <summary>The corrections collected so far: index records that make totals by date count a posting at its effective date.</summary>
     public IReadOnlyList<Correction> Corrections => _corrections;
 
-    /// <summary>Adds the corrections of an entry, if its effective date differs from the block's time.</summary>
+    /// <summary>
+    /// If an entry's effective date differs from the block's time, adds its corrections: the index records that make totals by date count
+    /// the entry at its effective date.
+    /// </summary>
     public void Add(in EntryEffect effect)
     {
-        // The date may also be later than the block's time: a cross-shard leg is dated by its coordinator shard, whose clock may be ahead.
+        // The effective date may also be later than the block's time: a cross-shard transaction gets its date from the shard that
+        // coordinates it, whose clock may be ahead.
         if (effect.Date is not { } date || date == recordedAt)
         {
             return;
@@ -37,8 +44,9 @@ internal sealed class CorrectedPast(Timestamp recordedAt, int dated)
             return;
         }
 
-        // A pending transaction that is posted in parts has only one "prepared" entry, so that entry is counted only with the last part.
-        // Counting it twice would make reads by date skip an unrelated entry.
+        // Count the earlier entry that prepared this commit among those that reads by date skip. A pending transaction that is posted in
+        // parts has only one such entry, so it is counted only with the last part. Counting it twice would make those reads skip an
+        // unrelated entry.
         var entry = effect.Entry;
         if (entry is HoldCommitted committed and not { Additions.Capture.IsLast: false })
         {
@@ -54,7 +62,7 @@ internal sealed class CorrectedPast(Timestamp recordedAt, int dated)
             _sums[credit] = (debits, credits + amount.Value);
         }
 
-        // Only this shard's accounts get corrections. Any other accounts of the transfers are on other shards.
+        // Only this shard's accounts need their totals by date adjusted. Any other accounts of the transfers are on other shards.
         foreach (var account in effect.Accounts)
         {
             var (debits, credits) = _sums.GetValueOrDefault(account.Id);

@@ -67,7 +67,7 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
     }
 
     /// <summary>
-    /// Looks up the facts for the commands of the next block, while the current block is being decided.
+    /// Looks up the earlier transactions that the next block's commands refer to, while the current block is still being decided.
     /// </summary>
     /// <param name="waiting">The commands.</param>
     /// <param name="before">The current block, which is executed but not in the index.</param>
@@ -148,8 +148,8 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
     private static long FootprintOf(KnownTransaction known) =>
         Footprint.Of(known.Creation) + Footprint.Of(known.Resolution) + Footprint.Of(known.NewestMetadata);
 
-    // Returns the further transactions that must be loaded with this one: its pending refunds or, for a pending refund, its original. Such
-    // a refund may get its effective date now, and that date is compared with the original's.
+    // Returns the further transactions that must be loaded with this one. For an original transaction, these are its pending refunds. For a
+    // pending refund, it is the original. A pending refund may get its effective date now, and that date is compared with the original's.
     private static IEnumerable<TransactionId> RelatedTo(KnownTransaction known) =>
         known is { Creation: TransactionReserved { Original: { } original }, Resolution: null } ? [original] : known.PendingRefunds;
 
@@ -223,7 +223,8 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
             return places;
         }
 
-        // A block can hand only one lookup result back to the index when it is appended. Here two are merged, so both are disposed of.
+        // When a block is appended, it can hand only one lookup result back to the index. Here two results are merged, so neither is handed
+        // back, and both are disposed of.
         (ahead.Places as IDisposable)?.Dispose();
         (places as IDisposable)?.Dispose();
         return ahead.With(places);
@@ -265,7 +266,7 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
         {
             if (entry >= state.TreeSize)
             {
-                // Another process leads, and has written beyond this state.
+                // The index has an entry beyond this state, so another process has become the leader and has written it.
                 throw new DeposedException(blockCannotBeChosen: false);
             }
 

@@ -10,7 +10,8 @@ namespace Synod.Runtime;
 internal sealed class FoundDamage(ShardKey shard, Func<string?> generation)
 {
     /// <summary>
-    /// The most damaged blocks that are recorded. So many point to a common cause, such as a bad disk, and listing more would not help.
+    /// The most damaged blocks that are recorded. That many damaged blocks point to a common cause, such as a bad disk, and listing more
+    /// would not help.
     /// </summary>
     private const int MaxBlocks = 100;
 

@@ -80,8 +80,8 @@ internal static class IndexEntries
         TargetOf(entry, index) is { } target ? metadata.Pairs.Select(pair => new TermFact(SearchTerm.Of(pair), target)) : [];
 
     /// <summary>
-    /// Returns every search term of a transaction that does not come from its metadata: its reference and its accounts. A repeated erasure
-    /// keeps these terms, and removes all other terms of the transaction.
+    /// Returns the search terms of a transaction that do not come from its metadata: its reference and its accounts. When an erasure of the
+    /// metadata is repeated, it keeps these terms in the index, and removes all other terms of the transaction.
     /// </summary>
     public static SearchTerm[] LastingTermsOf(TransactionEntry transaction) =>
     [
@@ -130,7 +130,8 @@ internal static class IndexEntries
             return;
         }
 
-        // LastingTermsOf must include every term that is added below, or a repeated erasure would remove it.
+        // LastingTermsOf must include every search term that is added below. Otherwise repeating an erasure of metadata would remove that
+        // term from the index.
         var index = effect.Index;
         AddTerm(terms, transaction.Reference, index);
         if (transaction.Agreement is not null || transaction.Additions?.Capture is not null)

@@ -6,14 +6,15 @@ namespace Synod.Runtime;
 /// proved by the next stored checkpoint.
 /// </summary>
 /// <remarks>
-/// Only a checkpoint for which <see cref="IsOptional"/> is true may be omitted. It is stored after all if the next block changes the
-/// signing key or the timeline, or if the shard stops after that block.
+/// A checkpoint may be omitted only if <see cref="IsOptional"/> returns true. It is stored after all if the shard stops after that block,
+/// or if the next block changes the signing key or begins a new timeline (the history after a recovery with data loss).
 /// </remarks>
 internal static class KeptCheckpoints
 {
     private const ulong Interval = 128;
 
-    // Blocks from these sizes on keep their checkpoint. It is small in comparison, and signing it again would mean reading the whole block.
+    // Blocks of at least these sizes keep their checkpoint. The checkpoint is small compared with such a block, and signing it again would
+    // mean reading the whole block.
     private const int LargeEntries = 64;
     private const int LargeBytes = 64 << 10;
 
@@ -21,13 +22,15 @@ internal static class KeptCheckpoints
     public static ulong NextFrom(ulong height) => (height + Interval - 1) / Interval * Interval;
 
     /// <summary>
-    /// True if a block's checkpoint need not be stored. False for every 128th block, for a large block, and for the first block after a
-    /// change of signing key or timeline.
+    /// True if a block's checkpoint need not be stored. False for every 128th block, for a large block, and for the first block under a new
+    /// signing key or timeline (the history after a recovery with data loss).
     /// </summary>
     public static bool IsOptional(BlockDraft draft) =>
         draft.Height % Interval != 0 && draft.EntryCount < LargeEntries && !BeginsSigner(draft);
 
-    /// <summary>True for the first block under a new signing key or timeline.</summary>
+    /// <summary>
+    /// True for the first block under a new signing key, or of a new timeline (the history after a recovery with data loss).
+    /// </summary>
     public static bool BeginsSigner(BlockDraft draft) => draft.Signers.Newest?.Position >= draft.FirstIndex;
 
     /// <summary>
@@ -36,7 +39,10 @@ internal static class KeptCheckpoints
     /// </summary>
     public static bool MayWait(BlockDraft draft) => draft.Height % ILateCheckpoints.SignedEvery != 0 && !draft.Stage.HasEnded;
 
-    /// <summary>True if a block that is not executed yet is small, and changes neither key nor timeline.</summary>
+    /// <summary>
+    /// True if a block that is not executed yet is small, keeps the signing key, and begins no new timeline (the history after a recovery
+    /// with data loss).
+    /// </summary>
     public static bool KeepsSigner(ReadOnlyMemory<byte> block)
     {
         try

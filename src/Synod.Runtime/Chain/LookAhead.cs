@@ -9,13 +9,13 @@ namespace Synod.Runtime;
 internal sealed class LookAhead(
     IReadOnlyList<TakenCommands> commands, IReadOnlyDictionary<TransactionId, TransactionPlace> places)
 {
-    /// <summary>How many groups of waiting commands it covers.</summary>
+    /// <summary>How many groups of waiting commands this early lookup covers.</summary>
     public int Count => commands.Count;
 
     /// <summary>The locations of the transactions that the lookup found.</summary>
     public IReadOnlyDictionary<TransactionId, TransactionPlace> Places => places;
 
-    /// <summary>True if the taken commands begin with the ones that were looked up.</summary>
+    /// <summary>True if the commands that were taken for the block begin with the commands that this lookup covers.</summary>
     public bool Begins(IReadOnlyList<TakenCommands> taken)
     {
         for (var i = 0; i < commands.Count; i++)

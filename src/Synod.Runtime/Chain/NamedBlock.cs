@@ -9,7 +9,10 @@ namespace Synod.Runtime;
 /// </summary>
 internal static class NamedBlock
 {
-    /// <summary>Returns a vote for the block that a vote in the next slot has as its predecessor; null if there is none.</summary>
+    /// <summary>
+    /// Finds a slot's chosen block by the predecessor hash in the next slot's block. Returns a vote for the block with that hash; null if
+    /// there is none.
+    /// </summary>
     /// <param name="states">Each acceptor's state of the slot; null where that state is unknown.</param>
     /// <param name="above">Each acceptor's state of the next slot.</param>
     public static Vote? Find(SlotState?[] states, SlotState?[] above)

@@ -1,9 +1,9 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Keeps a shard's newest blocks and their checkpoints in memory while a read replica is nearly caught up. Reading each block back from the
-/// index and an acceptor would add substantially to the cost of producing it. The memory counts towards the process's block cache. A shard
-/// without a read replica keeps no blocks here.
+/// Keeps a shard's newest blocks and their checkpoints in memory, to serve a read replica that is nearly caught up. Reading each block back
+/// from the index and an acceptor would add substantially to the cost of producing that block. The memory counts towards the process's
+/// block cache. A shard without a read replica keeps no blocks here.
 /// </summary>
 internal sealed class RecentBlocks
 {

@@ -6,8 +6,8 @@ namespace Synod.Runtime;
 /// </content>
 internal sealed partial class ShardChain
 {
-    // All guarded by _lock. _outline is what remains of the state of a previous chain that ran out of memory. Observe shows it until this
-    // chain has reached the same height.
+    // All guarded by _lock. _outline is a summary, without accounts, of the state of a previous chain that ran out of memory. Observe
+    // returns that summary until this chain has reached the same height.
     private ShardState? _outline;
     private bool _isDropped;
     private bool _isReplaced;
@@ -24,7 +24,7 @@ internal sealed partial class ShardChain
     /// <summary>True if the chain has run out of memory. It then answers no query and takes no block.</summary>
     public bool IsOutOfMemory => Shortage.Cause is not null;
 
-    /// <summary>The height of the state. Any thread may ask.</summary>
+    /// <summary>The height of the newest block that the state has applied. Any thread may read it.</summary>
     public ulong Height
     {
         get
@@ -38,8 +38,8 @@ internal sealed partial class ShardChain
 
     /// <summary>
     /// Reads the state for the status and for background work. Unlike <see cref="Read"/>, it also works after the chain has run out of
-    /// memory. It then reads the <see cref="ShardState.Outline"/> of the dropped state, until the replacement chain has caught up. So
-    /// callers never see the head, the configuration entries or the list of ledgers move backwards.
+    /// memory. It then reads a summary of the freed state (<see cref="ShardState.Outline"/>), until the replacement chain has caught up. So
+    /// callers never see the newest block, the configuration entries or the list of ledgers move backwards.
     /// </summary>
     public T Observe<T>(Func<ShardState, T> read)
     {
@@ -102,7 +102,7 @@ internal sealed partial class ShardChain
             }
             catch (Exception e) when (MemoryShortage.HasCaused(e))
             {
-                // Record the shortage while the lock is still held, so that no query can read a state with half of the block applied.
+                // Record the lack of memory while the lock is still held, so that no query can read a state with half of the block applied.
                 Shortage.Note(e);
                 throw;
             }
@@ -122,8 +122,8 @@ internal sealed partial class ShardChain
         WakeReaders();
     }
 
-    // Throws if the chain has run out of memory. A chain that is loading or standing by also stops if the heap is nearly full. A leader
-    // does not: it must apply every chosen block, and limits its growth by refusing commands instead.
+    // Throws if the chain has run out of memory. While the chain is loading or is a standby's, it also throws if the heap is nearly full. A
+    // leader's chain does not throw then: it must apply every chosen block, and limits its growth by refusing commands instead.
     private void RequireHeap()
     {
         Shortage.ThrowIfNoted();

@@ -17,7 +17,7 @@ internal sealed partial class ShardChain
 
     private readonly ISharedIndex? _shared = index as ISharedIndex;
 
-    // Used by the loop only: the timestamp of the last try to skip ahead.
+    // Used by the loop only: when the chain last tried to skip blocks by loading a newer snapshot.
     private long? _skippedAt;
 
     /// <summary>True while this chain belongs to a standby. It becomes false when the process takes over as the shard's leader.</summary>
@@ -83,7 +83,7 @@ internal sealed partial class ShardChain
         }
     }
 
-    // Switches the shared index to the leader's role. A standby leaves the saving of snapshots to its leader, which may have died before it
+    // Tells the shared index that this process is now the leader. A standby saves no snapshots, and the old leader may have died before it
     // saved one. So the next snapshot is scheduled from the last one that the index really has.
     private void TakeIndexOver()
     {

@@ -20,8 +20,8 @@ internal sealed partial class ShardChain(
     // ShardOptions.SnapshotEveryEntries.
     private const int RowsPerEntry = 4;
 
-    // For the ledger directory, the snapshot interval also grows by one entry for this many ledgers. It grows more slowly than for rows,
-    // because each directory entry is usually a block of its own, which takes longer to replay.
+    // For the directory (the list of ledgers), the number of entries between snapshots also grows by one for this many ledgers. That is
+    // slower growth than RowsPerEntry gives, because each directory entry is usually a block of its own, which takes longer to replay.
     private const int LedgersPerEntry = 64;
 
     // Replaying one small block costs as much as many entries of a large block, so a snapshot is also due after a number of blocks. That
@@ -49,14 +49,16 @@ internal sealed partial class ShardChain(
     private ShardState _state = new(shard);
 
     // Used by the loop only. _indexHeight is the newest block that is in the index, or is being appended to it. _newestRow is the newest
-    // block whose row the index had at the load. It may be higher, since rows can survive a crash without the other records.
+    // block whose row the index had when the chain was loaded. _newestRow may be the higher one, since a block's row can survive a crash
+    // without the block's other index records.
     private ulong _indexHeight;
     private ulong _newestRow;
 
     // Used by the loop only: the newest snapshot that was loaded or begun.
     private (ulong Height, ulong TreeSize) _snapshot;
 
-    // Used by the loop only. The newest block of a snapshot whose load failed because that block could not be read from the votes.
+    // Used by the loop only. Set if loading a snapshot failed because the snapshot's newest block could not be read from the votes: that
+    // block's height and hash.
     private (ulong Height, Hash256 Hash)? _unreadHead;
 
     // Written by the loop, read by any thread. The progress of the running catch-up; null if there is none.
@@ -126,7 +128,7 @@ internal sealed partial class ShardChain(
     /// <summary>
     /// Loads the newest snapshot as the state, if there is a usable one, and checks that the acceptors have its newest block.
     /// </summary>
-    /// <returns>The height that it starts from; 0 for an empty state.</returns>
+    /// <returns>The height of the loaded state; 0 for an empty state.</returns>
     /// <exception cref="CorruptRecordException">The index and the acceptors do not belong together.</exception>
     public async ValueTask<ulong> LoadAsync(CancellationToken cancellationToken)
     {
@@ -195,7 +197,7 @@ internal sealed partial class ShardChain(
     /// Turns a standby's chain into the leader's, and keeps the state that the standby has built. Checks that the acceptors have that
     /// state's newest block.
     /// </summary>
-    /// <returns>The height that it starts from.</returns>
+    /// <returns>The height of the state at the takeover.</returns>
     /// <exception cref="CorruptRecordException">
     /// The block is not among the votes: votes were lost, or the standby read another chain.
     /// </exception>
@@ -358,8 +360,8 @@ internal sealed partial class ShardChain(
         {
             _indexing.CheckSigner(draft.SignerKey);
 
-            // Ignoring the successor at the index's newest row forces that row to be read and compared with this block. Its hash shows
-            // whether all the rows belong to this chain.
+            // At the newest block for which the index already has a row, pretend that no next block is known. That forces the row to be
+            // read and compared with this block, and its hash shows whether all the rows belong to this chain.
             var successor = header.Height == _newestRow ? null : next;
             if (successor is not null && draft.EntryCount <= MaxEntriesInBatch && !KeptCheckpoints.BeginsSigner(draft))
             {
@@ -496,8 +498,8 @@ internal sealed partial class ShardChain(
         var previousSigner = _state.Signers.Newest;
         return Index.AppendBehindAsync(draft, async () =>
         {
-            // The signer changes with this block, so store the previous block's checkpoint now. The old key may be discarded later, and
-            // that checkpoint then proves all blocks under the old key.
+            // The signing key or the log's name changes with this block, so store the previous block's checkpoint now. The old key may be
+            // discarded later, and that checkpoint then proves all blocks under the old key.
             if (previous is not null && KeptCheckpoints.BeginsSigner(draft))
             {
                 await _indexing.KeepCheckpointAsync(previous, previousSigner!, cancellationToken);
@@ -552,8 +554,8 @@ internal sealed partial class ShardChain(
         }
     }
 
-    // Always false for a shared index, which uses HasManyNewBlocks instead. A catch-up checks this only at its last block, since it would
-    // otherwise write one snapshot after another.
+    // True if enough blocks have passed for a new snapshot. Always false for a shared index, which uses HasManyNewBlocks instead. A
+    // catch-up checks this only at its last block, since it would otherwise write one snapshot after another.
     private bool IsSnapshotDueByBlocks()
     {
         var blocks = _state.Height - _snapshot.Height;

@@ -85,8 +85,8 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
             wasHeld = _isHeld;
             _isHeld = false;
 
-            // After running out of memory, discard the failed appends. Their drafts refer to the shard's state, and would keep it in
-            // memory.
+            // After running out of memory, discard the failed appends. Their blocks refer to the shard's state, and would keep that state
+            // in memory.
             if (Shortage.Cause is not null)
             {
                 _appends.Clear();
@@ -252,7 +252,10 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         await WriteAsync(() => index.EraseTermsAsync(shard, terms, cancellationToken));
     }
 
-    /// <summary>See <see cref="ISharedIndex.EraseOtherTermsAsync"/>. Only if <see cref="IsShared"/>.</summary>
+    /// <summary>
+    /// Calls <see cref="ISharedIndex.EraseOtherTermsAsync"/> to remove a transaction's search terms other than <paramref name="kept"/>. The
+    /// index must be a shared one (<see cref="IsShared"/>).
+    /// </summary>
     public async ValueTask EraseOtherTermsAsync(ShardKey shard, TransactionFact creation, IReadOnlyList<SearchTerm> kept)
     {
         await DrainAsync();
@@ -354,7 +357,9 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         await NoteShortageOfAsync(() => index.SaveSnapshotAsync(shard, height, write, cancellationToken));
     }
 
-    /// <summary>Waits for the pending appends if one of them may affect these transactions. For new ids that is usually not so.</summary>
+    /// <summary>
+    /// Waits for the pending appends if one of them may affect these transactions. For new transaction ids, there is usually no wait.
+    /// </summary>
     /// <exception cref="StoreException">A pending append fails, also when it is retried.</exception>
     public ValueTask DrainForAsync(IReadOnlyCollection<TransactionId> ids) => DrainIfAnyAsync(draft => ids.Any(draft.Concerns));
 
@@ -460,8 +465,8 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         }
         catch (OutOfMemoryException e)
         {
-            // The append has not started, but its default Running task is complete, so it would look written. Recording the shortage makes
-            // all later calls fail.
+            // Record the lack of memory, which makes all later calls fail. Otherwise this append would look written although it has not
+            // started, because its Running task is complete by default.
             Shortage.Note(e);
             throw;
         }
@@ -508,7 +513,7 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         }
         catch (OperationCanceledException e)
         {
-            // Not passed on as a cancellation, since the readers' own tokens were not cancelled.
+            // Report this as a store failure and not as a cancellation, since the readers' own tokens were not cancelled.
             throw new StoreException("The shard ended before its newest block was in the index.", e);
         }
 
@@ -535,7 +540,7 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
 
     private sealed class Append(BlockDraft? draft, Func<Task> run)
     {
-        /// <summary>The block; null for a batch, for which every read waits.</summary>
+        /// <summary>The block that is appended; null if this appends a batch of blocks. Every read waits for a batch.</summary>
         public BlockDraft? Draft => draft;
 
         public Func<Task> Run => run;

@@ -16,7 +16,8 @@ internal sealed partial class TrailingSnapshots(ShardKey shard, ILogger log)
     private Task _newest = Task.CompletedTask;
 
     // The previous copy of the state. The next snapshot reuses its memory, since old copies would otherwise pile up until a full garbage
-    // collection. The reference is weak, so that it does not keep pending transactions and grants alive that have ended since.
+    // collection. The reference is weak, so that the copy does not keep pending transactions and expiring credits in memory after they have
+    // ended.
     private WeakReference<StateCopy>? _copy;
 
     private volatile string? _trouble;

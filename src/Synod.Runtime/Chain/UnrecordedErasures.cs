@@ -8,12 +8,12 @@ namespace Synod.Runtime;
 /// of an erasure only from its record, so the first leader after the restore writes those records again.
 /// </summary>
 /// <remarks>
-/// The restore cannot write the records itself, since its blocks would fork the old timeline. It stores the positions of the erased entries
-/// in slot 0, which never holds a block (docs/reference/formats.md, "Slot record").
+/// The restore cannot write the erasure records itself, since its blocks would fork the history from before the restore. It stores the
+/// positions of the erased entries in slot 0, which never holds a block (docs/reference/formats.md, "Slot record").
 /// </remarks>
 internal static class UnrecordedErasures
 {
-    /// <summary>The most positions that a slot has room for.</summary>
+    /// <summary>The most positions of erased entries that fit into one slot.</summary>
     public const int MaxEntries = 100_000;
 
     private static readonly Slot Place = new(0);
@@ -56,8 +56,9 @@ internal static class UnrecordedErasures
     }
 
     /// <summary>
-    /// True if erasure records may still have to be written. That is so if the chain was restored, and its last entry is either the change
-    /// of origin that began the new timeline, or an erasure record, after which more may be missing.
+    /// True if a restore may have lost erasure records that are not all written again yet. That is so if the chain was restored, and its
+    /// last entry is one of two kinds: the change of origin (log name) that follows a restore, or an erasure record, after which more may
+    /// be missing.
     /// </summary>
     public static bool MayBeDue(ShardState state)
     {

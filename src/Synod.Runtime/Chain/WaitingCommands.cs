@@ -84,8 +84,8 @@ internal sealed class WaitingCommands(IReadOnlyList<Command> commands, Validity 
                 UnavailableReason.TooLate, "The command waited too long in the queue, and was not executed. Try again.");
         }
 
-        // Fencing: new transaction ids must have been claimed in the id register's current term. Commands that carry no term fail too, so
-        // that no new id bypasses the register.
+        // Fencing: a register keeps transaction ids unique across shards, and each new register begins a higher "term". New ids must have
+        // been registered in the current term. Commands that carry no term fail too, so that no new id bypasses the register.
         if (validity.Term < TermSetting.TermIn(draft.FindSetting(TermSetting.Name)) && HasNewIds)
         {
             return new UnavailableException(

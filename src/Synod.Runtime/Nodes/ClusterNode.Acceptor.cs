@@ -11,8 +11,8 @@ public sealed partial class ClusterNode
     public VoteListener? Voted { get; set; }
 
     /// <summary>
-    /// Saves a decided <see cref="AcceptorPlan"/> in this node's <c>synod.json</c>, and deletes the files of this node's earlier acceptors
-    /// that the plan has retired.
+    /// Saves a decided plan, the store's record of its acceptors, in this node's <c>synod.json</c>. Also deletes the files of this node's
+    /// earlier acceptors that the plan has removed from the store.
     /// </summary>
     /// <exception cref="StoreException">The request names another store, or the disk fails.</exception>
     public async Task KeepPlanAsync(string store, AcceptorPlan plan)
@@ -82,8 +82,8 @@ public sealed partial class ClusterNode
             return $"It has acceptor {own} already.";
         }
 
-        // Other nodes may be creating new acceptors for the same change right now, and so stopping their old ones. A majority must remain
-        // without all of those.
+        // Other nodes may be creating new acceptors for the same change right now, which stops their old acceptors too. A majority must
+        // remain without any of the old acceptors of those nodes.
         var others = requested.Incoming.Where(place => place.Number != number).Select(place => place.At);
         AcceptorPlace[] ending = [.. plan.Acceptors.Where(place => place.Number == own || others.Contains(place.At))];
         var rest = await new QuorumCheck(Acceptors, [.. plan.Acceptors.Except(ending)], NodeCalls.Timeout, time)
@@ -110,7 +110,8 @@ public sealed partial class ClusterNode
     {
         await DescribeAsync(own => Plan.Revision > own.Acceptors.Revision ? own with { Plan = Plan } : null);
 
-        // Delete this node's retired acceptors. Other nodes can reach only its newest acceptor, so erasures would never reach an older one.
+        // Delete this node's retired (replaced) acceptors. Other nodes can reach only this node's newest acceptor, so erasures of metadata
+        // would never reach an older one.
         await _descriptionGate.WaitAsync(CancellationToken.None);
         try
         {
@@ -125,8 +126,8 @@ public sealed partial class ClusterNode
         }
     }
 
-    // Only reports a failure to save the plan, because a full disk must not stop a node that can still serve. After a restart, the node
-    // learns the plan again.
+    // Saves the store's record of its acceptors on this node. A failure is only reported, because a full disk must not stop a node that can
+    // still serve. After a restart, the node learns the record again.
     private async Task TryFollowPlanAsync()
     {
         try

@@ -29,7 +29,7 @@ public sealed partial class ClusterNode
 
     private long _fetched;
 
-    // The progress record as last written to disk, so that unchanged contents are not written again; null if unknown. Guarded by
+    // The acceptors' progress as last written to disk, so that unchanged contents are not written again; null if unknown. Guarded by
     // _notesGate.
     private NodeNotes? _savedNotes;
 
@@ -158,8 +158,8 @@ public sealed partial class ClusterNode
     {
         while (true)
         {
-            // Take the other acceptors' progress now, but use it only after the pause. Votes that are still in flight to this node arrive
-            // meanwhile, and are not mistaken for gaps.
+            // Take a snapshot of the other acceptors' progress now, but use it only after the pause. Votes that are still in flight to this
+            // node arrive meanwhile, and are not mistaken for missing ones.
             var areOfAll = _reachesAll;
             var areOfMajority = _reachesMajority;
             var marks = Others.SelectMany(number => Heard(number).Marks).Where(mark => mark.Key != NodeAcceptors.Plans).ToArray();
@@ -216,7 +216,8 @@ public sealed partial class ClusterNode
             if (before is null || before.Heard.Count != notes.Heard.Count || !before.Heard.Zip(notes.Heard, AreSame).All(same => same)
                 || !AreSame(before.Whole, notes.Whole))
             {
-                // If the write fails, the disk may have either version, so forget what it has until the write succeeds.
+                // If the write fails, the disk may have the old or the new version. So treat the disk's contents as unknown until a write
+                // succeeds.
                 _savedNotes = null;
                 await disk.WriteNotesAsync(notes);
                 _savedNotes = notes;
@@ -231,7 +232,7 @@ public sealed partial class ClusterNode
             one.Count == other.Count && one.All(other.Contains);
     }
 
-    // Only reports a failed write, because a full disk must not stop a node that can still serve.
+    // Saves the acceptors' progress. A failure is only reported, because a full disk must not stop a node that can still serve.
     private async Task TryWriteNotesAsync()
     {
         try

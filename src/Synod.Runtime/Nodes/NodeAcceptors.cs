@@ -15,7 +15,8 @@ public class NodeAcceptors(NodeDescription description, INodePeers peers, IEntro
 {
     private readonly string _store = description.Store!;
 
-    // The acceptors' new addresses that Expect has announced, and that the decided plan does not have yet.
+    // New addresses of acceptors that are already used (see Expect), although the store's decided record of its acceptors does not have
+    // them yet.
     private volatile AcceptorPlace[] _expected = [];
 
     /// <summary>The key of the chain in which the acceptors decide each version of the <see cref="AcceptorPlan"/>.</summary>
@@ -58,8 +59,8 @@ public class NodeAcceptors(NodeDescription description, INodePeers peers, IEntro
     }
 
     /// <summary>
-    /// Starts using the acceptors' new addresses before the plan that has them is decided. A majority may no longer be reachable at the old
-    /// addresses, and the plan could then never be decided.
+    /// Starts using the acceptors' new addresses before they are committed to the store's record of its acceptors. That commit needs a
+    /// majority, which may no longer be reachable at the old addresses.
     /// </summary>
     /// <remarks>A wrong address is harmless. Every request names its store and its acceptor, so any other node refuses it.</remarks>
     public void Expect(AcceptorPlan renamed)
@@ -67,14 +68,16 @@ public class NodeAcceptors(NodeDescription description, INodePeers peers, IEntro
         _expected = [.. renamed.All.Except(Plan.All)];
     }
 
-    /// <summary>Commits a plan with new addresses for some acceptors, unless the current plan already has those addresses.</summary>
+    /// <summary>
+    /// Commits new addresses for some acceptors to the store's record of its acceptors, unless the record already has them.
+    /// </summary>
     /// <inheritdoc cref="StoreAcceptors.RequestChangeAsync" path="/exception"/>
     public async Task RenameAsync(IReadOnlyList<AcceptorPlace> renamed, CancellationToken cancellationToken)
     {
         await RefreshAsync(cancellationToken);
 
-        // Always write if the plan has revision 0. That plan is only this node's configured list of nodes, and the other nodes' lists may
-        // differ.
+        // Always write if the plan (the record of the acceptors) has revision 0. That revision is only this node's configured list of
+        // nodes, and the other nodes' lists may differ.
         if (Plan is var plan && (plan.Revision == 0 || renamed.Except(plan.All).Any()))
         {
             await ReplaceAsync(
@@ -83,17 +86,20 @@ public class NodeAcceptors(NodeDescription description, INodePeers peers, IEntro
         }
     }
 
-    /// <summary>Adopts a plan that another node reports as decided, unless the cached plan is at least as new.</summary>
+    /// <summary>
+    /// Adopts a plan (the store's record of its acceptors) that another node reports as decided, unless the cached plan is at least as new.
+    /// </summary>
     public ValueTask LearnAsync(AcceptorPlan plan) => AdoptAsync(plan);
 
     /// <summary>
-    /// Returns the address to which an acceptor's requests go: the one announced by <see cref="Expect"/>, or else the one in the plan.
+    /// Returns the address to which an acceptor's requests go: a new address that was passed to <see cref="Expect"/>, or else the address
+    /// that the store has on record.
     /// </summary>
     internal string AddressOf(AcceptorPlace place) => (Array.Find(_expected, one => one.Number == place.Number) ?? place).At;
 
     /// <summary>
-    /// Asks all nodes for the progress of the running change, since nodes do not publish it in the store. The first node that reports
-    /// progress ends the wait, so a dead node delays the call only if no other node knows it.
+    /// Asks all nodes for the progress of the running change of the acceptors, since nodes do not publish it in the store. The first node
+    /// that reports progress ends the wait, so a dead node delays the call only if no other node knows the progress.
     /// </summary>
     internal override async Task ReadProgressAsync(CancellationToken cancellationToken)
     {

@@ -11,7 +11,7 @@ namespace Synod.Runtime;
 /// which to Paxos is only a delayed message. In a decided slot, the vote with the highest ballot among a majority is for the chosen block.
 /// </remarks>
 /// <param name="store">The acceptors.</param>
-/// <param name="plan">The store's plan. This node's acceptor must be among its current acceptors.</param>
+/// <param name="plan">The store's record of its acceptors. This node's acceptor must be among the current ones.</param>
 /// <param name="number">The number of this node's acceptor.</param>
 /// <param name="entropy">Randomness.</param>
 /// <param name="time">The clock for timeouts.</param>
@@ -49,16 +49,17 @@ internal sealed class VoteCatchUp(IStoreAcceptors store, AcceptorPlan plan, int 
                 continue;
             }
 
-            // Slots below the tip are known to be decided. Take the tip before the read, because a read is sure to show the chosen block
-            // only if the slot was decided before the read began. The tip's slot may be undecided, so it is read on its own.
+            // The tip is the highest slot known to have a record, and all slots below it are decided. Take the tip before the read, because
+            // a read is sure to show the chosen block only if the slot was decided before the read began. The tip itself may be undecided,
+            // so it is read on its own.
             var tip = gaps.TipOf(shard);
             var isDecided = gap.First < tip;
             var limit = isDecided ? (int)Math.Min(Math.Min(gap.Last + 1, tip) - gap.First, SlotsAtOnce) : 1;
             var answers = await acceptors.ReadAsync(new Slot(gap.First), limit, cancellationToken);
             var others = answers.Where((_, i) => _numbers[i] != number).OfType<IReadOnlyList<SlotState>>().ToArray();
 
-            // Each acceptor's answer ends at its first missing slot. Handle only the slots that enough answers cover to form a majority
-            // together with the local acceptor, but at least one slot.
+            // Each acceptor's answer ends at its first missing slot, so the answers differ in length. Handle the slots that are covered by
+            // a majority, counting the local acceptor, but always at least one slot.
             var count = Math.Max(1, others.Select(states => states.Count).OrderDescending().ElementAt(Quorum.Majority(answers.Count) - 2));
             var mended = await Task.WhenAll(Enumerable.Range(0, count).Select(i => TryMendAsync(
                 acceptors, shard, new Slot(gap.First + (ulong)i), isDecided,

@@ -12,7 +12,7 @@ internal readonly record struct VoteGap(ulong First, ulong Last);
 /// <param name="whole">For each shard, the slot up to which the acceptor is known to have every vote.</param>
 internal sealed class VoteGaps(IReadOnlyDictionary<ShardKey, ulong> whole)
 {
-    // The most gaps that are tracked per shard. Beyond that, the last gap is extended to cover each new one.
+    // The most gaps (ranges of missing votes) that are tracked per shard. Beyond that, the last gap is extended to cover each new one.
     private const int MaxGaps = 64;
 
     private readonly Lock _lock = new();
@@ -25,29 +25,31 @@ internal sealed class VoteGaps(IReadOnlyDictionary<ShardKey, ulong> whole)
     public IReadOnlyDictionary<ShardKey, ulong> Whole => Read(() => _chains.ToDictionary(
         shard => shard.Key, shard => shard.Value.Gaps is [var first, ..] ? first.First - 1 : shard.Value.Newest));
 
-    /// <summary>The shards that have a gap.</summary>
+    /// <summary>The shards in which this node's acceptor may lack votes.</summary>
     public IReadOnlyList<ShardKey> Shards => Read(() => _chains.Where(shard => shard.Value.Gaps.Count > 0).Select(s => s.Key).ToArray());
 
-    /// <summary>How many slots are in gaps.</summary>
+    /// <summary>The number of slots in which this node's acceptor may lack its vote.</summary>
     public long Count => Read(() => _chains.Values.SelectMany(chain => chain.Gaps).Sum(gap => (long)(gap.Last - gap.First + 1)));
 
-    /// <summary>Records that the local acceptor has voted in a slot. Any slots that it skipped become a gap.</summary>
+    /// <summary>Records that the local acceptor has voted in a slot. Any slots that it skipped are recorded as missing.</summary>
     public void Voted(ShardKey shard, ulong slot) => Reach(shard, slot, missing: slot - 1, newest: slot);
 
-    /// <summary>Records another acceptor's progress. Any slots by which the local acceptor is behind become a gap.</summary>
+    /// <summary>Records another acceptor's progress. Any slots by which the local acceptor is behind are recorded as missing.</summary>
     public void Heard(ShardKey shard, VoteMark mark)
     {
         var voted = mark.HasVoted ? mark.Slot : mark.Slot - 1;
         Reach(shard, mark.Slot, missing: voted, newest: voted);
     }
 
-    /// <summary>The lowest gap of a shard; null if it has none.</summary>
+    /// <summary>The lowest range of a shard's slots in which the local acceptor may lack votes; null if there is none.</summary>
     public VoteGap? FirstOf(ShardKey shard) => Read(() => _chains[shard].Gaps is [var first, ..] ? first : default(VoteGap?));
 
     /// <summary>The highest slot in which an acceptor is known to have a record. All slots below it are decided.</summary>
     public ulong TipOf(ShardKey shard) => Read(() => _chains[shard].Touched);
 
-    /// <summary>Removes the slots up to <paramref name="last"/> from the shard's lowest gap, because their votes are now stored.</summary>
+    /// <summary>
+    /// Removes the slots up to <paramref name="last"/> from the shard's lowest range of missing votes, because those votes are now stored.
+    /// </summary>
     public void Mended(ShardKey shard, ulong last)
     {
         lock (_lock)
@@ -57,8 +59,8 @@ internal sealed class VoteGaps(IReadOnlyDictionary<ShardKey, ulong> whole)
     }
 
     /// <summary>
-    /// Removes a slot that may still be undecided from the lowest gap, although its vote is missing, so that it is not retried for now. It
-    /// becomes a gap again when a vote in that slot or a later one is reported. Does nothing if the slot is known to be decided by now.
+    /// Stops listing a slot's vote as missing while the slot may still be undecided, so that fetching it is not retried for now. It is
+    /// listed again when a vote in that slot or a later one is reported. Does nothing if the slot is known to be decided by now.
     /// </summary>
     public void Postpone(ShardKey shard, ulong slot)
     {
@@ -87,7 +89,8 @@ internal sealed class VoteGaps(IReadOnlyDictionary<ShardKey, ulong> whole)
             }
             else if (missing > chain.Newest)
             {
-                // Start the gap at the last slot with a local vote, because that vote may be for a block that was not chosen.
+                // Start the range of missing votes at the last slot that has a local vote, because that vote may be for a block that was
+                // not chosen.
                 chain.Gaps.Add(new VoteGap(Math.Max(chain.Newest, 1), missing));
             }
 
@@ -108,7 +111,7 @@ internal sealed class VoteGaps(IReadOnlyDictionary<ShardKey, ulong> whole)
     {
         public List<VoteGap> Gaps { get; } = [];
 
-        /// <summary>Every slot up to this one has a vote, or is in a gap.</summary>
+        /// <summary>Every slot up to this one either has a local vote, or is listed as missing.</summary>
         public ulong Newest { get; set; }
 
         /// <summary>The highest slot in which any acceptor is known to have a record.</summary>

@@ -17,8 +17,8 @@ namespace Synod.Runtime;
 /// </remarks>
 /// <param name="store">The store's acceptors.</param>
 /// <param name="listShards">
-/// Lists all shards, beginning with that of the directory, the ledger that lists all others. It must be lazy, and read the list of other
-/// ledgers only after the first item was consumed.
+/// Lists all shards. The first must be that of the directory, the ledger that lists all other ledgers. The enumeration must be lazy: it may
+/// read the list of ledgers only after that first item was consumed.
 /// </param>
 /// <param name="timeout">How long one acceptor may take for one request.</param>
 /// <param name="entropy">Randomness.</param>
@@ -27,7 +27,8 @@ public sealed partial class AcceptorChange(
     StoreAcceptors store, Func<CancellationToken, IAsyncEnumerable<IMovingChain>> listShards, TimeSpan timeout, IEntropy entropy,
     TimeProvider time)
 {
-    // The retired acceptors are probed once in this many poll intervals, and whenever the plan has changed.
+    // The retired (removed) acceptors are probed once in this many poll intervals, and whenever the store's record of its acceptors has
+    // changed.
     private const int PollsPerRetiredProbe = 20;
 
     // The most chains that are handled in parallel. This limits both how many ledgers are woken and how many short chains are copied at
@@ -40,8 +41,8 @@ public sealed partial class AcceptorChange(
     // The shards that the current pass skips because they are damaged and need an operator, each with the reason.
     private readonly ConcurrentDictionary<ShardKey, string> _damaged = new();
 
-    // State of the change that _change identifies. _settled has the last slot of each chain that is safely copied. _bound has, for each
-    // shard that has switched to the next set, the last slot that the old set decided.
+    // The progress of the change of the acceptors that _change identifies. _settled has the last slot of each chain that is safely copied.
+    // _bound has, for each shard that has switched to the next set of acceptors, the last slot that the old set decided.
     private Dictionary<ShardKey, ulong> _settled = [];
     private Dictionary<ShardKey, (ulong Slot, Hash256? Hash)> _bound = [];
     private (int Set, string Next) _change;
@@ -64,8 +65,8 @@ public sealed partial class AcceptorChange(
     internal IReadOnlyList<string> KeptNotes { get; init; } = [];
 
     /// <summary>
-    /// Polls the store's plan until it is stopped, carries out any requested change of the acceptors, and probes the retired acceptors. It
-    /// never throws.
+    /// Until it is stopped, polls the store's record of its acceptors, carries out any requested change of the acceptors, and probes the
+    /// retired (removed) acceptors. It never throws.
     /// </summary>
     /// <param name="isInCharge">Returns true while this process is the one that should carry out changes.</param>
     /// <param name="log">Gets a warning when a change is stalled.</param>
@@ -79,8 +80,8 @@ public sealed partial class AcceptorChange(
         {
             try
             {
-                // Keep reloading the plan while a change runs in the background. That work may be waiting for a shard whose acceptors
-                // another process has already replaced.
+                // Keep reloading the record of the acceptors while a change runs in the background. That change may be waiting for a shard
+                // whose acceptors another process has already replaced.
                 await SharedTimer.NextAsync(store.NextPollInterval, time, stop);
                 await store.RefreshAsync(stop);
                 if (work.IsCompleted)
@@ -182,7 +183,8 @@ public sealed partial class AcceptorChange(
         store.Trouble = text;
     }
 
-    // Does the work of the change's current stage, and moves the plan to the next stage. Returns false if the plan was changed meanwhile.
+    // Does the work of the current stage of the change of the acceptors, and stores the next stage in the plan (the store's record of its
+    // acceptors). Returns false if the plan was changed meanwhile.
     private async Task<bool> AdvanceAsync(AcceptorPlan plan, ILogger log, CancellationToken cancellationToken)
     {
         _mayHaveSavedProgress = true;
@@ -201,7 +203,7 @@ public sealed partial class AcceptorChange(
         else if (plan.Stage == ChangeStage.Copying)
         {
             // The chains grow while they are copied. Repeat as long as each pass copies fewer slots than the last, so that little is left
-            // for the binding stage.
+            // to copy when the chains switch to the new acceptors.
             var before = ulong.MaxValue;
             while (await SettleAllAsync(plan, cancellationToken) is var slots && slots > 0 && slots < before)
             {
@@ -227,8 +229,8 @@ public sealed partial class AcceptorChange(
         }
     }
 
-    // Copies the named records and the records of missed erasures to the next set. Later updates need no copying, because from the binding
-    // stage on each write needs a majority of the next set too.
+    // Copies the small records outside the chains to the next set of acceptors: those in KeptNotes, and the reminders of unfinished
+    // erasures. Later updates need no copying, because once chains begin to switch sets, each write needs a majority of the next set too.
     private async Task CopyNotesAsync(AcceptorPlan plan, CancellationToken cancellationToken)
     {
         var rows = new StoreAlarms(store, timeout, time);
@@ -262,12 +264,13 @@ public sealed partial class AcceptorChange(
     /// <returns>How many slots this pass has copied.</returns>
     private async Task<ulong> SettleAllAsync(AcceptorPlan plan, CancellationToken cancellationToken)
     {
-        // Read the format after the plan. The key log's first writer does the reverse: it raises the store format and then reads the plan.
-        // So either we see that there is a key log, or that writer sees this change.
+        // The store format tells whether there may be a key log (the chain of API key changes) to copy. The order matters: we have read the
+        // plan of this change, and now read the format. The key log's first writer raises the format, and then reads the plan. So either we
+        // see that there is a key log, or that writer sees this change.
         var hasKeyLog = Format is not null && await Format.ReadAsync(cancellationToken) >= StoreFormats.WithKeyLog;
 
-        // Copy the replicated values, such as the API keys, first. If the old set loses its majority, a block can still be identified by
-        // its hash, but these values cannot.
+        // Copy the replicated values, such as the API keys, before the blocks. If the old set of acceptors loses its majority, a chosen
+        // block can still be identified by its hash, but these values cannot.
         var slots = 0UL;
         var valueSlots = 0UL;
         foreach (var text in hasKeyLog ? store.Texts.Append(_keyLog) : store.Texts)
@@ -332,8 +335,8 @@ public sealed partial class AcceptorChange(
         var batch = new List<IMovingChain>();
         await foreach (var chain in listShards(cancellationToken))
         {
-            // The first chain is the directory (the list of ledgers), and it is moved on its own before the other ledgers are listed. In
-            // the binding stage, any ledger that it creates afterwards begins on the next set, so none is missed.
+            // The first chain is the directory (the list of ledgers). It is handled alone, before the other ledgers are listed. Once the
+            // directory has switched to the next set of acceptors, any new ledger begins on that set, so no ledger is missed.
             batch.Add(chain);
             if (targets.Count == 0 || batch.Count == ChainsPerBatch)
             {
@@ -366,12 +369,12 @@ public sealed partial class AcceptorChange(
 
     private async Task<Target> MoveAsync(AcceptorPlan plan, IMovingChain chain, CancellationToken cancellationToken) => chain switch
     {
-        // Use a sleeping ledger's stored height, to avoid waking it. If that height is too low, the binding stage copies the rest, since it
-        // asks every shard.
+        // Use a sleeping ledger's stored height, to avoid waking it. If that height is too low, the rest is copied later, when every shard
+        // is asked to switch to the new acceptors.
         MovingShard { StoredHeight: { } height } when plan.Stage == ChangeStage.Copying => new(chain, (height, null), IsHint: true),
 
-        // This shard has already switched sets, so the old set's last slot is final. A pass that is repeated after a failure need not wake
-        // the ledger again.
+        // This shard has already switched to the next set of acceptors, so the last slot that the old set decided is final. A pass that is
+        // repeated after a failure need not wake the ledger again.
         MovingShard when _bound.TryGetValue(chain.Key, out var last) => new(chain, last),
         _ => new(chain, await chain.MoveAsync(plan, cancellationToken)),
     };
@@ -400,7 +403,7 @@ public sealed partial class AcceptorChange(
 
             if (!Array.TrueForAll(open, copy => copy.IsDone))
             {
-                // Reload the plan between steps, so that the loop ends if the change was cancelled.
+                // Reload the store's record of its acceptors between steps, so that the loop ends if the change was cancelled.
                 await store.RefreshAsync(cancellationToken);
             }
         }
@@ -437,7 +440,8 @@ public sealed partial class AcceptorChange(
 
     /// <summary>A chain, and the last slot that the current pass is to copy.</summary>
     /// <param name="IsHint">
-    /// True if the slot is the stored height of a sleeping ledger, which is only a hint. False if the chain's leader reported it.
+    /// True if the slot is the stored height of a sleeping ledger, which may be out of date and proves nothing. False if the chain's leader
+    /// reported the slot.
     /// </param>
     private readonly record struct Target(IMovingChain Chain, (ulong Slot, Hash256? Hash) Last, bool IsHint = false);
 

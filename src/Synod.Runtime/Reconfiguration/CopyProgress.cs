@@ -7,7 +7,8 @@ namespace Synod.Runtime;
 internal sealed class CopyProgress
 {
     /// <summary>
-    /// The progress is saved after this many copied slots. That adds one disk flush to the several that copying them took.
+    /// The progress is saved after at least this many copied slots. A save adds one disk flush to the several that copying these slots
+    /// took.
     /// </summary>
     public const int Interval = 8192;
 
@@ -42,7 +43,8 @@ internal sealed class CopyProgress
     /// </summary>
     public async ValueTask NoteAsync(ShardKey chain, ulong settled)
     {
-        // Progress goes back if the new acceptors did not confirm the position that an earlier process saved. Save that correction at once.
+        // The progress moves back if the new acceptors did not confirm the position that an earlier process saved. Save the lower position
+        // at once.
         var isWithdrawn = settled < Of(chain);
         _unsaved += isWithdrawn ? 0 : settled - Of(chain);
         Settled = Settled - Of(chain) + settled;

@@ -11,7 +11,7 @@ internal sealed class MovingShard(ShardKey key, Func<LedgerName, CancellationTok
     public ShardKey Key => key;
 
     /// <summary>
-    /// The height that the ledger stored when it fell asleep; null if it does not seem to be asleep. This is only a hint, and does not
+    /// The height that the ledger stored when it fell asleep; null if it does not seem to be asleep. It may be out of date, and does not
     /// prove which slots are decided.
     /// </summary>
     public ulong? StoredHeight { get; init; }

@@ -8,12 +8,12 @@ namespace Synod.Runtime;
 /// (docs/internals/acceptors.md). A slot that is copied in this way is called <em>settled</em>.
 /// </summary>
 /// <remarks>
-/// A slot is settled when a majority of the next set has voted on the ballot that chose the value, or on a higher one. Every proposal at or
-/// above that ballot has the same value, so no later attempt or delayed message can change it. Copying the value with a lower ballot would
-/// be unsafe, because an old vote for another value could outrank it.
+/// A slot counts as safely copied ("settled") when a majority of the next set of acceptors has voted on the ballot that chose the value, or
+/// on a higher one. Every proposal at or above that ballot has the same value, so no later attempt or delayed message can change it.
+/// Copying the value with a lower ballot would be unsafe, because an old vote for another value could outrank it.
 /// </remarks>
 /// <param name="store">The store's acceptors.</param>
-/// <param name="plan">The store's plan, which names the old and the next set of acceptors.</param>
+/// <param name="plan">The store's record of its acceptors, which names the old and the next set.</param>
 /// <param name="timeout">How long one acceptor may take for one request.</param>
 /// <param name="entropy">Randomness.</param>
 /// <param name="time">The clock for the timeout.</param>
@@ -39,17 +39,18 @@ internal sealed class SlotSettler(
     private readonly int[] _old = [.. plan.Acceptors.Select(place => place.Number)];
     private readonly int[] _next = [.. plan.Next.Select(place => place.Number)];
 
-    // Acceptors that are being removed, and whose silence has cost the old set its majority. They are treated as lost, to avoid further
-    // timeouts, until the next pass creates a new instance.
+    // Acceptors that are being removed and did not answer, which left the old set without a majority. To avoid further timeouts, they are
+    // treated as lost until the next pass creates a new instance of this class.
     private volatile int[] _lost = [];
 
-    // How many slots get a Paxos round in the next step, where an old acceptor lacks votes. It starts at 1 and doubles while the gap lasts,
-    // so that a single missing vote costs only one round.
+    // Slots in which an old acceptor lacks its vote need a full Paxos round. This is how many slots get one in the next step. It starts at
+    // 1 and doubles while votes keep being missing, so that a single missing vote costs only one round.
     private int _attemptsAtOnce = 1;
 
     private int _readLimit = SlotsAtOnce;
 
-    // The next range, prefetched while the last one was written. Stale votes are safe to copy: to Paxos they are just delayed requests.
+    // The next range of votes, prefetched while the last range was written. They are safe to copy even if they are stale by now: to Paxos
+    // they are just delayed requests.
     private (ulong First, ulong Last, IReadOnlyList<IReadOnlyList<SlotState>?> Answers)? _ahead;
 
     // The damaged record that prevented the last read from reaching a majority; null for none.
@@ -60,8 +61,8 @@ internal sealed class SlotSettler(
 
     private IEnumerable<int> Both => _old.Union(_next);
 
-    // The acceptors that must store every slot: before the binding stage, all new ones. An acceptor that cannot store the chain must stall
-    // the change before any majority depends on it.
+    // The acceptors that must store every copied slot. Until chains begin to switch to the next set (the binding stage), these are all new
+    // acceptors. So a new acceptor that cannot store the chain stalls the change before any majority depends on that acceptor.
     private IEnumerable<int> Required => store.Plan.Stage == ChangeStage.Binding ? [] : _next.Except(_old);
 
     /// <summary>
@@ -101,11 +102,12 @@ internal sealed class SlotSettler(
         Settled += await CopySomeAsync(last.Slot, slot => AttemptAsync(slot, last, cancellationToken), cancellationToken);
 
     /// <summary>
-    /// Like <see cref="SettleSomeAsync"/>, for a last slot that is only a hint: it may be undecided, or decided by the next set.
+    /// Copies slots to the next set of acceptors like <see cref="SettleSomeAsync"/>, when <paramref name="last"/> is uncertain: that slot
+    /// may be undecided, or decided by the next set.
     /// </summary>
     /// <remarks>
-    /// It only resends accept requests that a majority has already accepted. It runs no Paxos round, which in such a slot could settle a
-    /// value that is not the chosen one.
+    /// It only resends accept requests that a majority has already accepted. It runs no Paxos round, because in a slot that the old set may
+    /// not have decided, a round could fix a value that is not the chosen one.
     /// </remarks>
     /// <returns>False if some slot would need a Paxos round. <see cref="Settled"/> is then unchanged.</returns>
     public async Task<bool> TryCopySomeAsync(ulong last, CancellationToken cancellationToken)
@@ -170,10 +172,10 @@ internal sealed class SlotSettler(
     }
 
     /// <summary>
-    /// The bulk form of <see cref="TryCopyAsync"/>. It sends one range of slots to the new acceptors: the leading slots that need only
-    /// their votes to be settled.
+    /// The bulk form of <see cref="TryCopyAsync"/>: sends the votes of consecutive slots to the new acceptors in one request. It covers the
+    /// slots from <paramref name="first"/> on, for as long as the new acceptors' votes are all that a safe copy still needs.
     /// </summary>
-    /// <returns>How many slots are settled.</returns>
+    /// <returns>How many slots are now safely copied.</returns>
     private async Task<int> CopyRangeAsync(
         ulong first, ulong last, IReadOnlyList<IReadOnlyList<SlotState>?> answers, CancellationToken cancellationToken)
     {
@@ -185,14 +187,14 @@ internal sealed class SlotSettler(
             return 0;
         }
 
-        // Prefetch only if the read limit has grown, which shows that the new acceptors support ranges. Otherwise the prefetch would be
-        // wasted.
+        // Prefetch the next range only if the read limit has grown, which shows that the new acceptors can store a range of slots in one
+        // request. Otherwise the prefetch would be wasted.
         var next = first + (ulong)votes.Length;
         var mayReadAhead = _readLimit > SlotsAtOnce;
         var fitting = (long)RangeBytes * votes.Length / (votes.Sum(vote => vote.Value.Length) + 1);
 
-        // Grow the read limit only if there is a new acceptor, whose accepting a range shows that the store supports ranges. Otherwise the
-        // store may be on Azure, where a read of a thousand slots does not stop early at large blocks.
+        // Read more slots at once only if there is a new acceptor: by accepting a range of slots, it shows that this kind of store supports
+        // ranges. Without that evidence the store may be on Azure, where a read of a thousand slots does not stop early at large blocks.
         _readLimit = incoming.Any() ? (int)Math.Clamp(Math.Min(2 * votes.Length, fitting), SlotsAtOnce, MaxRangeSlots) : SlotsAtOnce;
         var reading = mayReadAhead && next <= last ? ReadAsync(next, last, cancellationToken) : null;
         var count = await Open(incoming).AcceptRangeAsync(new Slot(first), votes, cancellationToken);
@@ -205,8 +207,8 @@ internal sealed class SlotSettler(
         return count;
     }
 
-    // Returns the leading slots' votes that are small and that every given acceptor has cast on the same ballot. It stops at a slot with a
-    // higher promise, because an erasure may have rewritten that vote.
+    // Returns the votes from the first slot on, for as long as each is small and all given acceptors have cast it on the same ballot. It
+    // also stops at a slot whose promise is above its vote's ballot, because an erasure may have rewritten that vote.
     private static Vote[] FindPlainVotes(IReadOnlyList<SlotState>[] majority)
     {
         return majority is [var one, ..] ? [.. one.TakeWhile(IsPlain).Select(state => state.Vote!)] : [];
@@ -215,7 +217,8 @@ internal sealed class SlotSettler(
             && Array.TrueForAll(majority, states => i < states.Count && states[i].Vote?.Ballot == ballot && states[i].Promised == ballot);
     }
 
-    // Resends the accept request that chose the slot's value, which Paxos allows at any time. Returns true if that has settled the slot.
+    // Copies a slot by resending the accept request that chose its value, which Paxos allows at any time. Returns true if the slot is now
+    // safely copied to the next set of acceptors.
     private async Task<bool> TryCopyAsync(Slot slot, SlotState?[] states, CancellationToken cancellationToken)
     {
         if (Quorum.FindChosen(states) is not { } chosen)
@@ -223,8 +226,9 @@ internal sealed class SlotSettler(
             return false;
         }
 
-        // A promise above the vote's ballot may mean that the acceptor is retired, and that an erasure has rewritten its vote in place. No
-        // request with that ballot had the rewritten value, so it must not be resent. Check that the old set is still in use.
+        // Check that the old set of acceptors is still in use if a promise is above the vote's ballot. Such a promise may mean that the
+        // acceptor is retired, and that an erasure has rewritten its vote in place. A rewritten vote must not be resent, because no request
+        // with that ballot ever had that value.
         if (states.Any(state => state?.Vote == chosen && state.Promised > chosen.Ballot))
         {
             await RequireUnfinishedAsync(cancellationToken);
@@ -235,8 +239,8 @@ internal sealed class SlotSettler(
         voters.AddRange(await AcceptAsync(_next.Except(_old), request, cancellationToken));
         if (!IsSettledBy(voters))
         {
-            // Ask the acceptors that are in both sets only now. One that has shown no vote is usually slow or down, and the new acceptors
-            // usually suffice.
+            // Only now ask the acceptors that are in both the old and the next set but have shown no vote. Such an acceptor is usually slow
+            // or down, and the new acceptors usually suffice.
             voters.AddRange(await AcceptAsync(_next.Intersect(_old).Except(voters), request, cancellationToken));
         }
 
@@ -304,9 +308,9 @@ internal sealed class SlotSettler(
         return votes.OfType<Vote>().Where(vote => BlockCodec.TryReadHash(vote.Value, out var hash) && hash == named);
     }
 
-    // Throws if the change has been completed. From then on, the Paxos rounds of erasures skip the removed acceptors, so copying from those
-    // could restore erased metadata. An erasure that begins after this check sees our promises in the next set, and uses a higher ballot
-    // than the copy.
+    // Throws if the change of the acceptors has been completed. After that, erasures run Paxos without the removed acceptors, so copying
+    // from those acceptors could restore erased metadata. An erasure that begins after this check is safe: it sees our promises in the next
+    // set, and so uses a higher ballot than the copy.
     private async Task RequireUnfinishedAsync(CancellationToken cancellationToken)
     {
         await store.RefreshAsync(cancellationToken);

@@ -14,7 +14,8 @@ internal sealed class AcceptorFindings(int number)
     private readonly Dictionary<(ShardKey Shard, Slot Slot), RepairOutcome> _unrepaired = [];
     private readonly Queue<(ShardKey Shard, Slot Slot)> _retries = [];
 
-    // Filters duplicates: a read that began before a record was repaired may report the damage afterwards, with the same version.
+    // The damage reports seen so far, to filter duplicates. A read that began before a record was repaired may report the same damaged
+    // version of the record afterwards.
     private readonly HashSet<DamagedRecord> _reported = [];
     private long _missing;
     private long _damaged;

@@ -14,7 +14,8 @@ namespace Synod.Runtime;
 /// <param name="time">The clock.</param>
 internal sealed class ErasureRepair(StoreAcceptors store, IEntropy entropy, TimeProvider time)
 {
-    // One attempt is not enough: the first is rejected, and only reveals the ballot of the original erasure, which the next must exceed.
+    // The most Paxos attempts for repeating an erasure. One is not enough: the first attempt is rejected, and only reveals the ballot of
+    // the original erasure, which the next attempt must exceed.
     private const int MaxAttempts = 3;
 
     private static readonly TimeSpan MaxRound = TimeSpan.FromSeconds(1);
@@ -72,11 +73,14 @@ internal sealed class ErasureRepair(StoreAcceptors store, IEntropy entropy, Time
     }
 
     /// <summary>
-    /// Runs another Paxos round in the slot of a missed erasure, and has the acceptor that missed it destroy its old value.
+    /// Finishes an erasure of metadata that one acceptor missed: runs another Paxos round in the slot, and has that acceptor destroy its
+    /// old value.
     /// </summary>
     /// <returns>True if that acceptor no longer holds the erased bytes.</returns>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
-    /// <exception cref="StoreException">The plan cannot be read, or the acceptor could not destroy its old value.</exception>
+    /// <exception cref="StoreException">
+    /// The store's list of acceptors cannot be read, or the acceptor could not destroy its old value.
+    /// </exception>
     public async Task<bool> TryCompleteAsync(MissedErasure erasure, CancellationToken stop)
     {
         // Wait if the acceptors are being switched. A Paxos round with an outdated set of acceptors could change the slot's block.
@@ -106,8 +110,8 @@ internal sealed class ErasureRepair(StoreAcceptors store, IEntropy entropy, Time
 
         return false;
 
-        // The value that the round finds normally lacks the metadata already. Erase it again anyway, because a change may have retired all
-        // acceptors that the original erasure reached.
+        // The value that the Paxos round finds normally lacks the metadata already. Erase the metadata again anyway, because all acceptors
+        // that the original erasure reached may have been replaced since.
         ReadOnlyMemory<byte> Erase(ReadOnlyMemory<byte> value) =>
             erasure.Positions is [] ? value : BlockErasure.Without(value, erasure.Positions.ToHashSet());
     }
@@ -133,8 +137,8 @@ internal sealed class ErasureRepair(StoreAcceptors store, IEntropy entropy, Time
     {
         try
         {
-            // Nothing is left to do if the acceptor is retired, since it has its own warning, or if the ledger is deleted, since the purge
-            // overwrites its blocks on every acceptor.
+            // The erasure need not be repeated in two cases. A retired (removed) acceptor has its own warning. A deleted ledger's blocks
+            // are overwritten on every acceptor by its purge.
             var isDue = erasure is not null && !store.Plan.RetiredNumbers.Contains(erasure.Acceptor)
                 && directory.FindListed(ChainOf(erasure).Ledger) is not { IsDeleted: true };
             if (isDue && !(await AnswersAsync(erasure!.Acceptor, stop) && await TryCompleteAsync(erasure, stop)))

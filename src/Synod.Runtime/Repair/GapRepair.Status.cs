@@ -7,8 +7,8 @@ namespace Synod.Runtime;
 /// </content>
 internal sealed partial class GapRepair
 {
-    // How long the status keeps reporting a shard with unverified votes after it has left this process. If it fell asleep, the process that
-    // repairs sleeping ledgers may need this long to find its GapNote.
+    // How long the status keeps reporting a shard that may have votes missing, after this process has stopped leading it. If the ledger
+    // fell asleep, the process that repairs sleeping ledgers may need this long to find the stored reminder (GapNote).
     private static readonly TimeSpan TimeToHandOver = LeaderlessChains.SurveyPeriod + TimeSpan.FromSeconds(5);
 
     // A failure becomes a warning only after this long, because most failures come from an acceptor that is just going down.
@@ -46,8 +46,9 @@ internal sealed partial class GapRepair
                 return ["The search for missing votes has stalled for over a minute."];
             }
 
-            // Also report a shard that this process leads but that the last round did not cover. A ledger that has just woken is exempt:
-            // its GapNote already covers its gaps, and frequent wakings would otherwise keep this list from ever being empty.
+            // Also report a shard that this process leads but that the last round of repair did not cover. A ledger that has just woken is
+            // exempt: any votes that it lacks already have a stored reminder (GapNote), and frequent wakings would otherwise keep the
+            // status from ever being clear.
             var untracked = led().Where(
                 shard => !report.Led.ContainsKey(shard.Verified) && shard.Sleep?.HasJustWoken != true && !IsDeleted(shard));
             return [.. report.Lines, .. untracked.Take(1).Select(shard => $"The new leader of {shard.Key} has not verified its votes.")];

@@ -10,7 +10,8 @@ namespace Synod.Runtime;
 /// An acceptor that is down gets only a probe every few seconds, however many votes it misses.
 /// </summary>
 /// <param name="store">
-/// The store's acceptors. <see cref="StoreAcceptors.KeepsAlarms"/> must be true, since the progress is saved in the same tables.
+/// The store's acceptors. They must have tables for small rows besides the votes (<see cref="StoreAcceptors.KeepsAlarms"/>), since the
+/// progress is saved there.
 /// </param>
 /// <param name="led">Returns the shards that the process leads.</param>
 /// <param name="mendSlot">Runs <see cref="SlotRepair"/> for one acceptor and slot. This class never calls it concurrently.</param>
@@ -22,8 +23,8 @@ internal sealed partial class GapRepair(
 {
     private const int ChainsAtOnce = 8;
 
-    // The verified heights are saved after this many slots, or after SavePeriod. This limits how many slots a new leader has to verify
-    // again.
+    // The progress of verifying a chain's votes is saved after this many slots, or after SavePeriod. This limits how many slots a new
+    // leader has to verify again.
     private const int MaxUnstored = 1024;
     private static readonly TimeSpan SavePeriod = TimeSpan.FromMinutes(1);
 
@@ -150,8 +151,9 @@ internal sealed partial class GapRepair(
     {
         var range = new RangeRepair(store, plan, present, number => _filled.AddOrUpdate(number, 1, (_, count) => count + 1), time);
 
-        // If only a bare majority is up, each new block needs all of their votes, so they get no new gaps. One pass over the chains without
-        // a leader is then enough, although the gap records stay for the acceptors that are down.
+        // If only a bare majority is up, one pass over the chains without a leader is enough. Each new block needs the votes of all these
+        // acceptors, so they cannot miss any more. The reminders of missing votes (GapNote) remain, but only for the acceptors that are
+        // down.
         var isBareMajority = present.Length == Quorum.Majority(plan.Acceptors.Count);
         var leaderless = isBareMajority && _leaderless?.HasPassedAll == true ? null : _leaderless;
         var walked = leaderless is { IsDue: true } ? await leaderless.SurveyAsync(IsBusy, stop) : 0;
@@ -184,7 +186,10 @@ internal sealed partial class GapRepair(
             || unstored >= MaxUnstored || (unstored > 0 && HasPassed(chain.TurnAt, SavePeriod));
     }
 
-    /// <summary>Gives one chain its share of the round: loads its verified heights, fills its gaps, and saves the new heights.</summary>
+    /// <summary>
+    /// Gives one chain its share of a round of repair: loads how far each acceptor has every vote, copies missing votes, and saves the new
+    /// progress.
+    /// </summary>
     /// <returns>A slot that plain copying cannot fill, and that needs <see cref="SlotRepair"/>; null for none.</returns>
     private async Task<Slot?> TryRepairChainAsync(TrackedChain chain, Round round, CancellationToken stop)
     {
@@ -216,7 +221,8 @@ internal sealed partial class GapRepair(
         }
     }
 
-    // Always takes one step before it checks the round's budget, so that a slow store still makes progress.
+    // Copies a chain's missing votes. It always takes one step before it checks the round's budget of time and bytes, so that a slow store
+    // still makes progress.
     private static async Task<Slot?> FillAsync(TrackedChain chain, Round round, CancellationToken stop)
     {
         while (round.Range.FindGap(chain) is { } first)
@@ -249,8 +255,9 @@ internal sealed partial class GapRepair(
         {
             if (chain.Key == DecidedPlans.Chain)
             {
-                // Skip this slot in the chain of acceptor plans. An earlier set of acceptors may have decided it, so the current set must
-                // not run a Paxos round there. The plan is not at risk, since each acceptor's store description has a copy.
+                // Skip this slot of the chain that decides the plan (the store's record of its acceptors). An earlier set of acceptors may
+                // have decided the slot, so the current set must not run a Paxos round there. The plan is not at risk, since each
+                // acceptor's description of the store has a copy.
                 chain.Votes.Add(acceptor.Number, slot.Number, slot.Number);
             }
             else

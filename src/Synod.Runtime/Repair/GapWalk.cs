@@ -7,10 +7,10 @@ namespace Synod.Runtime;
 /// or return in a rollback.
 /// </summary>
 /// <param name="set">The sequence number of the store's current set of acceptors.</param>
-/// <param name="rows">Reads the heads and the change rows, and stores the scan's progress.</param>
+/// <param name="rows">Reads which ledgers sleep (their heads) and which have grown (change rows), and stores the scan's progress.</param>
 /// <param name="notes">Stores a <see cref="GapNote"/> for each ledger found.</param>
 /// <param name="directory">The shard of the list of ledgers, which this process leads.</param>
-/// <param name="time">The clock, whose time is compared with the timestamps of the change rows.</param>
+/// <param name="time">The clock. Its time is compared with the timestamps of the rows that record a ledger's growth.</param>
 internal sealed class GapWalk(int set, StoreAlarms rows, GapNotes notes, Shard directory, TimeProvider time)
 {
     private const int LedgersAtOnce = 16;
@@ -21,10 +21,12 @@ internal sealed class GapWalk(int set, StoreAlarms rows, GapNotes notes, Shard d
     private DateTimeOffset _savedFrom;
     private TimeKey? _nextChange;
 
-    /// <summary>True once the scan has checked all ledgers' heads, and has reached the newest change row.</summary>
+    /// <summary>
+    /// True once the scan has checked all ledgers that have slept, and has reached the newest change row, which records a ledger's growth.
+    /// </summary>
     public bool HasCaughtUp { get; private set; }
 
-    /// <summary>True if more heads or change rows are waiting to be checked.</summary>
+    /// <summary>True if more sleeping ledgers are waiting to be checked for missing votes.</summary>
     public bool HasMore => !HasCaughtUp || _nextChange is not null;
 
     /// <summary>Checks the next page of ledgers for possibly missing votes, and returns how many ledgers it checked.</summary>
@@ -54,8 +56,8 @@ internal sealed class GapWalk(int set, StoreAlarms rows, GapNotes notes, Shard d
         return heads.Length;
     }
 
-    // No new change row can appear with a time before the time "settled". After the first pass, newer rows are left until they are that
-    // old, so that most rows are handled only once.
+    // Checks the next page of change rows, each of which names a ledger that fell asleep with new blocks. All rows older than "settled" are
+    // already written. After the first pass, newer rows are left until they are that old, so that most rows are handled only once.
     private async Task<int> FollowChangesAsync(Progress progress, DateTimeOffset settled, CancellationToken stop)
     {
         var page = await rows.ReadChangesAsync(_nextChange ?? new TimeKey(Timestamp.From(progress.ChangesFrom)), stop);
@@ -88,7 +90,8 @@ internal sealed class GapWalk(int set, StoreAlarms rows, GapNotes notes, Shard d
         var votes = new VerifiedVotes();
         await notes.LoadAsync(new ShardKey(seen.Ledger, 0), votes, stop);
 
-        // Take the height from the stored head. A change row may be left from before a restore, when the chain was longer.
+        // Take the height from the ledger's stored head, its newest block when it fell asleep. The height in "seen" may come from a row
+        // that is left from before a restore, when the chain was longer.
         if (notes.IsWhole(votes, seen.Height) || await rows.FindHeadAsync(seen.Ledger, stop) is not { } head)
         {
             return false;
@@ -108,9 +111,9 @@ internal sealed class GapWalk(int set, StoreAlarms rows, GapNotes notes, Shard d
     /// <summary>The saved progress of the scan.</summary>
     /// <param name="Store">The store's id in hex.</param>
     /// <param name="Set">The number of the set of acceptors that the scan is for. Another set starts a new scan.</param>
-    /// <param name="After">The name of the last ledger whose head was checked; null for none.</param>
-    /// <param name="HasPassedHeads">True once the heads of all ledgers have been checked.</param>
-    /// <param name="ChangesFrom">The time from which the change rows have yet to be checked.</param>
+    /// <param name="After">The name of the last ledger that was checked; null for none.</param>
+    /// <param name="HasPassedHeads">True once the first scan, over the stored heads (newest blocks) of all ledgers, has ended.</param>
+    /// <param name="ChangesFrom">The time from which the change rows, which record that a ledger has grown, have yet to be checked.</param>
     private sealed record Progress(string Store, int Set, string? After, bool HasPassedHeads, DateTimeOffset ChangesFrom)
     {
         public const string Name = "walk";

@@ -9,7 +9,10 @@ namespace Synod.Runtime;
 /// </summary>
 internal sealed class LeaderlessChains
 {
-    /// <summary>How often the last slots of the leaderless chains and the list of <see cref="GapNote"/> records are read.</summary>
+    /// <summary>
+    /// How often repair reads the last slots of the chains that have no leader, and the list of sleeping ledgers that may have votes
+    /// missing.
+    /// </summary>
     public static readonly TimeSpan SurveyPeriod = TimeSpan.FromSeconds(15);
 
     private readonly StoreAcceptors _store;
@@ -26,14 +29,15 @@ internal sealed class LeaderlessChains
     private string? _lastGap;
     private long? _surveyedAt;
 
-    // True if reading the gap records has wrapped around to their beginning since the last step of _walk.
+    // True if, since the last step of _walk, the reading of the reminders of missing votes (GapNote) has started over from the first one.
     private bool _hasStartedOver;
 
-    // False only once _walk has caught up, and no gap record was found after that.
+    // True while some sleeping ledger may have votes missing. It is false only once _walk has checked all ledgers, and no reminder of
+    // missing votes (GapNote) was found after that.
     private bool _mayHaveGaps = true;
 
-    // Whether a full pass over the gap records has begun, and whether it has ended. A pass counts only if it began after _walk caught up.
-    // Expire resets both.
+    // Whether a full pass over the reminders of missing votes (GapNote) has begun, and whether it has ended. A pass counts only if it began
+    // after _walk had checked all ledgers. Expire resets both.
     private bool _hasBegunPass;
     private bool _hasEndedPass;
 
@@ -67,8 +71,8 @@ internal sealed class LeaderlessChains
     public bool IsDue => IsPeriodOver || (Failure is null && (_walk.HasMore || HasClosedGaps));
 
     /// <summary>
-    /// True if a full pass over the sleeping ledgers with gaps has ended since the last <see cref="Expire"/>, and the last survey did not
-    /// fail.
+    /// True if repair has gone once through all sleeping ledgers with missing votes since the last <see cref="Expire"/>, and the last
+    /// <see cref="SurveyAsync"/> did not fail.
     /// </summary>
     public bool HasPassedAll => _hasEndedPass && Failure is null;
 
@@ -83,7 +87,8 @@ internal sealed class LeaderlessChains
     public bool IsFor(Shard directory) => directory == _directory && _store.Plan.Set == _set;
 
     /// <summary>
-    /// Makes <see cref="SurveyAsync"/> due at once, and requires a new full pass. It is called when an acceptor comes back.
+    /// Makes repair look for work again at once (<see cref="SurveyAsync"/>), and go through all sleeping ledgers with missing votes anew.
+    /// It is called when an acceptor comes back.
     /// </summary>
     public void Expire()
     {
@@ -94,8 +99,8 @@ internal sealed class LeaderlessChains
     }
 
     /// <summary>
-    /// Looks for repair work. As each is due, it takes a step of the <see cref="GapWalk"/>, loads the next page of sleeping ledgers with
-    /// gaps, and reads the last slots of the other leaderless chains.
+    /// Looks for repair work. It does whichever of three things is due: searches for more sleeping ledgers with missing votes
+    /// (<see cref="GapWalk"/>), loads the next page of such ledgers, and reads the last slots of the other chains without a leader.
     /// </summary>
     /// <param name="isBusy">
     /// Returns true for a chain whose repair can still make progress. The next page is not loaded while the current one has such a chain.
@@ -138,7 +143,8 @@ internal sealed class LeaderlessChains
 
     private async Task ReadEndsAsync(CancellationToken stop)
     {
-        // The plans have a chain only in stores that also keep their replicated values (Texts) in chains. There, revision N is in slot N.
+        // The plan (the record of the acceptors) has a chain only in stores that also keep replicated values, such as the API keys, in
+        // chains (Texts). There, revision N of the plan is in slot N.
         _plans.Last = _store.Texts.Count > 0 ? (ulong)_store.Plan.Revision : 0;
         foreach (var (value, chain) in _values)
         {
@@ -160,8 +166,8 @@ internal sealed class LeaderlessChains
             gaps = await _notes.ReadGapsAsync(after: null, stop);
             if (gaps.Length > 0 && _hasStartedOver)
             {
-                // Leave a further pass to the next survey period. An acceptor that refuses writes keeps returning gap records that were
-                // deleted, which would otherwise cause a busy loop.
+                // Do not start another pass until the next periodic search. An acceptor that refuses writes keeps returning reminders of
+                // missing votes (GapNote) that were deleted, which would otherwise cause a busy loop.
                 _page = [];
                 _lastGap = null;
                 return;
@@ -170,8 +176,8 @@ internal sealed class LeaderlessChains
             _hasStartedOver = true;
         }
 
-        // Delete the gap records that are invalid or belong to a deleted ledger. Such a ledger needs no repair, since the purge overwrites
-        // its blocks on every acceptor.
+        // Delete the reminders of missing votes that are invalid or belong to a deleted ledger. A deleted ledger needs no repair, since its
+        // purge overwrites its blocks on every acceptor.
         var areObsolete = gaps.ToLookup(gap => gap.Ledger is not { } ledger || _directory.FindListed(ledger) is { IsDeleted: true });
         foreach (var gap in areObsolete[true])
         {

@@ -7,8 +7,8 @@ public sealed record RepairedAcceptor(int Number, ISlotStore? Votes, bool IsOwn 
 
 /// <summary>The ports that <see cref="VoteRepair"/> needs from its host.</summary>
 /// <param name="Acceptors">
-/// Returns the acceptors that the store has now. It must return none while a majority of them may lack a chosen block, as during a change
-/// of the set. Repair pauses then.
+/// Returns the acceptors that the store has now. It must return an empty list, which pauses repair, while a majority of them may lack a
+/// chosen block, as during a change of the acceptors.
 /// </param>
 /// <param name="Notes">Saves the progress of the scrub, the weekly verification of stored votes.</param>
 /// <param name="Entropy">Randomness.</param>
@@ -16,8 +16,8 @@ public sealed record RepairedAcceptor(int Number, ISlotStore? Votes, bool IsOwn 
 public sealed record MendingPorts(Func<IReadOnlyList<RepairedAcceptor>> Acceptors, ICheckNotes Notes, IEntropy Entropy, TimeProvider Time)
 {
     /// <summary>
-    /// True if the weekly scrub reads and verifies every record. It is false for a store in which reading costs money, where the scrub only
-    /// looks for missing records.
+    /// True if the scrub, the weekly verification of stored votes, reads every record. It is false for a store in which reading costs
+    /// money, where the scrub only looks for missing records.
     /// </summary>
     public bool ChecksRecords { get; init; } = true;
 

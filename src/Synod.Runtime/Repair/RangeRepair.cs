@@ -9,7 +9,9 @@ namespace Synod.Runtime;
 /// in the meantime.
 /// </remarks>
 /// <param name="store">The store's acceptors.</param>
-/// <param name="plan">The store's plan. It must not be in the binding stage of a change, in which chains switch to new acceptors.</param>
+/// <param name="plan">
+/// The store's record of its acceptors. It must not be in the binding stage of a change, in which chains switch to new acceptors.
+/// </param>
 /// <param name="present">The current acceptors that answer. They must form a majority.</param>
 /// <param name="filled">Called with the acceptor's number for each vote that is copied to it.</param>
 /// <param name="time">The clock for timeouts.</param>
@@ -49,14 +51,15 @@ internal sealed class RangeRepair(
         present.Min(one => chain.Votes.HeightOf(one.Number)) is var height && height < chain.Last ? new Slot(height + 1) : null;
 
     /// <summary>
-    /// Verifies a batch of slots that begins at <paramref name="first"/>, the first slot of a gap, and copies the votes that are missing.
+    /// Verifies a batch of slots, and copies the votes that are missing. The batch begins at <paramref name="first"/>, the first slot in
+    /// which an acceptor may lack its vote.
     /// </summary>
     /// <returns>
     /// The cost in bytes for throttling, or null if the first slot needs <see cref="SlotRepair"/>. A step that copies votes costs 0,
     /// because copying must be faster than new blocks arrive.
     /// </returns>
     /// <exception cref="StoreException">An acceptor has failed.</exception>
-    /// <exception cref="NoQuorumException">The plan cannot be read.</exception>
+    /// <exception cref="NoQuorumException">The store's list of acceptors cannot be read.</exception>
     public async Task<long?> StepAsync(TrackedChain chain, Slot first, CancellationToken stop)
     {
         var pages = await VerifyAsync(chain, first, stop);
@@ -88,8 +91,9 @@ internal sealed class RangeRepair(
             return true;
         }
 
-        // If no next block was read, accept the vote only in the page's first slot. A later slot is left to the next step, which begins
-        // with it. If no block follows even then, a recovering leader would adopt this vote too.
+        // If the next slot's block was not read, this vote cannot be checked against it. Accept the vote only if its slot is the first of
+        // the batch. Any later slot is left to the next step, whose batch begins there. If no block follows even then, a recovering leader
+        // would adopt this vote too.
         return FindHighest(pages, offset + 1) is { } next
             ? BlockCodec.TryReadPrevious(next.Value, out var named) && named == hash
             : offset == 0;
@@ -102,16 +106,19 @@ internal sealed class RangeRepair(
             return null;
         }
 
-        // Normally require a majority on the highest ballot, because a minority's ballot may be an erasure or a purge in progress. But if
-        // only a bare majority is reachable and one of them lacks the vote, no such majority can be seen. Then take the highest vote, if it
-        // fits the next block.
+        // Normally a majority must have voted on the highest ballot, because a minority's ballot may be an erasure or a purge in progress.
+        // That is impossible if only a bare majority is reachable and one of them lacks the vote. In that case, take the highest vote if it
+        // matches the predecessor hash in the next block.
         var voters = pages.Count(page => page.ElementAtOrDefault(offset)?.State.Vote?.Ballot == highest.Ballot);
         return IsMajority(voters) || (!IsMajority(present.Count - 1) && FitsNext(highest, pages, offset)) ? highest : null;
     }
 
     private bool IsMajority(int count) => count >= Quorum.Majority(plan.Acceptors.Count);
 
-    /// <summary>Reads a batch of slots from each reachable acceptor, and marks its leading correct votes as verified.</summary>
+    /// <summary>
+    /// Reads a batch of slots from each reachable acceptor, and marks that acceptor's votes as verified up to its first wrong or missing
+    /// one.
+    /// </summary>
     /// <returns>Each reachable acceptor's records, up to its first missing one.</returns>
     private async Task<IReadOnlyList<StoredSlot>[]> VerifyAsync(TrackedChain chain, Slot first, CancellationToken stop)
     {
@@ -128,7 +135,8 @@ internal sealed class RangeRepair(
 
         return pages;
 
-        // In a decided slot, the vote on the highest ballot of a majority is for the chosen block, without the metadata that was erased.
+        // In a decided slot, take the vote with the highest ballot among a majority: it is for the chosen block, and lacks any erased
+        // metadata.
         bool IsSound(StoredSlot record, int offset) => record.State.Vote is { } vote && IsMajority(pages.Count(page => offset < page.Count))
             && FindHighest(pages, offset)!.Value.Span.SequenceEqual(vote.Value.Span);
     }
@@ -138,7 +146,8 @@ internal sealed class RangeRepair(
     {
         foreach (var offsets in Enumerable.Range(0, chosen.Length).Chunk(WritesAtOnce))
         {
-            // Stop if the last slot of this batch could not be filled. It has a record already, so the gap has probably ended.
+            // Stop if the last slot of this batch could not be filled. That slot has a record already, so the run of missing votes has
+            // probably ended.
             if (await Task.WhenAll(offsets.Select(TryCopyAsync)) is [.., false])
             {
                 return;

@@ -8,12 +8,17 @@ namespace Synod.Runtime;
 /// <param name="Mended">How many records were rewritten.</param>
 internal sealed record RepairReport(long Blocks, long Mended)
 {
-    /// <summary>How many damaged auxiliary tables (of alarms, sleeping ledgers' heads or progress records) were recreated.</summary>
+    /// <summary>
+    /// How many damaged auxiliary tables were recreated. They hold the sleeping ledgers' wake-up times and newest blocks, and the progress
+    /// of background tasks.
+    /// </summary>
     public int RecreatedTables { get; init; }
 }
 
 /// <summary>A ledger's newest block when it last fell asleep.</summary>
-/// <param name="IsCurrent">True if the ledger's alarms show that it has not woken since, so that no later block was proposed.</param>
+/// <param name="IsCurrent">
+/// True if the ledger's stored wake-up requests (alarms) show that it has not woken since, so that no later block was proposed.
+/// </param>
 internal sealed record StoredHead(ulong Height, Hash256 Hash, bool IsCurrent);
 
 /// <summary>
@@ -57,7 +62,9 @@ internal sealed class RepairFromCopy(
     /// </summary>
     public Func<LedgerName, Task<StoredHead?>> FindHeadAsync { get; init; } = _ => Task.FromResult<StoredHead?>(null);
 
-    /// <summary>True if the operator declares that a ledger that seems to sleep has no block above its stored head.</summary>
+    /// <summary>
+    /// True if the operator declares that a ledger that seems to sleep has no block after the one that it recorded when it fell asleep.
+    /// </summary>
     public bool IsNothingLost { get; init; }
 
     /// <summary>An error message for each shard that could not be repaired.</summary>
@@ -137,8 +144,9 @@ internal sealed class RepairFromCopy(
             // block has its predecessor's hash. Otherwise the chain ends here.
             if (hash is null && !(slot.Number < signed?.Height || HasDamage(above)))
             {
-                // Decide whether a damaged record here held only a promise. The alarms may say that the ledger has slept since the last
-                // block, but an alarm can be lost unnoticed. So also require that no acceptor and no backup or replica has a block here.
+                // Decide whether a damaged record here held only a promise, and no block. The stored wake-up requests (alarms) may show
+                // that the ledger has slept since its last block, but an alarm can be lost unnoticed. So also require that no acceptor,
+                // backup or replica has a block here.
                 var hasNoVote = Array.TrueForAll(records, record => record.State?.Vote is null);
                 var isPromise = !isDecided && hasNoVote && head == new StoredHead(state.Height, state.HeadHash, IsCurrent: true)
                     && await copyOf(shard, slot.Number) is null;
@@ -174,8 +182,8 @@ internal sealed class RepairFromCopy(
         await WriteAsync(shard, slot, block: null, Array.FindAll(records, record => record.IsDamaged));
     }
 
-    // Overwrites a deleted ledger's damaged records with purge stubs. The backup or replica may still have the ledger's blocks, but they
-    // must not be restored.
+    // Overwrites a deleted ledger's damaged records with stubs, the fixed values that replace its votes. The backup or replica may still
+    // have the ledger's blocks, but they must not be restored.
     private async Task MendStubsAsync(BlockHeader last)
     {
         for (var slot = new Slot(1); slot.Number <= last.Height; slot = slot.Next)
@@ -214,8 +222,8 @@ internal sealed class RepairFromCopy(
     }
 
     /// <summary>
-    /// Returns the hash of a block that has no readable successor, from a majority's votes, a checkpoint or the stored head. Returns null
-    /// if none of them shows that a block was chosen in the slot.
+    /// Returns the hash of a block that has no readable successor. The hash comes from a majority's votes, a checkpoint, or the head that
+    /// the ledger stored when it fell asleep. Returns null if none of them shows that a block was chosen in the slot.
     /// </summary>
     private Hash256? FindNewestHash(Slot slot, AcceptorRecord[] records, Checkpoint? signed, StoredHead? head)
     {

@@ -1,20 +1,20 @@
 namespace Synod.Runtime;
 
 /// <content>
-/// The scrub of sleeping ledgers. It reads their votes up to their stored heights, without waking them. Once a week, the process that leads
-/// the directory (the list of ledgers) scans the stored heads of all ledgers, a page at a time. A ledger that falls asleep during its scrub
-/// stays on the work list until that scrub has ended.
+/// The scrub (weekly verification of stored votes) of sleeping ledgers. It reads their votes without waking them. Once a week, the process
+/// that leads the directory (the list of ledgers) scans the heights that all ledgers stored when they fell asleep, a page at a time. A
+/// ledger that falls asleep during its scrub stays on the work list until that scrub has ended.
 /// </content>
 internal sealed partial class Scrub
 {
-    // The scan of heads pauses while this many sleeping ledgers are unfinished. No ledger can finish while an acceptor is down, so memory
-    // would otherwise grow with the number of ledgers.
+    // The weekly scan takes on no more sleeping ledgers while this many are not fully verified. No ledger can finish while an acceptor is
+    // down, so memory would otherwise grow with the number of ledgers.
     private const int MaxUnfinished = 10_000;
 
     private static readonly TimeSpan WalkPause = TimeSpan.FromMinutes(1);
 
-    // Used by the repair loop only. _asleep has the heights of the sleeping ledgers whose scrub is unfinished. _awake has the shards of the
-    // last round that are able to fall asleep.
+    // Used by the repair loop only. _asleep has the heights of the sleeping ledgers whose votes are still being verified. _awake has the
+    // shards that were awake in the last round and are able to fall asleep.
     private readonly Dictionary<ShardKey, ulong> _asleep = [];
     private Shard[] _awake = [];
     private WalkNote? _walk;
@@ -22,8 +22,8 @@ internal sealed partial class Scrub
     private string? _walkFailure;
 
     /// <summary>
-    /// Adds the sleeping ledgers whose scrub is unfinished to <paramref name="heights"/>, the chains that this round works on. It forgets
-    /// the progress of the other sleeping ledgers.
+    /// Adds the sleeping ledgers whose votes are still being verified to <paramref name="heights"/>, the chains that this round works on.
+    /// It forgets the progress of the other sleeping ledgers.
     /// </summary>
     public async Task AddSleepingAsync(Dictionary<ShardKey, ulong> heights, CancellationToken stop)
     {
@@ -32,7 +32,8 @@ internal sealed partial class Scrub
             _asleep[shard.Key] = shard.Status.Height;
         }
 
-        // Also keep the shards that are in the middle of falling asleep. They are no longer among the led shards, but not asleep yet.
+        // Also keep the shards that are in the middle of falling asleep. This process no longer lists them as led, but they are not asleep
+        // yet.
         Shard[] awake = [.. led().Where(shard => shard.Sleep is not null && heights.ContainsKey(shard.Key))];
         _awake = [.. awake.Union(_awake.Where(shard => shard.Sleep is { IsClosed: true, HasFallenAsleep: false } && !shard.HasEnded))];
         foreach (var shard in awake.Where(shard => !_notes.ContainsKey(shard.Key)))
@@ -77,7 +78,8 @@ internal sealed partial class Scrub
     }
 
     /// <summary>
-    /// Loads the next page of sleeping ledgers to scrub, once each ledger of the last page has been verified and searched for gaps.
+    /// Loads the next page of sleeping ledgers to verify, once each ledger of the last page has been verified and searched for missing
+    /// votes.
     /// </summary>
     private async Task WalkAsync(Shard? directory, CancellationToken stop)
     {

@@ -17,8 +17,8 @@ internal sealed partial class Scrub(VoteRepair repair, MendingPorts ports, Func<
     // For throttling, counting one record without reading its value costs this many bytes.
     private const int KeyCost = 512;
 
-    // How many slots are checked beyond the last one that is known to be decided. They may hold the newest block and the open slot after
-    // it.
+    // How many slots are checked beyond the last one that is known to be decided. They may be the newest block's slot and the undecided
+    // slot after it.
     private const int SlotsAbove = 2;
 
     // A round takes one step for every this many shards. Each round iterates over all shards anyway, so with only one step per round,
@@ -29,8 +29,8 @@ internal sealed partial class Scrub(VoteRepair repair, MendingPorts ports, Func<
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromDays(7);
     private static readonly TimeSpan GapPeriod = TimeSpan.FromMinutes(1);
 
-    // Used by the repair loop only. _searched has the time at which each search for missing records ended, _urgent the shards whose scrub
-    // must start early, and _notes the progress of each shard's scrub.
+    // Used by the repair loop only. _searched has the time at which each search for missing records ended. _urgent has the shards whose
+    // scrub (verification of all votes) must start early. _notes has the progress of each shard's scrub.
     private readonly Dictionary<(int Acceptor, ShardKey Shard), long> _searched = [];
     private readonly HashSet<ShardKey> _urgent = [];
     private Dictionary<ShardKey, CheckNote> _notes = [];
@@ -39,7 +39,8 @@ internal sealed partial class Scrub(VoteRepair repair, MendingPorts ports, Func<
     private long _started;
 
     /// <summary>
-    /// Health warnings about the scrub itself: its progress cannot be saved, it cannot list the sleeping ledgers, or it is overdue.
+    /// Health warnings about the scrub, the weekly verification of stored votes: its progress cannot be saved, it cannot list the sleeping
+    /// ledgers, or it is overdue.
     /// </summary>
     public IEnumerable<Trouble> Troubles => Trouble.Of(BackgroundWork.Check, _saveFailure, _walkFailure, Overdue);
 
@@ -49,8 +50,8 @@ internal sealed partial class Scrub(VoteRepair repair, MendingPorts ports, Func<
 
     private IReadOnlyDictionary<ShardKey, ulong> Decided => repair.Decided;
 
-    // A warning if a scrub has run for over a week. The process must also have been up for a week, so that a service that was switched off
-    // gets time to finish.
+    // A warning if the weekly verification of a shard's votes has run for over a week. The process must also have been up for a week, so
+    // that a service that was switched off gets time to finish.
     private string? Overdue => Own.Any() && ports.Time.GetElapsedTime(_started) > CheckPeriod && _notes.FirstOrDefault(
         one => IsUnderWay(one.Value) && Decided.ContainsKey(one.Key) && ports.Time.GetUtcNow() - one.Value.Began > CheckPeriod)
         is (var shard, { } note)
@@ -64,9 +65,9 @@ internal sealed partial class Scrub(VoteRepair repair, MendingPorts ports, Func<
         _started = ports.Time.GetTimestamp();
     }
 
-    /// <summary>Starts a new scrub of each shard that is due for one.</summary>
+    /// <summary>Starts a new scrub, the weekly verification of stored votes, for each shard that is due for one.</summary>
     /// <param name="isUrgent">
-    /// True if a read has found damage. All shards are then scrubbed early, because disk errors tend to occur together (Bairavasundaram et
+    /// True if a read has found damage. All shards are then verified early, because disk errors tend to occur together (Bairavasundaram et
     /// al. 2008).
     /// </param>
     public void BeginChecks(bool isUrgent)
@@ -74,7 +75,7 @@ internal sealed partial class Scrub(VoteRepair repair, MendingPorts ports, Func<
         var now = ports.Time.GetUtcNow();
         foreach (var (shard, last) in Decided)
         {
-            // A scrub that seems to have begun over a week in the future is due too, since the clock was set back.
+            // A verification that seems to have begun over a week in the future is due again too, since the clock was set back.
             if (!_notes.TryGetValue(shard, out var note)
                 || (!IsUnderWay(note) && (_urgent.Remove(shard) || (now - note.Began).Duration() >= CheckPeriod)))
             {
@@ -82,13 +83,14 @@ internal sealed partial class Scrub(VoteRepair repair, MendingPorts ports, Func<
             }
         }
 
-        // The urgent scrubs start only in the next round, because this round's heights may be older than the damaged record.
+        // The early verifications that damage triggers start only in the next round. This round's heights may end before the damaged
+        // record.
         _urgent.UnionWith(isUrgent && ports.ChecksRecords ? Decided.Keys : []);
     }
 
     /// <summary>
-    /// Does one round of the scrub. It searches for missing records if <paramref name="searchesGaps"/> allows that and a search is due, and
-    /// otherwise verifies the next records.
+    /// Does one round of the weekly verification of stored votes. It searches for missing records if <paramref name="searchesGaps"/> allows
+    /// that and a search is due, and otherwise verifies the next records.
     /// </summary>
     /// <returns>The cost, in bytes; 0 if there was nothing to do.</returns>
     public async Task<long> RoundAsync(bool searchesGaps, CancellationToken stop) =>
@@ -156,7 +158,7 @@ internal sealed partial class Scrub(VoteRepair repair, MendingPorts ports, Func<
         return (areSound ? count : 0, (long)count * VoteRepair.RecordCost * Acceptors.Count);
     }
 
-    /// <returns>The cost in bytes; 0 if no scrub is in progress, or no acceptor can be read.</returns>
+    /// <returns>The cost in bytes; 0 if no shard is being verified, or no acceptor can be read.</returns>
     private Task<long> CheckAsync(CancellationToken stop) => TakeStepsAsync(
         _notes.Where(one => IsUnderWay(one.Value) && Decided.ContainsKey(one.Key)), one => CheckAsync(one.Key, one.Value, stop));
 
@@ -223,7 +225,7 @@ internal sealed partial class Scrub(VoteRepair repair, MendingPorts ports, Func<
         }
     }
 
-    /// <summary>The digests of all acceptors that answer, except <paramref name="but"/>.</summary>
+    /// <summary>Returns a digest of these slots' votes from each acceptor that answers, except <paramref name="but"/>.</summary>
     private async Task<byte[][]> DigestsAsync(ShardKey shard, Slot first, int span, RepairedAcceptor? but, CancellationToken stop)
     {
         var digests = new List<byte[]?>();
@@ -268,7 +270,8 @@ internal sealed partial class Scrub(VoteRepair repair, MendingPorts ports, Func<
     }
 
     /// <summary>
-    /// Saves the scrub's progress. A failure only becomes a warning, because a full disk must not stop the repair of other acceptors.
+    /// Saves the progress of the weekly verification of votes. A failure only becomes a warning, because a full disk must not stop the
+    /// repair of other acceptors.
     /// </summary>
     public async Task TryWriteNotesAsync()
     {

@@ -12,7 +12,8 @@ internal enum RepairOutcome
     Filled,
 
     /// <summary>
-    /// The acceptor had an outdated value, which was overwritten: a block that was not chosen, or one with erased metadata.
+    /// The acceptor had an outdated value, which was overwritten. It was a block that was not chosen, or a block that still had metadata
+    /// that was erased elsewhere.
     /// </summary>
     Replaced,
 
@@ -30,8 +31,8 @@ internal enum RepairOutcome
 }
 
 /// <summary>
-/// Repairs one acceptor's record of a slot, by writing the vote that a majority made up of <em>other</em> acceptors has there
-/// (docs/operate/repair.md).
+/// Repairs one acceptor's record of a slot, by copying the vote that the <em>other</em> acceptors have there. Those that have the vote must
+/// be a majority of all acceptors (docs/operate/repair.md).
 /// </summary>
 /// <remarks>
 /// A damaged record has lost its promise and its vote, but Paxos does not allow an acceptor to forget either. The loss is harmless once a
@@ -71,8 +72,8 @@ internal sealed class SlotRepair(
         {
             var states = await ValueSlots.StatesAsync(others, slot, cancellationToken);
 
-            // A purge stub on any one acceptor may be copied, since it proves that the ledger is deleted. A Paxos round would fail anyway,
-            // because a stub has the highest ballot.
+            // A stub, the fixed value that replaces a deleted ledger's vote, may be copied from any single acceptor, since it proves that
+            // the ledger is deleted. A Paxos round would fail anyway, because a stub has the highest ballot.
             if (!SlotStub.Is(state) && states.Any(SlotStub.Is))
             {
                 return damaged is not null
@@ -114,7 +115,7 @@ internal sealed class SlotRepair(
         }
     }
 
-    // In a decided slot, the vote on the highest ballot of a majority is for the chosen block, without the metadata that was erased.
+    // In a decided slot, take the vote with the highest ballot among a majority: it is for the chosen block, and lacks any erased metadata.
     private static bool IsOutvoted(Vote vote, SlotState?[] others) =>
         others.Select(other => other?.Vote).OfType<Vote>().Append(vote).MaxBy(one => one.Ballot) is { } highest
         && !highest.Value.Span.SequenceEqual(vote.Value.Span);

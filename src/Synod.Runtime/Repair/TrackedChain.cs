@@ -15,7 +15,8 @@ internal sealed class TrackedChain(ShardKey key, VerifiedVotes votes, ulong last
     public ulong Last { get; set; } = last;
 
     /// <summary>
-    /// The stored reminders of this chain's gaps, to be deleted once every acceptor has every vote. Only a sleeping ledger has any.
+    /// The stored reminders that this chain may have votes missing, to be deleted once every acceptor has every vote. Only a sleeping
+    /// ledger has any.
     /// </summary>
     public Queue<GapNote> Gaps { get; init; } = [];
 

@@ -73,7 +73,8 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
     public IReadOnlyList<string> Warnings => _warnings;
 
     /// <summary>
-    /// All health warnings of repair: the <see cref="Warnings"/> about damage, and failures of the repair or the weekly scrub themselves.
+    /// All health warnings of repair: the <see cref="Warnings"/> about damage, and any failure of the repair itself or of the weekly
+    /// verification of stored votes.
     /// </summary>
     public IReadOnlyList<Trouble> Troubles => [.. Trouble.Of(BackgroundWork.Mending, _warnings), .. _failures, .. _defects.Troubles];
 
@@ -94,8 +95,8 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
     private Scrub Scrub => field ??= new Scrub(this, ports, led);
 
     /// <summary>
-    /// Runs the repair loop until it is stopped, and then saves the scrub's progress. The vote stores must stay open until this has
-    /// returned.
+    /// Runs the repair loop until it is stopped, and then saves the progress of the weekly verification of votes. The vote stores must stay
+    /// open until this has returned.
     /// </summary>
     public async Task RunAsync(CancellationToken stop)
     {
@@ -145,8 +146,8 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
         var heights = HeightsOfLed();
         if (!LedgersSleep)
         {
-            // Leaders write alarm rows even if ledgers do not sleep. The alarm poll that normally reports damaged rows does not run then,
-            // so log them here.
+            // Log damaged alarms, the stored requests to wake a ledger. Leaders write alarms even if ledgers do not sleep, but the poll
+            // that normally reports the damaged ones does not run then.
             foreach (var damage in Own.SelectMany(own => own.Votes!.Alarms?.TakeDamage() ?? []))
             {
                 LogAlarmDamaged(log, damage);
@@ -159,8 +160,8 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
         return heights;
     }
 
-    // Returns the heights of the shards that this process leads. The key log (the chain of API key changes) has no leader, so the process
-    // that leads the list of ledgers includes it too.
+    // Returns the heights of the shards that this process leads. If it leads the list of ledgers, the result also includes the key log (the
+    // chain of API key changes), which has no leader of its own.
     private Dictionary<ShardKey, ulong> HeightsOfLed()
     {
         var heights = led().Where(shard => shard.IsRecovered).ToDictionary(shard => shard.Key, shard => shard.Read(state => state.Height));
@@ -196,7 +197,8 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
             cost = await Scrub.RoundAsync(searchesGaps: ports.Machine is null && _gaps?.IsAnyAbsent != true, stop);
         }
 
-        // Handle the damage that this round's scrub found now. The next round would take it for new damage, and start another scrub.
+        // Repair now the damage that this round's scrub (verification of stored votes) has found. The next round would take it for new
+        // damage, and start another scrub.
         await RepairReportedDamageAsync(stop);
         if (cost == 0)
         {
@@ -235,7 +237,8 @@ public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shar
 
     private async Task MendSlotAsync(int acceptor, ShardKey shard, Slot slot, CancellationToken stop)
     {
-        // If GapRepair's reads have found damage, start an early scrub, as for damage that any other read finds.
+        // If GapRepair's reads have found damage, start the weekly verification of all votes early, as for damage that any other read
+        // finds.
         Scrub.BeginChecks(isUrgent: await RepairReportedDamageAsync(stop));
         if (Own.FirstOrDefault(own => own.Number == acceptor) is { } found)
         {
